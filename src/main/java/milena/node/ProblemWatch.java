@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import milena.broker.integrity.StorageWatch;
-import milena.broker.membership.Absences;
+import milena.broker.membership.NodeOutages;
 import milena.client.LinkCheck;
 import milena.common.Problem;
 import milena.common.config.TierConfig;
@@ -37,7 +37,7 @@ final class ProblemWatch {
 
   private final NodeCore core;
   private final RunState state;
-  private final Absences absences;
+  private final NodeOutages absences;
   private final Optional<LinkCheck> links;
   private final List<FailingClients> clients = new ArrayList<>();
   private final DiskWatch disks;
@@ -53,7 +53,7 @@ final class ProblemWatch {
       NodeCore core, RunState state, Optional<BrokerNetwork> network, Optional<NodePort> port) {
     this.core = core;
     this.state = state;
-    this.absences = new Absences(core.problems(), () -> core.log().voters().keySet());
+    this.absences = new NodeOutages(core.problems(), () -> core.log().voters().keySet());
     this.links = network.map(each -> each.linkCheck(core.problems()));
     network.ifPresent(each -> clients.add(each.server().failingClients()));
     port.ifPresent(each -> clients.add(each.server().failingClients()));

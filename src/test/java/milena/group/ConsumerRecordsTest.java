@@ -18,8 +18,8 @@ import milena.group.consumer.PatternStored;
 import milena.group.consumer.PatternStored.MatchedTopics;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupRequest.Protocol;
-import milena.group.modern.Assignment;
-import milena.group.modern.Assignment.State;
+import milena.group.modern.CurrentAssignment;
+import milena.group.modern.CurrentAssignment.State;
 import milena.group.modern.ModernEvent.AssignedStored;
 import milena.group.modern.ModernEvent.EpochStored;
 import milena.group.modern.ModernEvent.GroupEpoch;
@@ -68,7 +68,7 @@ public class ConsumerRecordsTest extends JUnitSuite {
               new AssignedStored<>(
                   CONSUMER,
                   "m1",
-                  new Assignment<>(
+                  new CurrentAssignment<>(
                       7,
                       6,
                       State.UNREVOKED,
@@ -126,7 +126,7 @@ public class ConsumerRecordsTest extends JUnitSuite {
         new AssignedStored<>(
             CONSUMER,
             "m1",
-            new Assignment<>(7, 6, State.STABLE, Map.of(partition(0), 7), Map.of())),
+            new CurrentAssignment<>(7, 6, State.STABLE, Map.of(partition(0), 7), Map.of())),
         read);
   }
 

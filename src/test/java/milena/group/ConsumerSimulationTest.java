@@ -18,7 +18,7 @@ import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupTopics.GroupTopic;
 import milena.group.message.GroupType;
-import milena.group.modern.Description.DescribedMember;
+import milena.group.modern.ModernDescription.DescribedMember;
 import milena.testing.SeedRule;
 import org.junit.Rule;
 import org.junit.Test;

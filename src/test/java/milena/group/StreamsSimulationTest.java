@@ -16,7 +16,7 @@ import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupType;
-import milena.group.modern.Description.DescribedMember;
+import milena.group.modern.ModernDescription.DescribedMember;
 import milena.group.streams.StreamsRequest;
 import milena.group.streams.StreamsResponse.Described;
 import milena.group.streams.StreamsResponse.Heartbeat;

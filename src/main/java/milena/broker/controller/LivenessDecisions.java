@@ -80,7 +80,8 @@ final class LivenessDecisions {
     return brokers.register(image, candidate, alive);
   }
 
-  Proposal<BrokerDecisions.Standing> heartbeat(ClusterImage image, BrokerDecisions.Heartbeat beat) {
+  Proposal<BrokerDecisions.HeartbeatResult> heartbeat(
+      ClusterImage image, BrokerDecisions.Heartbeat beat) {
     if (image.hasBroker(beat.id(), beat.epoch())) {
       sessions.heard(beat.id(), beat.epoch(), beat.appliedSequence(), clockMs.getAsLong());
     }

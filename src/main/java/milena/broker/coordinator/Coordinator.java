@@ -38,9 +38,9 @@ final class Coordinator<Q, R, V> {
   private static final Errors ASK_AGAIN = Errors.COORDINATOR_NOT_AVAILABLE;
 
   private final CoordinatorHandle<Q, R, V> handle;
-  private final Coordinated<Q, R, V> state;
+  private final CoordinatorState<Q, R, V> state;
   private final PartitionWriter writer;
-  private final Shell shell;
+  private final CoordinatorEnvironment environment;
 
   /** Writes whose clients have been told to ask again. They are older than all that wait. */
   private final Deque<Pending> overdue = new ArrayDeque<>(0);
@@ -59,7 +59,7 @@ final class Coordinator<Q, R, V> {
 
   private final class Pending implements PartitionWriter.Outcome {
     private final Decision<R> decision;
-    private final long untilMs = shell.steadyMs() + shell.writeTimeoutMs();
+    private final long untilMs = environment.steadyMs() + environment.writeTimeoutMs();
     private boolean isReady;
     private boolean isUndone;
     private long firstOffset = -1;
@@ -82,13 +82,13 @@ final class Coordinator<Q, R, V> {
 
   Coordinator(
       CoordinatorHandle<Q, R, V> handle,
-      Coordinated<Q, R, V> state,
+      CoordinatorState<Q, R, V> state,
       PartitionWriter writer,
-      Shell shell) {
+      CoordinatorEnvironment environment) {
     this.handle = handle;
     this.state = state;
     this.writer = writer;
-    this.shell = shell;
+    this.environment = environment;
   }
 
   /** Whether the state alone holds all that must be kept. */
@@ -96,7 +96,7 @@ final class Coordinator<Q, R, V> {
     return overdue.isEmpty()
         && waiting.isEmpty()
         && parked.isEmpty()
-        && noTickBeforeMs <= shell.steadyMs();
+        && noTickBeforeMs <= environment.steadyMs();
   }
 
   /** When {@link #tick} has something to do; Long.MAX_VALUE for never. */
@@ -124,7 +124,7 @@ final class Coordinator<Q, R, V> {
 
   /** Handles the deadlines that have passed. */
   void tick() {
-    long nowMs = shell.steadyMs();
+    long nowMs = environment.steadyMs();
     while (!waiting.isEmpty() && waiting.element().untilMs <= nowMs) {
       Pending late = waiting.remove();
       if (!late.isReady) {

@@ -28,7 +28,7 @@ final class CoordinatorHandle<Q, R, V> {
 
   private final ServedPartition<Q, R, V> partition;
   private final String id;
-  private final Coordinated<Q, R, V> state;
+  private final CoordinatorState<Q, R, V> state;
   private volatile V view;
 
   /** Null at rest. */
@@ -43,11 +43,12 @@ final class CoordinatorHandle<Q, R, V> {
   /** Guarded by the handle, but for the coordinator, which only turns use. */
   private final class Mailbox implements Runnable {
     private final Coordinator<Q, R, V> coordinator =
-        new Coordinator<>(CoordinatorHandle.this, state, partition.writer(), partition.shell());
+        new Coordinator<>(
+            CoordinatorHandle.this, state, partition.writer(), partition.environment());
     private final Queue<Runnable> reports = new ArrayDeque<>(2);
     private final Queue<Ask<Q, R>> requests = new ArrayDeque<>(2);
     private final Set<CompletableFuture<R>> unanswered = new LinkedHashSet<>();
-    private Shell.Actor actor;
+    private CoordinatorEnvironment.Actor actor;
 
     /** Whether a turn is waiting or running. */
     private boolean hasTurn;
@@ -63,7 +64,8 @@ final class CoordinatorHandle<Q, R, V> {
     }
   }
 
-  CoordinatorHandle(ServedPartition<Q, R, V> partition, String id, Coordinated<Q, R, V> state) {
+  CoordinatorHandle(
+      ServedPartition<Q, R, V> partition, String id, CoordinatorState<Q, R, V> state) {
     this.partition = partition;
     this.id = id;
     this.state = state;
@@ -125,7 +127,7 @@ final class CoordinatorHandle<Q, R, V> {
     }
     if (!mailbox.hasTurn) {
       mailbox.hasTurn = true;
-      Executor turns = mailbox.actor == null ? partition.shell()::execute : mailbox.actor;
+      Executor turns = mailbox.actor == null ? partition.environment()::execute : mailbox.actor;
       turns.execute(mailbox);
     }
     return true;
@@ -160,7 +162,7 @@ final class CoordinatorHandle<Q, R, V> {
     }
     mailbox.hasTurn = false;
     if (hasMembers && mailbox.actor == null) {
-      mailbox.actor = partition.shell().startActor();
+      mailbox.actor = partition.environment().startActor();
     } else if (!hasMembers && mailbox.actor != null) {
       mailbox.actor.stop();
       mailbox.actor = null;
@@ -193,8 +195,8 @@ final class CoordinatorHandle<Q, R, V> {
     }
     timerAtMs = atMs;
     if (atMs != Long.MAX_VALUE) {
-      long delayMs = Math.min(Math.max(0, atMs - partition.shell().steadyMs()), TIMER_MAX_MS);
-      cancelTimer = partition.shell().schedule(delayMs, this::onTimer);
+      long delayMs = Math.min(Math.max(0, atMs - partition.environment().steadyMs()), TIMER_MAX_MS);
+      cancelTimer = partition.environment().schedule(delayMs, this::onTimer);
     }
   }
 

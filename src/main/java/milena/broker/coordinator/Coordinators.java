@@ -110,7 +110,7 @@ public abstract class Coordinators<Q, R, V> {
    *
    * @param leaderEpoch the epoch in which this node leads the partition
    */
-  public abstract Coordinated<Q, R, V> create(String id, int leaderEpoch);
+  public abstract CoordinatorState<Q, R, V> create(String id, int leaderEpoch);
 
   /**
    * @param leaderEpoch the epoch in which this node leads the partition
@@ -144,7 +144,7 @@ public abstract class Coordinators<Q, R, V> {
     default void marker(RecordBatch batch, ControlRecord marker) {}
 
     /** All that exist, by id. */
-    Map<String, Coordinated<Q, R, V>> loaded();
+    Map<String, CoordinatorState<Q, R, V>> loaded();
   }
 
   // Called by the host ----------------------------------------------------------------------

@@ -186,7 +186,7 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<HostedPartition.Co
   }
 
   /** The actor of a group with members. The shared one stands in until it has started. */
-  private static final class GroupActor implements Shell.Actor {
+  private static final class GroupActor implements CoordinatorEnvironment.Actor {
     private final ActorRef<Command> parent;
     private final Executor shared;
     private volatile ActorRef<Turn> ref;
@@ -211,7 +211,7 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<HostedPartition.Co
     }
   }
 
-  private final class ActorShell implements Shell {
+  private final class ActorShell implements CoordinatorEnvironment {
     @Override
     public long steadyMs() {
       return setup.time().hiResClockMs();
@@ -261,7 +261,7 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<HostedPartition.Co
     public <A, B, C> void load(
         long endOffset,
         Coordinators.Loading<A, B, C> into,
-        Consumer<Map<String, Coordinated<A, B, C>>> loaded) {
+        Consumer<Map<String, CoordinatorState<A, B, C>>> loaded) {
       Runnable read =
           () -> {
             try {

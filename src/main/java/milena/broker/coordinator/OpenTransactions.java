@@ -20,7 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
  * notifies the coordinators that have records in them. Thread-safe.
  */
 final class OpenTransactions {
-  private final Shell shell;
+  private final CoordinatorEnvironment environment;
   private final Function<String, CoordinatorHandle<?, ?, ?>> handles;
 
   /** The coordinators with committed records in a producer's open transaction, by producer id. */
@@ -32,8 +32,9 @@ final class OpenTransactions {
   /**
    * @param handles finds a coordinator by its id; null if nothing is left of it
    */
-  OpenTransactions(Shell shell, Function<String, CoordinatorHandle<?, ?, ?>> handles) {
-    this.shell = shell;
+  OpenTransactions(
+      CoordinatorEnvironment environment, Function<String, CoordinatorHandle<?, ?, ?>> handles) {
+    this.environment = environment;
     this.handles = handles;
   }
 
@@ -53,11 +54,12 @@ final class OpenTransactions {
       unanswered.add(done);
     }
     Runnable cancelTimer =
-        shell.schedule(shell.writeTimeoutMs(), () -> done.complete(Errors.REQUEST_TIMED_OUT));
+        environment.schedule(
+            environment.writeTimeoutMs(), () -> done.complete(Errors.REQUEST_TIMED_OUT));
     done.thenRun(() -> forget(done, cancelTimer));
     writer.write(
         new Marker(
-            marker.toBatch(producer.producerId(), producer.producerEpoch(), shell.wallMs()),
+            marker.toBatch(producer.producerId(), producer.producerEpoch(), environment.wallMs()),
             version,
             new PartitionWriter.Outcome() {
               @Override

@@ -34,7 +34,7 @@ final class PartitionWriter {
   /** While a batch is overdue, writes beyond this many uncommitted records are rejected. */
   static final int MAX_OVERDUE_RECORDS = 10_000;
 
-  private final Shell shell;
+  private final CoordinatorEnvironment environment;
   private final OpenTransactions transactions;
   private final Consumer<String> onLost;
   private final Deque<Entry> waiting = new ArrayDeque<>();
@@ -81,12 +81,12 @@ final class PartitionWriter {
    * @param onLost told why only reading the partition again can tell what is stored
    */
   PartitionWriter(
-      Shell shell,
+      CoordinatorEnvironment environment,
       OpenTransactions transactions,
       int leaderEpoch,
       long endOffset,
       Consumer<String> onLost) {
-    this.shell = shell;
+    this.environment = environment;
     this.transactions = transactions;
     this.leaderEpoch = leaderEpoch;
     this.endOffset = endOffset;
@@ -167,7 +167,7 @@ final class PartitionWriter {
 
   private final class Batch implements AppendListener {
     private final List<Entry> entries;
-    private final long sentMs = shell.steadyMs();
+    private final long sentMs = environment.steadyMs();
     private int epoch;
     private long baseOffset = -1;
     private int recordCount;
@@ -186,7 +186,7 @@ final class PartitionWriter {
         boolean isExcess =
             oldest != null
                 && endOffset - oldest.baseOffset >= MAX_OVERDUE_RECORDS
-                && sentMs - oldest.sentMs >= shell.writeTimeoutMs();
+                && sentMs - oldest.sentMs >= environment.writeTimeoutMs();
         if (isExcess) {
           refuseForLackOfReplicas();
         }
@@ -209,7 +209,7 @@ final class PartitionWriter {
       synchronized (PartitionWriter.this) {
         if (!isClosed) {
           epoch = leaderEpoch;
-          shell.append(bytes, origin, epoch, this);
+          environment.append(bytes, origin, epoch, this);
         }
       }
     }
@@ -222,7 +222,7 @@ final class PartitionWriter {
             .producer(producer.producerId(), producer.producerEpoch(), RecordBatch.NO_SEQUENCE)
             .transactional(true);
       }
-      long nowMs = shell.wallMs();
+      long nowMs = environment.wallMs();
       for (Entry entry : entries) {
         for (StoredRecord stored : recordsOf(entry)) {
           batch.append(nowMs, stored.key(), stored.value(), stored.headers());

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Holds the coordinators of one partition of an internal topic, for as long as this node leads it
  * without interruption. A new leader epoch of the same leader is not an interruption, since the log
- * stays as it is. This is a plain object: its threads, time and log come from a {@link Shell}.
- * Thread-safe.
+ * stays as it is. This is a plain object: its threads, time and log come from a {@link
+ * CoordinatorEnvironment}. Thread-safe.
  *
  * <pre>
  *   waiting for the replica --> loading --> serving --> closed
@@ -35,7 +35,7 @@ final class ServedPartition<Q, R, V> {
 
   private final String name;
   private final Coordinators<Q, R, V> kind;
-  private final Shell shell;
+  private final CoordinatorEnvironment environment;
   private final Supplier<Set<String>> topicNames;
   private final Map<String, CoordinatorHandle<Q, R, V>> handles = new ConcurrentHashMap<>();
   private final OpenTransactions transactions;
@@ -64,14 +64,14 @@ final class ServedPartition<Q, R, V> {
       int partition,
       int leaderEpoch,
       Coordinators<Q, R, V> kind,
-      Shell shell,
+      CoordinatorEnvironment environment,
       Supplier<Set<String>> topicNames) {
     this.name = kind.topic() + "-" + partition;
     this.firstEpoch = leaderEpoch;
     this.kind = kind;
-    this.shell = shell;
+    this.environment = environment;
     this.topicNames = topicNames;
-    this.transactions = new OpenTransactions(shell, handles::get);
+    this.transactions = new OpenTransactions(environment, handles::get);
   }
 
   // The replica -----------------------------------------------------------------------------
@@ -100,7 +100,7 @@ final class ServedPartition<Q, R, V> {
       writer.advance(epoch, highWatermark);
     } else if (!isLoading && highWatermark >= loadTo) {
       isLoading = true;
-      shell.load(loadTo, kind.load(firstEpoch), this::loaded);
+      environment.load(loadTo, kind.load(firstEpoch), this::loaded);
     }
     return true;
   }
@@ -110,12 +110,12 @@ final class ServedPartition<Q, R, V> {
     return writer != null && writer.awaitsCommits();
   }
 
-  private void loaded(Map<String, Coordinated<Q, R, V>> found) {
+  private void loaded(Map<String, CoordinatorState<Q, R, V>> found) {
     synchronized (this) {
       if (isClosed) {
         return;
       }
-      writer = new PartitionWriter(shell, transactions, leaderEpoch, loadTo, this::reload);
+      writer = new PartitionWriter(environment, transactions, leaderEpoch, loadTo, this::reload);
     }
     found.forEach(this::add);
     Set<String> gone;
@@ -133,7 +133,7 @@ final class ServedPartition<Q, R, V> {
     }
   }
 
-  private void add(String id, Coordinated<Q, R, V> state) {
+  private void add(String id, CoordinatorState<Q, R, V> state) {
     CoordinatorHandle<Q, R, V> handle = new CoordinatorHandle<>(this, id, state);
     handles.put(id, handle);
     state.openTransactions().forEach(producer -> transactions.join(producer, id));
@@ -215,15 +215,15 @@ final class ServedPartition<Q, R, V> {
         .thenAccept(
             response -> {
               if (kind.isRefused(response) && !isClosed) {
-                shell.schedule(RETRY_MS, () -> askUntilAccepted(id, request));
+                environment.schedule(RETRY_MS, () -> askUntilAccepted(id, request));
               }
             });
   }
 
   // Called by the handles -------------------------------------------------------------------
 
-  Shell shell() {
-    return shell;
+  CoordinatorEnvironment environment() {
+    return environment;
   }
 
   PartitionWriter writer() {
@@ -250,7 +250,7 @@ final class ServedPartition<Q, R, V> {
   /** The last resort: a coordinator has failed to apply what is stored, or to return to it. */
   void failed(CoordinatorHandle<Q, R, V> handle, Throwable failure) {
     LOG.error("{} has lost its state.", handle, failure);
-    shell.schedule(RETRY_MS, () -> reload("a coordinator has lost its state"));
+    environment.schedule(RETRY_MS, () -> reload("a coordinator has lost its state"));
   }
 
   // The end ---------------------------------------------------------------------------------
@@ -275,7 +275,7 @@ final class ServedPartition<Q, R, V> {
     }
     transactions.close();
     closeHandles();
-    shell.closed();
+    environment.closed();
   }
 
   private void closeHandles() {

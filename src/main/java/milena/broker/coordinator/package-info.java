@@ -5,8 +5,8 @@
  * runs on that partition's leader. {@link milena.broker.coordinator.CoordinatorHost}, one per node
  * and kind, follows the cluster image and starts a {@link
  * milena.broker.coordinator.HostedPartition} for each partition that this node leads. These two are
- * the actors. All else is plain objects behind a {@link milena.broker.coordinator.Shell}, which a
- * simulation runs as well.
+ * the actors. All else is plain objects behind a {@link
+ * milena.broker.coordinator.CoordinatorEnvironment}, which a simulation runs as well.
  *
  * <p>A {@link milena.broker.coordinator.ServedPartition} reads its partition once, and has a {@link
  * milena.broker.coordinator.CoordinatorHandle} for each group or id in it. While a handle is busy,

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import milena.broker.coordinator.Coordinated;
+import milena.broker.coordinator.CoordinatorState;
 import milena.broker.coordinator.Coordinators;
 import milena.common.config.GroupDefaults;
 import milena.common.config.GroupsConfig;
@@ -100,7 +100,7 @@ public final class GroupCoordinators extends Coordinators<GroupRequest, GroupRes
   }
 
   @Override
-  public Coordinated<GroupRequest, GroupResponse, GroupView> create(
+  public CoordinatorState<GroupRequest, GroupResponse, GroupView> create(
       String groupId, int leaderEpoch) {
     StoredGroup fresh = new StoredGroup(groupId, config, context);
     fresh.started();
@@ -161,7 +161,7 @@ public final class GroupCoordinators extends Coordinators<GroupRequest, GroupRes
     }
 
     @Override
-    public Map<String, Coordinated<GroupRequest, GroupResponse, GroupView>> loaded() {
+    public Map<String, CoordinatorState<GroupRequest, GroupResponse, GroupView>> loaded() {
       groups.values().removeIf(group -> group.view() == null);
       groups.values().forEach(StoredGroup::started);
       return Map.copyOf(groups);

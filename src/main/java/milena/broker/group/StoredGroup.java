@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import milena.broker.coordinator.Coordinated;
+import milena.broker.coordinator.CoordinatorState;
 import milena.broker.coordinator.Decision;
 import milena.broker.coordinator.Decision.Reply;
 import milena.broker.coordinator.Decision.StoredRecord;
@@ -27,7 +27,7 @@ import milena.group.message.GroupTurn;
 import milena.group.record.GroupRecords;
 
 /** Stores the events of a {@link Group} as records of {@code __consumer_offsets}. */
-final class StoredGroup implements Coordinated<GroupRequest, GroupResponse, GroupView> {
+final class StoredGroup implements CoordinatorState<GroupRequest, GroupResponse, GroupView> {
   private final String groupId;
   private final GroupContext context;
   private final Group<CompletableFuture<GroupResponse>> group;

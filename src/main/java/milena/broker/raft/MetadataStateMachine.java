@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
-import milena.broker.raft.disk.RatisNames;
+import milena.broker.raft.disk.RatisDirectorySync;
 import milena.broker.raft.disk.ReceivedSnapshot;
 import milena.broker.raft.disk.SnapshotFile;
 import milena.log.disk.LogFiles;
@@ -58,7 +58,7 @@ final class MetadataStateMachine extends BaseStateMachine {
   private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
   private final List<MetadataLog.Observer> observers = new ArrayList<>();
   private final Path directory;
-  private final RatisNames names;
+  private final RatisDirectorySync names;
   private final Consumer<Throwable> onFailure;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final AppliedEntries applied = new AppliedEntries();
@@ -76,7 +76,7 @@ final class MetadataStateMachine extends BaseStateMachine {
    */
   MetadataStateMachine(Path directory, Consumer<Throwable> onFailure) {
     this.directory = directory;
-    this.names = new RatisNames(directory);
+    this.names = new RatisDirectorySync(directory);
     this.onFailure = onFailure;
   }
 
@@ -106,7 +106,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     return votes.getMetadata();
   }
 
-  /** See {@link RatisNames#force}. */
+  /** See {@link RatisDirectorySync#force}. */
   void forceNames() throws IOException {
     names.force();
   }

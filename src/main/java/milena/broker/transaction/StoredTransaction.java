@@ -3,7 +3,7 @@ package milena.broker.transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import milena.broker.coordinator.Coordinated;
+import milena.broker.coordinator.CoordinatorState;
 import milena.broker.coordinator.Decision;
 import milena.broker.coordinator.Decision.Reply;
 import milena.broker.coordinator.Decision.StoredRecord;
@@ -23,7 +23,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Stores the state of a transactional id as a record of {@code __transaction_state}. */
 final class StoredTransaction
-    implements Coordinated<TransactionRequest, TransactionResponse, TransactionView> {
+    implements CoordinatorState<TransactionRequest, TransactionResponse, TransactionView> {
   private static final Refused NOTHING_TO_COMMIT = new Refused(Errors.INVALID_TXN_STATE);
   private static final Refused ASK_AGAIN = new Refused(Errors.CONCURRENT_TRANSACTIONS);
 

@@ -2,7 +2,7 @@ package milena.broker.transaction;
 
 import java.util.HashMap;
 import java.util.Map;
-import milena.broker.coordinator.Coordinated;
+import milena.broker.coordinator.CoordinatorState;
 import milena.broker.coordinator.Coordinators;
 import milena.record.RecordBatch;
 import milena.record.RecordCursor;
@@ -38,7 +38,7 @@ public class TransactionCoordinators
   }
 
   @Override
-  public Coordinated<TransactionRequest, TransactionResponse, TransactionView> create(
+  public CoordinatorState<TransactionRequest, TransactionResponse, TransactionView> create(
       String transactionalId, int leaderEpoch) {
     return new StoredTransaction(transactionalId, leaderEpoch, this, null);
   }
@@ -56,7 +56,8 @@ public class TransactionCoordinators
   private final class LoadedTransactions
       implements Loading<TransactionRequest, TransactionResponse, TransactionView> {
     private final int leaderEpoch;
-    private final Map<String, Coordinated<TransactionRequest, TransactionResponse, TransactionView>>
+    private final Map<
+            String, CoordinatorState<TransactionRequest, TransactionResponse, TransactionView>>
         found = new HashMap<>();
 
     LoadedTransactions(int leaderEpoch) {
@@ -83,7 +84,7 @@ public class TransactionCoordinators
     }
 
     @Override
-    public Map<String, Coordinated<TransactionRequest, TransactionResponse, TransactionView>>
+    public Map<String, CoordinatorState<TransactionRequest, TransactionResponse, TransactionView>>
         loaded() {
       return found;
     }

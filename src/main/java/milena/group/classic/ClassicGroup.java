@@ -37,7 +37,7 @@ import org.apache.kafka.common.protocol.Errors;
  * must apply them before the group decides the next request.
  *
  * <p>{@link ClassicState} describes the phases, {@link Rebalance} moves between them, and {@link
- * Admission} decides joins.
+ * JoinDecisions} decides joins.
  *
  * @param <A> how the caller addresses a reply
  */
@@ -45,13 +45,13 @@ public final class ClassicGroup<A> implements GroupMembers<A> {
   private final Membership<A> members = new Membership<>();
   private final Generation<A> generation = new Generation<>(members);
   private final Rebalance<A> rebalance;
-  private final Admission<A> admission;
-  private final Departures<A> departures;
+  private final JoinDecisions<A> admission;
+  private final LeaveDecisions<A> departures;
 
   public ClassicGroup(ClassicConfig config) {
     this.rebalance = new Rebalance<>(config, members, generation);
-    this.admission = new Admission<>(config, members, generation, rebalance);
-    this.departures = new Departures<>(members, rebalance);
+    this.admission = new JoinDecisions<>(config, members, generation, rebalance);
+    this.departures = new LeaveDecisions<>(members, rebalance);
   }
 
   // State -----------------------------------------------------------------------------------
@@ -146,7 +146,7 @@ public final class ClassicGroup<A> implements GroupMembers<A> {
     } else if (request instanceof Leave leave) {
       departures.leave(leave, from, turn);
     } else if (request instanceof Describe describe && describe.type() == type()) {
-      turn.reply(from, new Description<>(members, generation, state()).describe());
+      turn.reply(from, new ClassicDescription<>(members, generation, state()).describe());
     } else {
       turn.reply(from, new Refused(Errors.GROUP_ID_NOT_FOUND));
     }

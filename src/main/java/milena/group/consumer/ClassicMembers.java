@@ -23,9 +23,9 @@ import milena.group.message.GroupResponse.Left;
 import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupResponse.Synced;
 import milena.group.message.GroupTurn;
-import milena.group.modern.Assignment;
-import milena.group.modern.Assignment.State;
-import milena.group.modern.Draft;
+import milena.group.modern.CurrentAssignment;
+import milena.group.modern.CurrentAssignment.State;
+import milena.group.modern.GroupDelta;
 import milena.group.modern.ModernGroup;
 import milena.group.modern.Timers;
 import org.apache.kafka.common.message.LeaveGroupResponseData.MemberResponse;
@@ -43,23 +43,23 @@ record ClassicMembers(
     Timers timers) {
 
   /** Answers a request of the classic protocol, and rejects any other. */
-  GroupResponse answer(GroupRequest request, Draft<ConsumerMember, TopicIdPartition> draft) {
+  GroupResponse answer(GroupRequest request, GroupDelta<ConsumerMember, TopicIdPartition> delta) {
     if (request instanceof Join join) {
-      return join(join, draft);
+      return join(join, delta);
     } else if (request instanceof Sync sync) {
-      return sync(sync, draft.turn());
+      return sync(sync, delta.turn());
     } else if (request instanceof Heartbeat heartbeat) {
-      return heartbeat(heartbeat, draft.turn());
+      return heartbeat(heartbeat, delta.turn());
     } else if (request instanceof Leave leave) {
-      return leave(leave, draft);
+      return leave(leave, delta);
     }
     return Refused.by(group.type(), request);
   }
 
   // Joining ---------------------------------------------------------------------------------
 
-  private Joined join(Join join, Draft<ConsumerMember, TopicIdPartition> draft) {
-    GroupTurn<?> turn = draft.turn();
+  private Joined join(Join join, GroupDelta<ConsumerMember, TopicIdPartition> delta) {
+    GroupTurn<?> turn = delta.turn();
     boolean isNew = join.memberId().isEmpty();
     String name = join.instanceId() == null ? join.clientId() : join.instanceId();
     String id = isNew ? name + "-" + join.freshId() : join.memberId();
@@ -80,7 +80,7 @@ record ClassicMembers(
     }
     String former = state.idOf(join.instanceId());
     if (former != null && !former.equals(id)) {
-      draft.replaceMember(former, id);
+      delta.replaceMember(former, id);
     }
     ConsumerMember said =
         new ConsumerMember(
@@ -93,7 +93,7 @@ record ClassicMembers(
             join.rebalanceTimeoutMs(),
             null,
             new ClassicMember(join.sessionTimeoutMs(), join.protocols()));
-    Assignment<TopicIdPartition> now = group.advance(id, said, subscription.owned(), draft);
+    CurrentAssignment<TopicIdPartition> now = group.advance(id, said, subscription.owned(), delta);
     timers.expectStep(id, turn.nowMs() + join.rebalanceTimeoutMs()); // its sync
     if (former != null) { // it may have been the last member with the other protocol
       Downgrade.writeIfDue(state, config, turn);
@@ -144,7 +144,7 @@ record ClassicMembers(
         || differ(sync.protocolName(), protocol.name())) {
       return Synced.failed(Errors.INCONSISTENT_GROUP_PROTOCOL);
     }
-    Assignment<TopicIdPartition> assignment = state.assignment(id);
+    CurrentAssignment<TopicIdPartition> assignment = state.assignment(id);
     if (assignment.epoch() < state.targetEpoch() && assignment.state() != State.UNREVOKED) {
       expectJoin(id, member, turn);
       return Synced.failed(Errors.REBALANCE_IN_PROGRESS);
@@ -176,7 +176,7 @@ record ClassicMembers(
 
   /** Whether a join would bring the member closer to its target. */
   private boolean canStep(String id) {
-    Assignment<TopicIdPartition> assignment = state.assignment(id);
+    CurrentAssignment<TopicIdPartition> assignment = state.assignment(id);
     if (assignment.epoch() < state.targetEpoch() || assignment.state() == State.UNREVOKED) {
       return true;
     }
@@ -209,7 +209,7 @@ record ClassicMembers(
   // Leaving ---------------------------------------------------------------------------------
 
   /** An administrator may also remove members with the consumer protocol. */
-  private Left leave(Leave leave, Draft<ConsumerMember, TopicIdPartition> draft) {
+  private Left leave(Leave leave, GroupDelta<ConsumerMember, TopicIdPartition> delta) {
     Set<String> leaving = new TreeSet<>();
     List<MemberResponse> answers = new ArrayList<>();
     for (Leaver leaver : leave.leavers()) {
@@ -232,7 +232,7 @@ record ClassicMembers(
       answers.add(leaver.answer(error));
     }
     if (!leaving.isEmpty()) {
-      group.remove(leaving, draft);
+      group.remove(leaving, delta);
     }
     return new Left(answers);
   }

@@ -22,11 +22,11 @@ import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupTopics;
 import milena.group.message.GroupTopics.GroupTopic;
 import milena.group.message.GroupTurn;
-import milena.group.modern.Assignment;
-import milena.group.modern.Assignment.State;
 import milena.group.modern.Assignors;
-import milena.group.modern.Description;
-import milena.group.modern.Draft;
+import milena.group.modern.CurrentAssignment;
+import milena.group.modern.CurrentAssignment.State;
+import milena.group.modern.GroupDelta;
+import milena.group.modern.ModernDescription;
 import milena.group.modern.ModernGroup;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -75,20 +75,20 @@ public final class ConsumerGroup<A> extends ModernGroup<A, ConsumerMember, Topic
 
   @Override
   protected GroupResponse answer(
-      GroupRequest request, Draft<ConsumerMember, TopicIdPartition> draft) {
+      GroupRequest request, GroupDelta<ConsumerMember, TopicIdPartition> delta) {
     if (request instanceof Heartbeat heartbeat) {
-      return heartbeat(heartbeat, draft);
+      return heartbeat(heartbeat, delta);
     } else if (request instanceof PatternsMatched result) {
-      patterns.matched(result, draft);
+      patterns.matched(result, delta);
       return new Acknowledged();
     }
-    return classicMembers.answer(request, draft);
+    return classicMembers.answer(request, delta);
   }
 
   // Heartbeats ------------------------------------------------------------------------------
 
   private GroupResponse heartbeat(
-      Heartbeat request, Draft<ConsumerMember, TopicIdPartition> draft) {
+      Heartbeat request, GroupDelta<ConsumerMember, TopicIdPartition> delta) {
     if (request.assignor() != null && !assignors.has(request.assignor())) {
       return new Refused(
           Errors.UNSUPPORTED_ASSIGNOR,
@@ -100,21 +100,21 @@ public final class ConsumerGroup<A> extends ModernGroup<A, ConsumerMember, Topic
     }
     String id = request.memberId();
     if (request.isLeaving()) {
-      leave(request, draft);
+      leave(request, delta);
       return new ConsumerResponse.Heartbeat(id, request.epoch(), 0, null, Set.of());
     }
-    Set<TopicIdPartition> news = beat(request, draft);
-    Assignment<TopicIdPartition> its = state.assignment(id);
-    int intervalMs = intervalMs(its, heartbeatIntervalMs(draft.turn()));
+    Set<TopicIdPartition> news = beat(request, delta);
+    CurrentAssignment<TopicIdPartition> its = state.assignment(id);
+    int intervalMs = intervalMs(its, heartbeatIntervalMs(delta.turn()));
     return new ConsumerResponse.Heartbeat(
-        id, its.epoch(), intervalMs, news, patterns.due(draft.turn()));
+        id, its.epoch(), intervalMs, news, patterns.due(delta.turn()));
   }
 
   /**
    * In a large group, some member nearly always asks just before its partitions are free, and would
    * hold up the rebalance for a whole interval. So members that wait come back early.
    */
-  private int intervalMs(Assignment<?> its, int configuredMs) {
+  private int intervalMs(CurrentAssignment<?> its, int configuredMs) {
     int size = state.members().size();
     boolean waits = its.state() == State.UNRELEASED || state.isTargetBehind();
     return waits && size >= LARGE_GROUP
@@ -125,24 +125,25 @@ public final class ConsumerGroup<A> extends ModernGroup<A, ConsumerMember, Topic
   // Rebalances ------------------------------------------------------------------------------
 
   @Override
-  protected void updateEpoch(boolean isChanged, Draft<ConsumerMember, TopicIdPartition> draft) {
-    long version = draft.topics().version();
-    long nowMs = draft.turn().nowMs();
+  protected void updateEpoch(
+      boolean isChanged, GroupDelta<ConsumerMember, TopicIdPartition> delta) {
+    long version = delta.topics().version();
+    long nowMs = delta.turn().nowMs();
     boolean mayTopicsHaveChanged =
         version != checkedVersion && (checkedVersion < 0 || nowMs - checkedMs >= TOPIC_CHECK_MS);
     if (isChanged || mayTopicsHaveChanged) {
-      patterns.forgetUnused(draft);
-      super.updateEpoch(isChanged, draft);
+      patterns.forgetUnused(delta);
+      super.updateEpoch(isChanged, delta);
       checkedVersion = version;
       checkedMs = nowMs;
     }
   }
 
   @Override
-  protected void membersRemoved(Draft<ConsumerMember, TopicIdPartition> draft) {
-    patterns.forgetUnused(draft);
-    super.membersRemoved(draft);
-    Downgrade.writeIfDue(state, config, draft.turn());
+  protected void membersRemoved(GroupDelta<ConsumerMember, TopicIdPartition> delta) {
+    patterns.forgetUnused(delta);
+    super.membersRemoved(delta);
+    Downgrade.writeIfDue(state, config, delta.turn());
   }
 
   @Override
@@ -191,7 +192,7 @@ public final class ConsumerGroup<A> extends ModernGroup<A, ConsumerMember, Topic
 
   @Override
   protected GroupResponse describe(
-      Description<ConsumerMember, TopicIdPartition> description, GroupTopics topics) {
+      ModernDescription<ConsumerMember, TopicIdPartition> description, GroupTopics topics) {
     return new Described(description, assignor());
   }
 

@@ -7,7 +7,7 @@ import milena.common.TopicIdPartition;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupTopics;
 import milena.group.message.GroupType;
-import milena.group.modern.Assignment;
+import milena.group.modern.CurrentAssignment;
 import milena.group.modern.MemberHeartbeat;
 
 /** Defines the requests to consumer groups (KIP-848). Other groups return GROUP_ID_NOT_FOUND. */
@@ -47,7 +47,7 @@ public sealed interface ConsumerRequest extends GroupRequest {
 
     /** A member repeats its epoch after a response was lost, or sends a full heartbeat. */
     @Override
-    public boolean mayHaveMissed(Assignment<TopicIdPartition> had) {
+    public boolean mayHaveMissed(CurrentAssignment<TopicIdPartition> had) {
       boolean isFull =
           rebalanceTimeoutMs >= 0 && (topics != null || pattern != null) && owned != null;
       return epoch < had.epoch() || isFull;

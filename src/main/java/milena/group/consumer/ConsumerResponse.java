@@ -3,7 +3,7 @@ package milena.group.consumer;
 import java.util.Set;
 import milena.common.TopicIdPartition;
 import milena.group.message.GroupResponse;
-import milena.group.modern.Description;
+import milena.group.modern.ModernDescription;
 
 /**
  * Defines the responses to {@link ConsumerRequest}s. Errors are a {@link GroupResponse.Refused}.
@@ -32,6 +32,6 @@ public sealed interface ConsumerResponse extends GroupResponse {
   /**
    * @param assignor the one in use
    */
-  record Described(Description<ConsumerMember, TopicIdPartition> description, String assignor)
+  record Described(ModernDescription<ConsumerMember, TopicIdPartition> description, String assignor)
       implements ConsumerResponse {}
 }

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import milena.group.consumer.ConsumerRequest.PatternsMatched;
 import milena.group.consumer.PatternStored.MatchedTopics;
 import milena.group.message.GroupTurn;
-import milena.group.modern.Draft;
+import milena.group.modern.GroupDelta;
 
 /**
  * Keeps the topics that match the members' patterns. Matching is too slow for the group's own
@@ -59,7 +59,7 @@ final class Patterns {
   }
 
   /** Stores new results. They change subscriptions, so the group epoch grows. */
-  void matched(PatternsMatched result, Draft<?, ?> draft) {
+  void matched(PatternsMatched result, GroupDelta<?, ?> delta) {
     isAnswered = true;
     boolean isChanged = false;
     for (Entry<String, Set<String>> match : new TreeMap<>(result.matches()).entrySet()) {
@@ -67,15 +67,15 @@ final class Patterns {
       MatchedTopics known = state.matched(pattern);
       if (state.subscribedPatterns().contains(pattern)
           && (known == null || !known.topics().equals(match.getValue()))) {
-        draft.write(
+        delta.write(
             new PatternStored(
                 pattern,
-                new MatchedTopics(match.getValue(), result.version(), draft.turn().wallMs())));
+                new MatchedTopics(match.getValue(), result.version(), delta.turn().wallMs())));
         isChanged |= known != null || !match.getValue().isEmpty();
       }
     }
     if (isChanged) {
-      draft.raiseEpoch(true);
+      delta.raiseEpoch(true);
     }
   }
 
@@ -83,9 +83,9 @@ final class Patterns {
    * Removes the results for patterns that no member is subscribed to any more. Such a pattern is
    * due at once when a member subscribes to it again.
    */
-  void forgetUnused(Draft<?, ?> draft) {
+  void forgetUnused(GroupDelta<?, ?> delta) {
     asked = asked.stream().filter(state.subscribedPatterns()::contains).collect(toSet());
-    state.patternRemoval(each -> !state.subscribedPatterns().contains(each)).forEach(draft::write);
+    state.patternRemoval(each -> !state.subscribedPatterns().contains(each)).forEach(delta::write);
   }
 
   /** Forgets what was asked, because the response may be lost. */

@@ -17,8 +17,8 @@ import milena.group.message.GroupMetadata;
 import milena.group.message.GroupMetadata.MemberMetadata;
 import milena.group.message.GroupRequest.Protocol;
 import milena.group.message.GroupTopics;
-import milena.group.modern.Assignment;
-import milena.group.modern.Assignment.State;
+import milena.group.modern.CurrentAssignment;
+import milena.group.modern.CurrentAssignment.State;
 import milena.group.modern.ModernEvent.AssignedStored;
 import milena.group.modern.ModernEvent.EpochStored;
 import milena.group.modern.ModernEvent.GroupEpoch;
@@ -95,7 +95,9 @@ public final class Upgrade {
       events.add(new TargetStored<>(CONSUMER, id, inherited.partitions()));
       events.add(
           new AssignedStored<>(
-              CONSUMER, id, new Assignment<>(epoch, epoch, State.STABLE, assigned, Map.of())));
+              CONSUMER,
+              id,
+              new CurrentAssignment<>(epoch, epoch, State.STABLE, assigned, Map.of())));
     }
     events.add(new EpochStored(CONSUMER, new GroupEpoch(epoch, topics.hash(subscribed))));
     events.add(new TargetEpochStored(CONSUMER, new TargetEpoch(epoch, 0)));

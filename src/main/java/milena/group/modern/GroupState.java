@@ -44,7 +44,7 @@ public class GroupState<M extends ModernMember, P> {
   private TargetEpoch targetEpoch = NO_TARGET;
   private final SortedMap<String, M> members = new TreeMap<>();
   private final Map<String, Set<P>> targets = new HashMap<>();
-  private final Map<String, Assignment<P>> assignments = new HashMap<>();
+  private final Map<String, CurrentAssignment<P>> assignments = new HashMap<>();
 
   /** How many members name each topic, so that no heartbeat reads all members. */
   private final Map<String, Integer> topicReaders = new HashMap<>();
@@ -146,8 +146,8 @@ public class GroupState<M extends ModernMember, P> {
   }
 
   /** The member's current assignment. */
-  public Assignment<P> assignment(String memberId) {
-    return assignments.getOrDefault(memberId, Assignment.none());
+  public CurrentAssignment<P> assignment(String memberId) {
+    return assignments.getOrDefault(memberId, CurrentAssignment.none());
   }
 
   /** Whether the member may get this: no other member has it, not even pending revocation. */
@@ -161,8 +161,9 @@ public class GroupState<M extends ModernMember, P> {
 
   /** Whether the member has its target of the current target epoch. */
   boolean isReconciled(String memberId) {
-    Assignment<P> assignment = assignment(memberId);
-    return assignment.state() == Assignment.State.STABLE && assignment.epoch() == targetEpoch();
+    CurrentAssignment<P> assignment = assignment(memberId);
+    return assignment.state() == CurrentAssignment.State.STABLE
+        && assignment.epoch() == targetEpoch();
   }
 
   /** Whether all members have their target of the current target epoch. */
@@ -200,7 +201,7 @@ public class GroupState<M extends ModernMember, P> {
     } else if (event instanceof TargetStored<?> stored) {
       set(targets, stored.memberId(), (Set<P>) stored.value());
     } else if (event instanceof AssignedStored<?> stored) {
-      setAssignment(stored.memberId(), (Assignment<P>) stored.value());
+      setAssignment(stored.memberId(), (CurrentAssignment<P>) stored.value());
     }
   }
 
@@ -228,7 +229,7 @@ public class GroupState<M extends ModernMember, P> {
     }
   }
 
-  private void setAssignment(String memberId, Assignment<P> assignment) {
+  private void setAssignment(String memberId, CurrentAssignment<P> assignment) {
     if (assignment == assignments.get(memberId)) {
       return;
     }

@@ -54,7 +54,7 @@ public interface MemberHeartbeat<M, P> extends GroupRequest {
    *
    * @param had the assignment before this heartbeat
    */
-  boolean mayHaveMissed(Assignment<P> had);
+  boolean mayHaveMissed(CurrentAssignment<P> had);
 
   default boolean isJoining() {
     return epoch() == JOINS;

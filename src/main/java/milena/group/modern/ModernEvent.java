@@ -37,7 +37,7 @@ public interface ModernEvent extends GroupEvent {
   }
 
   /** A member's current assignment. */
-  record AssignedStored<P>(GroupType type, String memberId, Assignment<P> value)
+  record AssignedStored<P>(GroupType type, String memberId, CurrentAssignment<P> value)
       implements ModernEvent {}
 
   /**

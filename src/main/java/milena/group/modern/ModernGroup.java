@@ -19,7 +19,7 @@ import milena.group.message.GroupResponse;
 import milena.group.message.GroupTopics;
 import milena.group.message.GroupTurn;
 import milena.group.message.GroupType;
-import milena.group.modern.Description.DescribedMember;
+import milena.group.modern.ModernDescription.DescribedMember;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -37,7 +37,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public abstract class ModernGroup<A, M extends ModernMember, P> implements GroupMembers<A> {
   private final GroupState<M, P> state;
-  protected final Admission<M, P> admission;
+  protected final MemberValidation<M, P> admission;
 
   /** The deadlines are lost with the coordinator; {@link #recovered} sets them again. */
   protected final Timers timers = new Timers();
@@ -47,19 +47,20 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
 
   protected ModernGroup(GroupState<M, P> state, int maxSize) {
     this.state = state;
-    this.admission = new Admission<>(state, maxSize);
+    this.admission = new MemberValidation<>(state, maxSize);
   }
 
   // Per group type ---------------------------------------------------------------------
 
   /** Answers a request other than {@link Describe}, with {@link Refused#by} if it is foreign. */
-  protected abstract GroupResponse answer(GroupRequest request, Draft<M, P> draft);
+  protected abstract GroupResponse answer(GroupRequest request, GroupDelta<M, P> delta);
 
   /** Computes a target assignment for the members as they are now, by member id. */
   protected abstract Map<String, Set<P>> assign(GroupTurn<?> turn);
 
   /** Adds what only this kind has to the description. */
-  protected abstract GroupResponse describe(Description<M, P> description, GroupTopics topics);
+  protected abstract GroupResponse describe(
+      ModernDescription<M, P> description, GroupTopics topics);
 
   // Requests --------------------------------------------------------------------------------
 
@@ -69,14 +70,14 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
         from,
         request instanceof Describe describe && describe.type() == type()
             ? describe(description(), turn.topics())
-            : answer(request, draft(turn)));
+            : answer(request, delta(turn)));
   }
 
-  protected final Draft<M, P> draft(GroupTurn<?> turn) {
-    return new Draft<>(state, timers, turn);
+  protected final GroupDelta<M, P> delta(GroupTurn<?> turn) {
+    return new GroupDelta<>(state, timers, turn);
   }
 
-  private Description<M, P> description() {
+  private ModernDescription<M, P> description() {
     List<DescribedMember<M, P>> members = new ArrayList<>();
     state
         .members()
@@ -84,7 +85,7 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
             (id, said) ->
                 members.add(
                     new DescribedMember<>(id, said, state.assignment(id), state.target(id))));
-    return new Description<>(stateName(), state.epoch(), state.targetEpoch(), members);
+    return new ModernDescription<>(stateName(), state.epoch(), state.targetEpoch(), members);
   }
 
   // Rebalances ------------------------------------------------------------------------------
@@ -94,14 +95,15 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
    *
    * @return what the member may use now; null if it knows that
    */
-  protected final Set<P> beat(MemberHeartbeat<M, P> request, Draft<M, P> draft) {
+  protected final Set<P> beat(MemberHeartbeat<M, P> request, GroupDelta<M, P> delta) {
     String id = request.memberId();
     String former = state.member(id) == null ? state.idOf(request.instanceId()) : null;
     if (former != null) {
-      draft.replaceMember(former, id);
+      delta.replaceMember(former, id);
     }
-    Assignment<P> had = state.assignment(id);
-    Assignment<P> has = advance(id, request.member(state.member(id)), request.owned(), draft);
+    CurrentAssignment<P> had = state.assignment(id);
+    CurrentAssignment<P> has =
+        advance(id, request.member(state.member(id)), request.owned(), delta);
     boolean isChanged = has != had && !has.assigned().keySet().equals(had.assigned().keySet());
     return isChanged || request.isJoining() || request.mayHaveMissed(had)
         ? has.assigned().keySet()
@@ -121,21 +123,22 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
    * @param owned the assignment that the member reports; null if it reports none
    * @return what the member has now; the same object as before if nothing has changed
    */
-  public final Assignment<P> advance(String id, M said, Set<P> owned, Draft<M, P> draft) {
-    GroupTurn<?> turn = draft.turn();
+  public final CurrentAssignment<P> advance(
+      String id, M said, Set<P> owned, GroupDelta<M, P> delta) {
+    GroupTurn<?> turn = delta.turn();
     timers.extendSession(id, turn.nowMs() + sessionTimeoutMs(said, turn));
-    boolean isChanged = draft.setMember(id, said);
-    updateEpoch(isChanged, draft);
+    boolean isChanged = delta.setMember(id, said);
+    updateEpoch(isChanged, delta);
     if (isTargetDue(turn)) {
       try {
-        draft.setTarget(assign(turn));
+        delta.setTarget(assign(turn));
       } catch (AssignorFailure e) {
         hasAssignorFailed = true;
         throw e;
       }
     }
     if (isChanged || !state.isReconciled(id)) {
-      step(id, owned, draft);
+      step(id, owned, delta);
     }
     return state.assignment(id);
   }
@@ -145,8 +148,8 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
    *
    * @param isChanged whether the member is new or has changed its subscription
    */
-  protected void updateEpoch(boolean isChanged, Draft<M, P> draft) {
-    draft.raiseEpoch(isChanged);
+  protected void updateEpoch(boolean isChanged, GroupDelta<M, P> delta) {
+    delta.raiseEpoch(isChanged);
   }
 
   /** Targets are computed at intervals, so that members that join together cause few rebalances. */
@@ -155,15 +158,15 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
     return state.isTargetBehind() && (sinceMs < 0 || sinceMs >= assignmentIntervalMs(turn));
   }
 
-  private void step(String id, Set<P> owned, Draft<M, P> draft) {
-    Assignment<P> current = state.assignment(id);
-    Set<P> target = wanted(id, draft.topics());
-    Assignment<P> next =
+  private void step(String id, Set<P> owned, GroupDelta<M, P> delta) {
+    CurrentAssignment<P> current = state.assignment(id);
+    Set<P> target = wanted(id, delta.topics());
+    CurrentAssignment<P> next =
         Reconciliation.step(
             current, state.targetEpoch(), target, owned, unit -> state.isFree(unit, id));
     if (next != current) {
-      draft.setAssignment(id, next);
-      awaitRevocation(id, draft.turn());
+      delta.setAssignment(id, next);
+      awaitRevocation(id, delta.turn());
     }
   }
 
@@ -174,7 +177,7 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
 
   /** Gives the member its rebalance timeout from now on, if it must revoke anything. */
   private void awaitRevocation(String id, GroupTurn<?> turn) {
-    if (state.assignment(id).state() == Assignment.State.UNREVOKED) {
+    if (state.assignment(id).state() == CurrentAssignment.State.UNREVOKED) {
       timers.expectStep(id, turn.nowMs() + state.member(id).rebalanceTimeoutMs());
     } else {
       timers.stepDone(id);
@@ -182,26 +185,26 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
   }
 
   /** Lets the sender of an admitted heartbeat leave, for good or for a while. */
-  protected final void leave(MemberHeartbeat<M, P> request, Draft<M, P> draft) {
+  protected final void leave(MemberHeartbeat<M, P> request, GroupDelta<M, P> delta) {
     if (request.epoch() == MemberHeartbeat.LEAVES_FOR_A_WHILE) {
-      draft.pauseMember(request.memberId());
+      delta.pauseMember(request.memberId());
     } else {
-      remove(List.of(request.memberId()), draft);
+      remove(List.of(request.memberId()), delta);
     }
   }
 
   /** Removes members that have left, or have died. */
-  public final void remove(Collection<String> ids, Draft<M, P> draft) {
-    ids.forEach(draft::removeMember);
-    membersRemoved(draft);
+  public final void remove(Collection<String> ids, GroupDelta<M, P> delta) {
+    ids.forEach(delta::removeMember);
+    membersRemoved(delta);
     if (isEmpty()) {
-      draft.setEmptyTarget();
+      delta.setEmptyTarget();
     }
   }
 
   /** Raises the group epoch after members were removed. */
-  protected void membersRemoved(Draft<M, P> draft) {
-    draft.raiseEpoch(true);
+  protected void membersRemoved(GroupDelta<M, P> delta) {
+    delta.raiseEpoch(true);
   }
 
   // Time ------------------------------------------------------------------------------------
@@ -227,7 +230,7 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
   public void tick(GroupTurn<A> turn) {
     Set<String> expired = timers.expire(turn.nowMs());
     if (!expired.isEmpty()) {
-      remove(expired, draft(turn));
+      remove(expired, delta(turn));
     }
   }
 

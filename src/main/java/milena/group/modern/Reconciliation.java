@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import milena.group.modern.Assignment.State;
+import milena.group.modern.CurrentAssignment.State;
 
 /**
  * Computes a member's next step towards its target assignment. Each member advances in its own
@@ -28,8 +28,12 @@ final class Reconciliation {
    * @param isFree whether no other member has this, not even pending revocation
    * @return an equal assignment if there is nothing to do
    */
-  static <P> Assignment<P> step(
-      Assignment<P> current, int targetEpoch, Set<P> target, Set<P> owned, Predicate<P> isFree) {
+  static <P> CurrentAssignment<P> step(
+      CurrentAssignment<P> current,
+      int targetEpoch,
+      Set<P> target,
+      Set<P> owned,
+      Predicate<P> isFree) {
     Map<P, Integer> assigned = new HashMap<>();
     Map<P, Integer> pending = new HashMap<>(current.pendingRevocation());
     current
@@ -56,8 +60,8 @@ final class Reconciliation {
     return next(current, targetEpoch, state, assigned, pending);
   }
 
-  private static <P> Assignment<P> next(
-      Assignment<P> current,
+  private static <P> CurrentAssignment<P> next(
+      CurrentAssignment<P> current,
       int epoch,
       State state,
       Map<P, Integer> assigned,
@@ -67,6 +71,8 @@ final class Reconciliation {
             && state == current.state()
             && assigned.equals(current.assigned())
             && pending.equals(current.pendingRevocation());
-    return isSame ? current : new Assignment<>(epoch, current.epoch(), state, assigned, pending);
+    return isSame
+        ? current
+        : new CurrentAssignment<>(epoch, current.epoch(), state, assigned, pending);
   }
 }

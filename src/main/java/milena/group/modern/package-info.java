@@ -4,9 +4,9 @@
  * moves towards it on its own, with its heartbeats.
  *
  * <p>Begin with {@link milena.group.modern.ModernGroup}, which each kind extends. To follow a
- * heartbeat, read {@link milena.group.modern.Admission}, {@link
+ * heartbeat, read {@link milena.group.modern.MemberValidation}, {@link
  * milena.group.modern.ModernGroup#advance} and {@code Reconciliation}. All changes go through a
- * {@link milena.group.modern.Draft}, as {@link milena.group.modern.ModernEvent}s, into the {@link
- * milena.group.modern.GroupState}.
+ * {@link milena.group.modern.GroupDelta}, as {@link milena.group.modern.ModernEvent}s, into the
+ * {@link milena.group.modern.GroupState}.
  */
 package milena.group.modern;

@@ -17,7 +17,7 @@ import milena.group.consumer.PatternStored;
 import milena.group.consumer.PatternStored.MatchedTopics;
 import milena.group.message.GroupRequest.Protocol;
 import milena.group.message.GroupType;
-import milena.group.modern.Assignment;
+import milena.group.modern.CurrentAssignment;
 import milena.group.modern.ModernEvent.GroupEpoch;
 
 /**
@@ -74,17 +74,17 @@ final class ConsumerFormat {
         fields.next(STRING, Protocol::name), fields.next(BYTES, Protocol::metadata));
   }
 
-  private static Assignment<TopicIdPartition> assignment(
-      FieldCursor<Assignment<TopicIdPartition>> fields) {
-    int epoch = fields.next(INT32, Assignment::epoch);
+  private static CurrentAssignment<TopicIdPartition> assignment(
+      FieldCursor<CurrentAssignment<TopicIdPartition>> fields) {
+    int epoch = fields.next(INT32, CurrentAssignment::epoch);
     Codec<Map<TopicIdPartition, Integer>> partitions =
-        UnitsFormat.PARTITIONS.codec(true, Math.max(epoch, 0));
-    return new Assignment<>(
+        AssignmentFormat.PARTITIONS.codec(true, Math.max(epoch, 0));
+    return new CurrentAssignment<>(
         epoch,
-        fields.next(INT32, Assignment::previousEpoch),
-        fields.next(ModernFormat.state(0), Assignment::state),
-        fields.next(partitions, Assignment::assigned),
-        fields.next(partitions, Assignment::pendingRevocation));
+        fields.next(INT32, CurrentAssignment::previousEpoch),
+        fields.next(ModernFormat.state(0), CurrentAssignment::state),
+        fields.next(partitions, CurrentAssignment::assigned),
+        fields.next(partitions, CurrentAssignment::pendingRevocation));
   }
 
   private static MatchedTopics matchedTopics(FieldCursor<MatchedTopics> fields) {

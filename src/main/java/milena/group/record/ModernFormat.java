@@ -13,7 +13,7 @@ import milena.common.FieldCursor;
 import milena.common.TopicIdPartition;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupType;
-import milena.group.modern.Assignment;
+import milena.group.modern.CurrentAssignment;
 import milena.group.modern.ModernEvent;
 import milena.group.modern.ModernEvent.AssignedStored;
 import milena.group.modern.ModernEvent.EpochStored;
@@ -67,11 +67,13 @@ record ModernFormat(GroupType kind) {
 
   /** The layout of a target for kinds that assign partitions. */
   static Set<TopicIdPartition> partitions(FieldCursor<Set<TopicIdPartition>> fields) {
-    return fields.next(UnitsFormat.PARTITIONS.codec(false, 0), UnitsFormat::withoutEpochs).keySet();
+    return fields
+        .next(AssignmentFormat.PARTITIONS.codec(false, 0), AssignmentFormat::withoutEpochs)
+        .keySet();
   }
 
   <P> RecordType<?, ?> assigned(
-      int keyType, Function<FieldCursor<Assignment<P>>, Assignment<P>> layout) {
+      int keyType, Function<FieldCursor<CurrentAssignment<P>>, CurrentAssignment<P>> layout) {
     return named(
         keyType,
         AssignedStored.class,
@@ -133,10 +135,11 @@ record ModernFormat(GroupType kind) {
    *
    * @param first the number of the first state
    */
-  static Codec<Assignment.State> state(int first) {
+  static Codec<CurrentAssignment.State> state(int first) {
     return INT8.as(
         id ->
-            Assignment.State.values()[Math.min(id - first, Assignment.State.UNRELEASED.ordinal())],
+            CurrentAssignment.State.values()[
+                Math.min(id - first, CurrentAssignment.State.UNRELEASED.ordinal())],
         state -> (byte) (state.ordinal() + first));
   }
 }

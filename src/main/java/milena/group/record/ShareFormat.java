@@ -18,7 +18,7 @@ import milena.common.Codec;
 import milena.common.FieldCursor;
 import milena.common.TopicIdPartition;
 import milena.group.message.GroupType;
-import milena.group.modern.Assignment;
+import milena.group.modern.CurrentAssignment;
 import milena.group.modern.ModernEvent.GroupEpoch;
 import milena.group.sharemembers.ShareMember;
 import milena.group.sharemembers.TopicsStored;
@@ -59,16 +59,16 @@ final class ShareFormat {
         fields.next(INT32, GroupEpoch::epoch), fields.next(INT64, GroupEpoch::metadataHash));
   }
 
-  private static Assignment<TopicIdPartition> assignment(
-      FieldCursor<Assignment<TopicIdPartition>> fields) {
-    int epoch = fields.next(INT32, Assignment::epoch);
-    int previousEpoch = fields.next(INT32, Assignment::previousEpoch);
+  private static CurrentAssignment<TopicIdPartition> assignment(
+      FieldCursor<CurrentAssignment<TopicIdPartition>> fields) {
+    int epoch = fields.next(INT32, CurrentAssignment::epoch);
+    int previousEpoch = fields.next(INT32, CurrentAssignment::previousEpoch);
     fields.next(INT8, each -> (byte) each.state().ordinal()); // such members are always stable
-    return new Assignment<>(
+    return new CurrentAssignment<>(
         epoch,
         previousEpoch,
-        Assignment.State.STABLE,
-        fields.next(UnitsFormat.PARTITIONS.codec(false, epoch), Assignment::assigned),
+        CurrentAssignment.State.STABLE,
+        fields.next(AssignmentFormat.PARTITIONS.codec(false, epoch), CurrentAssignment::assigned),
         Map.of());
   }
 

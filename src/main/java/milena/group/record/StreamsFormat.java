@@ -18,7 +18,7 @@ import java.util.function.Function;
 import milena.common.Codec;
 import milena.common.FieldCursor;
 import milena.group.message.GroupType;
-import milena.group.modern.Assignment;
+import milena.group.modern.CurrentAssignment;
 import milena.group.modern.ModernEvent.GroupEpoch;
 import milena.group.streams.DescriptionNoted;
 import milena.group.streams.StreamsInputs;
@@ -90,17 +90,17 @@ final class StreamsFormat {
   // Tasks -----------------------------------------------------------------------------------
 
   private static Set<Task> target(FieldCursor<Set<Task>> fields) {
-    return tasks(fields, UnitsFormat::withoutEpochs, false, 0).keySet();
+    return tasks(fields, AssignmentFormat::withoutEpochs, false, 0).keySet();
   }
 
-  private static Assignment<Task> assignment(FieldCursor<Assignment<Task>> fields) {
-    int epoch = fields.next(INT32, Assignment::epoch);
-    return new Assignment<>(
+  private static CurrentAssignment<Task> assignment(FieldCursor<CurrentAssignment<Task>> fields) {
+    int epoch = fields.next(INT32, CurrentAssignment::epoch);
+    return new CurrentAssignment<>(
         epoch,
-        fields.next(INT32, Assignment::previousEpoch),
-        fields.next(ModernFormat.state(1), Assignment::state),
-        tasks(fields, Assignment::assigned, true, epoch),
-        tasks(fields, Assignment::pendingRevocation, true, epoch));
+        fields.next(INT32, CurrentAssignment::previousEpoch),
+        fields.next(ModernFormat.state(1), CurrentAssignment::state),
+        tasks(fields, CurrentAssignment::assigned, true, epoch),
+        tasks(fields, CurrentAssignment::pendingRevocation, true, epoch));
   }
 
   /**
@@ -121,8 +121,8 @@ final class StreamsFormat {
     return tasks;
   }
 
-  private static UnitsFormat<String, Task> tasksIn(Role role) {
-    return new UnitsFormat<>(
+  private static AssignmentFormat<String, Task> tasksIn(Role role) {
+    return new AssignmentFormat<>(
         STRING, Task::subtopology, Task::partition, (id, number) -> new Task(role, id, number));
   }
 

@@ -8,7 +8,7 @@ import java.util.Set;
 import milena.common.TopicIdPartition;
 import milena.group.message.GroupTopics.GroupTopic;
 import milena.group.message.GroupTurn;
-import milena.group.modern.Draft;
+import milena.group.modern.GroupDelta;
 import milena.group.sharemembers.ShareResponse.Deletion;
 import milena.group.sharemembers.ShareResponse.Initialization;
 import milena.group.sharemembers.TopicsStored.ShareTopic;
@@ -74,12 +74,12 @@ final class PartitionStates {
   }
 
   /** Notes that states are being created. A partition keeps its former one until then. */
-  Initialization initialize(Set<TopicIdPartition> partitions, Draft<?, ?> draft) {
+  Initialization initialize(Set<TopicIdPartition> partitions, GroupDelta<?, ?> delta) {
     Set<TopicIdPartition> added = new HashSet<>();
     for (TopicIdPartition each : partitions) {
-      askedMs.put(each.topicId(), draft.turn().nowMs());
+      askedMs.put(each.topicId(), delta.turn().nowMs());
       ShareTopic known = state.topics().get(each.topicId());
-      GroupTopic topic = draft.topics().find(each.topicId());
+      GroupTopic topic = delta.topics().find(each.topicId());
       if (known != null && !known.isDeleting()) {
         if (isAdded(each, known)) {
           added.add(each);
@@ -89,7 +89,7 @@ final class PartitionStates {
       }
     }
     if (!partitions.isEmpty()) {
-      change(partitions, true, draft);
+      change(partitions, true, delta);
     }
     return new Initialization(state.epoch(), partitions, added);
   }
@@ -104,14 +104,15 @@ final class PartitionStates {
   }
 
   /** Notes that these states exist, except for those that were given up meanwhile. */
-  void initialized(Set<TopicIdPartition> partitions, Draft<?, ?> draft) {
-    change(partitions, false, draft);
+  void initialized(Set<TopicIdPartition> partitions, GroupDelta<?, ?> delta) {
+    change(partitions, false, delta);
   }
 
-  private void change(Set<TopicIdPartition> partitions, boolean isInitializing, Draft<?, ?> draft) {
-    Map<Uuid, ShareTopic> topics = existingTopics(draft);
+  private void change(
+      Set<TopicIdPartition> partitions, boolean isInitializing, GroupDelta<?, ?> delta) {
+    Map<Uuid, ShareTopic> topics = existingTopics(delta);
     for (TopicIdPartition each : partitions) {
-      GroupTopic topic = draft.topics().find(each.topicId());
+      GroupTopic topic = delta.topics().find(each.topicId());
       ShareTopic known = topics.get(each.topicId());
       Set<Integer> initializing = new HashSet<>(known == null ? Set.of() : known.initializing());
       Set<Integer> initialized = new HashSet<>(known == null ? Set.of() : known.initialized());
@@ -121,7 +122,7 @@ final class PartitionStates {
         topics.put(topic.id(), new ShareTopic(topic.name(), initializing, initialized, false));
       }
     }
-    write(topics, draft);
+    write(topics, delta);
   }
 
   /**
@@ -129,39 +130,39 @@ final class PartitionStates {
    *
    * @param ids of topics; null for all
    */
-  Deletion delete(Set<Uuid> ids, Draft<?, ?> draft) {
-    Map<Uuid, ShareTopic> topics = existingTopics(draft);
+  Deletion delete(Set<Uuid> ids, GroupDelta<?, ?> delta) {
+    Map<Uuid, ShareTopic> topics = existingTopics(delta);
     Set<TopicIdPartition> partitions = new HashSet<>();
     for (Map.Entry<Uuid, ShareTopic> topic : topics.entrySet()) {
       Uuid id = topic.getKey();
       if (ids == null || ids.contains(id)) {
         topic.setValue(new ShareTopic(topic.getValue().name(), Set.of(), Set.of(), true));
-        for (int k = draft.topics().find(id).partitions() - 1; k >= 0; k--) {
+        for (int k = delta.topics().find(id).partitions() - 1; k >= 0; k--) {
           partitions.add(new TopicIdPartition(id, k));
         }
       }
     }
-    write(topics, draft);
+    write(topics, delta);
     return new Deletion(partitions);
   }
 
   /** Notes that these topics have no state any more, unless a member needs them again. */
-  void deleted(Set<Uuid> ids, Draft<?, ?> draft) {
-    Map<Uuid, ShareTopic> topics = existingTopics(draft);
+  void deleted(Set<Uuid> ids, GroupDelta<?, ?> delta) {
+    Map<Uuid, ShareTopic> topics = existingTopics(delta);
     topics.entrySet().removeIf(each -> ids.contains(each.getKey()) && each.getValue().isDeleting());
-    write(topics, draft);
+    write(topics, delta);
   }
 
   /** The share coordinator forgets deleted topics by itself. */
-  private Map<Uuid, ShareTopic> existingTopics(Draft<?, ?> draft) {
+  private Map<Uuid, ShareTopic> existingTopics(GroupDelta<?, ?> delta) {
     Map<Uuid, ShareTopic> existing = new HashMap<>(state.topics());
-    existing.keySet().removeIf(id -> draft.topics().find(id) == null);
+    existing.keySet().removeIf(id -> delta.topics().find(id) == null);
     return existing;
   }
 
-  private void write(Map<Uuid, ShareTopic> topics, Draft<?, ?> draft) {
+  private void write(Map<Uuid, ShareTopic> topics, GroupDelta<?, ?> delta) {
     if (!topics.equals(state.topics())) {
-      draft.write(new TopicsStored(topics));
+      delta.write(new TopicsStored(topics));
     }
   }
 }

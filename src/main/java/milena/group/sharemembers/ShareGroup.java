@@ -24,8 +24,8 @@ import milena.group.message.GroupTopics;
 import milena.group.message.GroupTopics.GroupTopic;
 import milena.group.message.GroupTurn;
 import milena.group.modern.Assignors;
-import milena.group.modern.Description;
-import milena.group.modern.Draft;
+import milena.group.modern.GroupDelta;
+import milena.group.modern.ModernDescription;
 import milena.group.modern.ModernGroup;
 import milena.group.sharemembers.ShareAssignor.Reader;
 import milena.group.sharemembers.ShareRequest.DeleteStates;
@@ -77,46 +77,48 @@ public final class ShareGroup<A> extends ModernGroup<A, ShareMember, TopicIdPart
   }
 
   @Override
-  protected GroupResponse answer(GroupRequest request, Draft<ShareMember, TopicIdPartition> draft) {
+  protected GroupResponse answer(
+      GroupRequest request, GroupDelta<ShareMember, TopicIdPartition> delta) {
     if (request instanceof Heartbeat heartbeat) {
-      return heartbeat(heartbeat, draft);
+      return heartbeat(heartbeat, delta);
     } else if (request instanceof Join join) {
       return Joined.failed(Errors.INCONSISTENT_GROUP_PROTOCOL, join.memberId());
     } else if (request instanceof ResetOffsets reset) {
-      return isEmpty() ? reset(reset.partitions(), draft) : new Refused(Errors.NON_EMPTY_GROUP);
+      return isEmpty() ? reset(reset.partitions(), delta) : new Refused(Errors.NON_EMPTY_GROUP);
     } else if (request instanceof DeleteStates delete) {
       return isEmpty()
-          ? states.delete(delete.topics(), draft)
+          ? states.delete(delete.topics(), delta)
           : new Refused(Errors.NON_EMPTY_GROUP);
     } else if (request instanceof StatesCreated created) {
-      states.initialized(created.partitions(), draft);
+      states.initialized(created.partitions(), delta);
       hasNewStates = true;
       return new Acknowledged();
     } else if (request instanceof StatesDeleted deleted) {
-      states.deleted(deleted.topics(), draft);
+      states.deleted(deleted.topics(), delta);
       return new Acknowledged();
     }
     return Refused.by(type(), request);
   }
 
-  private GroupResponse heartbeat(Heartbeat request, Draft<ShareMember, TopicIdPartition> draft) {
+  private GroupResponse heartbeat(
+      Heartbeat request, GroupDelta<ShareMember, TopicIdPartition> delta) {
     Errors error = admission.check(request);
     if (error != Errors.NONE) {
       return new Refused(error);
     }
     String id = request.memberId();
-    GroupTurn<?> turn = draft.turn();
+    GroupTurn<?> turn = delta.turn();
     if (request.epoch() == Heartbeat.LEAVES) {
-      remove(List.of(id), draft);
+      remove(List.of(id), delta);
       return new ShareResponse.Heartbeat(
           Heartbeat.LEAVES,
           heartbeatIntervalMs(turn),
           null,
           new Initialization(0, Set.of(), Set.of()));
     }
-    Set<TopicIdPartition> news = beat(request, draft);
+    Set<TopicIdPartition> news = beat(request, delta);
     boolean isSettled = settledVersion == turn.topics().version();
-    Initialization missing = states.initialize(isSettled ? Set.of() : states.missing(turn), draft);
+    Initialization missing = states.initialize(isSettled ? Set.of() : states.missing(turn), delta);
     if (turn.events().isEmpty() && !states.isInitializing()) {
       settledVersion = turn.topics().version();
     }
@@ -142,23 +144,23 @@ public final class ShareGroup<A> extends ModernGroup<A, ShareMember, TopicIdPart
   }
 
   /** Creates the group without a member, if it doesn't exist. */
-  private Initialization reset(Set<TopicIdPartition> partitions, Draft<?, ?> draft) {
+  private Initialization reset(Set<TopicIdPartition> partitions, GroupDelta<?, ?> delta) {
     if (!partitions.isEmpty() && state.epoch() == 0) {
-      draft.raiseEpoch(true);
-      draft.setEmptyTarget();
+      delta.raiseEpoch(true);
+      delta.setEmptyTarget();
     }
-    return states.initialize(partitions, draft);
+    return states.initialize(partitions, delta);
   }
 
   // Rebalances ------------------------------------------------------------------------------
 
   /** The group epoch also grows when partitions have got a state, or have lost it. */
   @Override
-  protected void updateEpoch(boolean isChanged, Draft<ShareMember, TopicIdPartition> draft) {
-    if (isChanged || settledVersion != draft.topics().version()) {
+  protected void updateEpoch(boolean isChanged, GroupDelta<ShareMember, TopicIdPartition> delta) {
+    if (isChanged || settledVersion != delta.topics().version()) {
       settledVersion = -1;
       super.updateEpoch(
-          isChanged || !state.isTargetBehind() && !isTargetComplete(draft.topics()), draft);
+          isChanged || !state.isTargetBehind() && !isTargetComplete(delta.topics()), delta);
     }
   }
 
@@ -202,7 +204,7 @@ public final class ShareGroup<A> extends ModernGroup<A, ShareMember, TopicIdPart
 
   @Override
   protected GroupResponse describe(
-      Description<ShareMember, TopicIdPartition> description, GroupTopics topics) {
+      ModernDescription<ShareMember, TopicIdPartition> description, GroupTopics topics) {
     return new Described(
         description, state.initialized(state.topics().keySet()), assignors.nameOrDefault(null));
   }

@@ -5,7 +5,7 @@ import java.util.Set;
 import milena.common.TopicIdPartition;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupType;
-import milena.group.modern.Assignment;
+import milena.group.modern.CurrentAssignment;
 import milena.group.modern.MemberHeartbeat;
 import org.apache.kafka.common.Uuid;
 
@@ -49,7 +49,7 @@ public sealed interface ShareRequest extends GroupRequest {
 
     /** A member names its topics again after a response was lost, or it shows an old epoch. */
     @Override
-    public boolean mayHaveMissed(Assignment<TopicIdPartition> had) {
+    public boolean mayHaveMissed(CurrentAssignment<TopicIdPartition> had) {
       return topics != null || epoch != had.epoch();
     }
 

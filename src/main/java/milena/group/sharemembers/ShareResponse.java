@@ -3,7 +3,7 @@ package milena.group.sharemembers;
 import java.util.Set;
 import milena.common.TopicIdPartition;
 import milena.group.message.GroupResponse;
-import milena.group.modern.Description;
+import milena.group.modern.ModernDescription;
 
 /** Defines the responses to {@link ShareRequest}s. Errors are a {@link GroupResponse.Refused}. */
 public sealed interface ShareResponse extends GroupResponse {
@@ -53,7 +53,7 @@ public sealed interface ShareResponse extends GroupResponse {
    * @param initialized the partitions with a state
    */
   record Described(
-      Description<ShareMember, TopicIdPartition> description,
+      ModernDescription<ShareMember, TopicIdPartition> description,
       Set<TopicIdPartition> initialized,
       String assignor)
       implements ShareResponse {

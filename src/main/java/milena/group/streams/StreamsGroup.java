@@ -17,11 +17,11 @@ import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupTopics;
 import milena.group.message.GroupTurn;
-import milena.group.modern.Assignment;
 import milena.group.modern.AssignorFailure;
 import milena.group.modern.Assignors;
-import milena.group.modern.Description;
-import milena.group.modern.Draft;
+import milena.group.modern.CurrentAssignment;
+import milena.group.modern.GroupDelta;
+import milena.group.modern.ModernDescription;
 import milena.group.modern.ModernGroup;
 import milena.group.streams.StreamsRequest.Heartbeat;
 import milena.group.streams.StreamsResponse.Described;
@@ -75,9 +75,9 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
   }
 
   @Override
-  protected GroupResponse answer(GroupRequest request, Draft<StreamsMember, Task> draft) {
+  protected GroupResponse answer(GroupRequest request, GroupDelta<StreamsMember, Task> delta) {
     if (!(request instanceof Heartbeat heartbeat)) {
-      return topologyDescription.answer(request, draft);
+      return topologyDescription.answer(request, delta);
     }
     Errors error = admission.check(heartbeat);
     if (error == Errors.GROUP_MAX_SIZE_REACHED) {
@@ -86,14 +86,14 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
       return new Refused(error);
     } else if (heartbeat.isLeaving()) {
       noteEnd(heartbeat);
-      leave(heartbeat, draft);
+      leave(heartbeat, delta);
       return new StreamsResponse.Heartbeat(
           heartbeat.epoch(), 0, List.of(), null, 0, null, List.of(), false);
     }
     // An application that was stopped may come back with another topology.
     Topology topology = isEmpty() ? heartbeat.topology() : state.topology();
-    Refused refused = check(heartbeat, topology, draft.topics());
-    return refused == null ? heartbeat(heartbeat, topology, draft) : refused;
+    Refused refused = check(heartbeat, topology, delta.topics());
+    return refused == null ? heartbeat(heartbeat, topology, delta) : refused;
   }
 
   // Heartbeats ------------------------------------------------------------------------------
@@ -117,20 +117,20 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
   }
 
   private GroupResponse heartbeat(
-      Heartbeat request, Topology topology, Draft<StreamsMember, Task> draft) {
+      Heartbeat request, Topology topology, GroupDelta<StreamsMember, Task> delta) {
     String id = request.memberId();
-    GroupTurn<?> turn = draft.turn();
+    GroupTurn<?> turn = delta.turn();
     if (isEmpty()) {
       delayFirstTarget(turn);
     }
     if (!topology.equals(state.topology())) {
-      draft.write(new TopologyStored(topology));
-      topologyDescription.topologyChanged(draft);
+      delta.write(new TopologyStored(topology));
+      topologyDescription.topologyChanged(delta);
     }
     noteEnd(request);
-    releaseIfMoved(request, draft);
+    releaseIfMoved(request, delta);
     state.setOffsets(id, state.offsets(id).with(request.offsets(), topology));
-    Set<Task> news = beat(request, draft);
+    Set<Task> news = beat(request, delta);
     if (!turn.events().isEmpty()) {
       view.membersChanged();
     }
@@ -156,12 +156,12 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
    * A static member that returns in another process gets its tasks again, from its target. That
    * process may have some of them in another role by now.
    */
-  private void releaseIfMoved(Heartbeat request, Draft<StreamsMember, Task> draft) {
+  private void releaseIfMoved(Heartbeat request, GroupDelta<StreamsMember, Task> delta) {
     String former = request.isJoining() ? state.idOf(request.instanceId()) : null;
     if (former != null) {
       StreamsMember known = state.member(former);
       if (!request.member(known).processId().equals(known.processId())) {
-        draft.setAssignment(former, Assignment.none());
+        delta.setAssignment(former, CurrentAssignment.none());
       }
     }
   }
@@ -219,10 +219,10 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
   }
 
   @Override
-  protected void updateEpoch(boolean isChanged, Draft<StreamsMember, Task> draft) {
-    ConfiguredTopology topology = configured(draft.topics());
-    StreamsInputs inputs = state.inputs().with(topology.validEpoch(), settings(draft.turn()));
-    draft.raiseEpoch(isChanged, topology.metadataHash(), inputs);
+  protected void updateEpoch(boolean isChanged, GroupDelta<StreamsMember, Task> delta) {
+    ConfiguredTopology topology = configured(delta.topics());
+    StreamsInputs inputs = state.inputs().with(topology.validEpoch(), settings(delta.turn()));
+    delta.raiseEpoch(isChanged, topology.metadataHash(), inputs);
   }
 
   /** The settings that assignors follow, as Kafka stores them. */
@@ -238,8 +238,8 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
 
   /** The next heartbeat looks at topics and settings. */
   @Override
-  protected void membersRemoved(Draft<StreamsMember, Task> draft) {
-    draft.raiseEpoch(true, state.metadataHash(), state.inputs());
+  protected void membersRemoved(GroupDelta<StreamsMember, Task> delta) {
+    delta.raiseEpoch(true, state.metadataHash(), state.inputs());
   }
 
   /** Without valid topics, no member gets a task. */
@@ -300,10 +300,10 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
     if (turn.events().isEmpty() && firstTargetMs <= turn.nowMs()) {
       firstTargetMs = NEVER;
       if (!isEmpty() && state.topology() != null) {
-        Draft<StreamsMember, Task> draft = draft(turn);
-        updateEpoch(false, draft);
+        GroupDelta<StreamsMember, Task> delta = delta(turn);
+        updateEpoch(false, delta);
         try {
-          draft.setTarget(assign(turn));
+          delta.setTarget(assign(turn));
         } catch (AssignorFailure e) {
           LOG.debug("The next heartbeat retries, so that a member receives the error.", e);
         }
@@ -324,7 +324,7 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
 
   @Override
   protected GroupResponse describe(
-      Description<StreamsMember, Task> description, GroupTopics topics) {
+      ModernDescription<StreamsMember, Task> description, GroupTopics topics) {
     Map<String, TaskOffsets> offsets = new HashMap<>();
     state.members().keySet().forEach(id -> offsets.put(id, state.offsets(id)));
     return state.topology() == null

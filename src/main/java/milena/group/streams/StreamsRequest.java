@@ -4,7 +4,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupType;
-import milena.group.modern.Assignment;
+import milena.group.modern.CurrentAssignment;
 import milena.group.modern.MemberHeartbeat;
 import milena.group.streams.StreamsMember.Endpoint;
 
@@ -46,7 +46,7 @@ public sealed interface StreamsRequest extends GroupRequest {
     }
 
     @Override
-    public boolean mayHaveMissed(Assignment<Task> had) {
+    public boolean mayHaveMissed(CurrentAssignment<Task> had) {
       return owned != null && !owned.equals(had.assigned().keySet());
     }
 

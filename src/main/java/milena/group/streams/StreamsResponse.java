@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import milena.group.message.GroupResponse;
-import milena.group.modern.Description;
+import milena.group.modern.ModernDescription;
 import milena.group.streams.Topology.InternalTopic;
 
 /** Defines the responses to {@link StreamsRequest}s. Errors are a {@link GroupResponse.Refused}. */
@@ -40,7 +40,7 @@ public sealed interface StreamsResponse extends GroupResponse {
    * @param offsets what members have reported, by member id
    */
   record Described(
-      Description<StreamsMember, Task> description,
+      ModernDescription<StreamsMember, Task> description,
       Topology topology,
       Map<String, TaskOffsets> offsets)
       implements StreamsResponse {}

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import milena.group.message.GroupType;
-import milena.group.modern.Assignment;
+import milena.group.modern.CurrentAssignment;
 import milena.group.modern.GroupState;
 import milena.group.modern.ModernEvent;
 import milena.group.modern.ModernEvent.EpochStored;
@@ -77,7 +77,7 @@ final class StreamsState extends GroupState<StreamsMember, Task> {
         .filter(other -> !other.getKey().equals(memberId))
         .noneMatch(
             other -> {
-              Assignment<Task> its = assignment(other.getKey());
+              CurrentAssignment<Task> its = assignment(other.getKey());
               return task.role() == Role.ACTIVE && its.holds(task)
                   || other.getValue().processId().equals(processId)
                       && Stream.of(Role.values()).map(task::as).anyMatch(its::holds);

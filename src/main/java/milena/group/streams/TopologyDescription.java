@@ -10,7 +10,7 @@ import milena.group.message.GroupResponse.Acknowledged;
 import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupTurn;
 import milena.group.message.GroupType;
-import milena.group.modern.Draft;
+import milena.group.modern.GroupDelta;
 import milena.group.modern.ModernEvent.GroupEpoch;
 import milena.group.streams.DescriptionRequest.Expire;
 import milena.group.streams.DescriptionRequest.Find;
@@ -93,52 +93,52 @@ final class TopologyDescription {
   }
 
   /** An empty group has taken another topology, which may have the same epoch as the last. */
-  void topologyChanged(Draft<?, ?> draft) {
+  void topologyChanged(GroupDelta<?, ?> delta) {
     inMemory = StreamsInputs.NONE;
     endPauses();
     StreamsInputs stored = state.inputs(); // also those of a plugin that is off for now
-    write(stored.described(stored.storedDescription() == NONE ? NONE : UNSURE, NONE), draft);
+    write(stored.described(stored.storedDescription() == NONE ? NONE : UNSURE, NONE), delta);
   }
 
   /** Answers any request but a heartbeat. */
-  GroupResponse answer(GroupRequest request, Draft<?, ?> draft) {
+  GroupResponse answer(GroupRequest request, GroupDelta<?, ?> delta) {
     boolean isInTheWay = state.members().isEmpty() && mayBeInPlugin();
     if (request instanceof Update update) {
-      return update(update, draft);
+      return update(update, delta);
     } else if (request instanceof Find) {
       boolean isStored = state.topology() != null && storedEpoch() == state.topology().epoch();
       return new Found(isStored ? storedEpoch() : NONE);
     } else if (request instanceof Stored stored) {
-      stored(stored, draft);
+      stored(stored, delta);
       return new Acknowledged();
     } else if (request instanceof Gone) {
       // A member that has come meanwhile may have sent its own.
       boolean isSure = storedEpoch() == NONE || isInTheWay && storedEpoch() == UNSURE;
-      noteStored(isSure ? NONE : UNSURE, draft);
+      noteStored(isSure ? NONE : UNSURE, delta);
       return new Acknowledged();
     } else if (isInTheWay && request instanceof Join) {
-      return join(draft);
+      return join(delta);
     } else if (isInTheWay && (request instanceof Delete || request instanceof Expire)) {
-      return beginDeletion(draft);
+      return beginDeletion(delta);
     }
     return Refused.by(GroupType.STREAMS, request);
   }
 
   /** A classic member wants the name of the empty group. */
-  private GroupResponse join(Draft<?, ?> draft) {
-    if (draft.turn().nowMs() < nextJoinMs) {
+  private GroupResponse join(GroupDelta<?, ?> delta) {
+    if (delta.turn().nowMs() < nextJoinMs) {
       return new Refused(Errors.REBALANCE_IN_PROGRESS);
     }
-    nextJoinMs = draft.turn().nowMs() + JOIN_PAUSE_MS;
-    return beginDeletion(draft);
+    nextJoinMs = delta.turn().nowMs() + JOIN_PAUSE_MS;
+    return beginDeletion(delta);
   }
 
-  private ToDelete beginDeletion(Draft<?, ?> draft) {
-    noteStored(UNSURE, draft);
+  private ToDelete beginDeletion(GroupDelta<?, ?> delta) {
+    noteStored(UNSURE, delta);
     return new ToDelete();
   }
 
-  private GroupResponse update(Update update, Draft<?, ?> draft) {
+  private GroupResponse update(Update update, GroupDelta<?, ?> delta) {
     Topology topology = state.topology();
     if (topology == null || state.member(update.memberId()) == null) {
       return new Refused(Errors.UNKNOWN_MEMBER_ID);
@@ -146,21 +146,21 @@ final class TopologyDescription {
       return new Refused(
           Errors.INVALID_REQUEST, "The group has topology epoch " + topology.epoch() + ".");
     }
-    noteStored(UNSURE, draft);
+    noteStored(UNSURE, delta);
     return new ToStore(topology);
   }
 
-  private void stored(Stored result, Draft<?, ?> draft) {
+  private void stored(Stored result, GroupDelta<?, ?> delta) {
     int epoch = result.topology().epoch();
     if (!result.topology().equals(state.topology())) {
-      noteStored(UNSURE, draft); // it may have replaced the present topology's
+      noteStored(UNSURE, delta); // it may have replaced the present topology's
     } else if (result.failure() == null) {
-      note(epoch, NONE, draft);
+      note(epoch, NONE, delta);
       endPauses();
     } else if (result.failure().isFinal()) {
-      note(storedEpoch(), epoch, draft);
+      note(storedEpoch(), epoch, delta);
     } else {
-      beginPause(draft.turn());
+      beginPause(delta.turn());
     }
   }
 
@@ -172,22 +172,22 @@ final class TopologyDescription {
     return known().storedDescription();
   }
 
-  private void noteStored(int stored, Draft<?, ?> draft) {
-    note(stored, known().refusedDescription(), draft);
+  private void noteStored(int stored, GroupDelta<?, ?> delta) {
+    note(stored, known().refusedDescription(), delta);
   }
 
-  private void note(int stored, int refused, Draft<?, ?> draft) {
+  private void note(int stored, int refused, GroupDelta<?, ?> delta) {
     StreamsInputs after = known().described(stored, refused);
     if (hasPlugin) {
-      write(after, draft);
+      write(after, delta);
     } else {
       inMemory = after;
     }
   }
 
-  private void write(StreamsInputs after, Draft<?, ?> draft) {
+  private void write(StreamsInputs after, GroupDelta<?, ?> delta) {
     if (!after.equals(state.inputs())) {
-      draft.write(new DescriptionNoted(new GroupEpoch(state.epoch(), state.metadataHash(), after)));
+      delta.write(new DescriptionNoted(new GroupEpoch(state.epoch(), state.metadataHash(), after)));
     }
   }
 }

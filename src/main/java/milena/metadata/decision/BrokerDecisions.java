@@ -125,7 +125,8 @@ public record BrokerDecisions(ElectionRules rules) {
       List<Uuid> offlineDirectories) {}
 
   /** The controller's response to a heartbeat. */
-  public record Standing(Outcome outcome, boolean caughtUp, boolean fenced, boolean mayShutDown) {}
+  public record HeartbeatResult(
+      Outcome outcome, boolean caughtUp, boolean fenced, boolean mayShutDown) {}
 
   /**
    * Answers a heartbeat.
@@ -133,18 +134,19 @@ public record BrokerDecisions(ElectionRules rules) {
    * @param appliedByOthers the last event that all other brokers have applied. A stopping broker
    *     waits until they know its partitions' new leaders.
    */
-  public Proposal<Standing> heartbeat(ClusterImage image, Heartbeat beat, long appliedByOthers) {
+  public Proposal<HeartbeatResult> heartbeat(
+      ClusterImage image, Heartbeat beat, long appliedByOthers) {
     BrokerImage broker = image.brokers().get(beat.id());
     if (broker == null || broker.epoch() != beat.epoch()) {
       Errors error = broker == null ? Errors.BROKER_ID_NOT_REGISTERED : Errors.STALE_BROKER_EPOCH;
-      return Proposal.reply(new Standing(Outcome.of(error), false, true, false));
+      return Proposal.reply(new HeartbeatResult(Outcome.of(error), false, true, false));
     }
     boolean caughtUp = beat.appliedSequence() >= broker.epoch();
     MetadataDelta delta = new MetadataDelta(image);
     loseDirectories(delta, broker, beat.offlineDirectories());
     if (beat.wantShutDown()) {
       boolean mayStop = stop(delta, broker, appliedByOthers);
-      return delta.propose(new Standing(Outcome.SUCCESS, caughtUp, mayStop, mayStop));
+      return delta.propose(new HeartbeatResult(Outcome.SUCCESS, caughtUp, mayStop, mayStop));
     }
     boolean shallBeFenced = beat.wantFence() || (broker.fenced() && !caughtUp);
     if (shallBeFenced && !broker.fenced()) {
@@ -153,7 +155,7 @@ public record BrokerDecisions(ElectionRules rules) {
       delta.add(new BrokerStateChanged(beat.id(), beat.epoch(), false, false));
       new PartitionSweep(rules, delta).onBroker(beat.id(), Election::elect);
     }
-    return delta.propose(new Standing(Outcome.SUCCESS, caughtUp, shallBeFenced, false));
+    return delta.propose(new HeartbeatResult(Outcome.SUCCESS, caughtUp, shallBeFenced, false));
   }
 
   /** Moves leaderships away from a stopping broker; true once it may shut down. */

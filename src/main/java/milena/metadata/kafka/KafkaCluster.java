@@ -34,7 +34,7 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
  *
  * <pre>
  *   frame version (1) | type | version     unsigned varints
- *   fields, see {@link Fields}
+ *   fields, see {@link FieldReader}
  * </pre>
  *
  * Records of brokers and controllers are skipped: Milena's nodes register when they start.
@@ -193,7 +193,7 @@ public final class KafkaCluster {
 
   /** The records of a transaction count when it has ended. */
   private void take(ByteBuffer value) {
-    Fields in = new Fields(value.duplicate());
+    FieldReader in = new FieldReader(value.duplicate());
     int frame = in.readUnsignedVarint();
     if (frame != FRAME_VERSION) {
       throw new IllegalArgumentException("Records of frame version " + frame + " are unknown");
@@ -218,14 +218,14 @@ public final class KafkaCluster {
   }
 
   private void apply(ByteBuffer value) {
-    Fields in = new Fields(value);
+    FieldReader in = new FieldReader(value);
     in.readUnsignedVarint(); // the frame's version
     int type = in.readUnsignedVarint();
     int version = in.readUnsignedVarint();
     apply(type, version, in);
   }
 
-  private void apply(int type, int version, Fields in) {
+  private void apply(int type, int version, FieldReader in) {
     boolean isPartition = type == PARTITION || type == PARTITION_CHANGE;
     boolean isBroker = type == REGISTER_BROKER || type == BROKER_CHANGE;
     if (version > (isPartition ? 2 : 0) && !isBroker) {
@@ -269,7 +269,7 @@ public final class KafkaCluster {
     }
   }
 
-  private void config(Fields in) {
+  private void config(FieldReader in) {
     ConfigResource resource =
         new ConfigResource(ConfigResource.Type.forId(in.readByte()), in.readText());
     Map<String, String> settings = configs.computeIfAbsent(resource, each -> new TreeMap<>());

@@ -33,7 +33,7 @@ final class KafkaSecurity {
 
   private record User(String name, ScramMechanism mechanism) {}
 
-  void ruleAdded(Fields in) {
+  void ruleAdded(FieldReader in) {
     rules.put(
         in.readUuid(),
         new AclBinding(
@@ -48,11 +48,11 @@ final class KafkaSecurity {
                 AclPermissionType.fromCode(in.readByte()))));
   }
 
-  void ruleRemoved(Fields in) {
+  void ruleRemoved(FieldReader in) {
     rules.remove(in.readUuid());
   }
 
-  void userSet(Fields in) {
+  void userSet(FieldReader in) {
     User user = user(in);
     byte[] salt = in.readBytes();
     byte[] storedKey = in.readBytes();
@@ -60,11 +60,11 @@ final class KafkaSecurity {
     users.put(user, ScramKeys.of(new ScramCredential(salt, storedKey, serverKey, in.readInt())));
   }
 
-  void userRemoved(Fields in) {
+  void userRemoved(FieldReader in) {
     users.remove(user(in));
   }
 
-  private static User user(Fields in) {
+  private static User user(FieldReader in) {
     String name = in.readText();
     byte mechanism = in.readByte();
     return switch (mechanism) {
@@ -74,7 +74,7 @@ final class KafkaSecurity {
     };
   }
 
-  void quota(Fields in) {
+  void quota(FieldReader in) {
     Map<String, String> entity = new HashMap<>();
     in.readList(
         () -> {
@@ -95,7 +95,7 @@ final class KafkaSecurity {
     }
   }
 
-  void tokenSet(Fields in) {
+  void tokenSet(FieldReader in) {
     String owner = in.readText();
     String requester = in.readText();
     List<String> renewers = in.readList(in::readText);
@@ -106,7 +106,7 @@ final class KafkaSecurity {
     tokens.put(id, new DelegationToken(id, owner, requester, renewers, issuedMs, expiryMs, maxMs));
   }
 
-  void tokenRemoved(Fields in) {
+  void tokenRemoved(FieldReader in) {
     tokens.remove(in.readText());
   }
 

@@ -36,13 +36,13 @@ final class KafkaTopics {
 
   private record Topic(String name, TreeMap<Integer, PartitionImage> partitions) {}
 
-  void created(Fields in) {
+  void created(FieldReader in) {
     String name = in.readText();
     topics.put(in.readUuid(), new Topic(name, new TreeMap<>()));
   }
 
   /** Returns the removed topic's name. */
-  String removed(Fields in) {
+  String removed(FieldReader in) {
     Uuid id = in.readUuid();
     String name = topic(id).name();
     topics.remove(id);
@@ -52,7 +52,7 @@ final class KafkaTopics {
   /**
    * @param version 1 added the directories, 2 the eligible leader replicas
    */
-  void partition(Fields in, int version) {
+  void partition(FieldReader in, int version) {
     int index = in.readInt();
     Topic topic = topic(in.readUuid());
     List<Integer> replicas = in.readInts();
@@ -63,7 +63,7 @@ final class KafkaTopics {
     int leaderEpoch = in.readInt();
     int partitionEpoch = in.readInt();
     List<Uuid> directories = version < 1 ? List.of() : in.readUuids();
-    Map<Integer, Fields> tags = in.readTags();
+    Map<Integer, FieldReader> tags = in.readTags();
     topic
         .partitions()
         .put(
@@ -80,7 +80,7 @@ final class KafkaTopics {
                 new Reassignment(adding, removing)));
   }
 
-  void partitionChanged(Fields in) {
+  void partitionChanged(FieldReader in) {
     int index = in.readInt();
     Topic topic = topic(in.readUuid());
     PartitionImage old = topic.partitions().get(index);
@@ -88,7 +88,7 @@ final class KafkaTopics {
       throw new IllegalArgumentException(
           "%s has no partition %d to change".formatted(topic.name(), index));
     }
-    Map<Integer, Fields> tags = in.readTags();
+    Map<Integer, FieldReader> tags = in.readTags();
     List<Integer> replicas = brokers(tags, REPLICAS, old.replicas());
     List<Uuid> directories =
         tags.containsKey(DIRECTORIES) ? tags.get(DIRECTORIES).readUuids() : null;
@@ -114,7 +114,7 @@ final class KafkaTopics {
   }
 
   /** Eligible leader replicas count no longer: of one topic, or of all if the name is empty. */
-  void eligibleCleared(Fields in) {
+  void eligibleCleared(FieldReader in) {
     String name = in.readText();
     for (Topic topic : topics.values()) {
       if (name.isEmpty() || name.equals(topic.name())) {
@@ -137,13 +137,14 @@ final class KafkaTopics {
   }
 
   private static List<Integer> brokers(
-      Map<Integer, Fields> tags, int tag, List<Integer> otherwise) {
+      Map<Integer, FieldReader> tags, int tag, List<Integer> otherwise) {
     List<Integer> given = tags.containsKey(tag) ? tags.get(tag).readInts() : null;
     return given == null ? otherwise : given;
   }
 
   /** Kafka names the last leader only while the ISR is empty. */
-  private static int lastLeader(Map<Integer, Fields> tags, int tag, int leader, int otherwise) {
+  private static int lastLeader(
+      Map<Integer, FieldReader> tags, int tag, int leader, int otherwise) {
     List<Integer> lastKnown = brokers(tags, tag, List.of());
     if (!lastKnown.isEmpty()) {
       return lastKnown.get(0);

@@ -29,7 +29,7 @@ final class FaultyKind<Q, R, V> extends Coordinators<Q, R, V> {
   }
 
   @Override
-  public Coordinated<Q, R, V> create(String id, int leaderEpoch) {
+  public CoordinatorState<Q, R, V> create(String id, int leaderEpoch) {
     return new Faulty<>(world, id, real.create(id, leaderEpoch));
   }
 
@@ -48,8 +48,8 @@ final class FaultyKind<Q, R, V> extends Coordinators<Q, R, V> {
       }
 
       @Override
-      public Map<String, Coordinated<Q, R, V>> loaded() {
-        Map<String, Coordinated<Q, R, V>> all = new TreeMap<>(loading.loaded());
+      public Map<String, CoordinatorState<Q, R, V>> loaded() {
+        Map<String, CoordinatorState<Q, R, V>> all = new TreeMap<>(loading.loaded());
         all.replaceAll((id, state) -> new Faulty<>(world, id, state));
         return all;
       }
@@ -71,13 +71,13 @@ final class FaultyKind<Q, R, V> extends Coordinators<Q, R, V> {
     return real.topicsDeleted(isDeleted);
   }
 
-  private static final class Faulty<Q, R, V> implements Coordinated<Q, R, V> {
+  private static final class Faulty<Q, R, V> implements CoordinatorState<Q, R, V> {
     private final RuntimeWorld world;
     private final String id;
-    private final Coordinated<Q, R, V> real;
+    private final CoordinatorState<Q, R, V> real;
     private int unwritten;
 
-    Faulty(RuntimeWorld world, String id, Coordinated<Q, R, V> real) {
+    Faulty(RuntimeWorld world, String id, CoordinatorState<Q, R, V> real) {
       this.world = world;
       this.id = id;
       this.real = real;

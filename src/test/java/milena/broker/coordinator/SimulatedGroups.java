@@ -47,7 +47,7 @@ import milena.group.message.GroupResponse.OffsetsFetched.FetchedOffset;
 import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupResponse.Synced;
 import milena.group.message.GroupType;
-import milena.group.modern.Assignment;
+import milena.group.modern.CurrentAssignment;
 import milena.group.modern.ModernEvent.AssignedStored;
 import milena.group.modern.ModernEvent.EpochStored;
 import milena.group.record.GroupRecords;
@@ -89,7 +89,7 @@ final class SimulatedGroups {
 
   // What the log has committed.
   private final Map<String, CommittedOffset> offsets = new HashMap<>();
-  private final Map<String, Assignment<TopicIdPartition>> assignments = new HashMap<>();
+  private final Map<String, CurrentAssignment<TopicIdPartition>> assignments = new HashMap<>();
   private final Map<String, Integer> generations = new HashMap<>();
   private int groupEpoch;
 
@@ -161,7 +161,7 @@ final class SimulatedGroups {
     AssignedStored<TopicIdPartition> stored = (AssignedStored<TopicIdPartition>) event;
     assignments.remove(stored.memberId());
     if (stored.value() != null) {
-      for (Assignment<TopicIdPartition> other : assignments.values()) {
+      for (CurrentAssignment<TopicIdPartition> other : assignments.values()) {
         check(stored.value().held().stream().noneMatch(other::holds), "OneOwner", stored);
       }
       assignments.put(stored.memberId(), stored.value());
@@ -252,7 +252,7 @@ final class SimulatedGroups {
 
     private void onBeat(GroupResponse response) {
       if (response instanceof ConsumerResponse.Heartbeat beat && beat.epoch() > 0) {
-        Assignment<TopicIdPartition> stored = assignments.get(id);
+        CurrentAssignment<TopicIdPartition> stored = assignments.get(id);
         check(stored != null && stored.epoch() >= beat.epoch(), "AnswersAreCommitted", beat);
         epoch = beat.epoch();
         owned = beat.assignment();

@@ -23,7 +23,7 @@ import org.apache.kafka.common.protocol.Errors;
  * The leader of one partition of an internal topic: its replica, with slow followers, refusals and
  * elections, and the shell of the product's own {@link ServedPartition}.
  */
-final class SimulatedLeader<Q, R, V> implements Shell {
+final class SimulatedLeader<Q, R, V> implements CoordinatorEnvironment {
   static final int WRITE_TIMEOUT_MS = 2_000;
 
   private final RuntimeWorld world;
@@ -278,7 +278,7 @@ final class SimulatedLeader<Q, R, V> implements Shell {
   public <A, B, C> void load(
       long end,
       Coordinators.Loading<A, B, C> into,
-      Consumer<Map<String, Coordinated<A, B, C>>> loaded) {
+      Consumer<Map<String, CoordinatorState<A, B, C>>> loaded) {
     try (RecordCursor records = new RecordCursor()) {
       for (int i = 0; i < log.size() && batch(i).baseOffset() < end; i++) {
         PartitionLoader.take(log.get(i).duplicate(), 0, records, into);

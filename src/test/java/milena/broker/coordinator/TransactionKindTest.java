@@ -35,7 +35,7 @@ public class TransactionKindTest extends JUnitSuite {
   private static final Refused CONCURRENT = new Refused(Errors.CONCURRENT_TRANSACTIONS);
 
   private final AtomicLong clockMs = new AtomicLong(1_000);
-  private final Coordinated<TransactionRequest, TransactionResponse, TransactionView> id =
+  private final CoordinatorState<TransactionRequest, TransactionResponse, TransactionView> id =
       new TransactionCoordinators(new VirtualTime(clockMs::get), MAX_WAIT_MS).create("id", 1);
   private int stored;
 

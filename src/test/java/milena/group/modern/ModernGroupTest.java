@@ -18,7 +18,7 @@ import milena.group.message.GroupResponse.Refused;
 import milena.group.message.GroupTopics;
 import milena.group.message.GroupTurn;
 import milena.group.message.GroupType;
-import milena.group.modern.Description.DescribedMember;
+import milena.group.modern.ModernDescription.DescribedMember;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -41,14 +41,14 @@ public class ModernGroupTest extends JUnitSuite {
     }
 
     @Override
-    public boolean mayHaveMissed(Assignment<String> had) {
+    public boolean mayHaveMissed(CurrentAssignment<String> had) {
       return epoch < had.epoch();
     }
   }
 
   private record Told(int epoch, Set<String> topics) implements GroupResponse {}
 
-  private record Shown(Description<Reader, String> description) implements GroupResponse {}
+  private record Shown(ModernDescription<Reader, String> description) implements GroupResponse {}
 
   private static final class TopicGroup extends ModernGroup<Void, Reader, String> {
     private final GroupState<Reader, String> state;
@@ -59,7 +59,7 @@ public class ModernGroupTest extends JUnitSuite {
     }
 
     @Override
-    protected GroupResponse answer(GroupRequest request, Draft<Reader, String> draft) {
+    protected GroupResponse answer(GroupRequest request, GroupDelta<Reader, String> delta) {
       if (!(request instanceof Beat beat)) {
         return Refused.by(type(), request);
       }
@@ -67,7 +67,7 @@ public class ModernGroupTest extends JUnitSuite {
       if (error != Errors.NONE) {
         return new Refused(error);
       }
-      Set<String> news = beat(beat, draft);
+      Set<String> news = beat(beat, delta);
       return new Told(state.assignment(beat.memberId()).epoch(), news);
     }
 
@@ -82,7 +82,8 @@ public class ModernGroupTest extends JUnitSuite {
     }
 
     @Override
-    protected GroupResponse describe(Description<Reader, String> description, GroupTopics topics) {
+    protected GroupResponse describe(
+        ModernDescription<Reader, String> description, GroupTopics topics) {
       return new Shown(description);
     }
   }

@@ -15,8 +15,8 @@ import milena.metadata.Images;
 import milena.metadata.PartitionImage;
 import milena.metadata.PreviousStop;
 import milena.metadata.decision.BrokerDecisions.Heartbeat;
+import milena.metadata.decision.BrokerDecisions.HeartbeatResult;
 import milena.metadata.decision.BrokerDecisions.Registration;
-import milena.metadata.decision.BrokerDecisions.Standing;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.Test;
@@ -52,7 +52,8 @@ public class BrokerDecisionsTest extends JUnitSuite {
   }
 
   private ClusterImage letIn(ClusterImage image, int id) {
-    Proposal<Standing> decision = decisions.heartbeat(image, beat(image, id), Long.MAX_VALUE);
+    Proposal<HeartbeatResult> decision =
+        decisions.heartbeat(image, beat(image, id), Long.MAX_VALUE);
     assertFalse(decision.reply().fenced());
     return Images.after(image, decision);
   }
@@ -166,7 +167,7 @@ public class BrokerDecisionsTest extends JUnitSuite {
   public void aBrokerIsUnfencedOnceItHasAppliedItsRegistration() {
     ClusterImage image = registered(two, candidate(3, 1, Images.directory(3), PreviousStop.CLEAN));
     long epoch = image.brokers().get(3).epoch();
-    Proposal<Standing> early =
+    Proposal<HeartbeatResult> early =
         decisions.heartbeat(
             image, new Heartbeat(3, epoch, epoch - 1, false, false, List.of()), Long.MAX_VALUE);
     assertTrue(early.events().isEmpty());
@@ -190,13 +191,13 @@ public class BrokerDecisionsTest extends JUnitSuite {
   public void aStoppingBrokerWaitsUntilOthersKnowTheNewLeaders() {
     long epoch = two.brokers().get(1).epoch();
     Heartbeat shutDown = new Heartbeat(1, epoch, two.lastSequence(), false, true, List.of());
-    Proposal<Standing> first = decisions.heartbeat(two, shutDown, two.lastSequence());
+    Proposal<HeartbeatResult> first = decisions.heartbeat(two, shutDown, two.lastSequence());
     assertFalse(first.reply().mayShutDown());
     ClusterImage image = Images.after(two, first);
     assertTrue(image.brokers().get(1).stopping());
     assertEquals(2, image.topic("t").partition(0).leader());
     assertFalse(image.topic("t").partition(1).hasLeader());
-    Proposal<Standing> second = decisions.heartbeat(image, shutDown, image.lastSequence());
+    Proposal<HeartbeatResult> second = decisions.heartbeat(image, shutDown, image.lastSequence());
     assertTrue(second.reply().mayShutDown());
     assertTrue(Images.after(image, second).brokers().get(1).fenced());
   }
@@ -226,7 +227,7 @@ public class BrokerDecisionsTest extends JUnitSuite {
   public void theOnlyBrokerStopsAtOnce() {
     ClusterImage one = Images.withTopic(Images.brokers(1), "t", Images.partition(1));
     Heartbeat shutDown = new Heartbeat(1, 101, one.lastSequence(), false, true, List.of());
-    Proposal<Standing> decision = decisions.heartbeat(one, shutDown, Long.MAX_VALUE);
+    Proposal<HeartbeatResult> decision = decisions.heartbeat(one, shutDown, Long.MAX_VALUE);
     assertTrue(decision.reply().mayShutDown());
     assertFalse(Images.after(one, decision).topic("t").partition(0).hasLeader());
   }

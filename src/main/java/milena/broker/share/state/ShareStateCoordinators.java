@@ -3,7 +3,7 @@ package milena.broker.share.state;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
-import milena.broker.coordinator.Coordinated;
+import milena.broker.coordinator.CoordinatorState;
 import milena.broker.coordinator.Coordinators;
 import milena.record.RecordBatch;
 import milena.record.RecordCursor;
@@ -70,7 +70,7 @@ public final class ShareStateCoordinators
     }
 
     @Override
-    public Map<String, Coordinated<ShareStateRequest, ShareStateResponse, ShareStateView>>
+    public Map<String, CoordinatorState<ShareStateRequest, ShareStateResponse, ShareStateView>>
         loaded() {
       return found.values().stream()
           .filter(state -> state.view() != null)

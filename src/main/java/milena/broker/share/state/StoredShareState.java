@@ -2,7 +2,7 @@ package milena.broker.share.state;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import milena.broker.coordinator.Coordinated;
+import milena.broker.coordinator.CoordinatorState;
 import milena.broker.coordinator.Decision;
 import milena.broker.coordinator.Decision.Reply;
 import milena.broker.coordinator.Decision.StoredRecord;
@@ -19,7 +19,7 @@ import milena.share.state.ShareStateResponse;
 
 /** The state of one group and partition, and where it is in {@code __share_group_state}. */
 final class StoredShareState
-    implements Coordinated<ShareStateRequest, ShareStateResponse, ShareStateView> {
+    implements CoordinatorState<ShareStateRequest, ShareStateResponse, ShareStateView> {
   private final SharePartitionKey key;
   private final ShareStateCoordinators kind;
 

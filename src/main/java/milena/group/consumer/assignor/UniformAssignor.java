@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import milena.common.TopicIdPartition;
-import milena.group.consumer.assignor.Pool.Load;
+import milena.group.consumer.assignor.PartitionPool.Load;
 import milena.group.message.GroupTopics;
 import milena.group.message.GroupTopics.GroupTopic;
 
@@ -25,13 +25,13 @@ public final class UniformAssignor implements Assignor {
 
   @Override
   public Map<String, Set<TopicIdPartition>> assign(List<Subscriber> members, GroupTopics topics) {
-    List<Pool> pools = pools(members);
-    pools.sort(Comparator.comparingDouble(Pool::partitionsPerReader).reversed());
-    pools.forEach(Pool::handOut);
+    List<PartitionPool> pools = pools(members);
+    pools.sort(Comparator.comparingDouble(PartitionPool::partitionsPerReader).reversed());
+    pools.forEach(PartitionPool::handOut);
     boolean hasMoved = true;
     for (int round = 0; hasMoved && round < MAX_ROUNDS; round++) {
       hasMoved = false;
-      for (Pool pool : pools) {
+      for (PartitionPool pool : pools) {
         hasMoved |= pool.balance();
       }
     }
@@ -41,7 +41,7 @@ public final class UniformAssignor implements Assignor {
     return target;
   }
 
-  private static List<Pool> pools(List<Subscriber> members) {
+  private static List<PartitionPool> pools(List<Subscriber> members) {
     Map<TopicIdPartition, Load> owners = new HashMap<>();
     Map<GroupTopic, List<Load>> readers = new LinkedHashMap<>();
     for (Subscriber member : members) {
@@ -51,9 +51,9 @@ public final class UniformAssignor implements Assignor {
         readers.computeIfAbsent(topic, t -> new ArrayList<>()).add(load);
       }
     }
-    Map<List<Load>, Pool> pools = new LinkedHashMap<>();
+    Map<List<Load>, PartitionPool> pools = new LinkedHashMap<>();
     readers.forEach(
-        (topic, loads) -> pools.computeIfAbsent(loads, Pool::new).add(topic, owners::get));
+        (topic, loads) -> pools.computeIfAbsent(loads, PartitionPool::new).add(topic, owners::get));
     return new ArrayList<>(pools.values());
   }
 }

@@ -10,7 +10,7 @@ import milena.group.consumer.ConsumerMember;
 import milena.group.consumer.ConsumerResponse;
 import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupType;
-import milena.group.modern.Description.DescribedMember;
+import milena.group.modern.ModernDescription.DescribedMember;
 import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.AuthorizedOperations;

@@ -10,7 +10,7 @@ import milena.broker.group.GroupCoordinators;
 import milena.common.SinceKafka;
 import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupType;
-import milena.group.modern.Description.DescribedMember;
+import milena.group.modern.ModernDescription.DescribedMember;
 import milena.group.streams.StreamsMember;
 import milena.group.streams.StreamsResponse.Described;
 import milena.group.streams.Task;

@@ -8,7 +8,7 @@ import milena.broker.group.GroupCoordinators;
 import milena.common.TopicIdPartition;
 import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupType;
-import milena.group.modern.Description.DescribedMember;
+import milena.group.modern.ModernDescription.DescribedMember;
 import milena.group.sharemembers.ShareMember;
 import milena.group.sharemembers.ShareResponse.Described;
 import milena.kafka.api.Answers;

@@ -15,7 +15,7 @@ import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** What a node says while the controllers have no leader. */
-public class AbsencesTest extends JUnitSuite {
+public class NodeOutagesTest extends JUnitSuite {
 
   @Test
   public void nodesThatOnlyDoNotRespondAreCalledSlow() {
@@ -39,8 +39,8 @@ public class AbsencesTest extends JUnitSuite {
       image = image.applyAll(List.of(new NodePresent(new MemberNode(id, "host", id, id, true))));
     }
     Problems problems = new Problems(1);
-    Absences absences = new Absences(problems, () -> Set.of(1, 2, 3));
-    for (int i = 0; i < Absences.LOOKS_WITHOUT_LEADER; i++) {
+    NodeOutages absences = new NodeOutages(problems, () -> Set.of(1, 2, 3));
+    for (int i = 0; i < NodeOutages.LOOKS_WITHOUT_LEADER; i++) {
       absences.look(image, -1, silent, refusing);
     }
     return problems.all().stream().map(Problem::text).toList();

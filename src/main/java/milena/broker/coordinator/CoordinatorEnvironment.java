@@ -12,7 +12,7 @@ import milena.record.AppendOrigin;
  * ({@link HostedPartition}), and the simulation has its queue of events. Any thread may call it. No
  * method blocks, or runs its callback before it returns.
  */
-interface Shell {
+interface CoordinatorEnvironment {
   /** Monotonic time, for deadlines. */
   long steadyMs();
 
@@ -48,7 +48,7 @@ interface Shell {
   <Q, R, V> void load(
       long endOffset,
       Coordinators.Loading<Q, R, V> into,
-      Consumer<Map<String, Coordinated<Q, R, V>>> loaded);
+      Consumer<Map<String, CoordinatorState<Q, R, V>>> loaded);
 
   /** The partition is closed. If this node still leads it, it must be reloaded. */
   void closed();

@@ -6,7 +6,7 @@ import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup
 import org.apache.kafka.common.protocol.Errors;
 
 /** Describes a group as DescribeGroups shows it. */
-record Description<A>(Membership<A> members, Generation<A> generation, ClassicState state) {
+record ClassicDescription<A>(Membership<A> members, Generation<A> generation, ClassicState state) {
 
   Described describe() {
     return new Described(

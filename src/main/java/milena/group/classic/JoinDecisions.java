@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Decides the JoinGroup requests of new members, which first get an id if their client supports
  * that (KIP-394), of members that rejoin, and of restarted static members (KIP-345).
  */
-record Admission<A>(
+record JoinDecisions<A>(
     ClassicConfig config, Membership<A> members, Generation<A> generation, Rebalance<A> rebalance) {
 
   void join(Join join, A from, GroupTurn<A> turn) {

@@ -16,9 +16,9 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
  * if the record is truncated. Unlike {@link Codec}, it distinguishes a null list from an empty one,
  * since null means "unchanged" in a partition change.
  */
-final class Fields extends ByteBufferAccessor {
+final class FieldReader extends ByteBufferAccessor {
 
-  Fields(ByteBuffer bytes) {
+  FieldReader(ByteBuffer bytes) {
     super(bytes);
   }
 
@@ -63,11 +63,11 @@ final class Fields extends ByteBufferAccessor {
   }
 
   /** The optional fields at the end of a structure, by their tags. */
-  Map<Integer, Fields> readTags() {
-    Map<Integer, Fields> tags = new HashMap<>();
+  Map<Integer, FieldReader> readTags() {
+    Map<Integer, FieldReader> tags = new HashMap<>();
     for (int left = readUnsignedVarint(); left > 0; left--) {
       int tag = readUnsignedVarint();
-      tags.put(tag, new Fields(ByteBuffer.wrap(readArray(readUnsignedVarint()))));
+      tags.put(tag, new FieldReader(ByteBuffer.wrap(readArray(readUnsignedVarint()))));
     }
     return tags;
   }

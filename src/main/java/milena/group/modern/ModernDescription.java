@@ -9,10 +9,10 @@ import java.util.Set;
  * @param state as ListGroups shows it
  * @param members by member id
  */
-public record Description<M, P>(
+public record ModernDescription<M, P>(
     String state, int epoch, int targetEpoch, List<DescribedMember<M, P>> members) {
 
-  public Description {
+  public ModernDescription {
     members = List.copyOf(members);
   }
 
@@ -20,5 +20,5 @@ public record Description<M, P>(
    * @param said what the member has said about itself
    */
   public record DescribedMember<M, P>(
-      String memberId, M said, Assignment<P> assignment, Set<P> target) {}
+      String memberId, M said, CurrentAssignment<P> assignment, Set<P> target) {}
 }

@@ -24,7 +24,7 @@ import org.apache.kafka.common.Uuid;
  * @param <O> the id of a topic or a subtopology
  * @param <P> a partition or a task
  */
-record UnitsFormat<O extends Comparable<O>, P>(
+record AssignmentFormat<O extends Comparable<O>, P>(
     Codec<O> owner,
     Function<P, O> ownerOf,
     ToIntFunction<P> numberOf,
@@ -32,8 +32,8 @@ record UnitsFormat<O extends Comparable<O>, P>(
 
   private static final Codec<List<Integer>> NUMBERS = INT32.list();
 
-  static final UnitsFormat<Uuid, TopicIdPartition> PARTITIONS =
-      new UnitsFormat<>(
+  static final AssignmentFormat<Uuid, TopicIdPartition> PARTITIONS =
+      new AssignmentFormat<>(
           UUID, TopicIdPartition::topicId, TopicIdPartition::partition, TopicIdPartition::new);
 
   /** The units of one owner, and the epochs in which the member got them. */

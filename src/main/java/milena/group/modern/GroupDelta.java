@@ -19,12 +19,12 @@ import milena.group.modern.ModernEvent.TargetStored;
  * Collects the changes of one turn. Each event takes effect at once, so that the next step of the
  * same turn builds on it.
  */
-public final class Draft<M extends ModernMember, P> {
+public final class GroupDelta<M extends ModernMember, P> {
   private final GroupState<M, P> state;
   private final Timers timers;
   private final GroupTurn<?> turn;
 
-  Draft(GroupState<M, P> state, Timers timers, GroupTurn<?> turn) {
+  GroupDelta(GroupState<M, P> state, Timers timers, GroupTurn<?> turn) {
     this.state = state;
     this.timers = timers;
     this.turn = turn;
@@ -69,7 +69,8 @@ public final class Draft<M extends ModernMember, P> {
     Map<P, Integer> kept = new HashMap<>(state.assignment(id).assigned());
     kept.replaceAll((unit, since) -> 0); // its successor commits with any epoch
     int epoch = MemberHeartbeat.LEAVES_FOR_A_WHILE;
-    setAssignment(id, new Assignment<>(epoch, epoch, Assignment.State.STABLE, kept, Map.of()));
+    setAssignment(
+        id, new CurrentAssignment<>(epoch, epoch, CurrentAssignment.State.STABLE, kept, Map.of()));
     timers.stepDone(id);
   }
 
@@ -77,12 +78,12 @@ public final class Draft<M extends ModernMember, P> {
   public void replaceMember(String oldId, String newId) {
     M member = state.member(oldId);
     Set<P> target = state.target(oldId);
-    Assignment<P> had = state.assignment(oldId);
+    CurrentAssignment<P> had = state.assignment(oldId);
     removeMember(oldId);
     write(new MemberStored<>(state.type(), newId, member));
     write(new TargetStored<>(state.type(), newId, target));
     setAssignment(
-        newId, new Assignment<>(0, 0, had.state(), had.assigned(), had.pendingRevocation()));
+        newId, new CurrentAssignment<>(0, 0, had.state(), had.assigned(), had.pendingRevocation()));
   }
 
   /**
@@ -121,7 +122,7 @@ public final class Draft<M extends ModernMember, P> {
     write(new TargetEpochStored(state.type(), new TargetEpoch(state.epoch(), 0)));
   }
 
-  public void setAssignment(String id, Assignment<P> assignment) {
+  public void setAssignment(String id, CurrentAssignment<P> assignment) {
     write(new AssignedStored<>(state.type(), id, assignment));
   }
 }

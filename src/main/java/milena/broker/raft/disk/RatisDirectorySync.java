@@ -14,7 +14,7 @@ import milena.log.disk.LogFiles;
  * Fsyncs Ratis's directories. Ratis fsyncs only file contents, so a power failure could lose a
  * whole new segment with acknowledged entries. Thread-safe.
  */
-public final class RatisNames {
+public final class RatisDirectorySync {
   /** Changes within this time may leave a directory with the same time of modification. */
   private static final long TICK_MS = 2_000;
 
@@ -27,7 +27,7 @@ public final class RatisNames {
   /**
    * @param group Ratis's directory
    */
-  public RatisNames(Path group) {
+  public RatisDirectorySync(Path group) {
     this.directories = List.of(group.resolve("current"), group, group.getParent());
   }
 

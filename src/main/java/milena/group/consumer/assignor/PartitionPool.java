@@ -18,7 +18,7 @@ import milena.group.message.GroupTopics.GroupTopic;
  * Pools the partitions of all topics that have the same subscribers. Any subscriber may get any of
  * these partitions, so the topics are balanced as one.
  */
-final class Pool {
+final class PartitionPool {
 
   /** How many partitions a member has, in all pools. */
   static final class Load {
@@ -37,7 +37,7 @@ final class Pool {
   private final List<TopicIdPartition> unowned = new ArrayList<>();
   private int size;
 
-  Pool(List<Load> readers) {
+  PartitionPool(List<Load> readers) {
     readers.forEach(reader -> held.put(reader, new ArrayDeque<>()));
   }
 

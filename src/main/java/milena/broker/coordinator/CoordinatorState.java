@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
  * @param <R> responses
  * @param <V> the immutable view for other threads
  */
-public interface Coordinated<Q, R, V> {
+public interface CoordinatorState<Q, R, V> {
   /** Decides a request. The decision counts at once for the next one. */
   Decision<R> decide(Q request, CompletableFuture<R> from);
 

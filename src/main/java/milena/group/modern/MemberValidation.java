@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * @param maxSize the most members that the group may have
  */
-public record Admission<M extends ModernMember, P>(GroupState<M, P> state, int maxSize) {
+public record MemberValidation<M extends ModernMember, P>(GroupState<M, P> state, int maxSize) {
 
   /** NONE if the sender is a member as the group knows it, or may become one. */
   public Errors check(MemberHeartbeat<M, P> request) {
@@ -70,7 +70,7 @@ public record Admission<M extends ModernMember, P>(GroupState<M, P> state, int m
     if (!inTransaction && !commit.understandsGroupNotFound() && !member.isClassic()) {
       return Errors.UNSUPPORTED_VERSION; // nor does the client understand the errors below
     }
-    Assignment<P> assignment = state.assignment(commit.memberId());
+    CurrentAssignment<P> assignment = state.assignment(commit.memberId());
     boolean isFine =
         epoch == assignment.epoch()
             || epoch < assignment.epoch()

@@ -10,7 +10,7 @@ import org.apache.kafka.common.message.LeaveGroupResponseData.MemberResponse;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Decides the LeaveGroup requests of members and administrators. */
-record Departures<A>(Membership<A> members, Rebalance<A> rebalance) {
+record LeaveDecisions<A>(Membership<A> members, Rebalance<A> rebalance) {
 
   void leave(Leave leave, A from, GroupTurn<A> turn) {
     boolean anyLeft = false;

@@ -17,7 +17,7 @@ import milena.metadata.ClusterImage;
  * is an active controller, the metadata decides. Without one the metadata can't change, so this
  * node relies on its own observations. Not thread-safe.
  */
-public final class Absences {
+public final class NodeOutages {
   /** Looks in a row without a leader: more than an election takes. */
   static final int LOOKS_WITHOUT_LEADER = 4;
 
@@ -34,7 +34,7 @@ public final class Absences {
   /**
    * @param voters the ids of the controllers, as far as this node knows them
    */
-  public Absences(Problems problems, Supplier<Set<Integer>> voters) {
+  public NodeOutages(Problems problems, Supplier<Set<Integer>> voters) {
     this.problems = problems;
     this.voters = voters;
   }

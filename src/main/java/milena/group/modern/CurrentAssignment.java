@@ -14,7 +14,7 @@ import java.util.Set;
  *     each
  * @param pendingRevocation the ones that the member must still revoke, likewise
  */
-public record Assignment<P>(
+public record CurrentAssignment<P>(
     int epoch,
     int previousEpoch,
     State state,
@@ -31,18 +31,18 @@ public record Assignment<P>(
     UNRELEASED
   }
 
-  public Assignment {
+  public CurrentAssignment {
     assigned = Map.copyOf(assigned);
     pendingRevocation = Map.copyOf(pendingRevocation);
   }
 
-  private static final Assignment<?> NONE =
-      new Assignment<>(0, 0, State.STABLE, Map.of(), Map.of());
+  private static final CurrentAssignment<?> NONE =
+      new CurrentAssignment<>(0, 0, State.STABLE, Map.of(), Map.of());
 
   /** The assignment of a member that has just joined. */
   @SuppressWarnings("unchecked") // it holds nothing of any type
-  public static <P> Assignment<P> none() {
-    return (Assignment<P>) NONE;
+  public static <P> CurrentAssignment<P> none() {
+    return (CurrentAssignment<P>) NONE;
   }
 
   /** Whether the member may still use this. */
