@@ -61,16 +61,20 @@ final class ClassArchive {
         TimeUnit.SECONDS.sleep(LISTED_WITHIN_S);
         makeUnlessAnotherDoes();
       } else if (!Files.exists(file)) {
-        LOG.info("Starts are slower than they could be: no permission to write {}.", file);
+        LOG.info(
+            "Startup is slower without a class-data archive: no permission to write {}.", file);
       } else if (!System.getProperty("java.vm.info").contains("sharing")) {
         Files.delete(file);
         LOG.info(
-            "This start took longer: {} was made for another folder or JVM. The next start"
-                + " replaces it.",
+            "This start took longer: {} was made for another directory or JVM. The next"
+                + " start replaces it.",
             file);
       }
     } catch (IOException e) {
-      LOG.info("Starts are slower than they could be: can't replace {}: {}", file, e.toString());
+      LOG.info(
+          "Startup is slower without a class-data archive: can't replace {}: {}",
+          file,
+          e.toString());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -105,7 +109,7 @@ final class ClassArchive {
       LOG.info("Made {}: from now on, starts take half the time.", file);
     } else {
       LOG.info(
-          "Starts are slower than they could be: can't create {}: {}",
+          "Startup is slower without a class-data archive: can't create {}: {}",
           file,
           said.isEmpty() ? "the JVM doesn't say why" : said.get(said.size() - 1));
     }

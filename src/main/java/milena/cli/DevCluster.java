@@ -23,8 +23,8 @@ import milena.node.LocalTimeouts;
 import milena.threads.Threads;
 
 /**
- * Runs a cluster on this machine with one process for each node, and prints their output behind the
- * node's id. Each node has a folder below the data directory, next to a file with its settings.
+ * Runs a local cluster with one process per node, and prints each node's output prefixed with its
+ * id. Each node has a subdirectory of the data directory, with its settings file.
  */
 final class DevCluster {
   private static final String HOST = "127.0.0.1";
@@ -68,7 +68,9 @@ final class DevCluster {
     this.over = new CountDownLatch(1);
   }
 
-  /** The number of nodes with data in this folder; a single node stores its data directly in it. */
+  /**
+   * The number of nodes with data in this directory; a single node stores its data directly in it.
+   */
   static int nodesIn(Path data) {
     int nodes = 0;
     while (Files.exists(home(data, nodes + 1).resolve(SETTINGS))) {
@@ -217,7 +219,7 @@ final class DevCluster {
           up.countDown();
         }
       }
-      System.out.println(id + " | (ended with " + process.waitFor() + ")");
+      System.out.println(id + " | (exited with " + process.waitFor() + ")");
     } catch (IOException e) {
       System.out.println(id + " | (its output can't be read any more: " + e.getMessage() + ")");
     } catch (InterruptedException e) {

@@ -15,7 +15,7 @@ import milena.node.MilenaNode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Runs a node or a cluster for trying things out. */
+/** Implements {@code milena dev}, which runs a local node or cluster for development. */
 @Command(
     name = "dev",
     description = {
@@ -44,7 +44,7 @@ final class DevCommand implements Callable<Integer> {
       defaultValue = "9092",
       description = {
         "Port for Kafka clients on 127.0.0.1 (default ${DEFAULT-VALUE}).",
-        "More nodes use the following ports, and those 100 above for their controllers."
+        "Further nodes use the following ports. Each controller uses its node's port plus 100."
       })
   private int port;
 
@@ -63,13 +63,13 @@ final class DevCommand implements Callable<Integer> {
 
   @Option(
       names = "--tiered",
-      description = "Tiered storage in a folder beside the data directory, such as ./data-tiered.")
+      description = "Enable tiered storage in a directory next to the data, such as ./data-tiered.")
   private boolean isTiered;
 
   @Option(
       names = "--set",
       paramLabel = "NAME=VALUE",
-      description = "A setting of every node. Repeatable.")
+      description = "A setting for all nodes. Repeatable.")
   private Map<String, String> settings = new LinkedHashMap<>();
 
   @Override
@@ -119,7 +119,7 @@ final class DevCommand implements Callable<Integer> {
     }
     if (present > 0 && present != nodes) {
       throw new CannotStart(
-          "The folder %s holds the data of %s: use --nodes %d, or another folder"
+          "The directory %s holds the data of %s: use --nodes %d, or another directory"
                   .formatted(folder, present == 1 ? "one node" : present + " nodes", present)
               + " with --data.");
     }
@@ -132,11 +132,11 @@ final class DevCommand implements Callable<Integer> {
       return Files.createDirectories(store);
     } catch (IOException e) {
       throw new CannotStart(
-          "The folder " + store + " can't be created: " + FileErrors.reason(e) + ".", e);
+          "The directory " + store + " can't be created: " + FileErrors.reason(e) + ".", e);
     }
   }
 
-  /** The lines that show how records move to the store; none without one. */
+  /** Returns the hints on trying tiered storage, if it is enabled. */
   private List<String> tiering(String at) {
     return isTiered
         ? List.of(
@@ -165,7 +165,7 @@ final class DevCommand implements Callable<Integer> {
             "  or any Kafka client or tool with bootstrap server " + servers + ".",
             ""));
     tiering(at).forEach(System.out::println);
-    System.out.printf("  Ctrl-C stops it; what was written stays in %s.%n%n", data);
+    System.out.printf("  Ctrl-C stops it; the data stays in %s.%n%n", data);
     System.out.flush();
   }
 }

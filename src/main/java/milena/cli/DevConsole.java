@@ -12,8 +12,8 @@ import milena.node.settings.HttpSettings;
 import milena.node.settings.Settings;
 
 /**
- * Where the nodes of {@code milena dev} serve their consoles. Each node takes the port after that
- * of the node before it.
+ * Chooses the console addresses for the nodes of {@code milena dev}. The nodes use consecutive
+ * ports.
  *
  * @param first the first node's address; empty for no console
  * @param isDefault whether the user has named none, so that any other port will do

@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "import",
     description = {
-      "Takes over the log directories of a node of Apache Kafka 4 that was stopped cleanly.",
+      "Imports the log directories of a cleanly stopped Apache Kafka 4 node, in place.",
       "Kafka can't open them afterwards: copy them first, or take a snapshot of the disk."
     },
     mixinStandardHelpOptions = true,
@@ -33,7 +33,7 @@ final class ImportCommand implements Callable<Integer> {
       names = "--config",
       paramLabel = "FILE",
       required = true,
-      description = "Kafka's server.properties, with which Milena will start, too.")
+      description = "Kafka's server.properties. Start Milena with the same file afterwards.")
   private Path file;
 
   @Option(
@@ -45,8 +45,8 @@ final class ImportCommand implements Callable<Integer> {
   @Option(
       names = "--check",
       description = {
-        "Changes nothing: says what is there, and what Milena can't take over.",
-        "Exit code 1 if that prevents the import."
+        "Only report the contents, and anything that Milena can't import.",
+        "Exit code 1 if the import is not possible."
       })
   private boolean check;
 
@@ -67,7 +67,7 @@ final class ImportCommand implements Callable<Integer> {
       }
       data.obstacles().forEach(each -> out.println("error: " + each));
       boolean good = data.obstacles().isEmpty();
-      out.println(good ? "Milena can take this node over." : "Milena can't take this node over.");
+      out.println(good ? "Milena can import this node." : "Milena can't import this node.");
       return good ? 0 : 1;
     }
   }

@@ -4,8 +4,8 @@ import java.util.Optional;
 import milena.node.CannotStart;
 
 /**
- * The main class of {@code bin/milena}. A plain {@code start} doesn't use picocli, because loading
- * its classes takes a tenth of the start. {@link Main} runs everything else.
+ * Provides the entry point of {@code bin/milena}. A plain {@code start} doesn't use picocli,
+ * because loading its classes takes a tenth of the start. {@link Main} runs everything else.
  */
 public final class Launch {
   private Launch() {}

@@ -30,7 +30,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** The command line {@code milena}, parsed by picocli. */
+/** Parses the {@code milena} command line with picocli and runs the subcommand. */
 @Command(
     name = "milena",
     description = "Apache Kafka rebuilt on Akka actors: nodes, and tools for any Kafka cluster.",
@@ -130,7 +130,7 @@ final class Main implements Runnable {
   @Command(
       name = "completion",
       description = {
-        "Prints a script with which bash or zsh completes commands and options.",
+        "Prints a completion script for bash or zsh.",
         "Put 'source <(milena completion)' into ~/.bashrc."
       },
       mixinStandardHelpOptions = true)

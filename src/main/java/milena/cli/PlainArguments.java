@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The options of {@code start}, read without picocli, whose reflection takes a tenth of a node's
- * start. Anything unusual (help, mistakes) is left to picocli.
+ * Parses the options of {@code start} without picocli, whose reflection costs a tenth of a node's
+ * startup time. Help requests and usage errors are left to picocli.
  *
  * @param file the last value of {@code --config}
  * @param settings the values of {@code --set}

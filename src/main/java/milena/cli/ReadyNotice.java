@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells systemd that the node serves, if it runs as a service of {@code Type=notify}. Java has no
- * datagrams on Unix sockets. Netty has them on x86-64 and arm64; elsewhere, systemd's own program
- * sends the notice.
+ * Notifies systemd that the node is ready, if it runs as a service of {@code Type=notify}. The JDK
+ * can't send datagrams on Unix sockets. Netty can on x86-64 and arm64; other platforms use {@code
+ * systemd-notify}.
  */
 final class ReadyNotice {
   private static final Logger LOG = LoggerFactory.getLogger(ReadyNotice.class);
@@ -42,7 +42,7 @@ final class ReadyNotice {
         runSystemdNotify(socket);
       }
     } catch (Exception | LinkageError e) {
-      LOG.warn("Can't tell systemd that the node serves: {}", e.toString());
+      LOG.warn("Can't notify systemd that the node is ready: {}", e.toString());
     }
   }
 

@@ -24,14 +24,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Makes a new cluster from a backup or a tiered store. */
+/** Creates a new cluster from a backup or from remote storage. */
 @Command(
     name = "restore",
     description = {
-      "Makes a new cluster from a backup, or from the tiered store of a lost cluster.",
-      "It writes into the empty log directories of a node that is not running.",
-      "Offsets and ids are those of the old cluster, which can't use the store again.",
-      "If the old cluster seems to be running, the command asks first."
+      "Creates a new cluster from a backup, or from the remote storage of a lost cluster.",
+      "The node must be stopped, and its log directories must be empty.",
+      "Offsets and ids are preserved. The old cluster can no longer use the remote storage.",
+      "If the old cluster seems to be running, the command asks for confirmation."
     },
     mixinStandardHelpOptions = true,
     footer = {
@@ -43,13 +43,14 @@ import picocli.CommandLine.Spec;
 final class RestoreCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "SOURCE",
-      description = "The backup, or the node's milena.tier.store: a folder or s3://BUCKET/PREFIX.")
+      description =
+          "The backup, or the node's milena.tier.store: a directory or s3://BUCKET/PREFIX.")
   private String source;
 
   @Option(
       names = "--cluster",
       paramLabel = "ID",
-      description = "The cluster to restore, if the store has several.")
+      description = "The cluster to restore, if the remote storage holds several.")
   private Optional<String> cluster = Optional.empty();
 
   @Option(
@@ -77,7 +78,7 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--keep-expired",
-      description = "Give unlimited retention to topics whose records would expire at the start.")
+      description = "Give unlimited retention to topics whose records would expire at startup.")
   private boolean keepsExpired;
 
   @Option(
@@ -122,8 +123,10 @@ final class RestoreCommand implements Callable<Integer> {
     if (isBackup && TieredTopics.first(Restore.image(folder)).isPresent()) {
       out.println(
           TieredTopics.first(image).isPresent()
-              ? "The tiered topics are copied anew. Their store must not be the old cluster's."
-              : "This node has no store, so no topic is tiered any more: all records stay on disk.");
+              ? "Tiered topics will be uploaded again. Don't use the old cluster's remote"
+                  + " storage."
+              : "This node has no remote storage, so no topic is tiered any more: all"
+                  + " records stay on disk.");
     }
     return 0;
   }

@@ -20,8 +20,8 @@ import picocli.CommandLine.Spec;
     name = "start",
     description = {
       "Runs a node. SIGTERM or Ctrl-C stops it cleanly.",
-      "Without --config it reads config/server.properties, next to the folder bin.",
-      "What the file leaves open comes from application.conf."
+      "Without --config, it reads config/server.properties in the installation directory.",
+      "Settings that the file omits come from application.conf."
     },
     mixinStandardHelpOptions = true)
 final class StartCommand implements Callable<Integer> {
@@ -42,7 +42,7 @@ final class StartCommand implements Callable<Integer> {
   @Option(
       names = "--check",
       description = {
-        "Only checks the settings: lists errors and settings without effect.",
+        "Only validate the settings: list errors and settings that have no effect.",
         "Exit code 1 if a node can't start with them."
       })
   private boolean check;

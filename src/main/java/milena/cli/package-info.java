@@ -1,2 +1,5 @@
-/** The command line: runs nodes in a process of their own. */
+/**
+ * Contains the entry point of the command line, and the commands that start, import and restore
+ * nodes.
+ */
 package milena.cli;

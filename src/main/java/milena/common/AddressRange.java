@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * A range of IP addresses, written as {@code 10.0.0.0/8} or {@code 2001:db8::/32} (KIP-1276). An
- * IPv4 range has no IPv6 address, and the other way round. No method looks up a name.
+ * Represents a CIDR range such as {@code 10.0.0.0/8} or {@code 2001:db8::/32} (KIP-1276). An IPv4
+ * range contains no IPv6 address, and vice versa. No method does a DNS lookup.
  *
  * @param prefix the leading bits that all its addresses have
  * @param addressBits 32 or 128
@@ -21,7 +21,7 @@ public record AddressRange(BigInteger prefix, int prefixBits, int addressBits) {
   private static final Pattern IPV6 = Pattern.compile("[\\p{XDigit}:][\\p{XDigit}:.]{1,44}");
   private static final Pattern BITS = Pattern.compile("\\d{1,3}");
 
-  /** Whether the host of an access rule is meant as a range. It may still be malformed. */
+  /** Whether the host of an ACL is meant as a range. It may still be malformed. */
   public static boolean isMeant(String host) {
     return host.contains("/");
   }

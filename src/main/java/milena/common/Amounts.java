@@ -3,13 +3,13 @@ package milena.common;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Sizes and times as people read them: {@code 5.1 MB}, {@code 4 min}. */
+/** Formats sizes and durations for people: {@code 5.1 MB}, {@code 4 min}. */
 public final class Amounts {
   private static final String[] BYTES = {"B", "kB", "MB", "GB", "TB"};
 
   private Amounts() {}
 
-  /** In the largest unit that fits, each 1,000 times the last. */
+  /** Formats a size in the largest decimal unit that fits. */
   public static String bytes(double bytes) {
     int unit = 0;
     while (bytes >= 1000 && unit < BYTES.length - 1) {
@@ -19,7 +19,7 @@ public final class Amounts {
     return String.format(Locale.ROOT, unit == 0 ? "%.0f %s" : "%.1f %s", bytes, BYTES[unit]);
   }
 
-  /** In the largest unit of which there are at least two. */
+  /** Formats a duration in the largest unit of which there are at least two. */
   public static String time(long ms) {
     Duration time = Duration.ofMillis(ms);
     if (time.toDays() >= 2) {

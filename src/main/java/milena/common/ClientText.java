@@ -1,8 +1,6 @@
 package milena.common;
 
-/**
- * Text that a client chose: how long a name may be, and how it stays text in logs and terminals.
- */
+/** Limits the length of client-supplied names, and escapes them for logs and terminals. */
 public final class ClientText {
   /**
    * The longest name that a client can give to anything. Frameworks make names of a thousand

@@ -19,8 +19,8 @@ import org.apache.kafka.common.protocol.Writable;
 
 /**
  * Writes and reads values of one type in the encodings of Kafka's records. Strings, lists and
- * structures are compact and have tags where the record's version is flexible (KIP-482).
- * Thread-safe.
+ * structures are compact and have tags where the record's version is flexible (KIP-482). It is
+ * thread-safe.
  */
 public final class Codec<T> {
   public static final Codec<Byte> INT8 = fixed(Writable::writeByte, Readable::readByte);

@@ -8,7 +8,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A value of {@code cordoned.log.dirs} (KIP-1066): the log directories that get no new replicas.
+ * Holds a value of {@code cordoned.log.dirs} (KIP-1066): the log directories that get no new
+ * replicas.
  *
  * @param base the broker's working directory, against which relative entries are resolved
  */

@@ -6,7 +6,7 @@ import java.util.Locale;
 import org.apache.kafka.common.config.ConfigDef.Validator;
 import org.apache.kafka.common.config.ConfigException;
 
-/** Where a share group begins in a partition that it never used. */
+/** Describes where a share group starts in a partition for which it has no state. */
 public sealed interface FirstOffset {
   enum Edge implements FirstOffset {
     EARLIEST,

@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
 
-/** Tells which kafka-clients is on the class path. */
+/** Detects the version of kafka-clients on the class path. */
 public final class KafkaLibrary {
   /** The version where the library doesn't name it, as in a jar with all classes. */
   public static final String UNKNOWN = "unknown";

@@ -17,7 +17,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 /**
  * Calls the methods whose names or types differ between kafka-clients 4.3 and 4.4. A compiled call
  * would link with only one of them, so these are found by name when the class is first used.
- * Neither a start nor an uncompressed batch comes here.
+ * Startup and uncompressed batches don't need this class.
  */
 public final class LibraryBridge {
   // Kafka 4.4 has moved BufferSupplier and ByteBufferOutputStream, which the codecs take.

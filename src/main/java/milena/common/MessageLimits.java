@@ -1,13 +1,13 @@
 package milena.common;
 
 /**
- * The most that Kafka reads in any request or answer from 4.4 on. A node keeps to them with older
- * versions of kafka-clients, too.
+ * Defines the limits that Kafka 4.4 and later enforce when parsing a request or response. A node
+ * also observes them with older versions of kafka-clients.
  */
 public final class MessageLimits {
   public static final int LIST_ENTRIES_MAX = 1_000_000;
 
-  /** Of one structure. */
+  /** The maximum number of tagged fields in one structure. */
   public static final int TAGGED_FIELDS_MAX = 10_000;
 
   private MessageLimits() {}

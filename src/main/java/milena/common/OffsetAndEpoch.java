@@ -1,4 +1,4 @@
 package milena.common;
 
-/** An offset and the leader epoch in which it was (or would be) written; epoch -1 when unknown. */
+/** Pairs an offset with the leader epoch in which it was or would be written, or -1 if unknown. */
 public record OffsetAndEpoch(long offset, int leaderEpoch) {}

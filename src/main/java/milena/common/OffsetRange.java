@@ -1,6 +1,6 @@
 package milena.common;
 
-/** The offsets {@code from} (inclusive) {@code to} (exclusive). */
+/** Represents the offsets from {@code from} (inclusive) to {@code to} (exclusive). */
 public record OffsetRange(long from, long to) {
   public long count() {
     return to - from;

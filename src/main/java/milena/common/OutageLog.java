@@ -4,7 +4,7 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 
 /**
- * Logs that a node is down or doesn't respond. That is a warning, unless a test has ordered it.
+ * Logs that a node is down or unresponsive: as a warning, unless a test caused the outage.
  *
  * @param isOrdered whether a test is causing an outage in this cluster; must not block
  */

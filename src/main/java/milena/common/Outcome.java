@@ -3,9 +3,7 @@ package milena.common;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 
-/**
- * The result of a request or of one item: Kafka's error code, and a message for the client or null.
- */
+/** Holds the result of a request or of one item: a Kafka error code and an optional message. */
 public record Outcome(short errorCode, String message) {
 
   public static final Outcome SUCCESS = new Outcome(Errors.NONE.code(), null);

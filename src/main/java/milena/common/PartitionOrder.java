@@ -3,7 +3,7 @@ package milena.common;
 import java.util.Comparator;
 import org.apache.kafka.common.TopicPartition;
 
-/** The order in which people read lists of partitions. */
+/** Sorts partitions for display. */
 public final class PartitionOrder {
 
   /** By topic, then by number. */

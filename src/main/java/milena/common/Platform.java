@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
 /**
- * What differs between operating systems for a node. Only Linux has been run; tests {@link
+ * Encapsulates the differences between operating systems. Only Linux has been run; tests {@link
  * #simulate} the others.
  *
  * <p>Windows lets a process rename and delete a file that it has opened with NIO, as Milena and

@@ -13,7 +13,7 @@ public final class PortErrors {
       return "unknown host";
     }
     if (message.contains("already in use")) {
-      return "another program uses this port. End it, or choose another port";
+      return "another process uses this port. Stop it, or choose another port";
     }
     if (message.contains("assign requested address")) {
       return "this machine has no such address";

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Something that an operator should mend.
+ * Describes a condition that an operator should fix.
  *
  * @param node the id of the node that has it; {@link #CLUSTER} if it is no single node's
  * @param text says what is wrong and what to do, in one line that reads the same on any node
@@ -69,7 +69,7 @@ public record Problem(Kind kind, int node, String text) {
     return new Problem(
         Kind.NODE_DOWN,
         node,
-        "%s %d is down or unreachable. See its log and start it, or remove it if it is gone for good."
+        "%s %d is down or unreachable. See its log and start it, or remove it if it is permanently lost."
             .formatted(isBroker ? "Broker" : "Controller", node));
   }
 

@@ -12,12 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's board of present problems: its own, and those that other nodes have told it. It logs
- * when one begins and when it ends, so callers may report the same again and again. Thread-safe;
- * reading takes no lock.
+ * Holds a node's active problems and those that other nodes have reported to it. A problem is
+ * logged only when it appears and when it clears, so callers may report it repeatedly. The class is
+ * thread-safe, and reads take no lock.
  */
 public final class Problems {
-  /** Of each node. A further problem replaces a less grave one, or else is dropped. */
+  /** The limit per node. A further problem replaces a less severe one, or is dropped. */
   static final int MAX = 100;
 
   private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
@@ -142,7 +142,7 @@ public final class Problems {
     listener = ownProblems;
   }
 
-  /** What this node has found itself, the oldest first. */
+  /** Returns the problems that this node detected itself, oldest first. */
   public synchronized List<Problem> own() {
     return List.copyOf(own.values());
   }

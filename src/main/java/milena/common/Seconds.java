@@ -3,7 +3,7 @@ package milena.common;
 import java.math.BigDecimal;
 import java.time.Duration;
 
-/** Durations as log lines show them: {@code 3 s}, {@code 1.5 s}. */
+/** Formats durations for log lines: {@code 3 s}, {@code 1.5 s}. */
 public final class Seconds {
   private Seconds() {}
 

@@ -4,7 +4,7 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Target;
 
 /**
- * Marks code that names something which Kafka's oldest supported libraries lack. A program that
+ * Marks code that uses an API that Kafka's oldest supported libraries lack. An application that
  * embeds Milena may have chosen those, so callers must make sure that the code doesn't run then.
  * Usually only a request of a newer version or API leads to it.
  *

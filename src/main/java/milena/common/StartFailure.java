@@ -1,8 +1,8 @@
 package milena.common;
 
 /**
- * A part of a node can't start. The message tells an operator in one line why and what to do.
- * Programs get it as the subclass {@code milena.node.CannotStart}, which the parts can't see.
+ * Signals that a part of a node can't start, with a one-line reason and remedy. Applications
+ * receive the subclass {@code milena.node.CannotStart}, which lower layers can't import.
  */
 public class StartFailure extends RuntimeException {
   public StartFailure(String message) {

@@ -3,9 +3,8 @@ package milena.common;
 import java.nio.ByteBuffer;
 
 /**
- * Signed numbers of variable length, as in Kafka's records: zigzag-encoded, seven bits a byte, the
- * lowest first. An int has the same bytes as the equal long. Reads and writes move the buffer's
- * position.
+ * Reads and writes the zigzag-encoded varints of Kafka's record format. An int has the same bytes
+ * as the equal long. Reads and writes move the buffer's position.
  */
 public final class Varints {
   private Varints() {}

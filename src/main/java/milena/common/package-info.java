@@ -1,2 +1,2 @@
-/** Values and settings that all packages share. */
+/** Contains the value types and small mechanisms that all packages share. */
 package milena.common;

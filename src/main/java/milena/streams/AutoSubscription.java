@@ -2,7 +2,7 @@ package milena.streams;
 
 import akka.actor.ActorRef;
 
-/** A subscription whose partitions the consumer group from {@code withGroupId} assigns. */
+/** Subscribes to topics whose partitions the consumer group from {@code withGroupId} assigns. */
 public sealed interface AutoSubscription extends Subscription
     permits Subscription.AutoSubscription {
 

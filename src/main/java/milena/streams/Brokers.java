@@ -12,10 +12,10 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * The brokers of a cluster, for use by streams. {@link #connect} reaches Milena or Apache Kafka as
- * an ordinary client. {@code MilenaNode.brokers()} returns those of a node in this JVM, {@link
- * MilenaClient} those of a cluster that this program joins. Thread-safe; any number of streams may
- * share it.
+ * Gives streams access to the brokers of a cluster. {@link #connect} reaches Milena or Apache Kafka
+ * as an ordinary client. {@code MilenaNode.brokers()} returns those of a node in this JVM, {@link
+ * MilenaClient} those of a cluster that this application joins. It is thread-safe; any number of
+ * streams may share it.
  */
 public final class Brokers implements AutoCloseable {
   private final BrokerLink link;

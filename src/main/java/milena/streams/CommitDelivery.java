@@ -1,6 +1,6 @@
 package milena.streams;
 
-/** Whether a committer waits for the results of its commits. */
+/** Selects whether a committer waits for the results of its commits. */
 public enum CommitDelivery {
   /** A batch is emitted when it is committed, and slow commits backpressure the stream. */
   WaitForAck,

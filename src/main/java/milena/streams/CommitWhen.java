@@ -1,6 +1,6 @@
 package milena.streams;
 
-/** When a committer adds an offset to its batch. */
+/** Selects when a committer adds an offset to its batch. */
 public enum CommitWhen {
   /** At once. */
   OffsetFirstObserved,

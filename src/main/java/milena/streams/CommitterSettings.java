@@ -8,8 +8,8 @@ import java.util.Objects;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * Settings for committing offsets in batches. A batch is committed when it is full or its time is
- * over.
+ * Configures how offsets are committed in batches. A batch is committed when it is full or its
+ * interval has elapsed.
  *
  * @param maxBatch maximum number of offsets in a batch
  * @param maxInterval maximum time before a batch is committed

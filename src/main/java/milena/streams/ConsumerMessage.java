@@ -14,7 +14,7 @@ import milena.streams.core.Position;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
-/** The elements of committable sources, which committers accept. */
+/** Defines the elements of committable sources, which committers accept. */
 public final class ConsumerMessage {
   private ConsumerMessage() {}
 

@@ -5,7 +5,7 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** A message to the actor of {@link AutoSubscription#withRebalanceListener}. */
+/** Notifies the actor of {@link AutoSubscription#withRebalanceListener} of a rebalance. */
 public sealed interface ConsumerRebalanceEvent extends NoSerializationVerificationNeeded
     permits TopicPartitionsAssigned, TopicPartitionsRevoked {
 

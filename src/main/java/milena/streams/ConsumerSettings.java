@@ -25,8 +25,8 @@ import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.DurationConverters;
 
 /**
- * Settings of a source. Immutable. Properties have Kafka's names, defaults and units. Those that
- * only concern connections have no effect inside the cluster.
+ * Holds the immutable settings of a source. Properties have Kafka's names, defaults and units.
+ * Connection properties have no effect inside the cluster.
  *
  * <p>A source buffers up to twice {@code max.partition.fetch.bytes} (1 MiB) for each partition: one
  * chunk is delivered while the next is fetched.
@@ -39,7 +39,7 @@ public final class ConsumerSettings<K, V> {
   private final Deserializer<V> valueDeserializer;
   private final Values<K, V> values;
 
-  /** What the {@code with} methods change, in a copy. */
+  /** The mutable values, which each {@code with} method copies before changing them. */
   private static final class Values<K, V> {
     Brokers brokers;
     Map<String, String> properties = Map.of();
@@ -254,7 +254,7 @@ public final class ConsumerSettings<K, V> {
     return withCloseTimeout(DurationConverters.toJava(time));
   }
 
-  /** Sets the time limit of a commit. */
+  /** Sets the timeout of a commit. */
   public ConsumerSettings<K, V> withCommitTimeout(Duration time) {
     return with(ConsumerTiming.COMMIT, time);
   }
@@ -281,7 +281,7 @@ public final class ConsumerSettings<K, V> {
     return withCommitRefreshInterval(DurationConverters.toJava(time));
   }
 
-  /** Sets the time limit of a connection check, and of a request of {@code MetadataClient}. */
+  /** Sets the timeout of a connection check, and of a request of {@code MetadataClient}. */
   public ConsumerSettings<K, V> withMetadataRequestTimeout(Duration time) {
     return with(ConsumerTiming.METADATA, time);
   }

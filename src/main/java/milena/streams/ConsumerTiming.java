@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** The durations in {@link ConsumerSettings}, with their HOCON names and defaults. */
+/** Lists the durations in {@link ConsumerSettings}, with their HOCON names and defaults. */
 enum ConsumerTiming {
   STOP("stop-timeout", 30),
   CLOSE("close-timeout", 20),

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import milena.common.Backoff;
 import org.apache.kafka.common.config.ConfigException;
 
-/** How a {@code Processor} retries a failed record, and where the record goes then. Immutable. */
+/** Configures a {@code Processor}'s retries and dead-letter topic. Instances are immutable. */
 public final class DeadLetterSettings {
   private final ProducerSettings<byte[], byte[]> producerSettings;
   private final String topic;

@@ -1,5 +1,5 @@
 package milena.streams;
 
-/** A subscription that names its partitions. Its source doesn't join a consumer group. */
+/** Assigns specific partitions to a source, which then doesn't join a consumer group. */
 public sealed interface ManualSubscription extends Subscription
     permits Subscription.ManualSubscription {}

@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Joins the brokers' actor cluster with the role {@code client}, so that this program's streams can
- * talk to the brokers' actors. A client hosts no data and doesn't vote.
+ * Joins the brokers' actor cluster with the role {@code client}, so that this application's streams
+ * can talk to the brokers' actors. A client hosts no data and doesn't vote.
  *
  * <pre>{@code
  * try (MilenaClient client = MilenaClient.join("10.0.0.1:9093,10.0.0.2:9093,10.0.0.3:9093")) {
@@ -181,8 +181,8 @@ public final class MilenaClient implements AutoCloseable {
     }
 
     /**
-     * Sets the host name under which the brokers reach this program; by default 127.0.0.1 or this
-     * machine's name.
+     * Sets the host name under which the brokers reach this application; by default 127.0.0.1 or
+     * this machine's name.
      */
     public Builder host(String name) {
       this.host = name;
@@ -197,17 +197,18 @@ public final class MilenaClient implements AutoCloseable {
 
     /**
      * Encrypts the connections, which is needed if the controllers' listener uses TLS. The nodes
-     * accept this program if their {@code super.users} names the subject of its certificate.
+     * accept this application if their {@code super.users} names the subject of its certificate.
      *
-     * @param settings Kafka's {@code ssl.*} settings of this program's certificate and the trusted
-     *     ones. Nodes that are no controllers are known by {@code super.users}, as among nodes.
+     * @param settings Kafka's {@code ssl.*} settings of this application's certificate and the
+     *     trusted ones. Nodes that are no controllers are known by {@code super.users}, as among
+     *     nodes.
      */
     public Builder tls(Map<String, String> settings) {
       this.tls = Map.copyOf(settings);
       return this;
     }
 
-    /** Sets the time limit for joining. */
+    /** Sets the timeout for joining. */
     public Builder timeout(Duration patience) {
       this.timeout = patience;
       return this;

@@ -3,7 +3,7 @@ package milena.streams;
 import java.time.Duration;
 import org.apache.kafka.common.config.ConfigException;
 
-/** The limits of {@code Processor.parallelByKey}. Immutable. */
+/** Configures the limits of {@code Processor.parallelByKey}. Instances are immutable. */
 public final class ParallelSettings {
   private final int parallelism;
   private final int maxWindow;

@@ -6,7 +6,7 @@ import java.util.List;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 
-/** Inputs and results of producing flows. */
+/** Defines the inputs and results of producer flows. */
 public final class ProducerMessage {
   private ProducerMessage() {}
 

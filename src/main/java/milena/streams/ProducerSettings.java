@@ -17,8 +17,8 @@ import org.apache.kafka.common.serialization.Serializer;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * Settings of a sink. Immutable. Properties have Kafka's names, defaults and units. All of them are
- * passed to the {@code configure} methods of the plugins that properties name.
+ * Holds the immutable settings of a sink. Properties have Kafka's names, defaults and units. All of
+ * them are passed to the {@code configure} methods of the plugins that properties name.
  *
  * <p>Three defaults differ from Kafka's. {@code linger.ms} is 0, not 5: records gather while the
  * previous batch is sent, so that batches grow under load and single records don't wait. {@code

@@ -4,9 +4,9 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The methods of a {@code PartitionAssignmentHandler}. They are called one at a time and may block:
- * the source emits nothing and the rebalance waits, for at most {@code max.poll.interval.ms}. An
- * exception fails the source.
+ * Declares the callbacks of a {@code PartitionAssignmentHandler}. They are called one at a time and
+ * may block: the source emits nothing and the rebalance waits, for at most {@code
+ * max.poll.interval.ms}. An exception fails the source.
  */
 public interface RebalanceHandler {
   /**

@@ -8,8 +8,8 @@ import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What a {@code PartitionAssignmentHandler} may do with its source during a call. The methods are
- * those of Kafka's consumer. They block, and throw Kafka's {@code TimeoutException} after the
+ * Gives a {@code PartitionAssignmentHandler} access to its source during a callback. The methods
+ * are those of Kafka's consumer. They block, and throw Kafka's {@code TimeoutException} after the
  * settings' {@code partition-handler-warning}.
  */
 public interface RestrictedConsumer {

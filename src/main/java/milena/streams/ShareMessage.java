@@ -4,8 +4,8 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
- * A record that a share group has locked for this stream. Acknowledge it once, from any thread;
- * further calls return the result of the first.
+ * Carries a record that this stream has acquired from a share group. Acknowledge it once, from any
+ * thread; further calls return the result of the first.
  *
  * <p>The result is true when the broker has stored the acknowledgement. It is false if the lock was
  * lost or the outcome is unknown, as after a leader change: the record may then be delivered again.

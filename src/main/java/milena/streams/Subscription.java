@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 
-/** The topics or partitions that a source reads; see {@link Subscriptions}. */
+/** Describes the topics or partitions that a source reads; see {@link Subscriptions}. */
 public sealed interface Subscription
     permits milena.streams.AutoSubscription, milena.streams.ManualSubscription {
 

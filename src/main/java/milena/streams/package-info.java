@@ -1,8 +1,8 @@
 /**
- * Settings, subscriptions and messages of Akka Streams. The sources and sinks are in {@code
- * milena.streams.javadsl}.
+ * Defines the settings, subscriptions and messages for Akka Streams. The sources and sinks are in
+ * {@code milena.streams.javadsl}.
  *
- * <p>Names and types follow Alpakka Kafka, so that a program only changes its imports: {@code
+ * <p>Names and types follow Alpakka Kafka, so that an application only changes its imports: {@code
  * akka.kafka} becomes {@code milena.streams}, and settings may also be created from {@link
  * milena.streams.Brokers}.
  *

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * For internal use: how clients connect to a test's brokers.
+ * Describes how clients connect to a test's brokers. It is not public API.
  *
  * @param ports one for each broker, or only that of the first broker; 0 for a free port
  * @param users the passwords for SASL by user name, in the order in which they were added

@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What a test's brokers hold, for assertions. It needs no client and no login, and no fault meets
- * it. A wait that runs out throws an {@link AssertionError} that says what it saw last.
- * Thread-safe.
+ * Reads a test cluster's records, groups and transactions for assertions. It needs no client or
+ * credentials, and injected faults don't affect it. A wait that times out throws an {@link
+ * AssertionError} with the last observed state. It is thread-safe.
  */
 public interface Contents {
-  /** How long a call waits unless it is told. */
+  /** The default timeout. */
   Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** How a transaction has ended. */

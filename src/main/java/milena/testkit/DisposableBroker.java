@@ -9,8 +9,8 @@ import milena.node.MilenaNode;
 import milena.streams.Brokers;
 
 /**
- * A broker on a free port. Its temporary directory is deleted when it is closed. The JUnit rule and
- * extension use it; so can any other test framework.
+ * Runs a temporary broker on a free port. Its temporary directory is deleted when it is closed. The
+ * JUnit rule and extension use it; so can any other test framework.
  *
  * <pre>{@code
  * try (DisposableBroker broker = DisposableBroker.with().topic("orders", 3).start()) {

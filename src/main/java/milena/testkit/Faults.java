@@ -3,17 +3,17 @@ package milena.testkit;
 import java.time.Duration;
 
 /**
- * Makes a test's brokers fail on purpose. A fault is in force when its call returns, on all nodes,
- * also on those that start later. It meets the requests of Kafka's clients; replication, streams
- * inside the JVM and {@link Contents} go on. Thread-safe.
+ * Injects faults into a test's brokers. A fault is active when its call returns, on all nodes, also
+ * on those that start later. It affects the requests of Kafka's clients; replication, streams
+ * inside the JVM and {@link Contents} continue. It is thread-safe.
  *
  * <p>An API is named as Kafka names it, in any case: {@code "Produce"}, {@code "OffsetCommit"} or
- * {@code "OFFSET_COMMIT"}. A mistake, such as an unknown error, API, topic, group or id, is an
- * {@link IllegalArgumentException}.
+ * {@code "OFFSET_COMMIT"}. An invalid argument, such as an unknown error, API, topic, group or id,
+ * is an {@link IllegalArgumentException}.
  */
 public interface Faults {
   /**
-   * Refuses the topic's next writes, and stores none of their records. A write is a request with
+   * Rejects the topic's next writes, and stores none of their records. A write is a request with
    * records for the topic, so each retry of a producer counts. Other topics in the request are
    * served. A write with acks=0 has its connection closed. Several calls for a topic take effect
    * one after the other.
@@ -27,7 +27,7 @@ public interface Faults {
     refuseWrites(topic, count, error.name());
   }
 
-  /** Serves the API's requests at once, and holds each answer back. Zero ends the fault. */
+  /** Processes the API's requests at once, and delays each response. Zero clears the fault. */
   void delayAnswers(String api, Duration delay);
 
   /**
@@ -37,8 +37,8 @@ public interface Faults {
   void dropAnswers(String api, int count);
 
   /**
-   * Holds back each answer to a write to the partition, and each answer with its records. Zero ends
-   * the fault.
+   * Delays responses to writes to the partition, and responses with its records. Zero clears the
+   * fault.
    */
   void slowPartition(String topic, int partition, Duration delay);
 
@@ -52,12 +52,12 @@ public interface Faults {
   void rebalance(String group);
 
   /**
-   * Aborts a producer's open transaction as its time-out would, and waits until it is aborted.
+   * Aborts a producer's open transaction as its timeout would, and waits until it is aborted.
    *
    * @throws IllegalStateException when the producer has no open transaction
    */
   void expireTransaction(String transactionalId);
 
-  /** Ends all faults, and sends the answers that are held back. */
+  /** Clears all faults, and sends the delayed responses. */
   void clear();
 }

@@ -11,7 +11,8 @@ import milena.node.MilenaNode;
 import milena.streams.Brokers;
 
 /**
- * A cluster whose nodes have the ids 1, 2, 3 ... By default, each is broker and controller.
+ * Runs a test cluster whose nodes have the ids 1, 2, 3 ... By default, each is broker and
+ * controller.
  *
  * <pre>{@code
  * try (MilenaCluster cluster =

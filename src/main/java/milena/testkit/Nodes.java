@@ -8,9 +8,9 @@ import milena.node.NodeHandle;
 import milena.streams.Brokers;
 
 /**
- * For internal use: the nodes of a {@link DisposableBroker} or a {@link MilenaCluster}, in this JVM
- * or in another. The methods are those of {@link MilenaCluster}. Calls may travel to another
- * process, so only the JDK's types and the kit's stand here.
+ * Controls the nodes of a {@link DisposableBroker} or {@link MilenaCluster}, in this JVM or
+ * another. It is not public API; {@link MilenaCluster} documents the methods. Calls may cross
+ * processes, so signatures use only types of the JDK and the test kit.
  */
 public interface Nodes extends AutoCloseable {
   /** Where nodes run. */

@@ -13,8 +13,8 @@ import milena.node.MilenaNode;
 import milena.node.NodeExecutors;
 
 /**
- * A pause of a whole node, or of its connections, until {@link #end}. The node's threads are
- * blocked, and new tasks wait in the queues of its executors. For tests with their own nodes;
+ * Pauses a whole node, or only its connections, until {@link #end}. The node's threads are blocked,
+ * and new tasks wait in the queues of its executors. Use it in tests that start their own nodes;
  * {@link MilenaCluster} does this for its nodes.
  */
 public final class Standstill {

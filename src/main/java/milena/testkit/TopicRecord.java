@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A record of a topic. Two are equal if all their parts have the same content.
+ * Holds a record that a test has read from a topic. Records are compared by content.
  *
  * @param keyBytes null for none
  * @param valueBytes null for a tombstone

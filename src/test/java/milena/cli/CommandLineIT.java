@@ -97,7 +97,7 @@ public class CommandLineIT extends JUnitSuite {
     assertTrue(node.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS));
     assertEquals(0, node.exitValue());
     Process cluster = milena("dev", "--nodes", "2", "--data", "data");
-    awaitLine(cluster, "milena: The folder data holds the data of one node");
+    awaitLine(cluster, "milena: The directory data holds the data of one node");
     assertEquals(1, cluster.waitFor());
   }
 

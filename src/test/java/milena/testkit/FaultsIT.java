@@ -328,7 +328,7 @@ public class FaultsIT extends OnEachSetup {
     assertFails(
         mistake, "no topic order,", () -> faults.refuseWrites("order", 1, "INVALID_RECORD"));
     assertFails(mistake, "at least 1", () -> faults.dropAnswers("Produce", 0));
-    assertFails(mistake, "an API Send", () -> faults.dropAnswers("Send", 1));
+    assertFails(mistake, "the API Send", () -> faults.dropAnswers("Send", 1));
     assertFails(mistake, "negative", () -> faults.delayAnswers("Fetch", SHORT.negated()));
     assertFails(mistake, "no partition 2", () -> faults.slowPartition("orders", 2, SHORT));
     assertFails(mistake, "no group nobody", () -> faults.rebalance("nobody"));

@@ -6,7 +6,7 @@ import milena.metadata.BrokerImage.Endpoint;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 
-/** A follower's connection to a leader's broker; one request at a time. */
+/** Connects a follower to a leader's broker, with one request in flight at a time. */
 public interface FetcherConnection {
 
   /**

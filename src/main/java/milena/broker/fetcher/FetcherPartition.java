@@ -9,7 +9,7 @@ import milena.common.Backoff;
 import milena.common.TopicIdPartition;
 
 /**
- * A partition that a fetcher fetches: the replica's position, and whether the next request may
+ * Tracks one partition of a fetcher: the replica's fetch position, and whether the next request may
  * include it.
  */
 final class FetcherPartition {

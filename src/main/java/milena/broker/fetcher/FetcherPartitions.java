@@ -14,7 +14,7 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 
 /**
- * The partitions that a {@link ReplicaFetcher} fetches from its leader, and their part of the next
+ * Tracks the partitions that a {@link ReplicaFetcher} fetches, and builds their part of the next
  * request. A partition is active, paused, or its replica is processing fetched data; the next
  * request waits until no replica is processing.
  */

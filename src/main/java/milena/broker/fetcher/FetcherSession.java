@@ -15,8 +15,8 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.requests.FetchMetadata;
 
 /**
- * The follower's side of an incremental fetch session (KIP-227): a request names only the
- * partitions whose position has changed, so idle partitions cost nothing.
+ * Implements the follower's side of an incremental fetch session (KIP-227). A request lists only
+ * partitions whose fetch position has changed, so idle partitions cost nothing.
  */
 final class FetcherSession {
   private int id = FetchMetadata.INVALID_SESSION_ID;

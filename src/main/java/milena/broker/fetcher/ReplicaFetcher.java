@@ -37,7 +37,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  * an incremental fetch session. It passes the records to the replicas, and sends the next request
  * when all of them have reported their new positions.
  *
- * <p>A partition that the leader refuses is paused, for up to {@code replica.fetch.backoff.ms}; by
+ * <p>A partition that the leader rejects is paused, for up to {@code replica.fetch.backoff.ms}; by
  * then a newer image may have changed its leader. The others' fetches wait no longer than this
  * pause. A connection failure pauses all of them.
  *
@@ -237,7 +237,7 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
       boolean sessionLost =
           error == Errors.FETCH_SESSION_ID_NOT_FOUND || error == Errors.INVALID_FETCH_SESSION_EPOCH;
       if (!sessionLost || !partitions.sessionLost()) {
-        failed("it answered " + error);
+        failed("it returned " + error);
       }
       return;
     }
@@ -263,7 +263,7 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
     }
     boolean outOfRange = error == Errors.OFFSET_OUT_OF_RANGE && data.logStartOffset() >= 0;
     if (error != Errors.NONE && !outOfRange) {
-      getContext().getLog().debug("Broker {} refused the fetch of {}: {}", leader, id, error);
+      getContext().getLog().debug("Broker {} rejected the fetch of {}: {}", leader, id, error);
       partitions.pause(partition, System.nanoTime());
       return;
     }
@@ -285,7 +285,7 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
     pass(partition, answer, data, memory);
   }
 
-  /** Only the store has the records that the replica lacks. */
+  /** Only remote storage has the records that the replica lacks. */
   private void onMoved(FetcherPartition partition, PartitionData data, ResponseMemory memory) {
     byte[] bytes = TierFields.history(data);
     if (bytes == null) {

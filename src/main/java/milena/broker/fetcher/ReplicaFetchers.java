@@ -38,7 +38,7 @@ public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
    * @param brokerEpoch this broker's epoch; -1 while it has none
    * @param listener the name of the inter-broker listener
    * @param hasStore false if this node couldn't read tiered records, so that it must keep its own
-   * @param skipsCopied whether an empty follower begins where the store ends
+   * @param skipsCopied whether an empty follower starts after the uploaded segments
    */
   public record Setup(
       int brokerId,

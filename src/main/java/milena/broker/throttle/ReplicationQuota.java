@@ -4,7 +4,10 @@ import java.util.function.LongSupplier;
 import milena.common.config.ThrottleConfig.Windows;
 import milena.replication.MovingRate;
 
-/** A limit in bytes per second that may change. Thread-safe. */
+/**
+ * Computes how long replication must wait to stay within a dynamic limit in bytes per second. It is
+ * thread-safe and never sleeps.
+ */
 public final class ReplicationQuota {
   /** The longest wait before asking again, since the limit may change at any time. */
   private static final long LONGEST_WAIT_MS = 1_000;

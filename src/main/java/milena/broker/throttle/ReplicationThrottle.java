@@ -8,8 +8,8 @@ import milena.common.config.ThrottledReplicas;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The replication quota of one side of a node (KIP-73): leaders or followers. All bytes of
- * throttled replicas count; only replicas that are not in sync are held back. Thread-safe.
+ * Throttles replication on a node's leader side or follower side (KIP-73). All bytes of throttled
+ * replicas count; only replicas that are not in sync are held back. It is thread-safe.
  */
 public final class ReplicationThrottle {
   private final ReplicationQuota limit;

@@ -10,7 +10,7 @@ import milena.metadata.TopicImage;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** A node's replication quotas, as the current settings define them. */
+/** Keeps a node's replication quotas in line with its current settings. */
 public final class ReplicationThrottles {
   private final int brokerId;
   private final ReplicationThrottle leaders;

@@ -1,2 +1,2 @@
-/** Limits the bytes a second that a node replicates, or moves between its log directories. */
+/** Throttles replication between brokers and replica moves between log directories. */
 package milena.broker.throttle;

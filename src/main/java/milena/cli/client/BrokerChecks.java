@@ -18,8 +18,8 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
- * Checks that the brokers a command needs are up: Kafka's client would wait its whole time-out for
- * a missing one.
+ * Checks that the brokers a command needs are up. Kafka's client would wait for a missing broker
+ * until its timeout.
  */
 public final class BrokerChecks {
   private static final String OFFSETS_TOPIC = "__consumer_offsets";

@@ -37,8 +37,8 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 
 /**
- * Sends requests to brokers of the caller's choice, once each. Kafka's admin client picks brokers
- * itself, also dead ones, and can't carry Milena's tags.
+ * Sends requests to specific brokers, without retries. Kafka's admin client can't be used for this:
+ * it chooses brokers itself, including dead ones, and drops Milena's tagged fields.
  */
 public final class BrokerQuestions implements AutoCloseable {
   private static final int POLL_MS = 20;
@@ -81,7 +81,7 @@ public final class BrokerQuestions implements AutoCloseable {
   }
 
   /**
-   * The first of the bootstrap servers that lets this client in.
+   * Returns the first bootstrap server that accepts and authenticates this client.
    *
    * @throws KafkaException when none does in time
    */

@@ -24,17 +24,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Base of all commands that send requests to a cluster and print the response. */
+/** Provides the connection, output and error handling of all commands that talk to a cluster. */
 @Command(
     mixinStandardHelpOptions = true,
     sortOptions = false,
     usageHelpAutoWidth = true,
     exitCodeListHeading = "%nExit codes:%n",
-    exitCodeList = {
-      "0:done",
-      "1:the command failed, or a check found a problem",
-      "2:a mistake in the command"
-    })
+    exitCodeList = {"0:done", "1:the command failed, or a check found a problem", "2:usage error"})
 public abstract class ClientCommand implements Callable<Integer> {
   @Mixin protected ClusterOptions cluster;
 
@@ -109,7 +105,7 @@ public abstract class ClientCommand implements Callable<Integer> {
     }
   }
 
-  /** The same, but people read a sentence instead of an empty table. */
+  /** Prints rows, or a message instead of an empty table. */
   protected void show(ResultTable rows, String ifEmpty) {
     if (rows.isEmpty()) {
       tell(ifEmpty, rows);
@@ -131,7 +127,7 @@ public abstract class ClientCommand implements Callable<Integer> {
     out().flush();
   }
 
-  /** Prints a sentence, or {@code answer} as JSON with {@code --json}. */
+  /** Prints a message, or {@code answer} as JSON with {@code --json}. */
   protected void tell(String sentence, Object answer) {
     if (json) {
       showJson(answer);

@@ -3,7 +3,7 @@ package milena.cli.client;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** A command with subcommands that takes the connection options before the subcommand, too. */
+/** Groups cluster subcommands, and also accepts their connection options before the subcommand. */
 @Command(mixinStandardHelpOptions = true, sortOptions = false, usageHelpAutoWidth = true)
 public abstract class ClusterCommandGroup extends CommandGroup {
   @Mixin ClusterOptions cluster;

@@ -18,8 +18,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import picocli.CommandLine.Option;
 
 /**
- * The connection options of every cluster command. They may also stand before the subcommand:
- * {@code milena topics -b host:9092 list}.
+ * Holds the connection options of a cluster command and creates its clients. The options may also
+ * precede the subcommand: {@code milena topics -b host:9092 list}.
  */
 public final class ClusterOptions {
   /** Kafka's clients overflow a 32-bit number of milliseconds above this. */
@@ -28,13 +28,13 @@ public final class ClusterOptions {
   @Option(
       names = {"-b", "--bootstrap"},
       paramLabel = "HOST:PORT[,...]",
-      description = "Some brokers of the cluster (default $MILENA_BOOTSTRAP or 127.0.0.1:9092).")
+      description = "Bootstrap servers (default $MILENA_BOOTSTRAP or 127.0.0.1:9092).")
   private String bootstrap;
 
   @Option(
       names = "--client-config",
       paramLabel = "FILE",
-      description = "Properties file with more settings for Kafka's client (TLS, SASL ...).")
+      description = "Properties file with Kafka client settings, such as TLS and SASL.")
   private Path file;
 
   @Option(
@@ -63,8 +63,8 @@ public final class ClusterOptions {
   }
 
   /**
-   * @param otherwise the time-out if the command line has none
-   * @throws UsageError when the time-out is out of range
+   * @param otherwise the timeout if the command line has none
+   * @throws UsageError when the timeout is out of range
    */
   public int timeoutSeconds(int otherwise) {
     if (timeoutSeconds == null) {
@@ -117,7 +117,7 @@ public final class ClusterOptions {
       String store = settings.getProperty(name, "").strip();
       if (!store.isEmpty()) {
         try (InputStream in = Files.newInputStream(Path.of(store))) {
-          in.read(); // a folder fails only here
+          in.read(); // a directory fails only here
         } catch (IOException e) {
           throw new CommandFailure(
               "%s in %s: the file %s can't be read: %s."

@@ -3,8 +3,8 @@ package milena.cli.client;
 import milena.common.ClientText;
 
 /**
- * A command can't be carried out; exit code 1. The message is the one line that the user sees, with
- * its control characters escaped.
+ * Signals that a command failed, with exit code 1. The message is the one line that the user sees,
+ * with its control characters escaped.
  */
 public class CommandFailure extends RuntimeException {
   public CommandFailure(String message) {

@@ -5,10 +5,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/**
- * A command that only has subcommands. The subcommands' common options may stand before the
- * subcommand, too.
- */
+/** Groups subcommands. Their common options may also precede the subcommand. */
 public abstract class CommandGroup implements Runnable {
   @Option(names = "--json", description = "Print JSON instead of tables and text.")
   private boolean json;

@@ -12,18 +12,18 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
- * Turns a failure of Kafka's clients into one line that says what to do.
+ * Turns an exception of Kafka's clients into a one-line error message with advice.
  *
  * @param cluster what the command line has said about the cluster
  */
 record Complaints(ClusterOptions cluster) {
   /**
-   * Kafka's producer reports a partition that doesn't exist with this message, after its time-out.
+   * Kafka's producer reports a partition that doesn't exist with this message, after its timeout.
    */
   private static final Pattern NO_PARTITION =
       Pattern.compile("Partition (\\d+) of topic (\\S+) with partition count (\\d+)");
 
-  /** A sentence about one of several topics or groups. */
+  /** A message about one of several topics or groups. */
   String about(String name, Throwable failure) {
     if (failure instanceof UnknownTopicOrPartitionException) {
       return "There is no topic " + name + ".";
@@ -44,12 +44,13 @@ record Complaints(ClusterOptions cluster) {
     }
     if (failure instanceof TimeoutException) {
       return new CommandFailure(
-          "No answer from "
+          "No response from "
               + cluster.bootstrap()
               + " within "
               + cluster.timeoutSeconds()
-              + " s: check that the cluster is up, the address is right, and --client-config has what"
-              + " its listener asks for, such as security.protocol ("
+              + " s: check that the cluster is up, the address is right, and"
+              + " --client-config has the settings that the listener requires, such as"
+              + " security.protocol ("
               + failure.getMessage()
               + ")");
     }
@@ -72,7 +73,8 @@ record Complaints(ClusterOptions cluster) {
         root.getMessage() == null ? root.getClass().getSimpleName() : root.getMessage();
     if (failure instanceof SslAuthenticationException) {
       return new CommandFailure(
-          "TLS with %s has failed. Check that the port speaks TLS, and the certificates in --client-config (%s)"
+          ("The TLS handshake with %s failed. Check that the port uses TLS, and the"
+                  + " certificates in --client-config (%s)")
               .formatted(cluster.bootstrap(), message));
     }
     if (root instanceof FileSystemException file) {

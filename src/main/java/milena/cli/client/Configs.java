@@ -27,7 +27,7 @@ public final class Configs {
     return new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(id));
   }
 
-  /** All settings in force. */
+  /** Returns all effective settings. */
   public static Config of(Admin admin, ConfigResource resource) {
     return Topics.known(
         resource.name(), admin.describeConfigs(List.of(resource)).values().get(resource));

@@ -3,7 +3,10 @@ package milena.cli.client;
 import milena.common.ClientText;
 import picocli.CommandLine.Option;
 
-/** The option {@code --yes} and the prompt of commands that can destroy data. A picocli mixin. */
+/**
+ * Adds {@code --yes} and a confirmation prompt to commands that can destroy data, as a picocli
+ * mixin.
+ */
 public final class Confirmation {
   @Option(names = "--yes", description = "Don't ask for confirmation.")
   private boolean isGiven;
@@ -14,8 +17,8 @@ public final class Confirmation {
   }
 
   /**
-   * For a command whose stated purpose is to destroy data, such as {@code topics delete}: asks at a
-   * terminal, and lets a script proceed.
+   * Prompts at a terminal, and lets a script proceed. Use it if the command's stated purpose is to
+   * destroy data, as with {@code topics delete}.
    *
    * @param effect whole sentences that say what will be destroyed
    * @param expected what the user must type to proceed
@@ -30,8 +33,8 @@ public final class Confirmation {
   }
 
   /**
-   * For harm that the user may not expect: asks at a terminal, and fails a script that lacks {@code
-   * --yes}.
+   * Prompts at a terminal, and fails a script that lacks {@code --yes}. Use it for harm that the
+   * user may not expect.
    */
   public void require(String effect, String expected) {
     if (!isGiven && !Terminal.isPresent()) {

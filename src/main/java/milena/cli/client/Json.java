@@ -33,7 +33,7 @@ public final class Json {
     return MAPPER.createObjectNode();
   }
 
-  /** On several lines, for answers. */
+  /** Formats a command's result on several lines. */
   public static String pretty(Object value) {
     try {
       return MAPPER
@@ -47,7 +47,7 @@ public final class Json {
     }
   }
 
-  /** On one line, for records. */
+  /** Formats a record on one line. */
   public static String line(Object value) {
     try {
       return ClientText.escaped(MAPPER.writeValueAsString(value));
@@ -67,9 +67,9 @@ public final class Json {
       }
       return node;
     } catch (JsonProcessingException e) {
-      throw new CommandFailure(what + " is no JSON: " + e.getOriginalMessage());
+      throw new CommandFailure(what + " is not valid JSON: " + e.getOriginalMessage());
     } catch (IOException | NumberFormatException e) {
-      throw new CommandFailure(what + " is no JSON: " + e.getMessage());
+      throw new CommandFailure(what + " is not valid JSON: " + e.getMessage());
     }
   }
 }

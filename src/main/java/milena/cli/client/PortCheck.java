@@ -17,8 +17,8 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.KafkaThread;
 
 /**
- * Finds a port that doesn't speak Kafka's protocol in plain text. Kafka's client would take the
- * first bytes of its answer for a size, and run out of memory.
+ * Detects a bootstrap address that doesn't speak plaintext Kafka protocol. Kafka's client would
+ * read the first response bytes as a size and run out of memory.
  */
 final class PortCheck {
   private static final int PATIENCE_MS = 1_000;
@@ -67,7 +67,7 @@ final class PortCheck {
     }
   }
 
-  /** What is wrong with the answer of this address; empty if it is a broker's. */
+  /** Returns an error message, unless a broker responds at this address. */
   private static Optional<String> ask(String address) throws IOException {
     if (Utils.getHost(address) == null) {
       throw new UnknownHostException(address);

@@ -4,8 +4,8 @@ import java.io.PrintWriter;
 import java.util.Locale;
 
 /**
- * Shows the progress of long work once a second on one line, if standard error is a terminal
- * ({@code bin/milena} finds out).
+ * Prints a progress line once a second, if {@code bin/milena} found that standard error is a
+ * terminal.
  */
 public final class Progress {
   private static final long EVERY_NS = 1_000_000_000;

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import milena.common.ClientText;
 
-/** A table, printed with aligned columns or as a JSON list of objects. */
+/** Collects result rows and prints them as aligned columns or as a JSON list of objects. */
 public final class ResultTable {
   private final List<String> columns;
   private final List<Object[]> rows = new ArrayList<>();

@@ -10,7 +10,7 @@ public final class Results {
   private Results() {}
 
   /**
-   * Waits no longer than the client's time-out.
+   * Waits no longer than the client's timeout.
    *
    * @throws KafkaException the cluster's error or the client's, so that callers can catch its type
    * @throws CompletionException around any other failure

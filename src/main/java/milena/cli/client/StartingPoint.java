@@ -9,7 +9,7 @@ import java.time.ZoneId;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The position in a partition where reading starts, as given on the command line. */
+/** Describes where to start reading a partition, as given on the command line. */
 public sealed interface StartingPoint {
   /** The first record there is. */
   record Beginning() implements StartingPoint {}
@@ -26,9 +26,8 @@ public sealed interface StartingPoint {
   record Time(long timestampMs) implements StartingPoint {}
 
   String SYNTAX =
-      "beginning, end, an offset (42), the last of each partition (-10), a time"
-          + " (2026-01-31T12:00:00Z, local without Z, or a date), or an age (90s, 15m, 2h,"
-          + " 7d)";
+      "beginning, end, an offset (42), the last N records of each partition (-10), a time"
+          + " (2026-01-31T12:00:00Z, local without Z, or a date), or an age (90s, 15m, 2h, 7d)";
 
   Pattern AGO = Pattern.compile("(\\d{1,9})([smhd])");
 

@@ -2,7 +2,7 @@ package milena.cli.client;
 
 import java.io.Console;
 
-/** Tells a person at a terminal from a script. */
+/** Detects whether the command runs interactively or in a script. */
 public final class Terminal {
   private Terminal() {}
 

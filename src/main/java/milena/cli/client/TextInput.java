@@ -9,7 +9,8 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Text from a file or a pipe, without the byte order mark that editors and shells on Windows write.
+ * Reads text from a file or pipe, skipping the byte order mark that Windows editors and shells
+ * write.
  *
  * @param charset that of the reader
  */

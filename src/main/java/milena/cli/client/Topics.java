@@ -19,7 +19,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** Asks a cluster about its topics. */
+/** Looks up topics, partitions and leaders with the admin client. */
 public final class Topics {
 
   private Topics() {}

@@ -1,6 +1,6 @@
 package milena.cli.client;
 
-/** The command line is wrong, so nothing was done; exit code 2. */
+/** Signals an invalid command line, with exit code 2. The command has changed nothing. */
 public final class UsageError extends CommandFailure {
   public UsageError(String message) {
     super(message);

@@ -10,9 +10,8 @@ import java.util.Set;
 import org.apache.kafka.common.config.types.Password;
 
 /**
- * A node's settings, parsed and checked against one another. Other packages get the records inside;
- * methods make those that only starting parts ask for. {@link #withDynamic} returns the settings
- * after a change at run time.
+ * Holds a node's parsed and validated settings. Other packages use the nested records; records that
+ * are needed only at startup are built on demand. {@link #withDynamic} applies dynamic changes.
  *
  * @param security by listener name, with that of the controllers on every node
  * @param layers the sources of the values
@@ -142,7 +141,7 @@ public record BrokerConfig(
   /** The intervals at which a directory's checkpoint files are written. */
   public record Checkpoints(int recoveryPointMs, int logStartMs, long highWatermarkMs) {}
 
-  /** What all compactions of a broker share. */
+  /** The log cleaner's settings, which all compactions of a broker share. */
   public record Cleaner(
       boolean enabled,
       int threads,
@@ -187,7 +186,7 @@ public record BrokerConfig(
   /**
    * Heartbeats and sessions of brokers.
    *
-   * @param startMs time limit for a node's whole start
+   * @param startMs timeout for a node's whole start
    */
   public record Liveness(int heartbeatMs, int sessionMs, int registrationTimeoutMs, long startMs) {}
 
@@ -204,7 +203,7 @@ public record BrokerConfig(
   /**
    * Transactions, their coordinators and their topic.
    *
-   * @param abortCheckMs interval of looking for transactions past their time-out
+   * @param abortCheckMs interval of looking for transactions past their timeout
    * @param idExpiryCheckMs interval of looking for transactional ids that are no longer used
    * @param verifiesPartitions whether a transaction's first records in a partition wait for the
    *     coordinator's consent. Newer clients leave adding the partition to that, so that it always

@@ -186,7 +186,7 @@ final class BrokerConfigParser {
       if (!ConfigProviders.configures(name) && !TierStoreParser.isOfPlugin(name, layers)) {
         String warning = SimilarNames.unknown(name);
         warnings.add(
-            hasPlugins() ? warning.replace(" and ignored", "; only plug-ins get it") : warning);
+            hasPlugins() ? warning.replace(" and ignored", "; only plugins get it") : warning);
       }
     } else if (setting.support() == Setting.Support.IDLE) {
       if (!setting.isDefault(value)) {

@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The table of all broker settings, with their synonyms and prefixes. */
+/** Lists all broker settings, with their synonyms and prefixes. */
 public final class BrokerSettings {
   private static final Pattern FOR_LISTENER = Pattern.compile("listener\\.name\\.[^.]+\\.(.+)");
 

@@ -19,7 +19,7 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A subscription to clients' metrics (KIP-714): the settings of a resource of type CLIENT_METRICS.
+ * Holds a client metrics subscription (KIP-714): the settings of a CLIENT_METRICS resource.
  *
  * @param metrics the prefixes of the metrics' names, or {@link #ALL}
  * @param intervalMs how often clients push them

@@ -10,7 +10,7 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 
 /**
- * A broker's settings in layers; upper layers take precedence:
+ * Resolves a broker's settings from layers. Upper layers take precedence:
  *
  * <pre>
  *   ofBroker    changed on this broker at run time
@@ -40,7 +40,7 @@ public record ConfigLayers(
     return new ConfigLayers(given, cluster, broker);
   }
 
-  /** The defaults of this topic. Internal topics have no default key: they stay in clear. */
+  /** The defaults of this topic. Internal topics have no default key: they stay unencrypted. */
   public ConfigLayers forTopic(String name) {
     return Topic.isInternal(name)
         ? new ConfigLayers(withoutKey(given), withoutKey(ofCluster), withoutKey(ofBroker))

@@ -10,10 +10,10 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigTransformer;
 
 /**
- * A node's {@code config.providers}: plug-ins that know the values to which settings refer, such as
- * {@code ${file:/etc/milena/passwords:ann}}.
+ * Resolves references such as {@code ${file:/etc/milena/passwords:ann}} with the plugins in {@code
+ * config.providers}.
  *
- * @param settings the names of the plug-ins, and what they are configured with
+ * @param settings the names of the plugins, and what they are configured with
  */
 public record ConfigProviders(Map<String, String> settings) {
   private static final String SETTING = "config.providers";
@@ -22,14 +22,14 @@ public record ConfigProviders(Map<String, String> settings) {
     settings = Map.copyOf(settings);
   }
 
-  /** The plug-ins that are named among a node's settings. */
+  /** The plugins that are named among a node's settings. */
   public static ConfigProviders of(Map<String, String> given) {
     Map<String, String> settings = new HashMap<>(given);
     settings.keySet().removeIf(name -> !configures(name));
     return new ConfigProviders(settings);
   }
 
-  /** Whether this is a setting of the plug-ins. */
+  /** Whether this is a setting of the plugins. */
   static boolean configures(String name) {
     return name.equals(SETTING) || name.startsWith(SETTING + ".");
   }
@@ -39,7 +39,7 @@ public record ConfigProviders(Map<String, String> settings) {
   }
 
   /**
-   * The settings with values instead of references. The plug-ins may read files or ask other
+   * The settings with values instead of references. The plugins may read files or ask other
    * machines.
    *
    * @throws SettingsException when there is no such value: the text of a reference would be a

@@ -5,10 +5,7 @@ import java.util.function.Function;
 import milena.common.Outcome;
 import org.apache.kafka.common.config.ConfigResource;
 
-/**
- * Rules by which the controller validates changes of settings. The controller itself knows no
- * setting by name.
- */
+/** Validates config changes for the controller. The controller itself knows no setting by name. */
 public interface ConfigRules {
 
   /**

@@ -9,7 +9,7 @@ import static milena.common.config.Setting.wide;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The coordinators and their topics: classic groups, offsets, transactions and share states. */
+/** Defines the settings of classic groups, offsets, transactions and share state. */
 final class CoordinationSettings {
   private static final String ACTORS = "each group has its own actor";
 
@@ -27,9 +27,7 @@ final class CoordinationSettings {
         .toList();
   }
 
-  /**
-   * What each topic of coordinators has, under the prefixes of the topic and of its coordinators.
-   */
+  /** Defines the settings that every coordinator's internal topic has. */
   private static List<Setting> topic(String name, String topic, String coordinator) {
     return List.of(
         integer(topic + "num.partitions", 50)
@@ -69,9 +67,9 @@ final class CoordinationSettings {
             .idle(ACTORS)
             .doc("The largest write buffer that a coordinator reuses."),
         integer("group.min.session.timeout.ms", 6000)
-            .doc("The shortest session time-out of a classic group's member."),
+            .doc("The shortest session timeout of a classic group's member."),
         integer("group.max.session.timeout.ms", 1_800_000)
-            .doc("The longest session time-out of a classic group's member."),
+            .doc("The longest session timeout of a classic group's member."),
         integer("group.initial.rebalance.delay.ms", 3000)
             .doc("How long an empty classic group waits for more members to join."),
         integer("group.max.size", Integer.MAX_VALUE)
@@ -90,7 +88,7 @@ final class CoordinationSettings {
             .doc("How often expired offsets are deleted."),
         integer("offsets.topic.compression.codec", 0)
             .idle("the offsets topic is not compressed")
-            .doc("The coordinator's compression, as the number in the record format."));
+            .doc("The compression codec of the offsets topic, by its numeric id."));
   }
 
   private static List<Setting> transactions() {
@@ -105,7 +103,7 @@ final class CoordinationSettings {
             .doc("How often partitions remove expired producers."),
         integer("transaction.max.timeout.ms", 900_000)
             .atLeast(1)
-            .doc("The longest time-out of a transaction."),
+            .doc("The longest timeout of a transaction."),
         integer("transactional.id.expiration.ms", 604_800_000)
             .atLeast(1)
             .doc("How long an idle transactional id is remembered."),
@@ -114,7 +112,7 @@ final class CoordinationSettings {
             .doc("The transaction topic's min.insync.replicas."),
         integer("transaction.abort.timed.out.transaction.cleanup.interval.ms", 10_000)
             .atLeast(1)
-            .doc("How often transactions past their time-out are aborted."),
+            .doc("How often transactions past their timeout are aborted."),
         integer("transaction.remove.expired.transaction.cleanup.interval.ms", 3_600_000)
             .atLeast(1)
             .doc("How often expired transactional ids are dropped."),
@@ -127,10 +125,10 @@ final class CoordinationSettings {
         integer("add.partitions.to.txn.retry.backoff.ms", 20)
             .atLeast(1)
             .doc(
-                "The longest pause between questions to a coordinator that ends the last transaction."),
+                "The maximum retry backoff while a producer's previous transaction is completing."),
         integer("add.partitions.to.txn.retry.backoff.max.ms", 100)
             .atLeast(0)
-            .doc("For how long it is asked before the producer has to retry."));
+            .doc("How long the broker retries adding partitions to a transaction."));
   }
 
   private static List<Setting> shareStates() {
@@ -141,11 +139,11 @@ final class CoordinationSettings {
             .doc("The share state topic's min.insync.replicas."),
         integer("share.coordinator.state.topic.compression.codec", 0)
             .idle("the share state topic is not compressed")
-            .doc("Its compression, as the number in the record format."),
+            .doc("The compression codec of the share state topic, by its numeric id."),
         integer("share.coordinator.state.topic.prune.interval.ms", 300_000)
             .atLeast(1)
             .internal()
-            .doc("How often records that are no longer needed are deleted."),
+            .doc("How often obsolete records are deleted from the share state topic."),
         integer("share.coordinator.threads", 1)
             .atLeast(1)
             .idle(actors)

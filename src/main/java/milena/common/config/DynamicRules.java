@@ -5,7 +5,7 @@ import java.util.Set;
 import milena.common.Outcome;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Rules for changing broker settings at run time, for one broker or for all. */
+/** Validates dynamic changes of broker settings, per broker or cluster-wide. */
 final class DynamicRules {
   /** The controller uses these, and sees only the settings of all brokers and of topics. */
   private static final Set<String> NOT_FOR_ONE =

@@ -9,8 +9,8 @@ import milena.common.Outcome;
 import milena.common.config.BrokerConfig.Ignored;
 
 /**
- * The valid dynamic settings. Invalid stored ones are ignored: they must neither stop a node nor
- * lock out the clients that could correct them.
+ * Selects the valid dynamic settings. Invalid stored ones are ignored: they must neither stop a
+ * node nor lock out the clients that could correct them.
  *
  * @param ignored the invalid settings
  */

@@ -14,8 +14,8 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The settings that a group can have for itself (a resource of type GROUP), with the defaults and
- * bounds that the broker sets. The broker's setting has the same name after {@code group.}.
+ * Defines the per-group settings (resource type GROUP), with the broker's defaults and limits. The
+ * broker's setting has the same name after {@code group.}.
  *
  * @param values the broker's value of each setting that is in use, by the group's name for it
  * @param least the smallest value that a group may have
@@ -67,9 +67,9 @@ public record GroupDefaults(
         Stream.of(
             Setting.text(DEAD_LETTER_TOPIC, "")
                 .valid(GroupDefaults::requireNotInternal)
-                .doc("The topic for records that a share group gives up on; empty for none."),
+                .doc("The dead-letter topic (DLQ) of a share group; empty for none."),
             Setting.flag(DEAD_LETTER_COPIES, false)
-                .doc("Whether dead letters have the key and value of their records."),
+                .doc("Whether dead-letter records contain the original key and value."),
             Setting.text(STREAMS_ASSIGNOR, null)
                 .doc("The task assignor; default the first of group.streams.assignors."),
             BrokerSettings.find(BROKER + "share.delivery.count.limit")
@@ -77,7 +77,7 @@ public record GroupDefaults(
                 .atLeast(2), // a group may go beyond the broker's own range
             Setting.text("share.auto.offset.reset", "latest")
                 .valid(FirstOffset.VALID)
-                .doc("Where a share group begins: latest, earliest or by_duration:PnDTnHnMnS."),
+                .doc("Where a share group starts: latest, earliest or by_duration:PnDTnHnMnS."),
             Setting.text("share.isolation.level", "read_uncommitted")
                 .oneOf("read_committed", "read_uncommitted")
                 .doc("Whether a share group gets records of aborted transactions."),
@@ -137,28 +137,28 @@ public record GroupDefaults(
     }
   }
 
-  /** The number in force for a group with these settings of its own. */
+  /** The number in effect for a group with these settings of its own. */
   public int inForce(String name, Map<String, String> ofGroup) {
     return (Integer) value(name, ofGroup);
   }
 
-  /** The text in force for a group with these settings of its own; null if there is none. */
+  /** The text in effect for a group with these settings of its own; null if there is none. */
   public String text(String name, Map<String, String> ofGroup) {
     return (String) value(name, ofGroup);
   }
 
-  /** The truth value in force for a group with these settings of its own. */
+  /** The truth value in effect for a group with these settings of its own. */
   public boolean flag(String name, Map<String, String> ofGroup) {
     return (Boolean) value(name, ofGroup);
   }
 
-  /** The list in force for a group with these settings of its own. */
+  /** The list in effect for a group with these settings of its own. */
   public List<String> list(String name, Map<String, String> ofGroup) {
     return ((List<?>) value(name, ofGroup)).stream().map(String.class::cast).toList();
   }
 
   /**
-   * The value in force, of the setting's type. Where the bounds have narrowed since a number was
+   * The value in effect, of the setting's type. Where the bounds have narrowed since a number was
    * set, the nearest allowed one counts.
    */
   public Object value(String name, Map<String, String> ofGroup) {

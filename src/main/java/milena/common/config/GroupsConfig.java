@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The settings of groups.
+ * Holds the group coordinator's settings.
  *
  * @param protocols those that the broker serves, by name
  * @param streamsMaxSize the maximum number of members of a streams group

@@ -10,7 +10,7 @@ import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
- * The settings by which a listener encrypts its connections and identifies its clients.
+ * Holds a listener's TLS and SASL settings.
  *
  * @param values parsed values by name, as Kafka's security classes expect them. Those of one SASL
  *     mechanism are named {@code <mechanism>.<setting>}
@@ -31,7 +31,7 @@ public record ListenerSecurity(
 
   static ListenerSecurity of(ConfigLayers layers, String listener, SecurityProtocol protocol) {
     Map<String, Object> values = new HashMap<>(layers.given());
-    values.keySet().removeIf(BrokerSettings::isKnown); // the others may be those of plug-ins
+    values.keySet().removeIf(BrokerSettings::isKnown); // the others may be those of plugins
     values.put("node.id", layers.integer("node.id"));
     values.put("broker.id", layers.integer("node.id"));
     for (Setting setting : BrokerSettings.all()) {

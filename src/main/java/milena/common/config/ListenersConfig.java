@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
- * A node's listeners.
+ * Holds a node's listeners.
  *
  * @param bound all listeners, including those for controllers
  * @param advertised the addresses for clients and other nodes, if configured

@@ -97,7 +97,7 @@ final class ListenersParser {
       String name = upper(matcher.group(1));
       SecurityProtocol protocol = protocols.get(name);
       if (!names.add(name)) {
-        problems.add(setting + ": " + name + " is there twice; each listener needs its own name");
+        problems.add(setting + ": " + name + " is listed twice; each listener needs its own name");
       } else if (protocol == null) {
         problems.add(
             setting
@@ -124,7 +124,7 @@ final class ListenersParser {
       boolean ipv6 = each.host().contains(":");
       if (each.port() != 0 && !ports.add(each.port() + (ipv6 ? "v6" : ""))) {
         problems.add(
-            "listeners: each listener needs its own port, but " + each.port() + " is there twice");
+            "listeners: each listener needs its own port, but " + each.port() + " is listed twice");
       }
     }
     if (bound.isEmpty() && problems.isEmpty()) {
@@ -166,8 +166,7 @@ final class ListenersParser {
         problems.add(
             "advertised.listeners: "
                 + each
-                + " is no address to connect to; use one that"
-                + " clients can reach");
+                + " is not a routable address; use one that clients can reach");
       }
       if (!controllers.contains(each.name())
           && bound.stream().noneMatch(own -> own.name().equals(each.name()))) {
@@ -187,8 +186,7 @@ final class ListenersParser {
         problems.add(
             "advertised.listeners: must be given, since "
                 + each
-                + " in listeners can't be"
-                + " dialled");
+                + " in listeners is not a routable address");
       }
     }
   }

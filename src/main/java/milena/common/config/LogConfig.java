@@ -7,10 +7,10 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.TimestampType;
 
 /**
- * A topic's effective settings, in groups by who reads them: its own, or else the broker's
- * defaults, with Kafka's meanings. -1 means "no limit" where Kafka says so.
+ * Holds a topic's effective settings: its overrides, or else the broker's defaults. Values have
+ * Kafka's meanings, including -1 for no limit.
  *
- * @param encryptionKey the name of the key for new batches; empty if they are stored in clear
+ * @param encryptionKey the name of the key for new batches; empty if they are stored unencrypted
  */
 public record LogConfig(
     Segments segments,
@@ -26,7 +26,7 @@ public record LogConfig(
   /** The topic setting that names a key. The broker setting of the same name is its default. */
   public static final String ENCRYPTION_KEY = "milena.encryption.key";
 
-  /** What the name of a key may be. */
+  /** The pattern of a valid key name. */
   public static final String KEY_NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,99}";
 
   /** Kafka's defaults. */
@@ -88,13 +88,13 @@ public record LogConfig(
   }
 
   /**
-   * Whether and when closed segments are copied to the store, and how long they stay on disk.
+   * Whether and when closed segments are uploaded, and how long they stay on disk.
    *
-   * @param copies false if the store's segments are only read and expired
-   * @param local the limits of what is in the store and on disk, too
+   * @param copies false if remote segments are only read and expired
+   * @param local the limits of local retention
    * @param copyLagMs a segment is copied once it is this old; -1 if its age doesn't count
    * @param copyLagBytes or once this many bytes follow it; -1 if they don't count
-   * @param deletesOnDisable whether a leader empties the store if tiering is off
+   * @param deletesOnDisable whether a leader empties remote storage if tiering is off
    */
   public record Tiering(
       boolean enabled,

@@ -12,7 +12,7 @@ import java.util.List;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.record.internal.CompressionType;
 
-/** Defaults and maintenance of logs, and defaults of new topics. */
+/** Defines the settings for logs, their maintenance, and new topics. */
 final class LogSettings {
   private static final int LONGEST_ARRAY = Integer.MAX_VALUE - 8;
 
@@ -27,9 +27,9 @@ final class LogSettings {
             .doc("Whether a topic is created when a client first asks for it."),
         flag("delete.topic.enable", true).doc("Whether topics may be deleted."),
         type("create.topic.policy.class.name", null)
-            .doc("The plug-in that validates the creation of topics."),
+            .doc("The plugin that validates the creation of topics."),
         type("alter.config.policy.class.name", null)
-            .doc("The plug-in that validates changes of settings."),
+            .doc("The plugin that validates changes of settings."),
         integer("message.max.bytes", 1024 * 1024 + 12)
             .atLeast(0)
             .clusterWide()
@@ -68,20 +68,20 @@ final class LogSettings {
             .doc("The age at which a segment is rolled; default log.roll.hours."),
         integer("log.roll.hours", 168)
             .atLeast(1)
-            .doc("The same age in hours; log.roll.ms takes precedence."),
+            .doc("The age in hours at which a segment is rolled; log.roll.ms takes precedence."),
         wide("log.roll.jitter.ms", null)
             .clusterWide()
-            .doc("The maximum random reduction of that age; default log.roll.jitter.hours."),
+            .doc("The maximum jitter subtracted from log.roll.ms; default log.roll.jitter.hours."),
         integer("log.roll.jitter.hours", 0)
             .atLeast(0)
-            .doc("The same in hours; log.roll.jitter.ms takes precedence."),
+            .doc("The maximum segment roll jitter in hours; log.roll.jitter.ms takes precedence."),
         wide("log.retention.ms", null)
             .clusterWide()
-            .doc("How long records are kept, -1 for ever; default log.retention.minutes."),
+            .doc("How long records are kept, -1 for no limit; default log.retention.minutes."),
         integer("log.retention.minutes", null)
-            .doc("The same in minutes; log.retention.ms takes precedence."),
+            .doc("The retention time in minutes; log.retention.ms takes precedence."),
         integer("log.retention.hours", 168)
-            .doc("The same in hours; the two finer settings take precedence."),
+            .doc("The retention time in hours, unless it is set in minutes or milliseconds."),
         wide("log.retention.bytes", -1L)
             .clusterWide()
             .doc("The size of a partition above which old segments are deleted; -1 for no limit."),
@@ -99,12 +99,12 @@ final class LogSettings {
         wide("log.flush.interval.messages", Long.MAX_VALUE)
             .atLeast(1)
             .clusterWide()
-            .doc("The number of records after which a log is flushed to disk."),
+            .doc("The number of records after which a log is flushed to disk (fsync)."),
         wide("log.flush.interval.ms", null)
             .clusterWide()
             .doc(
-                "How long records may wait before they are flushed to disk;"
-                    + " default log.flush.scheduler.interval.ms."),
+                "How long records may wait before they are flushed to disk (fsync); default"
+                    + " log.flush.scheduler.interval.ms."),
         wide("log.flush.scheduler.interval.ms", Long.MAX_VALUE)
             .doc("How often logs are checked for records to flush."),
         integer("log.flush.offset.checkpoint.interval.ms", 60_000)
@@ -121,7 +121,7 @@ final class LogSettings {
             .atLeast(0)
             .internal()
             .idle("maintenance starts with the partitions")
-            .doc("The pause between the start and the first maintenance."),
+            .doc("The delay between startup and the first log maintenance."),
         wide("log.dir.failure.timeout.ms", 30_000L)
             .atLeast(1)
             .idle("failed directories are reported at once")
@@ -158,7 +158,7 @@ final class LogSettings {
         integer("log.cleaner.io.buffer.size", 512 * 1024)
             .atLeast(0)
             .clusterWide()
-            .idle("a compaction reads and writes in pieces of a fixed size, up to 1 MiB")
+            .idle("a compaction reads and writes in chunks of a fixed size, up to 1 MiB")
             .doc("The buffers of all compactions together."),
         real("log.cleaner.io.buffer.load.factor", 0.9)
             .clusterWide()
@@ -169,11 +169,11 @@ final class LogSettings {
         wide("log.cleaner.backoff.ms", 15_000L)
             .atLeast(0)
             .clusterWide()
-            .doc("The pause when there is nothing to compact."),
+            .doc("The log cleaner's backoff when there is nothing to compact."),
         real("log.cleaner.min.cleanable.ratio", 0.5)
             .between(0, 1)
             .clusterWide()
-            .doc("The share of new records at which a log is compacted again."),
+            .doc("The fraction of new records at which a log is compacted again."),
         wide("log.cleaner.delete.retention.ms", 86_400_000L)
             .atLeast(0)
             .clusterWide()

@@ -6,7 +6,7 @@ import java.util.Map;
 import milena.common.config.ListenersConfig.Listener;
 
 /**
- * Settings of sockets, connections and requests.
+ * Holds the settings of sockets, connections and requests.
  *
  * @param connectTimeoutMs for connections to other brokers
  */

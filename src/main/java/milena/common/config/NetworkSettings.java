@@ -8,7 +8,7 @@ import static milena.common.config.Setting.wide;
 
 import java.util.List;
 
-/** Connections, requests, fetches and metrics. */
+/** Defines the settings for connections, requests, fetches and metrics. */
 final class NetworkSettings {
   private static final String THREADS = "threads follow from the number of cores";
   private static final String PARKED =
@@ -32,10 +32,10 @@ final class NetworkSettings {
             .atLeast(1)
             .doc("How many connections may wait to be accepted; default 4,096."),
         wide("socket.connection.setup.timeout.ms", 10_000L)
-            .doc("Time limit for connecting to another node; default 3 s."),
+            .doc("The timeout for connecting to another node; default 3 s."),
         wide("socket.connection.setup.timeout.max.ms", 30_000L)
             .idle("each attempt waits as long as the first")
-            .doc("The longest such limit after repeated failures."),
+            .doc("The maximum connection setup timeout after repeated failures."),
         integer("max.connections", Integer.MAX_VALUE)
             .atLeast(0)
             .clusterWide()
@@ -46,7 +46,7 @@ final class NetworkSettings {
             .doc("The maximum number of connections from one address."),
         text("max.connections.per.ip.overrides", "")
             .clusterWide()
-            .doc("Limits of single addresses: host:count, separated by commas."),
+            .doc("Connection limits by address: host:count, separated by commas."),
         integer("max.connection.creation.rate", Integer.MAX_VALUE)
             .atLeast(0)
             .clusterWide()
@@ -64,7 +64,7 @@ final class NetworkSettings {
             .atLeast(1)
             .idle("unfinished requests are limited by their size, and for each connection")
             .doc("Number of unfinished requests at which reading pauses."),
-        integer("request.timeout.ms", 30_000).doc("Time limit of a request between nodes."),
+        integer("request.timeout.ms", 30_000).doc("The timeout of a request between nodes."),
         integer("max.request.partition.size.limit", 2000)
             .atLeast(1)
             .doc("Maximum number of partitions in a response to DescribeTopicPartitions."),
@@ -101,7 +101,7 @@ final class NetworkSettings {
         integer("share.fetch.purgatory.purge.interval.requests", 1000)
             .idle(PARKED)
             .doc("Completed share fetches after which the waiting ones are purged."),
-        type("client.quota.callback.class", null).doc("The plug-in that decides clients' quotas."),
+        type("client.quota.callback.class", null).doc("The plugin that decides clients' quotas."),
         integer("quota.window.num", 11)
             .atLeast(1)
             .doc("How many samples a client quota is measured over."),
@@ -115,14 +115,12 @@ final class NetworkSettings {
             .atLeast(1)
             .doc("How long a sample of a quota of metadata changes is."),
         list("metric.reporters", "org.apache.kafka.common.metrics.JmxReporter")
-            .doc("Plug-ins that take clients' metrics."),
-        list("kafka.metrics.reporters")
-            .idle(METRICS)
-            .doc("Plug-ins that report the older metrics."),
+            .doc("Plugins that receive client metrics."),
+        list("kafka.metrics.reporters").idle(METRICS).doc("Plugins that report Yammer metrics."),
         integer("kafka.metrics.polling.interval.secs", 10)
             .atLeast(1)
             .idle(METRICS)
-            .doc("How often reporters of the older metrics are polled."),
+            .doc("How often reporters of Yammer metrics are polled."),
         integer("metrics.num.samples", 2)
             .atLeast(1)
             .idle(METRICS)

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef.CaseInsensitiveValidString;
 import org.apache.kafka.common.config.ConfigDef.ValidList;
 
-/** The newer group protocols: consumer, share and streams. */
+/** Defines the settings of consumer (KIP-848), share and streams groups. */
 final class NewGroupSettings {
   private NewGroupSettings() {}
 
@@ -35,22 +35,30 @@ final class NewGroupSettings {
     String group = "group." + protocol + ".";
     String of = " of a " + protocol + " group";
     return List.of(
-        positive(group + "session.timeout.ms", 45_000, "The session" + of + "'s members."),
-        positive(group + "min.session.timeout.ms", 45_000, "The shortest session" + of + "."),
-        positive(group + "max.session.timeout.ms", 60_000, "The longest session" + of + "."),
+        positive(group + "session.timeout.ms", 45_000, "The session timeout" + of + "'s members."),
+        positive(
+            group + "min.session.timeout.ms", 45_000, "The minimum session timeout" + of + "."),
+        positive(
+            group + "max.session.timeout.ms", 60_000, "The maximum session timeout" + of + "."),
         positive(group + "heartbeat.interval.ms", 5000, "The heartbeat interval" + of + "."),
-        positive(group + "min.heartbeat.interval.ms", 5000, "The shortest such interval."),
-        positive(group + "max.heartbeat.interval.ms", 15_000, "The longest such interval."),
+        positive(
+            group + "min.heartbeat.interval.ms",
+            5000,
+            "The minimum interval that a group may configure."),
+        positive(
+            group + "max.heartbeat.interval.ms",
+            15_000,
+            "The maximum interval that a group may configure."),
         integer(group + "assignment.interval.ms", 1000)
             .atLeast(0)
             .clusterWide()
             .doc("The shortest time between two assignments" + of + "."),
         integer(group + "min.assignment.interval.ms", 0)
             .atLeast(0)
-            .doc("The smallest value that a group may set it to."),
+            .doc("The minimum that a group may configure."),
         integer(group + "max.assignment.interval.ms", 15_000)
             .atLeast(0)
-            .doc("The largest value that a group may set it to."),
+            .doc("The maximum that a group may configure."),
         flag(group + "assignor.offload.enable", true)
             .clusterWide()
             .internal()
@@ -60,7 +68,7 @@ final class NewGroupSettings {
 
   private static List<Setting> consumer() {
     return List.of(
-        positive("group.consumer.max.size", Integer.MAX_VALUE, "The most members."),
+        positive("group.consumer.max.size", Integer.MAX_VALUE, "The maximum number of members."),
         list("group.consumer.assignors", "uniform", "range")
             .doc("The assignors, by name or class; the first is the default."),
         text("group.consumer.migration.policy", "bidirectional")
@@ -77,37 +85,37 @@ final class NewGroupSettings {
     return List.of(
         integer("group.share.max.size", 200)
             .between(1, 1000)
-            .doc("The most members of a share group."),
+            .doc("The maximum number of members of a share group."),
         list("group.share.assignors", "simple")
             .doc("The one assignor of share groups, by name or class."),
         integer("group.share.delivery.count.limit", 5)
             .between(2, 10)
-            .doc("How often a record is delivered at most."),
+            .doc("The maximum number of delivery attempts for a record."),
         integer("group.share.min.delivery.count.limit", 2)
             .between(2, 5)
-            .doc("The smallest value that a group may set it to."),
+            .doc("The minimum that a group may configure."),
         integer("group.share.max.delivery.count.limit", 10)
             .between(5, 25)
-            .doc("The largest value that a group may set it to."),
+            .doc("The maximum that a group may configure."),
         integer("group.share.record.lock.duration.ms", 30_000)
             .between(1000, 3_600_000)
             .doc("How long a record is locked for its consumer."),
         integer("group.share.min.record.lock.duration.ms", 15_000)
             .between(1000, 30_000)
-            .doc("The smallest value that a group may set it to."),
+            .doc("The minimum that a group may configure."),
         integer("group.share.max.record.lock.duration.ms", 60_000)
             .between(30_000, 3_600_000)
-            .doc("The largest value that a group may set it to."),
+            .doc("The maximum that a group may configure."),
         integer("group.share.partition.max.record.locks", 2000)
             .between(100, 10_000)
             .doc("How many records of a partition can be locked at a time."),
         integer("group.share.min.partition.max.record.locks", 100)
             .between(100, 2000)
-            .doc("The smallest value that a group may set it to."),
+            .doc("The minimum that a group may configure."),
         integer("group.share.max.partition.max.record.locks", 4000)
             .between(2000, 10_000)
-            .doc("The largest value that a group may set it to."),
-        positive("group.share.max.share.sessions", 2000, "The most share sessions."),
+            .doc("The maximum that a group may configure."),
+        positive("group.share.max.share.sessions", 2000, "The maximum number of share sessions."),
         integer("group.share.initialize.retry.interval.ms", 30_000)
             .atLeast(1)
             .internal()
@@ -118,7 +126,7 @@ final class NewGroupSettings {
                 "org.apache.kafka.server.share.persister.DefaultStatePersister")
             .internal()
             .idle("the share coordinator stores it")
-            .doc("The plug-in that stores share groups' state."));
+            .doc("The plugin that stores share groups' state."));
   }
 
   private static List<Setting> deadLetters() {
@@ -128,13 +136,13 @@ final class NewGroupSettings {
             .doc("Whether a missing dead-letter topic is created."),
         text("errors.deadletterqueue.topic.name.prefix", "dlq.")
             .clusterWide()
-            .doc("What the names of dead-letter topics must begin with; empty allows all."),
+            .doc("The required prefix of dead-letter topic names; empty allows all."),
         text(
                 "group.share.dlq.manager.class.name",
                 "org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager")
             .internal()
             .idle("the broker writes them itself")
-            .doc("The plug-in that writes dead letters."));
+            .doc("The plugin that writes dead letters."));
   }
 
   private static List<Setting> streams() {
@@ -146,14 +154,14 @@ final class NewGroupSettings {
             .valid(ValidList.anyNonDuplicateValues(true, false))
             .doc("The client tags that each member of a streams group should have."),
         type("group.streams.topology.description.plugin.class", null)
-            .doc("The plug-in that stores the descriptions of topologies."),
-        positive("group.streams.max.size", Integer.MAX_VALUE, "The most members."),
+            .doc("The plugin that stores the descriptions of topologies."),
+        positive("group.streams.max.size", Integer.MAX_VALUE, "The maximum number of members."),
         integer("group.streams.num.standby.replicas", 0)
             .atLeast(0)
-            .doc("How many standby copies a task has."),
+            .doc("How many standby replicas a task has."),
         integer("group.streams.max.standby.replicas", 2)
             .atLeast(0)
-            .doc("The largest value that a group may set it to."),
+            .doc("The maximum that a group may configure."),
         integer("group.streams.initial.rebalance.delay.ms", 3000)
             .atLeast(0)
             .doc("How long an empty streams group waits for more members to join."));
@@ -169,13 +177,15 @@ final class NewGroupSettings {
                 .doc("How many tasks of a group warm up at a time."),
             integer("group.streams.max.warmup.replicas", 20)
                 .atLeast(0)
-                .doc("The largest value that a group may set it to."),
+                .doc("The maximum that a group may configure."),
             positive(
                 "group.streams.task.offset.interval.ms",
                 60_000,
                 "How often members report their tasks' offsets."),
             positive(
-                "group.streams.min.task.offset.interval.ms", 15_000, "The shortest such interval."))
+                "group.streams.min.task.offset.interval.ms",
+                15_000,
+                "The minimum interval that a group may configure."))
         .map(setting -> setting.internal().idle("no assignor warms tasks up"))
         .toList();
   }

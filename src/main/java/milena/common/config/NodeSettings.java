@@ -10,7 +10,7 @@ import java.util.List;
 import milena.common.Cordon;
 import org.apache.kafka.common.config.ConfigDef.ValidList;
 
-/** A node's identity, listeners, metadata quorum and directories. */
+/** Defines the settings for a node's identity, listeners, metadata quorum and directories. */
 final class NodeSettings {
   private static final String RAFT = "Ratis stores the metadata log and has its own limits";
 
@@ -71,7 +71,7 @@ final class NodeSettings {
         integer("controller.quorum.election.backoff.max.ms", 1000)
             .atLeast(0)
             .idle(RAFT)
-            .doc("The longest pause before another election."),
+            .doc("The maximum backoff before another election."),
         integer("controller.quorum.fetch.timeout.ms", 2000)
             .atLeast(0)
             .idle(RAFT)
@@ -90,11 +90,11 @@ final class NodeSettings {
             .doc("How long the metadata leader gathers writes before a flush."),
         integer("controller.quorum.request.timeout.ms", 2000)
             .atLeast(0)
-            .doc("Time limit of a request to the controllers."),
+            .doc("The timeout of a request to the controllers."),
         integer("controller.quorum.retry.backoff.ms", 20)
             .atLeast(0)
             .idle(RAFT)
-            .doc("The pause before a failed request to a controller is retried."),
+            .doc("The backoff before a failed request to a controller is retried."),
         wide("controller.performance.sample.period.ms", 60_000L)
             .atLeast(100)
             .internal()
@@ -107,7 +107,7 @@ final class NodeSettings {
             .doc("The duration from which a controller event is always logged."),
         integer("controller.socket.timeout.ms", 30_000)
             .idle("brokers and controllers exchange actor messages")
-            .doc("The socket time-out between controller and brokers."),
+            .doc("The socket timeout between controller and brokers."),
         integer("broker.heartbeat.interval.ms", 500)
             .doc("The interval of a broker's heartbeats to the controller."),
         integer("broker.session.timeout.ms", 3000)
@@ -119,7 +119,7 @@ final class NodeSettings {
         wide("server.max.startup.time.ms", Long.MAX_VALUE)
             .atLeast(0)
             .internal()
-            .doc("Time limit for the node's whole start."),
+            .doc("The timeout of the node's startup."),
         flag("controlled.shutdown.enable", true)
             .idle("a stopping broker always transfers its leaderships")
             .doc("Whether a stopping broker first transfers its leaderships."),
@@ -177,6 +177,7 @@ final class NodeSettings {
             .internal()
             .idle("unstable features are not supported")
             .doc("Whether unstable feature levels are enabled."),
-        list("config.providers").doc("Plug-ins that know the values to which settings refer."));
+        list("config.providers")
+            .doc("Plugins that resolve references to external values, such as secrets."));
   }
 }

@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The voters of the metadata log.
+ * Holds the settings of the metadata quorum.
  *
  * @param voters by ascending id; empty if only {@code bootstrap} is given
  * @param bootstrap addresses at which a controller can be found
@@ -66,7 +66,7 @@ public record QuorumConfig(
       if (voter.isEmpty()) {
         problems.add("controller.quorum.voters: '" + text + "' is not id@host:port");
       } else if (voters.put(voter.get().id(), voter.get()) != null) {
-        problems.add("controller.quorum.voters: " + voter.get().id() + " is there twice");
+        problems.add("controller.quorum.voters: " + voter.get().id() + " is listed twice");
       }
     }
     List<Address> bootstrap = new ArrayList<>();

@@ -7,7 +7,7 @@ import static milena.common.config.Setting.wide;
 
 import java.util.List;
 
-/** Replicas, leadership and replication. */
+/** Defines the settings for replicas, leadership and replication. */
 final class ReplicationSettings {
   private ReplicationSettings() {}
 
@@ -18,7 +18,7 @@ final class ReplicationSettings {
         integer("min.insync.replicas", 1)
             .atLeast(1)
             .clusterWide()
-            .doc("How many replicas must have a record before it is acknowledged with acks=all."),
+            .doc("The minimum ISR size at which a partition accepts writes with acks=all."),
         flag("unclean.leader.election.enable", false)
             .clusterWide()
             .doc("Whether an out-of-sync replica can become leader if no other is left."),
@@ -33,7 +33,7 @@ final class ReplicationSettings {
             .atLeast(1)
             .doc("How often leadership returns to the preferred replicas."),
         wide("replica.lag.time.max.ms", 30_000L)
-            .doc("How long a follower may lag before it counts as out of sync."),
+            .doc("How long a follower may lag before it is removed from the ISR."),
         wide("replica.high.watermark.checkpoint.interval.ms", 5000L)
             .doc("How often the high watermarks are saved."),
         integer("num.replica.fetchers", 1)
@@ -51,9 +51,9 @@ final class ReplicationSettings {
         integer("replica.fetch.wait.max.ms", 500).doc("The maximum wait of a follower's fetch."),
         integer("replica.fetch.backoff.ms", 1000)
             .atLeast(0)
-            .doc("The pause after a follower's fetch has failed."),
+            .doc("The backoff after a follower's fetch has failed."),
         integer("replica.socket.timeout.ms", 30_000)
-            .doc("The time-out of a follower's request to the leader."),
+            .doc("The timeout of a follower's request to the leader."),
         integer("replica.socket.receive.buffer.bytes", 64 * 1024)
             .doc(
                 "The kernel's receive buffer of a follower's connection; by default the system sizes"

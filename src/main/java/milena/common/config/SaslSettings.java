@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef.CaseInsensitiveValidString;
 
-/** SASL: how clients prove who they are, other than by a certificate. */
+/** Defines the settings for SASL authentication. */
 final class SaslSettings {
   private SaslSettings() {}
 
@@ -26,17 +26,17 @@ final class SaslSettings {
 
   private static List<Setting> mechanisms() {
     return List.of(
-        list("sasl.enabled.mechanisms", "GSSAPI").perBroker().doc("The mechanisms offered."),
+        list("sasl.enabled.mechanisms", "GSSAPI").perBroker().doc("The enabled SASL mechanisms."),
         text("sasl.mechanism.inter.broker.protocol", "GSSAPI")
             .perBroker()
-            .doc("The mechanism between brokers."),
+            .doc("The SASL mechanism between brokers."),
         text("sasl.mechanism.controller.protocol", "GSSAPI")
-            .doc("The mechanism by which nodes log in at the controller listener."),
+            .doc("The SASL mechanism with which nodes authenticate to the controller listener."),
         secret("sasl.jaas.config").perBroker().doc("The login modules and their options."),
         type("sasl.server.callback.handler.class", null)
-            .doc("The plug-in that checks clients' credentials."),
+            .doc("The plugin that checks clients' credentials."),
         type("sasl.client.callback.handler.class", null)
-            .doc("The plug-in that supplies a client's credentials."),
+            .doc("The plugin that supplies a client's credentials."),
         integer("sasl.server.max.receive.size", 524_288)
             .doc("The largest message of a client that has not authenticated yet."));
   }
@@ -53,33 +53,36 @@ final class SaslSettings {
             .doc("The shortest time between two Kerberos logins."),
         real("sasl.kerberos.ticket.renew.jitter", 0.05)
             .perBroker()
-            .doc("By how much renewals are spread."),
+            .doc("The random jitter of Kerberos ticket renewals."),
         real("sasl.kerberos.ticket.renew.window.factor", 0.8)
             .perBroker()
-            .doc("The share of a ticket's life after which it is renewed."));
+            .doc("The fraction of a ticket's lifetime after which it is renewed."));
   }
 
   private static List<Setting> login() {
     return List.of(
-        type("sasl.login.class", null).doc("The plug-in that logs in."),
-        type("sasl.login.callback.handler.class", null).doc("The plug-in that a login asks."),
+        type("sasl.login.class", null).doc("The class that implements Kafka's Login interface."),
+        type("sasl.login.callback.handler.class", null)
+            .doc("The callback handler class for SASL logins."),
         integer("sasl.login.connect.timeout.ms", null)
-            .doc("How long a login waits for its connection."),
-        integer("sasl.login.read.timeout.ms", null).doc("How long a login waits for an answer."),
-        wide("sasl.login.retry.backoff.ms", 100L).doc("The pause after a failed login."),
-        wide("sasl.login.retry.backoff.max.ms", 10_000L).doc("The longest such pause."),
+            .doc("The connect timeout for the identity provider."),
+        integer("sasl.login.read.timeout.ms", null)
+            .doc("The read timeout for the identity provider."),
+        wide("sasl.login.retry.backoff.ms", 100L)
+            .doc("The initial retry backoff for the identity provider."),
+        wide("sasl.login.retry.backoff.max.ms", 10_000L).doc("The maximum retry backoff."),
         small("sasl.login.refresh.buffer.seconds", 300)
             .perBroker()
-            .doc("How long before a token's end it is refreshed at the latest."),
+            .doc("The minimum time between a token's refresh and its expiry."),
         small("sasl.login.refresh.min.period.seconds", 60)
             .perBroker()
             .doc("The shortest time between two refreshes."),
         real("sasl.login.refresh.window.factor", 0.8)
             .perBroker()
-            .doc("The share of a token's life after which it is refreshed."),
+            .doc("The fraction of a token's lifetime after which it is refreshed."),
         real("sasl.login.refresh.window.jitter", 0.05)
             .perBroker()
-            .doc("By how much refreshes are spread."));
+            .doc("The random jitter of token refreshes."));
   }
 
   private static List<Setting> tokens() {
@@ -88,43 +91,48 @@ final class SaslSettings {
         text(oauth + "scope.claim.name", "scope").doc("The claim that holds the scope."),
         text(oauth + "sub.claim.name", "sub").doc("The claim that holds the subject."),
         list(oauth + "expected.audience").doc("The audiences that a token may be for."),
-        text(oauth + "expected.issuer", null).doc("Who must have issued a token."),
+        text(oauth + "expected.issuer", null).doc("The expected issuer of tokens."),
         flag(oauth + "allow.unverified.audience", false)
             .doc("Whether tokens may be accepted without an expected audience."),
         flag(oauth + "allow.unverified.issuer", false)
             .doc("Whether tokens may be accepted without an expected issuer."),
-        integer(oauth + "clock.skew.seconds", 30).doc("How far clocks may differ."),
-        text(oauth + "jwks.endpoint.url", null).doc("Where the issuer's keys are found."),
-        wide(oauth + "jwks.endpoint.refresh.ms", 3_600_000L).doc("How often they are read."),
+        integer(oauth + "clock.skew.seconds", 30)
+            .doc("The allowed clock skew between the broker and the token issuer."),
+        text(oauth + "jwks.endpoint.url", null)
+            .doc("The URL of the issuer's JSON Web Key Set (JWKS)."),
+        wide(oauth + "jwks.endpoint.refresh.ms", 3_600_000L)
+            .doc("How often the JWKS is refreshed."),
         wide(oauth + "jwks.endpoint.retry.backoff.ms", 100L)
-            .doc("The pause after they could not be read."),
-        wide(oauth + "jwks.endpoint.retry.backoff.max.ms", 10_000L).doc("The longest such pause."),
+            .doc("The initial retry backoff for the JWKS endpoint."),
+        wide(oauth + "jwks.endpoint.retry.backoff.max.ms", 10_000L)
+            .doc("The maximum retry backoff."),
         type(
                 oauth + "jwt.validator.class",
                 "org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator")
-            .doc("The plug-in that checks tokens."));
+            .doc("The plugin that checks tokens."));
   }
 
   private static List<Setting> tokenRequests() {
     String oauth = "sasl.oauthbearer.";
     return List.of(
-        text(oauth + "token.endpoint.url", null).doc("Where tokens are asked for."),
-        text(oauth + "client.credentials.client.id", null).doc("The id to ask with."),
-        secret(oauth + "client.credentials.client.secret").doc("The secret to ask with."),
-        text(oauth + "scope", null).doc("The scope to ask for."),
+        text(oauth + "token.endpoint.url", null).doc("The URL of the OAuth token endpoint."),
+        text(oauth + "client.credentials.client.id", null).doc("The OAuth client id."),
+        secret(oauth + "client.credentials.client.secret").doc("The OAuth client secret."),
+        text(oauth + "scope", null).doc("The OAuth scope to request."),
         type(
                 oauth + "jwt.retriever.class",
                 "org.apache.kafka.common.security.oauthbearer.DefaultJwtRetriever")
-            .doc("The plug-in that gets tokens."));
+            .doc("The plugin that gets tokens."));
   }
 
   private static List<Setting> assertions() {
     String assertion = "sasl.oauthbearer.assertion.";
     return List.of(
-        text(assertion + "file", null).doc("A file with a ready assertion."),
+        text(assertion + "file", null).doc("A file with a pre-generated assertion."),
         text(assertion + "template.file", null).doc("A file with an assertion's fixed parts."),
         text(assertion + "private.key.file", null).doc("The key that signs assertions."),
-        secret(assertion + "private.key.passphrase").doc("The password of that key."),
+        secret(assertion + "private.key.passphrase")
+            .doc("The passphrase of the key that signs assertions."),
         text(assertion + "algorithm", "RS256")
             .valid(CaseInsensitiveValidString.in("ES256", "RS256"))
             .doc("The algorithm that signs assertions."),
@@ -133,7 +141,7 @@ final class SaslSettings {
         text(assertion + "claim.aud", null).doc("The audience that an assertion names."),
         integer(assertion + "claim.exp.seconds", 300)
             .between(0, 86_400)
-            .doc("How long an assertion is good for."),
+            .doc("How long an assertion is valid."),
         integer(assertion + "claim.nbf.seconds", 60)
             .between(0, 3600)
             .doc("By how much an assertion is dated back."),

@@ -9,7 +9,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Checks how listeners secure their connections, and that brokers can use the one for brokers. */
+/**
+ * Validates the listeners' security settings, and that brokers can use the inter-broker listener.
+ */
 final class SecurityChecks {
   private static final Set<String> MECHANISMS =
       Set.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", "GSSAPI");
@@ -80,12 +82,13 @@ final class SecurityChecks {
     if (!listener.usesSasl()) {
       if (isGivenAsSasl(layers, listener.listener())) {
         warnings.add(
-            "Controller listener %s asks for no login, only for certificates, since %s is not set."
+            "Controller listener %s requires no SASL authentication, only certificates, since %s is not set."
                 .formatted(listener.listener(), setting));
       }
     } else if (mechanism.startsWith("SCRAM-")) {
       problems.add(
-          "%s: nodes can't log in to each other with %s, since its users are in the metadata, which a node gets only after its login; %s"
+          ("%s: nodes can't authenticate to each other with %s, since its users are in the"
+                  + " metadata, which a node gets only after it has authenticated; %s")
               .formatted(setting, mechanism, usePlain));
     } else if (!MECHANISMS.contains(mechanism) || !listener.mechanisms().contains(mechanism)) {
       problems.add(
@@ -123,7 +126,7 @@ final class SecurityChecks {
     }
   }
 
-  /** Whether Kafka's classes check tokens with published keys. A plug-in has its own rules. */
+  /** Whether Kafka's classes check tokens with published keys. A plugin has its own rules. */
   private static boolean checksTokensByKeys(ListenerSecurity listener) {
     return !ofTokens(listener, OAUTH + "jwks.endpoint.url").isEmpty()
         && Stream.of("sasl.server.callback.handler.class", OAUTH + "jwt.validator.class")
@@ -143,7 +146,8 @@ final class SecurityChecks {
             .toList();
     if (!unchecked.isEmpty()) {
       problems.add(
-          "%s: not set, so listener %s would accept tokens with any %s; say what tokens must have, or accept the risk with %s"
+          ("%s: not set, so listener %s would accept tokens with any %s; set the expected"
+                  + " value, or accept the risk with %s")
               .formatted(
                   unchecked.stream()
                       .map(claim -> OAUTH + "expected." + claim)

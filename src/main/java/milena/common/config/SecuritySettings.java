@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** TLS, principals, the authorizer and delegation tokens; for SASL see {@link SaslSettings}. */
+/** Defines the settings for TLS, principals, the authorizer and delegation tokens. */
 final class SecuritySettings {
   private SecuritySettings() {}
 
@@ -31,21 +31,23 @@ final class SecuritySettings {
 
   private static List<Setting> keys() {
     return List.of(
-        tls(text("ssl.keystore.location", null), "The file with the broker's key."),
-        tls(text("ssl.keystore.type", "JKS"), "The format of that file."),
-        tls(secret("ssl.keystore.password"), "The password of that file."),
+        tls(text("ssl.keystore.location", null), "The keystore file with the broker's key."),
+        tls(text("ssl.keystore.type", "JKS"), "The format of the keystore."),
+        tls(secret("ssl.keystore.password"), "The password of the keystore."),
         tls(secret("ssl.keystore.key"), "The broker's key itself, as PEM."),
         tls(secret("ssl.keystore.certificate.chain"), "The key's certificates, as PEM."),
         tls(secret("ssl.key.password"), "The password of the key."),
-        tls(text("ssl.truststore.location", null), "The file with the trusted certificates."),
-        tls(text("ssl.truststore.type", "JKS"), "The format of that file."),
-        tls(secret("ssl.truststore.password"), "The password of that file."),
+        tls(
+            text("ssl.truststore.location", null),
+            "The truststore file with the trusted certificates."),
+        tls(text("ssl.truststore.type", "JKS"), "The format of the truststore."),
+        tls(secret("ssl.truststore.password"), "The password of the truststore."),
         tls(secret("ssl.truststore.certificates"), "The trusted certificates, as PEM."));
   }
 
   private static List<Setting> engine() {
     return List.of(
-        tls(text("ssl.protocol", "TLSv1.3"), "The TLS version that contexts are made for."),
+        tls(text("ssl.protocol", "TLSv1.3"), "The protocol of the SSLContext."),
         tls(list("ssl.enabled.protocols", "TLSv1.2", "TLSv1.3"), "The TLS versions allowed."),
         tls(list("ssl.cipher.suites"), "The cipher suites allowed; the platform's where empty."),
         tls(text("ssl.provider", null), "The security provider of TLS."),
@@ -54,9 +56,11 @@ final class SecuritySettings {
         tls(text("ssl.secure.random.implementation", null), "The source of random numbers."),
         tls(
             text("ssl.endpoint.identification.algorithm", "https"),
-            "How the peer's certificate is held against its host name."),
-        tls(type("ssl.engine.factory.class", null), "The plug-in that makes TLS engines."),
-        tls(text("ssl.client.auth", "none"), "Whether clients must show a certificate.")
+            "The algorithm for host name verification; empty disables it."),
+        tls(type("ssl.engine.factory.class", null), "The plugin that creates TLS engines."),
+        tls(
+                text("ssl.client.auth", "none"),
+                "Whether clients must present a certificate (mutual TLS).")
             .oneOf("required", "requested", "none"));
   }
 
@@ -64,21 +68,22 @@ final class SecuritySettings {
     return List.of(
         text("ssl.principal.mapping.rules", "DEFAULT")
             .doc("How a certificate's name becomes a principal."),
-        flag("ssl.allow.dn.changes", false).doc("Whether a new key may carry another name."),
+        flag("ssl.allow.dn.changes", false)
+            .doc("Whether a new certificate may have a different distinguished name."),
         flag("ssl.allow.san.changes", false)
-            .doc("Whether a new key may lack alternative names of the old one."),
+            .doc("Whether a new certificate may omit subject alternative names of the old one."),
         text("authorizer.class.name", "")
-            .doc("The plug-in that authorizes requests; all are allowed where it is empty."),
+            .doc("The authorizer class, which enforces ACLs; empty allows all requests."),
         text("super.users", "")
-            .doc("Principals that may do everything, as User:name, with a semicolon between two."),
+            .doc("Principals that bypass ACLs, as User:name, separated by semicolons."),
         flag("allow.everyone.if.no.acl.found", false)
-            .doc("Whether everybody may use a resource that no access rule is about."),
+            .doc("Whether everyone may access a resource that has no ACL."),
         type(
                 "principal.builder.class",
                 "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder")
             .perBroker()
-            .doc("The plug-in that makes principals of authenticated connections."),
-        text("security.providers", null).doc("Plug-ins that add security providers."),
+            .doc("The plugin that makes principals of authenticated connections."),
+        text("security.providers", null).doc("Plugins that add security providers."),
         secret("delegation.token.secret.key")
             .doc("The secret that delegation tokens are signed with."),
         wide("delegation.token.max.lifetime.ms", 604_800_000L)
@@ -86,7 +91,7 @@ final class SecuritySettings {
             .doc("How long a delegation token can be renewed."),
         wide("delegation.token.expiry.time.ms", 86_400_000L)
             .atLeast(1)
-            .doc("How long a delegation token is good without renewal."),
+            .doc("How long a delegation token is valid without renewal."),
         wide("delegation.token.expiry.check.interval.ms", 3_600_000L)
             .atLeast(1)
             .doc("How often expired delegation tokens are dropped."));

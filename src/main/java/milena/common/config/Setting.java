@@ -15,8 +15,8 @@ import org.apache.kafka.common.config.ConfigDef.Validator;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * A setting's name, type, default and rules. The tables define each in one line: {@code
- * integer("num.partitions", 1).atLeast(1).doc("...")}.
+ * Describes a setting's name, type, default and validation. The tables define each in one line:
+ * {@code integer("num.partitions", 1).atLeast(1).doc("...")}.
  *
  * @param defaultValue {@link ConfigDef#NO_DEFAULT_VALUE} if a value is required; null for none
  * @param validator null if all values of the type are valid
@@ -201,7 +201,7 @@ public record Setting(
     return type == Type.CLASS ? (String) value : ConfigDef.convertToString(value, type);
   }
 
-  /** The reason why the value is invalid, in one sentence; empty if it is valid by itself. */
+  /** The reason why the value is invalid, in one message; empty if it is valid by itself. */
   Optional<String> problem(String name, String text) {
     if (text == null) {
       return Optional.of("Null value not supported for : " + name);

@@ -2,7 +2,7 @@ package milena.common.config;
 
 import java.util.List;
 
-/** The configuration is invalid. The message has one line for each error. */
+/** Signals an invalid configuration. The message has one line for each error. */
 public final class SettingsException extends RuntimeException {
   private final transient List<String> problems;
 
@@ -15,7 +15,7 @@ public final class SettingsException extends RuntimeException {
     this(List.of(problem));
   }
 
-  /** The errors, each a sentence that names the setting. */
+  /** The errors, each a message that names the setting. */
   public List<String> problems() {
     return problems;
   }

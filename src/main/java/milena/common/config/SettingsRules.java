@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Validates changes of settings at run time. A change is refused if a node would ignore the new
+ * Validates changes of settings at run time. A change is rejected if a node would ignore the new
  * settings. Stored settings that are ignored already don't block other changes.
  *
  * @param node the settings of the node that validates, which provide topics' defaults. Combinations

@@ -35,7 +35,7 @@ public final class SimilarNames {
   }
 
   /**
-   * A sentence to append about the first setting under the prefix of a listener that doesn't exist;
+   * A message to append about the first setting under the prefix of a listener that doesn't exist;
    * "" if there is none. Such a setting is often why a listener can't start.
    */
   public static String ofStrayPrefix(BrokerConfig config) {

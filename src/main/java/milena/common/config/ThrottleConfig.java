@@ -3,8 +3,8 @@ package milena.common.config;
 import milena.common.RateCounter;
 
 /**
- * Replication throttles (KIP-73, KIP-113); {@code Long.MAX_VALUE} for no limit. Also the windows of
- * all quotas.
+ * Holds the replication throttles (KIP-73, KIP-113) and the windows of all quotas. {@code
+ * Long.MAX_VALUE} means no limit.
  *
  * @param leaderBytesPerSecond limit for sending to followers of throttled replicas
  * @param followerBytesPerSecond limit for fetching to this node's throttled replicas

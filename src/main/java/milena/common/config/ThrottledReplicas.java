@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The partitions of a topic whose replicas on one broker are throttled, as leaders or as followers.
+ * Lists a topic's partitions whose replicas on one broker are throttled, as leaders or followers.
  *
  * @param all whether the setting is {@code *}, which includes every replica
  */

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A node's settings of tiered storage. Those of its topics are in {@link LogConfig.Tiering}. What
- * is marked as dynamic can change at run time, so take it from the settings in force.
+ * Holds a node's tiered storage settings. Topic settings are in {@link LogConfig.Tiering}. Dynamic
+ * values can change at run time, so don't cache them.
  *
  * @param store empty if this node has no tiered storage
- * @param tickMs the pause between two looks at a partition
- * @param settleMs how long a copy must be in the store before replicas may drop their own
+ * @param tickMs the interval between checks of a partition
+ * @param settleMs how long a segment must be in remote storage before replicas may drop their own
  * @param followersSkipCopied whether an empty follower begins at the tiered end instead of the
  *     leader's local start. Dynamic
  */
@@ -25,13 +25,13 @@ public record TierConfig(
   /** Milena's own settings of tiered storage begin with this. */
   public static final String OWN = "milena.tier.";
 
-  /** The setting that names a folder or a bucket. */
+  /** The setting that names a directory or a bucket. */
   public static final String STORE = OWN + "store";
 
   /** Kafka's switch for a node. {@link #STORE} turns it on, unless it is set. */
   public static final String ENABLE = "remote.log.storage.system.enable";
 
-  /** Where Kafka's plug-in notes what the store holds. */
+  /** The topic in which Kafka's metadata plugin lists the remote segments. */
   public static final String METADATA_TOPIC = "__remote_log_metadata";
 
   /** Some servers show a new object in their lists only after minutes. */
@@ -67,13 +67,13 @@ public record TierConfig(
     return store.isPresent();
   }
 
-  /** Whether the store is a folder or a bucket, and not one of Kafka's plug-ins. */
+  /** Whether remote storage is a directory or a bucket, rather than one of Kafka's plugins. */
   public boolean hasOwnStore() {
     return store.isPresent() && !(store.get() instanceof TierStore.Plugins);
   }
 
   /**
-   * What leaders do in the store. All of it is dynamic.
+   * The limits of uploads and remote deletions. All of it is dynamic.
    *
    * @param threads how many segments a broker copies at a time
    * @param expiryThreads for how many partitions it lists or deletes at a time
@@ -82,13 +82,13 @@ public record TierConfig(
   public record Copying(int threads, int expiryThreads, long bytesPerSecond) {}
 
   /**
-   * Reads from the store. All but {@code maxPending} and {@code cacheBytes} is dynamic.
+   * The limits of remote reads. All but {@code maxPending} and {@code cacheBytes} is dynamic.
    *
    * @param maxPending how many reads may wait for a thread
    * @param bytesPerSecond of all reads of a broker together; {@link Long#MAX_VALUE} for no limit
-   * @param fetchWaitMs after this time a fetch is answered without what the store still owes
+   * @param fetchWaitMs after this time a fetch returns without the pending remote data
    * @param searchTimeoutMs the limit of a search by time, if the client names none
-   * @param cacheBytes how much disk the pieces that were read may take
+   * @param cacheBytes how much disk the downloaded chunks may take
    */
   public record Reading(
       int threads,
@@ -99,7 +99,7 @@ public record TierConfig(
       long cacheBytes) {}
 
   /**
-   * What keeps a folder or a bucket tidy, and fit to restore a cluster from.
+   * The settings for cleaning up remote storage and uploading what a restore needs.
    *
    * @param intervalMs the pause between two copies of the metadata and of internal topics
    * @param deletedTopicsMs how long the objects of a deleted topic stay

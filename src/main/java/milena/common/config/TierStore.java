@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Where a node's tiered segments lie. {@code toString} names it for operators, without secrets. */
+/** Identifies a node's remote storage. {@code toString} names it for operators, without secrets. */
 public sealed interface TierStore {
 
   /**
@@ -30,7 +30,7 @@ public sealed interface TierStore {
   }
 
   /**
-   * A folder that all nodes share.
+   * A directory that all nodes share.
    *
    * @param path absolute
    */
@@ -63,7 +63,7 @@ public sealed interface TierStore {
   }
 
   /**
-   * Kafka's two plug-ins.
+   * Kafka's two plugins.
    *
    * @param segments the {@code RemoteStorageManager}
    * @param metadata the {@code RemoteLogMetadataManager}
@@ -79,7 +79,7 @@ public sealed interface TierStore {
   }
 
   /**
-   * One of Kafka's plug-ins.
+   * One of Kafka's plugins.
    *
    * @param settings those that begin with its prefix, without the prefix. They may be secret
    */

@@ -17,7 +17,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigException;
 
-/** Finds the store that a node's settings name. No line repeats an address: it may have a key. */
+/**
+ * Parses the remote storage settings. Error messages never repeat an address, since it may contain
+ * credentials.
+ */
 final class TierStoreParser {
   static final String SEGMENTS = "remote.log.storage.manager.";
   static final String METADATA = "remote.log.metadata.manager.";
@@ -33,7 +36,7 @@ final class TierStoreParser {
     this.problems = problems;
   }
 
-  /** Whether the setting has the prefix of a plug-in that the node uses. */
+  /** Whether the setting has the prefix of a plugin that the node uses. */
   static boolean isOfPlugin(String name, ConfigLayers layers) {
     return layers.optional(SEGMENTS + "class.name").isPresent()
         && Stream.of(SEGMENTS, METADATA)
@@ -48,13 +51,14 @@ final class TierStoreParser {
     Optional<String> address = layers.optional(STORE);
     boolean hasPlugin = layers.optional(SEGMENTS + "class.name").isPresent();
     if (address.isEmpty() && !hasPlugin && !layers.list("process.roles").contains("broker")) {
-      return Optional.empty(); // as in Kafka, the controller of brokers with plug-ins needs none
+      return Optional.empty(); // as in Kafka, the controller of brokers with plugins needs none
     }
     if (address.isPresent() == hasPlugin) {
       problems.add(
           (address.isPresent()
-                  ? "%2$s: a node has one store, so set either this or %3$s"
-                  : "%s: there is no store; name a folder or a bucket with %s, or a plug-in with %s")
+                  ? "%2$s: a node has one remote storage, so set either this or %3$s"
+                  : "%s: no remote storage is configured; set a directory or a bucket"
+                      + " with %s, or a plugin with %s")
               .formatted(ENABLE, STORE, SEGMENTS + "class.name"));
       return Optional.empty();
     }
@@ -77,17 +81,17 @@ final class TierStoreParser {
           layers.optional(OWN + "s3.region"),
           layers.optional(OWN + "s3.path.style").map("true"::equals).orElse(endpoint.isPresent()));
     }
-    // A mistyped bucket must not become a folder on one node's disk. "C:" is a drive.
+    // A mistyped bucket must not become a directory on one node's disk. "C:" is a drive.
     if (address.matches("(?s)([A-Za-z][A-Za-z0-9+.-]+:|(?i:s3)//).*")) {
       throw new ConfigException(
           STORE
-              + ": must be the path of a folder, or s3://BUCKET or s3://BUCKET/PREFIX with only"
-              + " letters, digits and . _ - in their names");
+              + ": must be the path of a directory, or s3://BUCKET or s3://BUCKET/PREFIX"
+              + " with only letters, digits and . _ - in their names");
     }
     try {
       return new TierStore.Folder(Path.of(address).toAbsolutePath().normalize());
     } catch (InvalidPathException e) {
-      throw new ConfigException(STORE + ": no folder can have this name: " + e.getReason());
+      throw new ConfigException(STORE + ": invalid directory name: " + e.getReason());
     }
   }
 

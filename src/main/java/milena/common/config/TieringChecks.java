@@ -10,8 +10,8 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * Checks the settings of tiered topics against one another, on the values that will be in force,
- * and in Kafka's order. Each method returns the first error, in one sentence.
+ * Validates combinations of a tiered topic's effective settings, in the same order as Kafka. Each
+ * method returns the first error message.
  */
 final class TieringChecks {
   private static final String COPY_DISABLE = "remote.log.copy.disable";
@@ -49,8 +49,8 @@ final class TieringChecks {
   private Optional<String> switchingOff() {
     return errorIf(
         !flag(DELETE_ON_DISABLE),
-        "Switching %s off deletes the records in the store. Set %s=true with it, or keep them and"
-            + " copy no more with %s=true.",
+        "Switching %s off deletes the records in remote storage. Set %s=true with it, or"
+            + " keep them and stop uploading with %s=true.",
         ENABLE,
         DELETE_ON_DISABLE,
         COPY_DISABLE);
@@ -59,7 +59,7 @@ final class TieringChecks {
   private Optional<String> fitness(String topic) {
     if (!broker.flag(TierConfig.ENABLE)) {
       return Optional.of(
-          "%s needs a store, and the controller has none. Set %s on all nodes."
+          "%s needs remote storage, and the controller has none. Set %s on all nodes."
               .formatted(ENABLE, TierConfig.STORE));
     }
     if (Topic.isInternal(topic) || topic.equals(TierConfig.METADATA_TOPIC)) {

@@ -11,13 +11,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef.NonEmptyString;
 
-/** The settings of tiered storage: Kafka's, and those of Milena's own store. */
+/** Defines Kafka's and Milena's settings for tiered storage. */
 final class TieringSettings {
   private static final String NO_FOLLOWERS = "followers get all they need from the leader";
-  private static final String FIXED_BACKOFF = "the pause doubles from half a second to 30 seconds";
+  private static final String FIXED_BACKOFF =
+      "the backoff doubles from half a second to 30 seconds";
   private static final String NO_SAMPLES = "the rate is kept at all times, not over samples";
   private static final String FIXED_SAMPLES = "the rate is measured over 11 samples of a second";
-  private static final String NO_INDEXES = "no indexes of the store's segments are kept on disk";
+  private static final String NO_INDEXES = "no indexes of remote segments are kept on disk";
 
   private TieringSettings() {}
 
@@ -31,24 +32,28 @@ final class TieringSettings {
   /** They are in {@code milena-defaults.conf}, too, and described only if they are set. */
   private static List<Setting> own() {
     return Stream.of(
-            text(TierConfig.STORE, "").doc("The folder or s3://BUCKET/PREFIX of tiered segments."),
-            text(OWN + "s3.endpoint", "").doc("The URL of the bucket's server; empty for Amazon."),
-            text(OWN + "s3.region", "").doc("The bucket's region; empty asks the environment."),
+            text(TierConfig.STORE, "")
+                .doc("The remote storage location: a directory or s3://BUCKET/PREFIX."),
+            text(OWN + "s3.endpoint", "").doc("The URL of the S3 endpoint; empty for Amazon S3."),
+            text(OWN + "s3.region", "")
+                .doc("The bucket's region; empty takes it from the environment."),
             text(OWN + "s3.path.style", "")
                 .oneOf("", "true", "false")
-                .doc("Whether paths name the bucket, not hosts; empty: if there is an endpoint."),
+                .doc("Whether to use path-style S3 URLs; empty means yes if an endpoint is set."),
             wide(OWN + "cache.bytes", 4L << 30)
                 .atLeast(1 << 20)
-                .doc("How much disk the records that were read from the store may take."),
+                .doc("The disk space for caching chunks downloaded from remote storage."),
             wide(OWN + "settle.ms", -1L)
                 .atLeast(-1)
-                .doc("How long a copied segment stays at least; -1: 10 minutes with a bucket."),
+                .doc(
+                    "How long an uploaded segment stays on disk at least; -1: 10 minutes"
+                        + " with a bucket."),
             wide(OWN + "upkeep.interval.ms", 600_000L)
                 .atLeast(1)
-                .doc("How often the metadata and the internal topics are copied to the store."),
+                .doc("How often the metadata and the internal topics are uploaded."),
             wide(OWN + "deleted.topics.ms", 86_400_000L)
                 .atLeast(0)
-                .doc("How long the store keeps the records of a deleted topic."))
+                .doc("How long remote storage keeps the records of a deleted topic."))
         .map(Setting::internal)
         .toList();
   }
@@ -58,18 +63,24 @@ final class TieringSettings {
     String metadata = TierStoreParser.METADATA;
     NonEmptyString named = new NonEmptyString();
     return List.of(
-        text(storage + "class.name", null).valid(named).doc("The store's plug-in."),
-        text(storage + "class.path", null).doc("Where that plug-in lies."),
-        text(storage + "impl.prefix", "rsm.config.").valid(named).doc("Prefix of its settings."),
+        text(storage + "class.name", null).valid(named).doc("The RemoteStorageManager plugin."),
+        text(storage + "class.path", null).doc("The plugin's class path."),
+        text(storage + "impl.prefix", "rsm.config.")
+            .valid(named)
+            .doc("The prefix of the plugin's settings."),
         text(
                 metadata + "class.name",
                 "org.apache.kafka.server.log.remote.metadata.storage"
                     + ".TopicBasedRemoteLogMetadataManager")
             .valid(named)
-            .doc("The plug-in that knows what the store holds."),
-        text(metadata + "class.path", null).doc("Where that plug-in lies."),
-        text(metadata + "impl.prefix", "rlmm.config.").valid(named).doc("Prefix of its settings."),
-        text(metadata + "listener.name", null).valid(named).doc("The listener that it dials."));
+            .doc("The RemoteLogMetadataManager plugin."),
+        text(metadata + "class.path", null).doc("The plugin's class path."),
+        text(metadata + "impl.prefix", "rlmm.config.")
+            .valid(named)
+            .doc("The prefix of the plugin's settings."),
+        text(metadata + "listener.name", null)
+            .valid(named)
+            .doc("The listener to which the RemoteLogMetadataManager connects."));
   }
 
   private static List<Setting> work() {
@@ -82,7 +93,7 @@ final class TieringSettings {
         integer(tasks + "copier.thread.pool.size", 10)
             .atLeast(1)
             .clusterWide()
-            .doc("Threads that copy segments."),
+            .doc("Threads that upload segments."),
         integer(tasks + "expiration.thread.pool.size", 10)
             .atLeast(1)
             .clusterWide()
@@ -91,30 +102,32 @@ final class TieringSettings {
             .atLeast(1)
             .clusterWide()
             .idle(NO_FOLLOWERS)
-            .doc("Threads that follow what leaders have copied."),
-        wide(tasks + "task.interval.ms", 30_000L).atLeast(1).doc("How often tasks run."),
+            .doc("Threads with which followers track uploaded segments."),
+        wide(tasks + "task.interval.ms", 30_000L)
+            .atLeast(1)
+            .doc("How often partitions are checked for tiering work."),
         wide(tasks + "task.retry.backoff.ms", 500L)
             .atLeast(1)
             .internal()
             .idle(FIXED_BACKOFF)
-            .doc("The pause after a failed task."),
+            .doc("The initial backoff after a failed tiering task."),
         wide(tasks + "task.retry.backoff.max.ms", 30_000L)
             .atLeast(1)
             .internal()
             .idle(FIXED_BACKOFF)
-            .doc("The longest such pause."),
+            .doc("The maximum backoff after a failed tiering task."),
         real(tasks + "task.retry.jitter", 0.2)
             .between(0, 0.5)
             .internal()
             .idle(FIXED_BACKOFF)
-            .doc("By how much such pauses are spread."),
+            .doc("The random jitter of a tiering task's backoff."),
         integer("remote.log.reader.threads", 10)
             .atLeast(1)
             .clusterWide()
-            .doc("Threads that read from the store."),
+            .doc("Threads that read from remote storage."),
         integer("remote.log.reader.max.pending.tasks", 100)
             .atLeast(1)
-            .doc("How many reads may wait for them."));
+            .doc("How many remote reads may wait for a thread."));
   }
 
   private static List<Setting> limits() {
@@ -123,27 +136,27 @@ final class TieringSettings {
         wide(quota + "copy.max.bytes.per.second", Long.MAX_VALUE)
             .atLeast(1)
             .clusterWide()
-            .doc("How fast segments are copied."),
+            .doc("A broker's maximum upload throughput, in bytes per second."),
         integer(quota + "copy.quota.window.num", 11)
             .atLeast(1)
             .idle(NO_SAMPLES)
-            .doc("Samples of that measure."),
+            .doc("How many samples the quota is measured over."),
         integer(quota + "copy.quota.window.size.seconds", 1)
             .atLeast(1)
             .idle(NO_SAMPLES)
-            .doc("A sample's length."),
+            .doc("The length of a quota sample."),
         wide(quota + "fetch.max.bytes.per.second", Long.MAX_VALUE)
             .atLeast(1)
             .clusterWide()
-            .doc("How fast the store is read."),
+            .doc("A broker's maximum download throughput, in bytes per second."),
         integer(quota + "fetch.quota.window.num", 11)
             .atLeast(1)
             .idle(FIXED_SAMPLES)
-            .doc("Samples of that measure."),
+            .doc("How many samples the quota is measured over."),
         integer(quota + "fetch.quota.window.size.seconds", 1)
             .atLeast(1)
             .idle(FIXED_SAMPLES)
-            .doc("A sample's length."),
+            .doc("The length of a quota sample."),
         wide("remote.log.index.file.cache.total.size.bytes", 1L << 30)
             .atLeast(1)
             .clusterWide()
@@ -153,33 +166,33 @@ final class TieringSettings {
             .atLeast(-1)
             .internal()
             .idle(NO_INDEXES)
-            .doc("How long such a copy is kept unused."),
+            .doc("How long an unused remote index stays cached."),
         integer("remote.log.metadata.custom.metadata.max.bytes", 128)
             .atLeast(0)
-            .doc("How much the store may note about a segment."),
+            .doc("The maximum size of a plugin's custom metadata for a segment."),
         integer("remote.fetch.max.wait.ms", 500)
             .atLeast(1)
             .clusterWide()
-            .doc("How long a fetch waits for the store."),
+            .doc("How long a fetch waits for remote storage."),
         wide("remote.list.offsets.request.timeout.ms", 30_000L)
             .atLeast(1)
             .clusterWide()
-            .doc("How long an offset look-up waits for the store."),
+            .doc("How long an offset lookup waits for remote storage."),
         wide("log.remote.copy.lag.ms", 0L)
             .atLeast(-1)
             .clusterWide()
-            .doc("How old a segment must be before it is copied."),
+            .doc("How old a segment must be before it is uploaded."),
         wide("log.remote.copy.lag.bytes", -1L)
             .atLeast(-1)
             .clusterWide()
-            .doc("How many bytes must follow a segment before it is copied."),
+            .doc("How many bytes must follow a segment before it is uploaded."),
         wide("log.local.retention.ms", -2L)
             .atLeast(-2)
             .clusterWide()
-            .doc("How long tiered segments stay here too; -2 follows log.retention.ms."),
+            .doc("How long uploaded segments stay on local disk; -2 follows log.retention.ms."),
         wide("log.local.retention.bytes", -2L)
             .atLeast(-2)
             .clusterWide()
-            .doc("How much of a tiered log stays here too; -2 follows log.retention.bytes."));
+            .doc("How much of a tiered log stays on local disk; -2 follows log.retention.bytes."));
   }
 }

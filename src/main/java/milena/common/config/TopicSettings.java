@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.apache.kafka.common.config.ConfigDef.Validator;
 import org.apache.kafka.common.config.ConfigException;
 
-/** The table of all topic settings, with the broker settings that provide their defaults. */
+/** Lists all topic settings, with the broker settings that provide their defaults. */
 public final class TopicSettings {
   private static final long MINUTE = 60_000L;
   private static final long HOUR = 60 * MINUTE;
@@ -104,7 +104,7 @@ public final class TopicSettings {
     return values;
   }
 
-  /** The first error in a topic's own settings, in one sentence; empty if there is none. */
+  /** The first error in a topic's own settings, in one message; empty if there is none. */
   public static Optional<String> problem(Map<String, String> own, ConfigLayers broker) {
     List<String> nulls =
         own.keySet().stream().filter(name -> own.get(name) == null).sorted().toList();
@@ -171,17 +171,18 @@ public final class TopicSettings {
         List.of(
             list(ThrottledReplicas.LEADERS)
                 .valid(REPLICAS)
-                .doc("Replicas whose replication is slowed down on the leader's side."),
+                .doc("Replicas whose replication is throttled on the leader's side."),
             list(ThrottledReplicas.FOLLOWERS)
                 .valid(REPLICAS)
-                .doc("Replicas whose replication is slowed down on the follower's side."),
+                .doc("Replicas whose replication is throttled on the follower's side."),
             flag("errors.deadletterqueue.group.enable", false)
                 .doc("Whether share groups may write their dead letters to the topic."),
             flag(LogConfig.Tiering.ENABLE, false)
-                .doc("Whether the topic's old segments move to a remote store."),
-            flag("remote.log.copy.disable", false).doc("Whether no more segments move there."),
+                .doc("Whether the topic's closed segments are uploaded to remote storage."),
+            flag("remote.log.copy.disable", false)
+                .doc("Whether uploads are stopped, while remote segments stay readable."),
             flag("remote.log.delete.on.disable", false)
-                .doc("Whether they are deleted there when that ends."),
+                .doc("Whether remote segments are deleted when tiering is turned off."),
             integer("internal.segment.bytes", null)
                 .internal()
                 .doc("A segment size below the least one of segment.bytes, for tests."));

@@ -6,7 +6,7 @@ import milena.log.LogView.AbortedTransaction;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Whole batches of a partition, as its leader sent them.
+ * Holds whole record batches of a partition, as its leader sent them.
  *
  * @param fromOffset earlier records are skipped: the first batch may begin before it
  * @param aborted transactions whose records are skipped

@@ -5,8 +5,8 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * The properties of Kafka's consumer that a source reads, with Kafka's defaults. The link reads
- * those about connections; all others only reach the {@code configure} method of plugins.
+ * Validates the Kafka consumer properties that a source uses, and supplies their defaults. The link
+ * reads the connection properties; all others are only passed to plugins.
  */
 public final class ConsumerProperties {
   private static final Map<String, String> NUMBERS =

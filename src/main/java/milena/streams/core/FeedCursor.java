@@ -6,9 +6,9 @@ import milena.streams.core.ReadPosition.Question;
 import milena.streams.core.ReadPosition.Verdict;
 
 /**
- * How far a partition is fetched and emitted, from one start offset on. A seek replaces the cursor,
- * and so discards its chunks and responses. Only {@link #emitted} may be called without the lock of
- * the cursor's owner.
+ * Tracks how far a partition has been fetched and emitted since one start offset. A seek replaces
+ * the cursor, and so discards its chunks and responses. Only {@link #emitted} may be called without
+ * the lock of the cursor's owner.
  */
 public final class FeedCursor {
   private final ReadPosition fetching;

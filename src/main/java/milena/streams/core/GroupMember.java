@@ -18,8 +18,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The protocol of a classic consumer group's member. It uses Kafka's assignors and encodings, so
- * that Kafka's own consumers can be in the same group.
+ * Implements a member's side of the classic consumer group protocol. It uses Kafka's assignors and
+ * encodings, so that Kafka's own consumers can be in the same group.
  *
  * <pre>
  *   JOINING --joined, as leader--> DESCRIBING --topics described--> SYNCING
@@ -41,7 +41,7 @@ public final class GroupMember {
   private static final long BACKOFF_MS = 100;
 
   /**
-   * The member's identity and time-outs.
+   * The member's identity and timeouts.
    *
    * @param instanceId of a static member (KIP-345), else null
    * @param rebalanceTimeoutMs how long the group waits for the member in a rebalance

@@ -13,10 +13,10 @@ import java.util.function.Predicate;
 /**
  * Decides which records are processed in parallel, and which offsets may be committed.
  *
- * <p>The window has each partition's records from the oldest unfinished one to the newest. A record
- * starts when all earlier records of its key are finished, the oldest first. Its offset is released
- * when all records up to it in its partition are finished. Only the order of arrival counts, so
- * offsets may have gaps.
+ * <p>The window holds each partition's records from the oldest unfinished one to the newest. A
+ * record starts when all earlier records of its key are finished, the oldest first. Its offset is
+ * released when all records up to it in its partition are finished. Only the order of arrival
+ * counts, so offsets may have gaps.
  *
  * @param <A> one assignment of a partition; a partition that is assigned again is another one
  * @param <R> type of the records

@@ -33,11 +33,11 @@ import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * The requests of a classic group's member and the parsing of responses, with Kafka's encoding of
+ * Builds a classic group member's requests and parses the responses, with Kafka's encoding of
  * subscriptions and assignments.
  */
 final class MemberMessages {
-  /** Additional time for responses, beyond the group's rebalance time-out. */
+  /** Additional time for responses, beyond the group's rebalance timeout. */
   private static final int GRACE_MS = 5_000;
 
   private static final int LEAVE_TIMEOUT_MS = 5_000;

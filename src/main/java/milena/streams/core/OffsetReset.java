@@ -3,7 +3,7 @@ package milena.streams.core;
 import java.util.Locale;
 import org.apache.kafka.common.config.ConfigException;
 
-/** The values of {@code auto.offset.reset}. */
+/** Lists the values of {@code auto.offset.reset}. */
 public enum OffsetReset {
   EARLIEST,
   LATEST,

@@ -8,8 +8,8 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Offsets to be committed. One commit runs at a time and later offsets wait for the next, so that
- * an older commit can't overwrite a newer one. Only the latest offset of each partition is
+ * Queues offsets to be committed. One commit runs at a time and later offsets wait for the next, so
+ * that an older commit can't overwrite a newer one. Only the latest offset of each partition is
  * committed.
  *
  * @param <A> callback of a commit request

@@ -3,7 +3,7 @@ package milena.streams.core;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A consumer's position in a partition.
+ * Holds a consumer's position in a partition.
  *
  * @param reading number of the partition's assignment: after the partition was assigned to another
  *     member, older positions must not be committed any more

@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The serializers, partitioner and interceptors of one running sink, called as Kafka's producer
- * calls them. Serializer instances from the settings may be shared with other streams, so they are
- * neither configured nor closed.
+ * Calls a running sink's serializers, partitioner and interceptors as Kafka's producer does.
+ * Serializer instances from the settings may be shared with other streams, so they are neither
+ * configured nor closed.
  */
 public final class ProducerPlugins<K, V> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerPlugins.class);

@@ -10,8 +10,8 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One producer's closed batches for one partition until they are acknowledged. They have sequence
- * numbers, and a few are in flight at a time.
+ * Tracks one producer's closed batches for one partition until they are acknowledged. They have
+ * sequence numbers, and a few are in flight at a time.
  *
  * <pre>
  *   FLOWING    --an error--> SETTLING

@@ -14,8 +14,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /**
- * The read position in a partition. It gives the next request and interprets the response; one
- * request at a time.
+ * Tracks the fetch position in a partition. It chooses the next request and interprets the
+ * response, one request at a time.
  *
  * <pre>
  *   LOST --next: look the offset up, by the reset policy--> KNOWN

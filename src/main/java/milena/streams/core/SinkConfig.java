@@ -14,8 +14,8 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.record.internal.CompressionType;
 
 /**
- * The producer properties that a sink acts on, parsed and checked as Kafka's producer does. The
- * other properties are for the link and for plugins.
+ * Parses and validates a sink's producer properties as Kafka's producer does. The other properties
+ * are for the link and for plugins.
  */
 public final class SinkConfig extends AbstractConfig {
   /** The default of {@code max.request.size}: only the topic limits the size of a record. */

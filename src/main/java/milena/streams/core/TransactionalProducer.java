@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The protocol of a transactional producer, one transaction after the other (KIP-890).
+ * Implements the protocol of a transactional producer, one transaction after the other (KIP-890).
  *
  * <pre>
  *   INITIALIZING --id and epoch--> READY --begin--> OPEN --commit--> FLUSHING
@@ -29,14 +29,14 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * Every call returns the next steps; the last one leads to the next call. Brokers add partitions to
  * the transaction by themselves, and every transaction has an epoch of its own. So a record that is
- * still on its way after an abort is refused.
+ * still in flight after an abort is rejected.
  */
 public final class TransactionalProducer {
   public static final short INIT_VERSION = 5;
   public static final short END_VERSION = 5;
 
   /**
-   * The producer's name and time limits.
+   * The producer's name and timeouts.
    *
    * @param transactionTimeoutMs after which the coordinator aborts an open transaction
    * @param backoffMs pause before a request is repeated

@@ -11,11 +11,11 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Calls to brokers that always end, and their failures as Kafka's exceptions. */
+/** Sends requests with a timeout, and converts their failures to Kafka's exceptions. */
 public final class Calls {
   private Calls() {}
 
-  /** Calls a broker with a time limit, which also holds for the broker in this JVM. */
+  /** Calls a broker with a timeout, which also holds for the broker in this JVM. */
   public static CompletableFuture<ApiMessage> call(
       BrokerLink link, int broker, ApiMessage request, short version, Duration timeout) {
     return link.call(broker, request, version, timeout)

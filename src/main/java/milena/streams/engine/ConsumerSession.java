@@ -32,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The actor behind a source. It opens a {@link PartitionFeed} for each partition, is the consumer
+ * The actor behind a source opens a {@link PartitionFeed} for each partition, is the consumer
  * group's member, and commits offsets. It outlives the stage, so that the stream can still commit
  * the last records.
  *
@@ -93,7 +93,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
   }
 
   /**
-   * What a session shares with its stage. The session closes it.
+   * The resources that a session shares with its stage. The session closes it.
    *
    * @param member null if the subscription names partitions
    * @param external null if offsets are not stored outside Kafka

@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
-/** Sends requests to the coordinator of a group or a transactional id. Thread-safe. */
+/** Sends requests to the coordinator of a group or a transactional id. It is thread-safe. */
 public final class CoordinatorLink {
   private static final short FIND_VERSION = 4;
   private static final Duration FIND_TIMEOUT = Duration.ofSeconds(15);

@@ -39,7 +39,7 @@ final class FeedReader<K, V> implements AutoCloseable {
   private int turn;
   private PartitionFeed feed;
 
-  /** Of the chunk that is being read; null between chunks. */
+  /** The cursor of the current chunk; null between chunks. */
   private FeedCursor cursor;
 
   private int recordsOfChunk;

@@ -22,9 +22,10 @@ import milena.streams.ConsumerMessage.OffsetKeeper;
 import milena.streams.core.Position;
 
 /**
- * A committer's unfinished batch and its commits. It holds a lease from each source, which recalls
- * it before a rebalance and before it closes: the batch is then committed while that is still
- * possible. Thread-safe, since a recall must not wait for a stream that is busy with a record.
+ * Holds a committer's unfinished batch and its commits in flight. It holds a lease from each
+ * source, which recalls it before a rebalance and before it closes: the batch is then committed
+ * while that is still possible. It is thread-safe, since a recall must not wait for a stream that
+ * is busy with a record.
  */
 final class GatheredOffsets {
   /** A member that was removed from its group can't commit until it has joined again. */

@@ -21,8 +21,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Carries out the steps of a {@link GroupMember}. Owned by the session's actor, which also runs all
- * continuations.
+ * Carries out the steps of a {@link GroupMember}. It is owned by the session's actor, which also
+ * runs all continuations.
  */
 final class GroupMembership {
   private static final int TOPIC_CHECK_MS = 5_000;

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Commits one source's offsets, by themselves or in the transactions of sinks. Commits are retried
- * until their time limit while the group rebalances or its coordinator is missing. Owned by the
+ * until their timeout while the group rebalances or its coordinator is missing. It is owned by the
  * session's actor.
  */
 final class GroupOffsets {

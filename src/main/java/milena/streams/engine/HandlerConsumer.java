@@ -22,7 +22,10 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
 
-/** What assignment handlers do with their source. It blocks their thread, never the session. */
+/**
+ * Implements the consumer operations of assignment handlers. A call blocks the handler's thread,
+ * never the session.
+ */
 final class HandlerConsumer implements RestrictedConsumer {
   private final PartitionFeeds.Assigned feeds;
   private final MetadataQueries queries;

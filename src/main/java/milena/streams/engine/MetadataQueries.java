@@ -38,8 +38,9 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /**
- * Looks up topics and offsets, over a link of its own. Each lookup is retried until its time limit,
- * and then fails with Kafka's {@link TimeoutException}. Thread-safe; stages complete on any thread.
+ * Looks up topics and offsets, over a link of its own. Each lookup is retried until its timeout,
+ * and then fails with Kafka's {@link TimeoutException}. It is thread-safe; stages complete on any
+ * thread.
  */
 public final class MetadataQueries implements AutoCloseable {
   private static final short FETCH_VERSION = 8;

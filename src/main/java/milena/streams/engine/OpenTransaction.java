@@ -2,5 +2,5 @@ package milena.streams.engine;
 
 import milena.common.ProducerIdAndEpoch;
 
-/** The transaction of a sink to which sources add their offsets. */
+/** Identifies the transaction of a sink, to which sources add their offsets. */
 record OpenTransaction(String transactionalId, ProducerIdAndEpoch producer) {}

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A sink's batches for one partition: the open one and the closed ones. A batch is closed when it
- * is full, or when it is old enough and no other is in flight. Owned by its stage.
+ * Holds a sink's open batch and closed batches for one partition. A batch is closed when it is
+ * full, or when it is old enough and no other is in flight. It is owned by its stage.
  */
 final class PartitionBatches {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionBatches.class);

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads one partition: one request is in flight at a time, and one chunk is read ahead of the
- * stream. When the leader changes, it continues at the same offset with the new one. Thread-safe;
- * its lock is held only briefly for each chunk.
+ * stream. When the leader changes, it continues at the same offset with the new one. It is
+ * thread-safe; its lock is held only briefly for each chunk.
  */
 public final class PartitionFeed {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionFeed.class);

@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link PartitionFeed}s of a source's present partitions. Opens them, finds their start
- * offsets, and closes them. Owned by the session's actor.
+ * Opens and closes the {@link PartitionFeed}s of a source's current assignment, and finds their
+ * start offsets. Only the session's actor may call it.
  */
 final class PartitionFeeds {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionFeeds.class);

@@ -14,12 +14,13 @@ import milena.streams.source.SourcePlugins;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
- * A source of one partition. It completes when the partition is revoked or at its end offset, and
- * fails when the outer source fails. When it is cancelled, another source can read the rest.
+ * Emits the records of one partition. It completes when the partition is revoked or at its end
+ * offset, and fails when the outer source fails. When it is cancelled, another source can read the
+ * rest.
  */
 final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
   /**
-   * What all partitions of one outer source share.
+   * The state that all partitions of one outer source share.
    *
    * @param resumes the outer source's supervision strategy
    * @param onCancelled called on any thread when a feed is free again

@@ -17,7 +17,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** An envelope until each of its records is acknowledged or has failed. */
+/** Tracks an envelope until each of its records is acknowledged or has failed. */
 final class PendingEnvelope<K, V, P> {
   /** The stage that has taken the envelope. */
   interface Listener<K, V, P> {

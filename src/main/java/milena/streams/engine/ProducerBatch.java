@@ -16,7 +16,7 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A batch of one partition with the envelopes that its records belong to. */
+/** Builds one partition's record batch, and remembers the envelope of each record. */
 final class ProducerBatch {
   private static final Set<Errors> CONTENT_ERRORS =
       Set.of(

@@ -79,7 +79,7 @@ public final class ProducerStage<K, V, P> extends WritingStage<K, V, P> {
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private boolean isIdentified;
 
-    /** What the stage will fail with, or null. */
+    /** The exception with which the stage will fail, or null. */
     private Throwable failure;
 
     private final Runnable fail = () -> failStage(failure);

@@ -14,7 +14,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Applies a group's decisions to a source, and calls the application in the order of Kafka's
- * consumer. Nothing is emitted during a call. Owned by the session's actor.
+ * consumer. Nothing is emitted during a call. It is owned by the session's actor.
  */
 final class Rebalances implements GroupMembership.Source {
   private static final CompletionStage<Done> DONE = CompletableFuture.completedFuture(Done.done());

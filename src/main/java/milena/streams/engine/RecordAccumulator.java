@@ -20,9 +20,9 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The batches of all partitions that a sink writes to. A batch is sent when it is full. It is also
+ * Accumulates a sink's records in batches by partition. A batch is sent when it is full. It is also
  * sent when its partition has no batch in flight, and it is {@code linger.ms} old or no more
- * records can arrive. Owned by its stage.
+ * records can arrive. It is owned by its stage.
  */
 final class RecordAccumulator {
   /** No batch waits for its linger time. */

@@ -22,7 +22,7 @@ import org.apache.kafka.common.record.internal.CompressionType;
 /**
  * Writes the records of a stage's envelopes. The {@link RecordAccumulator} collects records by
  * partition while the stage is busy, and sends them when it is idle. While one batch is in flight,
- * the next one fills. Owned by its stage.
+ * the next one fills. It is owned by its stage.
  */
 final class RecordWriter<K, V> {
   /** Akka rejects timers of many months. */

@@ -2,7 +2,10 @@ package milena.streams.engine;
 
 import java.time.Duration;
 
-/** The actor or stage that owns a part of a source or sink, and runs all of that part's work. */
+/**
+ * Runs the tasks of a source's or sink's components one at a time, on the actor or stage that owns
+ * them.
+ */
 public interface SerialExecutor {
 
   /** Runs a task on the owner, after the work that is already queued. Thread-safe. */

@@ -10,7 +10,7 @@ import milena.streams.source.SourceMetrics;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
 
-/** Stops a running source and ends its session. Thread-safe. */
+/** Stops a running source and ends its session. It is thread-safe. */
 public final class SessionControl {
   private final Consumer<SourceEnd> stopStage;
   private final CompletableFuture<Done> stopped = new CompletableFuture<>();

@@ -15,7 +15,8 @@ import milena.streams.ConsumerMessage.OffsetKeeper;
 import milena.streams.core.Position;
 
 /**
- * Commits offsets through their source's session, by themselves or in transactions. Thread-safe.
+ * Commits offsets through their source's session, by themselves or in transactions. It is
+ * thread-safe.
  */
 final class SessionOffsets implements OffsetKeeper {
   private final ActorRef<ConsumerSession.Command> session;
@@ -23,7 +24,7 @@ final class SessionOffsets implements OffsetKeeper {
   private final PartitionFeeds.Assigned feeds;
   private final Duration timeout;
 
-  /** What to do with each open request if the session ends without a response. */
+  /** The actions that complete pending requests if the session stops without responding. */
   private final Set<Runnable> unanswered = ConcurrentHashMap.newKeySet();
 
   SessionOffsets(ActorRef<ConsumerSession.Command> session, ConsumerSession.Parts parts) {

@@ -10,9 +10,10 @@ import java.util.function.Predicate;
 import milena.streams.core.Position;
 
 /**
- * The committers and transactional sinks that take a source's offsets. Before its group rebalances,
- * the source recalls all leases; a sink returns its lease when it has committed. So no transaction
- * has offsets of partitions that another member reads. Owned by the session's actor.
+ * Tracks the committers and transactional sinks that hold a source's offsets, each with a lease.
+ * Before its group rebalances, the source recalls all leases; a sink returns its lease when it has
+ * committed. So no transaction has offsets of partitions that another member reads. It is owned by
+ * the session's actor.
  */
 final class SourceLeases {
   /** A committer or a transactional sink. Called on any thread. */

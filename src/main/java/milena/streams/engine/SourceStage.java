@@ -27,8 +27,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * A source with a {@link ConsumerSession}. Subclasses say how the session's partitions become
- * elements.
+ * Runs a source together with its {@link ConsumerSession}. Subclasses say how the session's
+ * partitions become elements.
  *
  * @param <M> what a record becomes
  * @param <T> type of the source's elements

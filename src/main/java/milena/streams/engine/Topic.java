@@ -6,7 +6,7 @@ import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A topic's metadata.
+ * Holds a topic's metadata.
  *
  * @param leaders the leading broker of each partition, -1 if there is none
  * @param cluster the brokers and this topic's partitions, in the form that Kafka's plugins take

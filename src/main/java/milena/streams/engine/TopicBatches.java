@@ -8,7 +8,8 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * A sink's batches for one topic, and the choice of each record's partition. Owned by its stage.
+ * Holds a sink's batches for one topic, and chooses each record's partition. It is owned by its
+ * stage.
  */
 final class TopicBatches {
   private final List<PartitionBatches> partitions = new ArrayList<>();

@@ -27,8 +27,8 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopi
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One stream's cache of topic metadata. It asks the brokers when a topic is missing or outdated,
- * with one request at a time for each topic. Thread-safe.
+ * Caches topic metadata for one stream. It asks the brokers when a topic is missing or outdated,
+ * with one request at a time for each topic. It is thread-safe.
  */
 public final class TopicDirectory {
   private static final short VERSION = 12;

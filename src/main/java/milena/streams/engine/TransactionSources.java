@@ -16,8 +16,8 @@ import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The sources whose records a transactional sink takes, and their offsets in the present
- * transaction. Owned by the sink's stage.
+ * Tracks the sources of a transactional sink, and their offsets in the current transaction. It is
+ * owned by the sink's stage.
  */
 final class TransactionSources {
   /** The stage that owns this object. */

@@ -25,12 +25,13 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /**
- * Writes records and commits the offsets that they pass through, in transactions. Emits the results
- * of a transaction when it is committed.
+ * Writes records and commits the offsets that they pass through, in transactions. It emits the
+ * results of a transaction when it is committed.
  *
- * <p>A transaction is committed when its time is over, when it has {@code parallelism} elements or
- * {@code buffer.memory} bytes, when a source's group rebalances, and at the stream's end. While it
- * is, the stage takes nothing. A failure aborts it before the stage fails.
+ * <p>A transaction is committed when its interval has elapsed, when it has {@code parallelism}
+ * elements or {@code buffer.memory} bytes, when a source's group rebalances, and at the stream's
+ * end. During a commit, the stage backpressures. A failure aborts the transaction before the stage
+ * fails.
  */
 public final class TransactionalStage<K, V, C extends Committable> extends WritingStage<K, V, C> {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);

@@ -18,7 +18,7 @@ import milena.streams.core.SinkConfig;
 import milena.streams.link.BrokerLink;
 
 /**
- * A flow that writes the records of envelopes and emits their results.
+ * Provides the common parts of the flows that write envelopes and emit their results.
  *
  * @param <P> type of the passed value
  */

@@ -1,5 +1,6 @@
 /**
- * The stages of streams and the actor beside them.
+ * Implements the stages of all sources and sinks. Each stream reaches the brokers through its own
+ * {@link milena.streams.link.BrokerLink}.
  *
  * <p>A source has a {@link milena.streams.engine.ConsumerSession}. This actor determines the
  * partitions and start offsets, is the group's member if there is a group, and commits. Each
@@ -9,5 +10,8 @@
  *
  * <p>A sink is one stage ({@link milena.streams.engine.ProducerStage}). It collects records in
  * batches by partition and keeps a {@link milena.streams.core.ProducerWindow} for each.
+ *
+ * <p>A committer or transactional sink holds a lease from its source. Before a rebalance, the
+ * source recalls the lease, and the holder commits while the member still owns its partitions.
  */
 package milena.streams.engine;

@@ -26,9 +26,9 @@ import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Sources of records. Each partition's records arrive in order. Only one chunk of each partition is
- * read ahead of the stream's demand. When a partition's leader changes, the source continues with
- * the new one.
+ * Creates sources of records. Each partition's records arrive in order. Only one chunk of each
+ * partition is read ahead of the stream's demand. When a partition's leader changes, the source
+ * continues with the new one.
  */
 public final class Consumer {
   private Consumer() {}

@@ -15,7 +15,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 
-/** Looks up topics, partitions and offsets without joining a group. Thread-safe. */
+/** Looks up topics, partitions and offsets without joining a group. It is thread-safe. */
 public final class MetadataClient implements AutoCloseable {
   private final CompletionStage<MetadataQueries> queries;
   private final Duration limit;

@@ -16,9 +16,9 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.serialization.Deserializer;
 
 /**
- * Flows between a committable source and a {@link Committer} that run an asynchronous step for each
- * record, at least once. They emit a record's offset when the record and all earlier ones of its
- * partition are finished.
+ * Creates flows between a committable source and a {@link Committer} that run an asynchronous step
+ * for each record, at least once. They emit a record's offset when the record and all earlier ones
+ * of its partition are finished.
  *
  * <p>The step is called on the stream's thread, so it must not block. The flows set no timeout for
  * it. When a partition is revoked, its waiting records are skipped, and its running steps finish.

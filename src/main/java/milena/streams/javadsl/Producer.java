@@ -23,7 +23,7 @@ import milena.streams.engine.ProducerStage;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * Sinks and flows that write records. By default, an acknowledged record is on all in-sync
+ * Creates sinks and flows that write records. By default, an acknowledged record is on all in-sync
  * replicas, without duplicates and in order. A record that can't be written fails the stream. If
  * the supervision strategy resumes, only that record and its envelope's result are dropped. An
  * exception of a serializer or partitioner always fails the stream.

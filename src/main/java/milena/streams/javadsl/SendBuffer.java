@@ -14,7 +14,7 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.header.Header;
 
 /**
- * Limits the number and the size of a {@link SendProducer}'s unfinished sends. Thread-safe.
+ * Limits the number and the size of a {@link SendProducer}'s unfinished sends. It is thread-safe.
  *
  * <p>Records are serialized later, by the stream. So a key or value that is no string, number or
  * bytes counts with the serialized size of the last acknowledged one.

@@ -25,8 +25,8 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.errors.InterruptException;
 
 /**
- * Writes records from code that is not a stream. Thread-safe; the records of one thread are written
- * in order, and a record that fails affects no other.
+ * Writes records from code that is not a stream. It is thread-safe; the records of one thread are
+ * written in order, and a record that fails affects no other.
  *
  * <p>While {@code parallelism} sends or {@code buffer.memory} bytes are unfinished, a further send
  * blocks its caller for up to {@code max.block.ms}, and then fails with a {@link

@@ -9,7 +9,7 @@ import milena.streams.source.SourceEnd;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
 
-/** The control of a running source. */
+/** Implements the control of a running source. */
 record SourceControl(SessionControl session) implements Consumer.Control {
   @Override
   public CompletionStage<Done> stop() {

@@ -1,5 +1,5 @@
 /**
- * Sources and sinks for Java: {@link milena.streams.javadsl.Consumer}, {@link
+ * Provides the sources and sinks for Java: {@link milena.streams.javadsl.Consumer}, {@link
  * milena.streams.javadsl.Producer}, {@link milena.streams.javadsl.Committer}, {@link
  * milena.streams.javadsl.Transactional}. Names and types follow Alpakka Kafka.
  *

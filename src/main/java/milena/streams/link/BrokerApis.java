@@ -3,7 +3,7 @@ package milena.streams.link;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** A broker's handlers for Kafka's messages; the node provides them. */
+/** Gives streams access to a broker's Kafka request handlers. The node implements it. */
 @FunctionalInterface
 public interface BrokerApis {
   /**

@@ -6,8 +6,8 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Sends requests to a cluster's brokers. Thread-safe; stages complete on any thread, which must not
- * be blocked.
+ * Sends requests to a cluster's brokers. It is thread-safe; stages complete on any thread, which
+ * must not be blocked.
  *
  * <p>Metadata, groups and offsets use Kafka's own messages. Records are exchanged with the actor of
  * the partition's leader, or over the Kafka port as parts of Fetch and Produce requests.
@@ -23,7 +23,7 @@ public interface BrokerLink {
   /**
    * @param broker its id, or {@link #ANY}
    * @param version of the message and its response; an older broker may get an earlier one
-   * @param timeout time limit of the response
+   * @param timeout timeout of the response
    */
   CompletionStage<ApiMessage> call(int broker, ApiMessage request, short version, Duration timeout);
 

@@ -22,9 +22,8 @@ import milena.broker.membership.ControllerNames;
 import milena.common.config.QuorumConfig.Address;
 
 /**
- * The root of a client's actors. It joins the actor cluster and then opens the link. It ends when
- * the membership is lost, because the brokers removed the client or none was reachable for a while;
- * then a new run can start.
+ * The root actor of a client joins the actor cluster and then opens the link. It stops when the
+ * brokers remove the client or stay unreachable, so that a new actor system can rejoin.
  */
 public final class ClientGuardian extends AbstractBehavior<ClientGuardian.Command> {
   /** The role of members without data; brokers remove them when they are silent. */

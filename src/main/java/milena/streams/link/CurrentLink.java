@@ -13,8 +13,8 @@ import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Delegates to the present link, which changes when the actor system is restarted. Between two
- * links, calls fail with an error that streams retry. After the last, they fail for good.
+ * Delegates to the current link, which changes when the actor system is restarted. Between two
+ * links, calls fail with an error that streams retry. After the last, they fail permanently.
  *
  * @param hasEnded whether there will never be a link again
  */

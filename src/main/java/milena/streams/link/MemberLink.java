@@ -9,8 +9,8 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * The link of a member of the actor cluster. It calls its own node's broker directly, and all
- * others through their gateways.
+ * Links a member of the actor cluster to the brokers. It calls its own node's broker directly, and
+ * all others through their gateways.
  *
  * @param answers the pending responses of {@code others}
  * @param own null if this member is not a broker
@@ -19,7 +19,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 public record MemberLink(
     ActorRef<StreamLink.Command> others, PendingAnswers answers, LocalBroker own, String clientId)
     implements BrokerLink {
-  /** Additional time for the network, beyond the broker's time limit. */
+  /** Additional time for the network, beyond the broker's timeout. */
   private static final Duration NETWORK_TIME = Duration.ofSeconds(5);
 
   private boolean isOwn(int broker) {

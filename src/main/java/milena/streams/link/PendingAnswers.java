@@ -7,8 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.errors.DisconnectException;
 
 /**
- * The pending responses of a {@link StreamLink}. When the link ends, all of them fail, including
- * those of requests still in its mailbox and of later requests. Thread-safe.
+ * Tracks the pending responses of a {@link StreamLink}. When the link ends, all of them fail,
+ * including those of requests still in its mailbox and of later requests. It is thread-safe.
  */
 public final class PendingAnswers {
   private final Set<CompletableFuture<ByteString>> open = ConcurrentHashMap.newKeySet();

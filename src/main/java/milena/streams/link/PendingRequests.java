@@ -14,8 +14,8 @@ import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * Requests without a response, and brokers that are suspected to have failed. Owned by its {@link
- * StreamLink}; times are from {@link System#nanoTime}.
+ * Tracks requests in flight, and brokers that are suspected to have failed. It belongs to one
+ * {@link StreamLink}; times are from {@link System#nanoTime}.
  *
  * <p>Silence is no proof of failure, since a leader may wait for its followers. So a silent broker
  * is only suspected: requests that any broker can serve go to others, and another broker is asked
@@ -39,7 +39,7 @@ final class PendingRequests {
 
   /**
    * @param grace expected time of the broker's work
-   * @param timeout time limit of the response
+   * @param timeout timeout of the response
    * @return the id for the response
    */
   long add(
@@ -73,13 +73,13 @@ final class PendingRequests {
     }
   }
 
-  /** Fails requests that are past their time limit. */
+  /** Fails requests that are past their timeout. */
   void failLate(long nowNanos) {
     take(each -> each.deadlineNanos - nowNanos < 0)
         .forEach(
             each ->
                 each.done.completeExceptionally(
-                    new TimeoutException("Broker " + each.broker + " did not answer in time")));
+                    new TimeoutException("Broker " + each.broker + " did not respond in time")));
   }
 
   /** Fails all requests to a broker that is gone or was restarted. */

@@ -6,7 +6,7 @@ import milena.log.LogView.AbortedTransaction;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A leader's response to a {@link ReadRequest}.
+ * Carries a leader's response to a {@link ReadRequest}.
  *
  * @param error NONE, or the reason why there are no records
  * @param highWatermark end of the committed records

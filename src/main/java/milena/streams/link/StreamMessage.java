@@ -4,7 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.util.ByteString;
 
 /**
- * A message between a program's link and a broker's gateway. It carries a part of a request or
+ * A message between an application's link and a broker's gateway carries a part of a request or
  * response in the format of {@link Payloads}. Parts fit the frames of Akka's remoting and are sent
  * in order.
  */

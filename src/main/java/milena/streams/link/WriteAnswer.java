@@ -3,7 +3,7 @@ package milena.streams.link;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A leader's response to a {@link WriteRequest}.
+ * Carries a leader's response to a {@link WriteRequest}.
  *
  * @param message explains an error, or null
  * @param baseOffset of the batch's first record, also for duplicates

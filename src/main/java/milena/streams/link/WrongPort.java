@@ -14,8 +14,8 @@ import milena.common.config.QuorumConfig.Address;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Recognizes ports through which a program can't join the actor cluster: those for Kafka clients,
- * and those that need a certificate.
+ * Recognizes ports through which an application can't join the actor cluster: those for Kafka
+ * clients, and those that need a certificate.
  */
 public final class WrongPort {
   private static final int PATIENCE_MS = 1_000;
@@ -38,7 +38,7 @@ public final class WrongPort {
   /**
    * Probes the port, and says what is wrong with it. Blocks for some seconds at most.
    *
-   * @param hasTls whether the program has a certificate
+   * @param hasTls whether the application has a certificate
    */
   public static Optional<String> problem(Address address, boolean hasTls) {
     String port = address.toString();

@@ -1,8 +1,8 @@
 /**
- * Communication between streams and brokers. A program uses a {@link
+ * Connects streams to brokers inside the actor cluster. An application uses a {@link
  * milena.streams.link.BrokerLink}. A broker in the same JVM is called directly ({@link
  * milena.streams.link.LocalBroker}). Others are reached through their {@link
- * milena.streams.link.StreamGateway}, an actor that the program's {@link
+ * milena.streams.link.StreamGateway}, an actor that the application's {@link
  * milena.streams.link.StreamLink} finds among the members of the cluster.
  *
  * <p>Metadata, groups, offsets and producer ids use Kafka's own messages, served by the same
@@ -11,6 +11,6 @@
  * sends no request.
  *
  * <p>Members of the actor cluster trust one another. Streams use no listener, and so no
- * authentication.
+ * authentication or ACLs.
  */
 package milena.streams.link;

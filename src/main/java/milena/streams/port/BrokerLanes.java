@@ -8,8 +8,9 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthenticationException;
 
 /**
- * A stream's connections to one broker, each opened when it is first needed: two for fetches, and
- * one each for writes, for JoinGroup and SyncGroup, for the share session, and for all other calls.
+ * Holds a stream's connections to one broker, each opened when it is first needed: two for fetches,
+ * and one each for writes, for JoinGroup and SyncGroup, for the share session, and for all other
+ * calls.
  */
 final class BrokerLanes implements PortConnection.Peer {
   /** Silence after a response was due, before the broker is suspected. */

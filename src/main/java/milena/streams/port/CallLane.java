@@ -2,7 +2,7 @@ package milena.streams.port;
 
 import java.util.List;
 
-/** Calls that share a connection. */
+/** Sends queued requests over one shared connection. */
 final class CallLane implements Lane {
   private final PortConnection connection;
   private final CallQueue waiting = new CallQueue();

@@ -5,7 +5,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/** Calls that wait for a connection, each until its deadline. */
+/** Queues requests until a connection is ready or their deadline passes. */
 final class CallQueue {
   private final Deque<Request> calls = new ArrayDeque<>();
 

@@ -10,9 +10,9 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopi
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What Fetch and Produce need beyond the engine's topic ids, from the Metadata responses that pass
- * through the link: names for older brokers, and leader epochs, without which Apache Kafka would go
- * on serving fetches from a former leader.
+ * Caches the topic names and leader epochs from Metadata responses, for Fetch and Produce. Older
+ * brokers need the names. Without the epochs, Apache Kafka would keep serving fetches from a former
+ * leader.
  */
 final class KnownTopics {
   private record Leader(int broker, int epoch) {}

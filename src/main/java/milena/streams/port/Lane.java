@@ -2,7 +2,7 @@ package milena.streams.port;
 
 import java.util.List;
 
-/** One kind of traffic to one broker: the requests that wait, and the connections that they use. */
+/** A lane carries one kind of traffic to one broker, with its own queue and connections. */
 interface Lane {
   /**
    * Sends what can be sent now.

@@ -20,7 +20,7 @@ import org.apache.kafka.common.network.Selector;
 import org.apache.kafka.common.utils.Time;
 
 /**
- * Kafka's network client with the metrics that it needs. It is built by reflection, because
+ * Holds Kafka's network client and the metrics that it needs. It is built by reflection, because
  * kafka-clients 4.4 has moved LogContext and added parameters to the constructor of 4.3.
  */
 record Network(NetworkClient client, Metrics metrics) implements AutoCloseable {

@@ -15,8 +15,8 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * The client properties that concern connections. Names and defaults are Kafka's, except that the
- * operating system sizes the socket buffers.
+ * Parses the client properties that concern connections. Names and defaults are Kafka's, except
+ * that the operating system sizes the socket buffers.
  */
 final class PortConfig extends AbstractConfig {
   private static final String BOOTSTRAP_SERVERS = "bootstrap.servers";

@@ -13,8 +13,8 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.MetadataResponseData;
 
 /**
- * One connection to a broker, which is opened on demand, and its requests in flight. It first asks
- * for the cluster's id, since a broker's former address may now belong to another cluster.
+ * Opens one connection to a broker on demand, and tracks its requests in flight. It first asks for
+ * the cluster's id, since a broker's former address may now belong to another cluster.
  */
 final class PortConnection {
   /** The broker at the other end. */

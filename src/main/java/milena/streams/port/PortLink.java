@@ -21,7 +21,10 @@ import org.apache.kafka.common.errors.BrokerNotAvailableException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** One stream's link over the Kafka port. Its thread does all network I/O and completes stages. */
+/**
+ * Links one stream to the brokers over the Kafka port. Its thread does all network I/O and
+ * completes stages.
+ */
 final class PortLink implements BrokerLink {
   /** Precision of timeouts, backoffs and throttle times. */
   private static final int TICK_MS = 100;

@@ -11,7 +11,7 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 
 /**
- * A message for a broker, which is sent in the latest version that both sides have. A version that
+ * Describes a request, which is sent in the latest version that both sides support. A version that
  * lacks one of its essential fields fails it with an UnsupportedVersionException.
  *
  * @param waitMs how long the broker may hold it back on purpose

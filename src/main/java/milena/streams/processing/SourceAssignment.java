@@ -6,7 +6,7 @@ import milena.streams.ConsumerMessage.OffsetKeeper;
 import milena.streams.core.Position;
 
 /**
- * One assignment of a partition to a source; equal for all of its records.
+ * Identifies one assignment of a partition to a source. All its records have an equal value.
  *
  * @param position stands for any offset of the assignment
  */

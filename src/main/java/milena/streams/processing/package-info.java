@@ -1,6 +1,6 @@
 /**
- * The stages behind {@code javadsl.Processor}: parallel processing by key, retries and dead-letter
- * records. For internal use. {@link milena.streams.core.KeyedWindow} decides what runs and what is
- * committed.
+ * Contains the internal stages behind {@code javadsl.Processor}: parallel processing by key,
+ * retries and dead-letter records. {@link milena.streams.core.KeyedWindow} decides what runs and
+ * what is committed.
  */
 package milena.streams.processing;

@@ -12,7 +12,7 @@ import org.apache.kafka.common.message.ShareAcknowledgeRequestData.AcknowledgeTo
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData.AcknowledgeTopicCollection;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData.AcknowledgementBatch;
 
-/** The acknowledgements of one ShareAcknowledge request. */
+/** Collects the acknowledgements of one ShareAcknowledge request. */
 final class Acknowledgements {
   /** The protocol's type for offsets without a record, which {@code AcknowledgeType} lacks. */
   private static final byte GAP = 0;

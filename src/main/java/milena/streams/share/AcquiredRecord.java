@@ -17,7 +17,7 @@ import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.utils.Utils;
 
-/** An acquired record that is not deserialized yet, with its lock and the fetcher that holds it. */
+/** Holds an acquired record before deserialization, with its lock and its fetcher. */
 record AcquiredRecord(ConsumerRecord<byte[], byte[]> bytes, RecordLock lock, ShareFetcher fetcher) {
 
   /**

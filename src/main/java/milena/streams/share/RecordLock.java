@@ -3,7 +3,7 @@ package milena.streams.share;
 import java.util.concurrent.CompletableFuture;
 import milena.common.TopicIdPartition;
 
-/** The client's view of one acquired record. Only {@link #result} is thread-safe. */
+/** Tracks the acquisition lock of one record on the client. Only {@link #result} is thread-safe. */
 final class RecordLock {
   final TopicIdPartition partition;
   final long offset;

@@ -21,9 +21,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ShareRequestMetadata;
 
 /**
- * A member's share session with one broker, and the locks that it holds there. It has one request
- * in flight. A fetch waits at the broker only while no lock is held, so that it doesn't delay
- * acknowledgements.
+ * Maintains a member's share session with one broker, and the locks that it holds there. It has one
+ * request in flight. A fetch waits at the broker only while no lock is held, so that it doesn't
+ * delay acknowledgements.
  */
 final class ShareFetcher {
   /** Keeps a session alive at a broker that the source reaches without a connection. */

@@ -24,7 +24,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
-/** A member of a share group: it sends heartbeats, and finds the leaders of its partitions. */
+/** Sends a share group member's heartbeats, and finds the leaders of its partitions. */
 final class ShareMembership {
   private static final short VERSION = 1;
   private static final Duration TIMEOUT = Duration.ofSeconds(15);

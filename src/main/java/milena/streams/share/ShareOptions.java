@@ -8,7 +8,7 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.InvalidGroupIdException;
 
 /**
- * The consumer properties that a share source uses.
+ * Holds the consumer properties that a share source uses.
  *
  * @param maxPollIntervalMs how long the lock of an emitted record is renewed
  */

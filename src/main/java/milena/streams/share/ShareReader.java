@@ -25,7 +25,9 @@ import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Fetches and acknowledges records for one member of a share group. Runs on its owner. */
+/**
+ * Fetches and acknowledges records for one member of a share group. It runs on the source's stage.
+ */
 final class ShareReader implements AutoCloseable {
   /** The first version with renewals, and with a strict limit of records. */
   private static final short VERSION = 2;

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import milena.streams.ConnectionCheckerSettings;
 
-/** The schedule of a source's connection checks. */
+/** Schedules a source's connection checks. */
 public final class ConnectionCheck {
   private static final double LONGEST_MS = Duration.ofDays(1).toMillis();
 

@@ -11,7 +11,7 @@ import java.util.function.Function;
 import milena.streams.ConsumerFailed;
 import org.apache.kafka.common.TopicPartition;
 
-/** The application's callbacks for offsets that it stores outside Kafka. */
+/** Holds the application's callbacks for offsets that it stores outside Kafka. */
 public record ExternalOffsets(
     Function<Set<TopicPartition>, ? extends CompletionStage<? extends Map<TopicPartition, ?>>>
         onAssign,

@@ -27,8 +27,8 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Calls the application's code in rebalances: one call at a time, in order, on a dispatcher that
- * may block. Each method's stage completes when its calls have returned. Owned by the session's
- * actor.
+ * may block. Each method's stage completes when its calls have returned. It is owned by the
+ * session's actor.
  */
 public final class RebalanceCallbacks {
   private static final Logger LOG = LoggerFactory.getLogger(RebalanceCallbacks.class);

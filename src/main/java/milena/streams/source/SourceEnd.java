@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Why a source emits no more records. That decides how long records in progress can still be
- * committed. A later constant replaces an earlier one.
+ * Lists the reasons why a source stops emitting. The reason decides how long records in progress
+ * can still be committed. A later constant replaces an earlier one.
  */
 public enum SourceEnd {
   /** The stream has cancelled the source without a failure. */
@@ -25,7 +25,9 @@ public enum SourceEnd {
   private static final Duration AFTER_STOP = Duration.ofSeconds(30);
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
 
-  /** What the source knows of the stages that have its offsets, and the least time they get. */
+  /**
+   * The kind of stage that is known to hold the source's offsets, with its minimum time to commit.
+   */
   public enum Downstream {
     /** A committer is only known once an offset has reached it. */
     UNKNOWN(1),

@@ -26,7 +26,7 @@ import org.apache.kafka.common.metrics.stats.Rate;
 import org.apache.kafka.common.metrics.stats.WindowedCount;
 import org.apache.kafka.common.utils.Time;
 
-/** A source's metrics, under the names and tags of Kafka's consumer. Thread-safe. */
+/** Records a source's metrics under the names and tags of Kafka's consumer. It is thread-safe. */
 public final class SourceMetrics implements AutoCloseable {
   private static final String FETCHES = "consumer-fetch-manager-metrics";
   private static final String GROUP = "consumer-coordinator-metrics";

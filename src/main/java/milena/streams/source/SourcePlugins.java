@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The deserializers, interceptors and metrics of one run of a source. It creates and configures the
- * classes that the properties name, and closes only those. Thread-safe.
+ * Holds the deserializers, interceptors and metrics of a running source. It creates and configures
+ * the classes that the properties name, and closes only those. It is thread-safe.
  */
 public final class SourcePlugins<K, V> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SourcePlugins.class);
@@ -106,7 +106,7 @@ public final class SourcePlugins<K, V> implements AutoCloseable {
     return !interceptors.isEmpty();
   }
 
-  /** What the interceptors make of a record. As in Kafka, one that throws is skipped. */
+  /** Passes a record through the interceptors. As in Kafka, one that throws is skipped. */
   public synchronized Iterable<ConsumerRecord<K, V>> onConsume(ConsumerRecord<K, V> record) {
     TopicPartition partition = new TopicPartition(record.topic(), record.partition());
     ConsumerRecords<K, V> records =

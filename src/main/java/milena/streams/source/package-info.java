@@ -1,5 +1,5 @@
 /**
- * The parts of a source that send no requests: deserializers, interceptors, metrics, the calls to
- * rebalance handlers, and the rules for its end. For internal use.
+ * Contains the internal parts of a source that send no requests: deserializers, interceptors,
+ * metrics, rebalance callbacks and shutdown rules.
  */
 package milena.streams.source;

@@ -22,8 +22,8 @@ import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Delays and drops answers. It decides when an answer is ready, so a fault also meets the requests
- * that were waiting already. Thread-safe.
+ * Delays and drops responses. The decision is made when a response is ready, so a fault also
+ * affects requests that were already waiting. It is thread-safe.
  */
 final class AnswerFaults {
   private final Map<ApiKeys, Integer> drops = new EnumMap<>(ApiKeys.class);
@@ -69,7 +69,7 @@ final class AnswerFaults {
             answer.complete(null);
           } else if (takeDrop(context.api())) {
             discard(response);
-            answer.completeExceptionally(new ConnectionClosing("the test has dropped an answer"));
+            answer.completeExceptionally(new ConnectionClosing("the test has dropped a response"));
           } else {
             CompletableFuture<Void> due = hold(context, image, response);
             answer.whenComplete((sent, cancelled) -> due.complete(null));

@@ -22,7 +22,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
  * Connects streams to a cluster through the broker that has been reachable for longest. Requests
- * stay in order, since that broker changes only when it fails. Thread-safe.
+ * stay in order, since that broker changes only when it fails. It is thread-safe.
  */
 final class AnyNodeLink {
   private final Map<Integer, Route> routes = new LinkedHashMap<>();

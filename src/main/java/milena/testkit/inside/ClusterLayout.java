@@ -14,7 +14,7 @@ import milena.node.settings.ListenerList.Entry;
 import milena.testkit.Nodes.Plan;
 import milena.testkit.Nodes.Roles;
 
-/** A cluster's nodes with their roles and their addresses. */
+/** Assigns roles and addresses to a test cluster's nodes. */
 final class ClusterLayout {
   private static final String HOST = "127.0.0.1";
 

@@ -13,8 +13,9 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * The filter in front of the handlers of a test's brokers. They all share it, so a fault is counted
- * across the cluster and outlives a node. It runs on their event loops. Thread-safe.
+ * Injects faults in front of the request handlers. All brokers of a test share one filter, so
+ * faults are counted across the cluster and survive restarts. It runs on the event loops and is
+ * thread-safe.
  */
 record FaultFilter(
     RefusedWrites writes, Rejoins rejoins, ResetStarts starts, AnswerFaults answers) {

@@ -12,8 +12,8 @@ import milena.log.disk.LogFiles;
 import milena.testkit.process.Folders;
 
 /**
- * The temporary folder of a {@link HostProcess}. The process holds a lock in it. If it is killed
- * before it can delete the folder, the next one finds the lock free and does so.
+ * Owns the temporary directory of a {@link HostProcess}, and holds a lock in it. If the process is
+ * killed before it can clean up, the next process finds the lock free and deletes the directory.
  *
  * @param lock stays open for as long as the process lives
  */
@@ -23,7 +23,8 @@ record HostFolder(Path path, FileChannel lock) {
 
   static HostFolder create(Path temporary) throws IOException {
     Path path = Files.createTempDirectory(temporary, PREFIX);
-    // The file gets its name when it is locked, so that no other process takes the folder for dead.
+    // The file gets its name when it is locked, so that no other process takes the directory for
+    // dead.
     Path unnamed = Files.createTempFile(path, LOCK, null);
     FileChannel lock = FileChannel.open(unnamed, StandardOpenOption.WRITE);
     lock.lock();
@@ -40,7 +41,7 @@ record HostFolder(Path path, FileChannel lock) {
 
   private static void deleteIfAbandoned(Path other, Path own) {
     try {
-      // Another user's file could be one that blocks whoever opens it.
+      // Opening another user's file could block.
       if (!Files.getOwner(other, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(own))) {
         return;
       }

@@ -12,7 +12,7 @@ import milena.testkit.Nodes;
 import milena.testkit.process.Callee;
 import org.slf4j.LoggerFactory;
 
-/** The process that holds the nodes of {@code milena-test}, for as long as the test's JVM lives. */
+/** Hosts the nodes of {@code milena-test} in a child process that exits with the test's JVM. */
 public final class HostProcess {
   /** The system property with the least level of Milena's log lines. */
   private static final String LOG_PROPERTY = "milena.test.log";

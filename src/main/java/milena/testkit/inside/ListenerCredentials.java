@@ -9,8 +9,8 @@ import milena.node.settings.AclSettings;
 import milena.testkit.ClientAccess;
 
 /**
- * The settings of brokers and clients for a test's TLS and SASL. Brokers replicate through the same
- * listener, with an account of their own, so that the test's users can be subject to ACLs.
+ * Generates the TLS and SASL settings of a test's brokers and clients. Brokers replicate through
+ * the same listener, with an account of their own, so that the test's users can be subject to ACLs.
  */
 final class ListenerCredentials {
   private static final String BROKER_USER = "milena-broker";
@@ -66,7 +66,7 @@ final class ListenerCredentials {
   }
 
   /**
-   * What a client needs besides the address.
+   * Returns the client settings other than the address.
    *
    * @param settings those of a broker
    */

@@ -33,8 +33,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Reaches a test's brokers from inside their JVM, past logins, access rules and faults. A call
- * throws {@link NotYet} while the broker that it needs is down. Thread-safe.
+ * Reaches a test's brokers from inside their JVM, bypassing authentication, ACLs and faults. A call
+ * throws {@link NotYet} while the broker that it needs is down. It is thread-safe.
  */
 final class LiveBrokers {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
@@ -160,7 +160,7 @@ final class LiveBrokers {
   GroupDescription group(String name) {
     return join(survey.find(coordinator(Topic.GROUP_METADATA_TOPIC_NAME, name), name))
         .filter(group -> group.error().isSuccess())
-        .orElseThrow(() -> new NotYet("the group's coordinator doesn't answer"));
+        .orElseThrow(() -> new NotYet("the group's coordinator doesn't respond"));
   }
 
   GroupLag lag(GroupDescription group) {
@@ -187,7 +187,7 @@ final class LiveBrokers {
           .orTimeout(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
           .join();
     } catch (CompletionException e) {
-      throw new NotYet("a broker doesn't answer: " + e.getCause());
+      throw new NotYet("a broker doesn't respond: " + e.getCause());
     }
   }
 }

@@ -17,7 +17,7 @@ import milena.testkit.TopicRecord;
 import milena.testkit.inside.Wait.NotYet;
 import org.apache.kafka.common.TopicPartition;
 
-/** Answers a test's assertions from the logs and coordinators of its brokers. Thread-safe. */
+/** Answers a test's assertions from the logs and coordinators of its brokers. It is thread-safe. */
 record LocalContents(LiveBrokers brokers, Transactions transactions, ResetStarts starts)
     implements Contents {
   private static final long RECORDS_MAX_BYTES = 64 << 20;

@@ -11,7 +11,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Checks what a test asks for, and puts it into the filter of its brokers. Thread-safe. */
+/**
+ * Validates the faults that a test requests, and adds them to its brokers' filter. It is
+ * thread-safe.
+ */
 record LocalFaults(LiveBrokers brokers, Transactions transactions, FaultFilter filter)
     implements Faults {
   /** A connection sends these before it reaches the filter. */
@@ -78,7 +81,7 @@ record LocalFaults(LiveBrokers brokers, Transactions transactions, FaultFilter f
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "Kafka has no error " + name + "; one that it has is NOT_ENOUGH_REPLICAS"));
+                    "Kafka has no error " + name + "; use a name such as NOT_ENOUGH_REPLICAS"));
   }
 
   private static ApiKeys api(String name) {
@@ -89,7 +92,8 @@ record LocalFaults(LiveBrokers brokers, Transactions transactions, FaultFilter f
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "No fault can meet an API %s; name one that a connected client calls, such as Produce"
+                    ("Can't inject a fault into the API %s; name one that a connected client"
+                            + " calls, such as Produce")
                         .formatted(name)));
   }
 

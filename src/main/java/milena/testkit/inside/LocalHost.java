@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import milena.testkit.Nodes;
 import milena.testkit.process.Folders;
 
-/** Runs the nodes of tests in this JVM. Thread-safe. */
+/** Runs the nodes of tests in this JVM. It is thread-safe. */
 public final class LocalHost implements Nodes.Host {
   private final Path temporary;
   private final Set<LocalNodes> open = ConcurrentHashMap.newKeySet();
@@ -20,7 +20,7 @@ public final class LocalHost implements Nodes.Host {
   }
 
   /**
-   * @param temporary gets a folder for each broker or cluster, until it is closed
+   * @param temporary gets a directory for each broker or cluster, until it is closed
    */
   LocalHost(Path temporary) {
     this.temporary = temporary;

@@ -20,7 +20,7 @@ import milena.testkit.Faults;
 import milena.testkit.Nodes;
 import milena.testkit.Standstill;
 
-/** The nodes of one broker or cluster of a test, in this JVM. Thread-safe. */
+/** Runs the nodes of one test broker or cluster in this JVM. It is thread-safe. */
 final class LocalNodes implements Nodes {
   private final Plan plan;
 
@@ -66,7 +66,7 @@ final class LocalNodes implements Nodes {
     brokers.awaitSameMetadata();
   }
 
-  /** Of two topics with one name, the first counts. */
+  /** If the plan lists a topic twice, the first entry wins. */
   private void createMissingTopics() {
     Map<String, Topic> missing = new LinkedHashMap<>();
     plan.topics().forEach(topic -> missing.putIfAbsent(topic.name(), topic));

@@ -5,7 +5,10 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/** Knows whether a test has taken nodes down, so that no node warns of it. Thread-safe. */
+/**
+ * Tracks whether a test has taken nodes down, so that other nodes don't log warnings. It is
+ * thread-safe.
+ */
 final class OrderedOutages {
   /** Nodes notice the end of an outage late. One that was removed meanwhile restarts first. */
   static final Duration RECOVERY = Duration.ofSeconds(10);

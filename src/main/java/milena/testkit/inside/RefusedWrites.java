@@ -19,7 +19,7 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Takes the writes that a test wants refused out of Produce requests. Thread-safe. */
+/** Removes the writes that a test wants rejected from Produce requests. It is thread-safe. */
 final class RefusedWrites {
   private final Map<String, Queue<Order>> orders = new HashMap<>();
 

@@ -19,10 +19,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Makes members of groups join again. A classic member is told that its group rebalances, and the
- * leader's join begins a new generation. The newer protocols have no such answer, so their member
- * is fenced and lets go of all it has. It is removed only when it comes back: Kafka's consumer
- * fails for good if it asks for offsets as an unknown member. Thread-safe.
+ * Makes group members rejoin. A classic member gets REBALANCE_IN_PROGRESS, and the leader's join
+ * starts a new generation. The newer protocols have no such error, so their members are fenced and
+ * lose their assignment. A fenced member is removed only when it rejoins, because Kafka's consumer
+ * fails permanently if it fetches offsets as an unknown member. The class is thread-safe.
  */
 final class Rejoins {
   private static final short FENCED = Errors.FENCED_MEMBER_EPOCH.code();

@@ -24,8 +24,8 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Removes a test's transactions, records and groups. Topics are emptied and not made anew: so their
- * ids, offsets and sequence numbers stay valid for the clients that outlive the test.
+ * Removes a test's transactions, records and groups. Topics are emptied rather than recreated, so
+ * their ids, offsets and sequence numbers stay valid for clients that outlive the test.
  */
 final class Reset {
   private static final String POLICY = "cleanup.policy";

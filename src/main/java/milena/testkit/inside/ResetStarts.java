@@ -14,9 +14,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The offsets at which partitions begin since the last reset. A consumer that is behind them reads
- * on from there. Told that it is out of range, it might jump to the end and miss the next test's
- * first records. Thread-safe.
+ * Moves fetches forward to where each partition starts since the last reset. A consumer that got
+ * OFFSET_OUT_OF_RANGE instead might jump to the end and miss the next test's first records. The
+ * class is thread-safe.
  */
 final class ResetStarts {
   private volatile Map<TopicIdPartition, Long> starts = Map.of();
@@ -74,7 +74,7 @@ final class ResetStarts {
         .anyMatch(partition -> partition.errorCode() == Errors.OFFSET_OUT_OF_RANGE.code());
   }
 
-  /** Makes the client send all its offsets anew. */
+  /** Makes the client send a full fetch request. */
   private static FetchResponseData askAgain() {
     return new FetchResponseData().setErrorCode(Errors.FETCH_SESSION_ID_NOT_FOUND.code());
   }

@@ -5,7 +5,7 @@ import java.util.stream.Collectors;
 import milena.node.MilenaNode;
 
 /**
- * The free ports that a single broker took at its first start. It gets them again at the next.
+ * Remembers the ports that a single broker chose at its first start, for restarts.
  *
  * @param listeners the setting with those ports
  */

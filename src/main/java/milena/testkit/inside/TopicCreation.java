@@ -17,10 +17,7 @@ import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.protocol.Errors;
 
-/**
- * Creates a test's topics. It asks a node inside the JVM, so that no login and no access rule is
- * needed.
- */
+/** Creates a test's topics through an in-process link, which needs no authentication or ACL. */
 final class TopicCreation {
   private static final short CREATE_VERSION = 7;
   private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(60);

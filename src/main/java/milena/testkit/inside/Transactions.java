@@ -24,13 +24,14 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Watches and aborts the transactions of a test's brokers. A coordinator forgets an outcome when
- * the producer goes on, so the latest outcomes are kept here. Thread-safe.
+ * the producer starts its next transaction, so the latest outcomes are kept here. It is
+ * thread-safe.
  */
 final class Transactions {
   /** Outcomes kept for each id; a wait looks far more often than a producer ends so many. */
   private static final int OUTCOMES_MAX = 100;
 
-  /** From this version on an abort raises the producer's epoch, as that of a time-out does. */
+  /** From this version on an abort raises the producer's epoch, as that of a timeout does. */
   private static final int END_VERSION = 5;
 
   private final LiveBrokers brokers;
@@ -107,7 +108,7 @@ final class Transactions {
         });
   }
 
-  /** Aborts an open transaction as its time-out does. */
+  /** Aborts an open transaction as its timeout does. */
   void expire(String id, Wait wait) {
     List<String> ids = wait.get(this::ids);
     if (!ids.contains(id)) {
@@ -151,7 +152,7 @@ final class Transactions {
         Errors.forCode(
             brokers.call(coordinator, request, END_VERSION, EndTxnResponseData.class).errorCode());
     if (error.exception() instanceof RetriableException) {
-      throw new NotYet("its coordinator answers " + error);
+      throw new NotYet("its coordinator returns " + error);
     }
     return error == Errors.NONE;
   }
@@ -168,7 +169,7 @@ final class Transactions {
         note(id, described.metadata());
         return described.metadata();
       } else if (answer.error() != Errors.TRANSACTIONAL_ID_NOT_FOUND) {
-        throw new NotYet("the coordinator of " + id + " answers " + answer.error());
+        throw new NotYet("the coordinator of " + id + " returns " + answer.error());
       }
     }
     throw new NotYet("there is no transactional id " + id + ", only " + ids());

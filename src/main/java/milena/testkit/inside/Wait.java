@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import milena.testkit.Contents;
 
-/** Repeats the steps of one call until they succeed. All of them share one time limit. */
+/** Retries the steps of one call until they succeed, within one shared timeout. */
 final class Wait {
   private static final long PAUSE_MAX_MS = 20;
 

@@ -15,7 +15,7 @@ import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The refusal of one partition's write, as Apache Kafka answers it.
+ * Builds the error response for one partition's write, as Apache Kafka would.
  *
  * @param asked names the topic as the request does
  */

@@ -1,2 +1,2 @@
-/** A broker for JUnit 4 tests. The test project provides JUnit. */
+/** Provides brokers for JUnit 4 tests. The test project provides JUnit. */
 package milena.testkit.junit4;

@@ -14,9 +14,9 @@ import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.core.io.support.PropertiesLoaderUtils;
 
 /**
- * The broker that a {@link MilenaTest} asks for. It needs no JUnit, and Spring only for {@code
- * brokerPropertiesLocation}. Its methods throw an IllegalArgumentException for a mistake in the
- * annotation.
+ * Starts the broker that a {@link MilenaTest} annotation describes. It needs no JUnit, and needs
+ * Spring only for {@code brokerPropertiesLocation}. An invalid annotation causes an
+ * IllegalArgumentException.
  *
  * @param placeholders resolves {@code ${name:default}} in a text
  */

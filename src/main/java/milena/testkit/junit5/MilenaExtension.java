@@ -30,8 +30,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * The extension behind {@link MilenaTest}. Use it directly if a setting is computed, or if a
- * framework needs the address early:
+ * Implements {@link MilenaTest}. Use it directly if a setting is computed, or if a framework needs
+ * the address early:
  *
  * <pre>{@code
  * @RegisterExtension

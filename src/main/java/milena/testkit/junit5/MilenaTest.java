@@ -22,10 +22,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }
  * }</pre>
  *
- * It also counts on an annotation of your own. A nested class uses the annotation of the class
- * around it, unless it has one itself.
+ * It also works as a meta-annotation. A nested class uses the annotation of the class around it,
+ * unless it has one itself.
  *
- * <p>If the class has a Spring context, the broker belongs to that: it lives as long, {@code
+ * <p>If the class has a Spring context, the broker lives as long as the context, {@code
  * spring.kafka.bootstrap-servers} points to it, and those four types are beans. Classes share a
  * context only if their annotations are equal.
  *

@@ -12,8 +12,8 @@ import milena.testkit.Faults;
 import milena.testkit.MilenaCluster;
 
 /**
- * A running broker with all that a test can get of it, as a parameter or as a bean. No signature
- * here may name {@link SpringEmbeddedBroker}, which loads only with spring-kafka-test.
+ * Exposes a running broker and its parts as test parameters and Spring beans. No signature here may
+ * name {@link SpringEmbeddedBroker}, which loads only with spring-kafka-test.
  */
 final class OfferedBroker {
   private static final String EMBEDDED_TYPE = "org.springframework.kafka.test.EmbeddedKafkaBroker";

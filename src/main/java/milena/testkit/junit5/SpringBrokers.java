@@ -5,7 +5,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
 
-/** What {@link MilenaExtension} asks Spring. The class is loaded only for tests that use Spring. */
+/**
+ * Queries Spring for {@link MilenaExtension}. The class is loaded only for tests that use Spring.
+ */
 final class SpringBrokers {
   private SpringBrokers() {}
 

@@ -28,8 +28,8 @@ import org.springframework.kafka.test.EmbeddedKafkaBroker;
 import org.springframework.kafka.test.context.EmbeddedKafka;
 
 /**
- * A test's broker as spring-kafka-test 3.3 and 4 expect it. It uses the test's own kafka-clients,
- * which that library brings.
+ * Adapts a test's broker to the interface of spring-kafka-test 3.3 and 4. It uses the test's own
+ * kafka-clients, which that library brings.
  */
 final class SpringEmbeddedBroker implements EmbeddedKafkaBroker {
   private static final Duration ASSIGNMENT_TIMEOUT = Duration.ofSeconds(60);

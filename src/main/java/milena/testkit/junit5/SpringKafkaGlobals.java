@@ -8,8 +8,8 @@ import java.util.Properties;
 import org.springframework.kafka.test.condition.EmbeddedKafkaCondition;
 
 /**
- * The static state through which tests written for {@code @EmbeddedKafka} find their broker: system
- * properties and {@code EmbeddedKafkaCondition.getBroker()}.
+ * Sets the static state through which tests written for {@code @EmbeddedKafka} find their broker:
+ * system properties and {@code EmbeddedKafkaCondition.getBroker()}.
  */
 final class SpringKafkaGlobals {
   static final String BROKERS_PROPERTY = "spring.embedded.kafka.brokers";

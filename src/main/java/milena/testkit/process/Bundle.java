@@ -10,14 +10,14 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * {@code milena.jar} with {@code lib/} beside it, as files. {@code milena-test} brings them, and
+ * Locates {@code milena.jar} and its {@code lib/} directory. {@code milena-test} contains them, and
  * the first test of a machine unpacks them into the {@link Cache}.
  *
  * @param folder holds both
- * @param cached this bundle's folder in the cache
+ * @param cached this bundle's directory in the cache
  */
 public record Bundle(Path folder, Path cached) {
-  /** The system property that names a folder to take instead, such as an unpacked archive. */
+  /** The system property that names a directory to take instead, such as an unpacked archive. */
   public static final String FOLDER_PROPERTY = "milena.test.bundle";
 
   private static final String JAR = "milena.jar";

@@ -14,11 +14,11 @@ import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * What the kit keeps between runs of tests, a folder for each bundle: in {@code milena/test} of the
- * user's cache, or among the temporary files for a user without a home.
+ * Keeps one directory per bundle between test runs: in {@code milena/test} of the user's cache
+ * directory, or in the temporary directory if the user has no home.
  */
 final class Cache {
-  /** A new folder replaces the one that wasn't used for longest. */
+  /** A new directory replaces the one that wasn't used for longest. */
   private static final int FOLDERS_MAX = 4;
 
   /** Begins the name of what is being written or deleted. */
@@ -29,13 +29,13 @@ final class Cache {
 
   private Cache() {}
 
-  /** Fills a new folder. */
+  /** Fills a new directory. */
   interface Filling {
     void fill(Path empty) throws IOException;
   }
 
   /**
-   * Returns the folder of this name. A missing one is filled first, and appears whole or not at
+   * Returns the directory of this name. A missing one is filled first, and appears whole or not at
    * all.
    */
   static Path folder(String name, Filling filling) throws IOException {
@@ -63,7 +63,7 @@ final class Cache {
     return folder;
   }
 
-  /** A new name for work on a folder of the cache. A later run deletes what is left there. */
+  /** A new name for work on a directory of the cache. A later run deletes what is left there. */
   static Path unfinishedBeside(Path folder) {
     return folder.resolveSibling(
         UNFINISHED + Long.toHexString(ThreadLocalRandom.current().nextLong()));
@@ -73,7 +73,7 @@ final class Cache {
     File[] folders = root.toFile().listFiles((any, name) -> !name.startsWith(UNFINISHED));
     Arrays.sort(folders, Comparator.comparingLong(File::lastModified).reversed());
     for (int i = FOLDERS_MAX; i < folders.length; i++) {
-      // A folder that is half deleted must not keep its name.
+      // A directory that is half deleted must not keep its name.
       Path dropped = unfinishedBeside(folders[i].toPath());
       if (folders[i].renameTo(dropped.toFile())) {
         Folders.delete(dropped);
@@ -100,7 +100,7 @@ final class Cache {
     if (usual.isAbsolute() && (usual.toFile().mkdirs() || Files.isWritable(usual))) {
       return usual;
     }
-    // Any user could have made a folder of this name, and put other programs into it.
+    // Any user could have made a directory of this name, and put other programs into it.
     Path own = Files.createTempDirectory("milena-cache");
     UserPrincipal user = Files.getOwner(own);
     // On Windows, the name has a backslash after the domain.
@@ -110,7 +110,8 @@ final class Cache {
       Files.delete(own);
     }
     if (!Files.getOwner(shared, LinkOption.NOFOLLOW_LINKS).equals(user)) {
-      throw new IOException(shared + " is another user's; name a folder in XDG_CACHE_HOME");
+      throw new IOException(
+          shared + " belongs to another user; set XDG_CACHE_HOME to a directory of your own");
     }
     return shared;
   }

@@ -13,7 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The child's end: carries out the calls of a {@link Caller}, each on a thread of its own.
+ * Executes the calls of a {@link Caller} in the child JVM, each on its own thread.
  *
  * <p>A method that returns one of Milena's interfaces returns a reference. What an object has
  * returned is forgotten when that object is closed, so that ended nodes take no memory.

@@ -15,8 +15,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
- * The test's end: turns calls of interfaces into messages to a {@link Callee}, and waits for their
- * answers. Default methods run here, so they may take what can't travel. Thread-safe.
+ * Turns interface calls in the test's JVM into messages to a {@link Callee}, and waits for the
+ * responses. Default methods run locally, so their arguments need not be serializable. The class is
+ * thread-safe.
  */
 final class Caller {
   private final Pipe pipe;
@@ -80,7 +81,8 @@ final class Caller {
     } finally {
       unanswered.remove(callId);
     }
-    throw new IllegalStateException("The nodes' process has ended; standard error says why");
+    throw new IllegalStateException(
+        "The nodes' process has exited; see standard error for the cause");
   }
 
   private final class Remote implements InvocationHandler {

@@ -9,12 +9,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A JVM that runs a class of the {@link Bundle}, which serves calls with a {@link Callee}. */
+/**
+ * Starts a JVM with a main class from the {@link Bundle}, which serves calls with a {@link Callee}.
+ */
 public final class ChildJvm {
-  /** The system property with the time limit of a start in milliseconds; the child inherits it. */
+  /** The system property with the timeout of a start in milliseconds; the child inherits it. */
   public static final String START_TIMEOUT_PROPERTY = "milena.test.start.timeout.ms";
 
-  /** Tests end before the JVM's second compiler is of use. */
+  /** Tests finish before the C2 compiler pays off. */
   private static final List<String> OPTIONS =
       List.of(
           "-XX:TieredStopAtLevel=1",
@@ -66,7 +68,7 @@ public final class ChildJvm {
     arguments.addAll(options);
     arguments.addAll(List.of("-cp", bundle.jar().toString(), mainClass));
     ProcessBuilder command = java(arguments);
-    // Whoever kills all of a build's processes then leaves this one to delete its files.
+    // In its own session, the child survives a kill of the build and can delete its files.
     if (Files.isExecutable(SETSID)) {
       command.command().add(0, SETSID.toString());
     }

@@ -10,8 +10,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The class-data archive of a bundle for this JVM's release, which halves the time of a start.
- * While there is none, the child lists the classes that it loads, and the archive is made of those.
+ * Maintains a bundle's class-data archive for this JVM version, which halves the startup time. If
+ * there is none, the child lists the classes that it loads, and the archive is built from that
+ * list.
  */
 final class ClassData {
   /** By then tests have used the nodes, so that the classes for clients are listed as well. */

@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** Deletes the kit's folders. */
+/** Deletes the test kit's directories. */
 public final class Folders {
   private Folders() {}
 
-  /** Deletes a folder with all in it, if it is there. Follows no link. */
+  /** Deletes a directory with all in it, if it is there. Follows no link. */
   public static void delete(Path directory) {
     if (Files.notExists(directory)) {
       return;

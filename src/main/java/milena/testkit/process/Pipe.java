@@ -16,9 +16,11 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 
 /**
- * One end of the pipe between a test's JVM and its child. Any thread may send; one receives.
+ * Sends and receives messages on the pipe between a test's JVM and its child. Any thread may send;
+ * one receives.
  *
- * <p>Java's serialization is safe here: both ends are the same release, and no third can write.
+ * <p>Java's serialization is safe here: both ends are the same release, and no other process can
+ * write.
  */
 final class Pipe {
   /** Begins each message. No text has this byte. */

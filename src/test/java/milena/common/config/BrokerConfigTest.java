@@ -104,7 +104,7 @@ public class BrokerConfigTest extends JUnitSuite {
     refused("controller.listener.names: a node that is only a broker", "process.roles=broker");
     refused("listeners: a node that is only a controller", "process.roles=controller");
     refused(
-        "advertised.listeners: PLAINTEXT://0.0.0.0:9092 is no address",
+        "advertised.listeners: PLAINTEXT://0.0.0.0:9092 is not a routable address",
         "advertised.listeners=PLAINTEXT://0.0.0.0:9092");
     refused(
         "advertised.listeners: OTHER is not among",
@@ -128,7 +128,7 @@ public class BrokerConfigTest extends JUnitSuite {
         "listeners=SASL_SSL://:9094,CONTROLLER://:9093",
         "inter.broker.listener.name=SASL_SSL");
     refused(
-        "sasl.mechanism.controller.protocol: nodes can't log in to each other with SCRAM-SHA-512",
+        "sasl.mechanism.controller.protocol: nodes can't authenticate to each other with SCRAM-SHA-512",
         "sasl.mechanism.controller.protocol=SCRAM-SHA-512",
         "listener.security.protocol.map=CONTROLLER:SASL_PLAINTEXT,PLAINTEXT:PLAINTEXT");
     refused(

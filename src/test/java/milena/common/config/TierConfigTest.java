@@ -80,8 +80,8 @@ public class TierConfigTest extends JUnitSuite {
 
   @Test
   public void aNodeHasExactlyOneStore() {
-    refused(ENABLE + ": there is no store", Map.of(ENABLE, "true"));
-    refused(STORE + ": a node has one store", Map.of(STORE, "/tier", PLUGIN, "a.Store"));
+    refused(ENABLE + ": no remote storage is configured", Map.of(ENABLE, "true"));
+    refused(STORE + ": a node has one remote storage", Map.of(STORE, "/tier", PLUGIN, "a.Store"));
   }
 
   @Test

@@ -180,8 +180,8 @@ public class ReassignmentIT extends JUnitSuite {
       assertFalse(milena(cluster, "reassign", "plan").succeeded().matches("(?s).*\\[[ \\d,]*1.*"));
       cluster.stopNode(1);
       Await.until(
-          "the cluster forgets it",
-          () -> milena(cluster, "reassign", "drain", "1").output().contains("has forgotten it"));
+          "to unregister it",
+          () -> milena(cluster, "reassign", "drain", "1").output().contains("is now unregistered"));
       StockTool another = milena(cluster, "reassign", "drain", "2");
       assertEquals(1, another.exitCode());
       assertTrue(another.errors(), another.errors().contains("only 2 brokers would remain"));

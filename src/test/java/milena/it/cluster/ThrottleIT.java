@@ -251,19 +251,20 @@ public class ThrottleIT extends JUnitSuite {
             "leader.replication.throttled.replicas",
             "follower.replication.throttled.replicas");
     awaitThrottles(set);
-    milena("reassign", "cancel", plan(LIGHT, 2, 1).toString()).printed("the moves of 0 partitions");
+    milena("reassign", "cancel", plan(LIGHT, 2, 1).toString())
+        .printed("the reassignment of 0 partitions");
     awaitThrottles(set); // the heavy one still moves by them
     milena("reassign", "cancel", "--preserve-throttles")
-        .printed("Cancelled the moves of 1 partitions");
+        .printed("Cancelled the reassignment of 1 partitions");
     awaitThrottles(set);
     awaitUnderWay(Set.of());
-    milena("reassign", "status", "--clear-throttle").printed("No moves in progress");
+    milena("reassign", "status", "--clear-throttle").printed("No reassignments in progress");
     awaitThrottles(Set.of());
     Await.until("it is there", () -> replicas(HEAVY).equals(List.of(1, 2)));
     milena("reassign", "start", heavy.toString(), "--throttle", "1000").printed("Started to move");
     awaitUnderWay(Set.of(HEAVY));
     awaitThrottles(set);
-    milena("reassign", "cancel").printed("Cancelled the moves of 1 partitions");
+    milena("reassign", "cancel").printed("Cancelled the reassignment of 1 partitions");
     awaitThrottles(Set.of()); // as Kafka's tool does it
   }
 }

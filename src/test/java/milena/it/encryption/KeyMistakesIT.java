@@ -206,7 +206,7 @@ public class KeyMistakesIT extends JUnitSuite {
     assertFails(
         milena("keys", "erase", "bank-17", "--key-file", keys, "--unwrap", kms, "--id", id(1)),
         "belongs to the working key shop-1");
-    assertFails(milena("keys", "new", "shop-2", "--key-file", keys), "stored in clear");
+    assertFails(milena("keys", "new", "shop-2", "--key-file", keys), "stored in plaintext");
     assertEquals(lines, Files.readString(keys));
   }
 

@@ -155,7 +155,7 @@ public class KeysIT extends JUnitSuite {
       write(servers, "cards");
       StockTool plain = milena("backup", backup, "-b", servers);
       plain.printed("Copied 1 new");
-      assertTrue(plain.errors(), plain.errors().contains("their copy is in clear: cards."));
+      assertTrue(plain.errors(), plain.errors().contains("their copy is not: cards."));
       assertTrue(hasCard(backup));
       StockTool encrypted =
           milena("backup", backup, "-b", servers, "--key", "shop-1", "--key-file", keys);
@@ -168,7 +168,7 @@ public class KeysIT extends JUnitSuite {
     }
     assertFalse(hasCard(backup) || hasCard(root.resolve("old")));
     String id = TestKeys.key(1).id().toString();
-    milena("log", "verify", backup).printed("all sound");
+    milena("log", "verify", backup).printed("all valid");
     milena("log", "keys", backup).printed("cards", id);
     milena("log", "show", backup, "--records").printed("key_id " + id, "name a --key-file");
     milena("log", "show", backup, "--records", "--key-file", keys).printed(CARD);

@@ -248,7 +248,7 @@ public class DeadLetterFaultsIT extends JUnitSuite {
     StockTool second = milena("groups", "redrive", group, "--timeout", "3", "--skip", stuck);
     assertEquals(1, second.exitCode());
     assertTrue(second.output(), second.output().contains("Sent 101 records"));
-    milena("groups", "redrive", group, "--skip").printed("no new letters");
+    milena("groups", "redrive", group, "--skip").printed("no new dead-letter records");
   }
 
   private static StockTool milena(String... arguments) {

@@ -117,8 +117,8 @@ public class RedriveIT extends JUnitSuite {
 
     redrive("--dry-run").printed("Would send 250 records back to " + jobs);
     assertEquals(List.of(), from(jobs, 500));
-    redrive().printed("Sent 250 records back to " + jobs, "Left out 1 letter");
-    redrive().printed("no new letters");
+    redrive().printed("Sent 250 records back to " + jobs, "Skipped 1 dead-letter record");
+    redrive().printed("no new dead-letter records");
     producer.send(letter(group, jobs, 7, null)).get();
     redrive().printed("Sent 1 record back");
 
@@ -153,7 +153,7 @@ public class RedriveIT extends JUnitSuite {
         List.of("1", "3", "4"),
         report.get("unsent").findValuesAsText("letter_offset").stream().sorted().toList());
     assertEquals(List.of("k=a [trace]", "k=c [trace]"), from(jobs, 3));
-    redrive().printed("no new letters");
+    redrive().printed("no new dead-letter records");
   }
 
   @Test

@@ -146,7 +146,7 @@ public class BadDayIT extends JUnitSuite {
 
       actAs("ann", first, trusted);
       health = milena("cluster", "health").output();
-      assertTrue(health, health.contains("You may not describe the cluster"));
+      assertTrue(health, health.contains("You lack DESCRIBE on the cluster"));
       assertFalse(health, health.contains("can't authenticate") || health.contains("All is well"));
     }
   }

@@ -105,7 +105,7 @@ public class MoveInIT extends JUnitSuite {
           "Kafka has written a snapshot", hasSnapshot(first.resolve("__cluster_metadata-0")));
       String config = broker.config().toString();
       ToolProcess.milena("", "import", "--config", config, "--check")
-          .printed("note: The transaction of open is open", "Milena can take this node over.");
+          .printed("note: The transaction of open is open", "Milena can import this node.");
       ToolProcess.milena("", "import", "--config", config).printed("Done.");
       broker.startAs(TestBroker.Kind.MILENA);
       try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrapServers()))) {

@@ -54,9 +54,9 @@ public class RepeatedBackupIT extends JUnitSuite {
       old.write("orders", List.of("too late"));
     }
     try (SingleNode old = SingleNode.start(config(root, "old"))) {
-      assertFails(old.run("backup", backup, "--timeout", 2), "Nothing more comes from cards-0");
+      assertFails(old.run("backup", backup, "--timeout", 2), "Timed out while reading cards-0");
     }
-    milena("log", "verify", backup).printed("all sound");
+    milena("log", "verify", backup).printed("all valid");
     try (SingleNode restored = restore("new", KEY_FILE + keys)) {
       assertEquals(List.of("card"), restored.read("cards"));
       assertTrue(orders.equals(restored.read("orders")));

@@ -108,7 +108,7 @@ public class ToolsIT extends JUnitSuite {
     Path segment = broker.logDir().resolve("orders-1/00000000000000000000.log");
     ToolProcess.milena("", "log", "show", segment.toString(), "--records")
         .printed("crc ok", "k  x  from=test");
-    ToolProcess.milena("", "log", "verify", segment.getParent().toString()).printed("all sound");
+    ToolProcess.milena("", "log", "verify", segment.getParent().toString()).printed("all valid");
     Path damaged = broker.scratchDir().resolve("00000000000000000000.log");
     byte[] bytes = Files.readAllBytes(segment);
     bytes[bytes.length - 1] ^= 1;
@@ -164,9 +164,9 @@ public class ToolsIT extends JUnitSuite {
     run(broker, "reassign", "start", plan.toString(), "--rollback", back.toString())
         .printed("Started to move 2 partitions");
     assertEquals(Files.readString(plan), Files.readString(back));
-    run(broker, "reassign", "status").printed("No moves in progress.");
+    run(broker, "reassign", "status").printed("No reassignments in progress.");
     run(broker, "reassign", "cancel", plan.toString())
-        .printed("Cancelled the moves of 0 partitions.");
+        .printed("Cancelled the reassignment of 0 partitions.");
   }
 
   private static void spendItWithUsers(TestBroker broker) {
@@ -205,7 +205,7 @@ public class ToolsIT extends JUnitSuite {
     assertTold(run(milena, "consume", "nowhere"), 1, "There is no topic nowhere.");
     StockTool nobody = script("topics", "list", "-b", "127.0.0.1:1", "--timeout", "1");
     assertEquals(1, nobody.exitCode());
-    assertTrue(nobody.errors(), nobody.errors().contains("No answer from 127.0.0.1:1"));
+    assertTrue(nobody.errors(), nobody.errors().contains("No response from 127.0.0.1:1"));
     assertTold(run(milena, "topics", "describe", "nowhere"), 1, "There is no topic nowhere.");
     assertTold(run(milena, "topics", "delete", "nowhere"), 1, "There is no topic nowhere.");
     assertTold(run(milena, "perf", "consume", "nowhere"), 1, "There is no topic nowhere.");
@@ -297,7 +297,8 @@ public class ToolsIT extends JUnitSuite {
         .printed("1 partition");
     StockTool nobody =
         ToolProcess.milena("", "cluster", "-b", "127.0.0.1:1", "--timeout", "1", "nodes");
-    assertTrue(nobody.errors(), nobody.errors().contains("No answer from 127.0.0.1:1 within 1 s"));
+    assertTrue(
+        nobody.errors(), nobody.errors().contains("No response from 127.0.0.1:1 within 1 s"));
     ToolProcess.milena("", "topics", "--help").printed("--bootstrap", "--json", "milena topics");
     ToolProcess.milena("", "topics", "create", "--help").printed("--bootstrap", "--partitions");
   }

@@ -77,11 +77,11 @@ public class TransactionToolsIT extends JUnitSuite {
         producers.toString(), producers.get(1).matches("\\d+\\s+0\\s+-1\\s+0\\s+\\d+\\s+0\\s*"));
 
     milena("list").printed(id, "Ongoing");
-    milena("describe", id).printed("Ongoing for ", "time-out 60.0 s", topic);
+    milena("describe", id).printed("Ongoing for ", "timeout 60.0 s", topic);
     JsonNode described = new ObjectMapper().readTree(milena("describe", id, "--json").succeeded());
     assertEquals("Ongoing", described.get("state").asText());
     assertEquals(1, described.at("/partitions/0/partition").asInt());
-    milena("find-hanging").printed("No transaction hangs.");
+    milena("find-hanging").printed("No hanging transactions.");
     told("No hanging transaction", milena("abort", topic, "-p", "1", "--start-offset", "0"));
     told("There is no transactional id nobody.", milena("describe", "nobody"));
 
@@ -107,7 +107,7 @@ public class TransactionToolsIT extends JUnitSuite {
         .printed("Aborted the transaction at offset 0 of " + topic + "-1.");
     kafka.awaitStable(new TopicPartition(topic, 1));
     assertEquals(1, stock("find-hanging", "--topic", topic).lines().size());
-    milena("find-hanging").printed("No transaction hangs.");
+    milena("find-hanging").printed("No hanging transactions.");
   }
 
   private static void told(String words, StockTool tool) {

@@ -42,7 +42,7 @@ public class NodeSystemTest extends JUnitSuite {
       assertEquals(
           "This node can't listen for other nodes at 127.0.0.1:"
               + port
-              + ": another program uses this port. End it, or choose another port.",
+              + ": another process uses this port. Stop it, or choose another port.",
           refusal.getMessage());
     }
   }

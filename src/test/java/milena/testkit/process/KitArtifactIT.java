@@ -106,7 +106,7 @@ public class KitArtifactIT extends JUnitSuite {
   /** An orphan that has ended counts as alive where nobody collects it, but has no command. */
   private static void awaitEnd(ProcessHandle process) {
     Await.until(
-        "the nodes' process has ended",
+        "the nodes' process has exited",
         () -> !process.isAlive() || process.info().command().isEmpty());
   }
 
@@ -165,7 +165,7 @@ public class KitArtifactIT extends JUnitSuite {
     nodes.destroyForcibly();
     nodes.onExit().join();
 
-    assertTrue(ask(program, "address").contains("The nodes' process has ended"));
+    assertTrue(ask(program, "address").contains("The nodes' process has exited"));
     assertAddress(ask(program, "broker"));
     assertEquals(1, temporaryFiles().size());
     assertNotEquals(abandoned, temporaryFiles());

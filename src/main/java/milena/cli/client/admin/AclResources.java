@@ -8,24 +8,24 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import picocli.CommandLine.Option;
 
-/** The options that name what access rules are about. */
+/** Holds the options that select the resources of ACLs. */
 final class AclResources {
   @Option(
       names = {"-t", "--topic"},
       paramLabel = "NAME",
-      description = "A topic; '*' for all, 'a*' for all names that begin with a. Repeatable.")
+      description = "A topic; '*' for all topics, 'a*' for the prefix a. Repeatable.")
   private List<String> topics = List.of();
 
   @Option(
       names = {"-g", "--group"},
       paramLabel = "NAME",
-      description = "A consumer group, in the same way.")
+      description = "A consumer group, '*' or a prefix. Repeatable.")
   private List<String> groups = List.of();
 
   @Option(
       names = "--transactional-id",
       paramLabel = "ID",
-      description = "A producer's transactional id, in the same way.")
+      description = "A transactional id, '*' or a prefix. Repeatable.")
   private List<String> transactionalIds = List.of();
 
   @Option(names = "--cluster", description = "The cluster itself.")

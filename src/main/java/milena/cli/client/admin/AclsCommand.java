@@ -26,19 +26,19 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Lists, adds and deletes access rules. */
+/** Lists, adds and deletes ACLs. */
 @Command(
     name = "acls",
-    description = "Lists, adds and deletes access rules.",
+    description = "Lists, adds and deletes ACLs.",
     synopsisSubcommandLabel = "(list | allow | deny | delete)",
     footer = {
       "",
       "Examples:",
       "  milena acls allow alice read --topic orders --group billing",
-      "  milena acls allow alice write create --topic 'orders-*'   (all names with this beginning)",
+      "  milena acls allow alice write create --topic 'orders-*'   (all names with this prefix)",
       "  milena acls deny eve all --topic '*' --host 10.0.0.7",
       "  milena acls allow '*' read --topic prices --host 10.1.0.0/16",
-      "  milena acls list --topic orders                          (all rules that apply to it)",
+      "  milena acls list --topic orders                          (all ACLs that apply to it)",
       "  milena acls delete --user alice"
     },
     subcommands = {
@@ -87,13 +87,13 @@ public final class AclsCommand extends ClusterCommandGroup {
   abstract static class OfSome extends ClientCommand {
     @Mixin AclResources resources;
 
-    @Option(names = "--user", paramLabel = "NAME", description = "Only this user's rules.")
+    @Option(names = "--user", paramLabel = "NAME", description = "Only this user's ACLs.")
     private String user;
 
     @Option(
         names = "--host",
         paramLabel = "ADDRESS",
-        description = "Only rules with this address or range, written as they have it.")
+        description = "Only ACLs with exactly this address or range.")
     private String host;
 
     /** One filter for each resource, or one for all. */
@@ -120,7 +120,7 @@ public final class AclsCommand extends ClusterCommandGroup {
     }
   }
 
-  @Command(name = "list", description = "Lists rules: all, or those that apply to a resource.")
+  @Command(name = "list", description = "Lists all ACLs, or the ACLs that apply to a resource.")
   static final class ListThem extends OfSome {
     @Override
     protected void run() {
@@ -136,7 +136,10 @@ public final class AclsCommand extends ClusterCommandGroup {
   abstract static class Adding extends ClientCommand {
     private final AclPermissionType permission;
 
-    @Parameters(index = "0", paramLabel = "USER", description = "A user's name; '*' for everybody.")
+    @Parameters(
+        index = "0",
+        paramLabel = "USER",
+        description = "A user name, or '*' for all users.")
     private String user;
 
     @Parameters(
@@ -162,7 +165,7 @@ public final class AclsCommand extends ClusterCommandGroup {
     @Override
     protected void run() {
       if (resources.patterns().isEmpty()) {
-        throw new UsageError("Name what the rule is about, for example with --topic NAME.");
+        throw new UsageError("Specify the ACL's resource, for example with --topic NAME.");
       }
       List<AclBinding> rules = new ArrayList<>();
       for (ResourcePattern pattern : resources.patterns()) {
@@ -186,7 +189,7 @@ public final class AclsCommand extends ClusterCommandGroup {
     }
   }
 
-  @Command(name = "allow", description = "Allows a user operations on resources.")
+  @Command(name = "allow", description = "Allows a user to perform operations on resources.")
   static final class Allow extends Adding {
     Allow() {
       super(AclPermissionType.ALLOW);
@@ -195,7 +198,7 @@ public final class AclsCommand extends ClusterCommandGroup {
 
   @Command(
       name = "deny",
-      description = "Denies a user operations on resources. This wins over every permission.")
+      description = "Denies a user operations on resources. Deny takes precedence over allow.")
   static final class Deny extends Adding {
     Deny() {
       super(AclPermissionType.DENY);
@@ -204,17 +207,17 @@ public final class AclsCommand extends ClusterCommandGroup {
 
   @Command(
       name = "delete",
-      description = "Deletes the rules of a user, of resources, or of a user on resources.")
+      description = "Deletes the ACLs of a user, of resources, or of a user on resources.")
   static final class Delete extends OfSome {
     @Override
     protected void run() {
       if (isForAll()) {
-        throw new UsageError("Say whose rules to delete, with --user NAME or --topic NAME.");
+        throw new UsageError("Specify which ACLs to delete, with --user NAME or --topic NAME.");
       }
       Collection<AclBinding> deleted =
           await(admin().deleteAcls(filters(PatternType.LITERAL)).all());
       if (deleted.isEmpty()) {
-        tell("There are no such rules.", Map.of("deleted", List.of()));
+        tell("There are no matching ACLs.", Map.of("deleted", List.of()));
       } else {
         show(table(deleted));
       }

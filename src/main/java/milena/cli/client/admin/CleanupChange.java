@@ -54,7 +54,7 @@ record CleanupChange(ConfigResource resource, Map<String, String> set, Collectio
             .anyMatch(name -> NAMES.stream().map(this::nameHere).anyMatch(name::equals));
   }
 
-  /** Whether the user asks in so many words for one topic to keep less, as a script may. */
+  /** Whether the change explicitly makes one topic keep less, which a script may do unconfirmed. */
   boolean isExplicit() {
     String policy = set.getOrDefault(POLICY, "compact");
     return isOfTopic()

@@ -84,7 +84,7 @@ public final class ConfigsCommand extends ClusterCommandGroup {
 
   @Command(name = "show", description = "Shows the settings that differ from their defaults.")
   static final class Show extends OfResource {
-    @Option(names = "--all", description = "Show all settings in force, defaults included.")
+    @Option(names = "--all", description = "Show all effective settings, including defaults.")
     private boolean all;
 
     @Override

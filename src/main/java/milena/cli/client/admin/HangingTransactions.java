@@ -13,8 +13,8 @@ import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Finds transactions that are open in a partition's log although no coordinator knows them. Nobody
- * ends these, so read_committed consumers get no further.
+ * Finds transactions that are open in a partition's log but unknown to every coordinator. Such a
+ * transaction never completes, and blocks read_committed consumers.
  */
 final class HangingTransactions {
   /** An open transaction of one producer in one partition. */
@@ -41,7 +41,7 @@ final class HangingTransactions {
 
   private HangingTransactions() {}
 
-  /** Those in these partitions whose last record is older than this time. */
+  /** Finds the hanging transactions whose last record is older than {@code beforeMs}. */
   static List<Open> find(Admin admin, Collection<TopicPartition> partitions, long beforeMs) {
     List<Open> open = new ArrayList<>(open(admin, partitions));
     open.removeIf(o -> o.producer().lastTimestamp() >= beforeMs);

@@ -28,11 +28,11 @@ import picocli.CommandLine.Parameters;
     synopsisSubcommandLabel = "(list | set | unset)",
     footer = {
       "",
-      "Quotas, for each broker:",
+      "Quotas, per broker:",
       "  producer_byte_rate, consumer_byte_rate  bytes per second",
-      "  request_percentage                      time of a thread, in percent",
+      "  request_percentage                      percent of one thread's time",
       "  controller_mutation_rate                partitions created or deleted per second",
-      "  connection_creation_rate                new connections per second, of an --ip",
+      "  connection_creation_rate                new connections per second, for an --ip",
       "",
       "Examples:",
       "  milena quotas set --user alice producer_byte_rate=1048576",
@@ -81,19 +81,19 @@ public final class QuotasCommand extends ClusterCommandGroup {
     @Option(names = "--user", paramLabel = "NAME", description = "A user.")
     private String user;
 
-    @Option(names = "--default-user", description = "All users without a quota of their own.")
+    @Option(names = "--default-user", description = "The default quota for users.")
     private boolean defaultUser;
 
     @Option(names = "--client", paramLabel = "ID", description = "A client id.")
     private String client;
 
-    @Option(names = "--default-client", description = "All client ids without their own.")
+    @Option(names = "--default-client", description = "The default quota for client ids.")
     private boolean defaultClient;
 
     @Option(names = "--ip", paramLabel = "ADDRESS", description = "An IP address.")
     private String ip;
 
-    @Option(names = "--default-ip", description = "All addresses without their own.")
+    @Option(names = "--default-ip", description = "The default quota for IP addresses.")
     private boolean defaultIp;
 
     ClientQuotaEntity parse() {
@@ -102,7 +102,8 @@ public final class QuotasCommand extends ClusterCommandGroup {
       add(names, ClientQuotaEntity.CLIENT_ID, client, defaultClient);
       add(names, ClientQuotaEntity.IP, ip, defaultIp);
       if (names.isEmpty()) {
-        throw new UsageError("Say whose quota it is, for example with --user NAME.");
+        throw new UsageError(
+            "Specify a user, client id or IP address, for example with --user NAME.");
       }
       return new ClientQuotaEntity(names);
     }

@@ -18,8 +18,8 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartitionInfo;
 
 /**
- * A table of a topic's partitions with a column for each broker. It shows how the leaders are
- * spread and which replicas are out of sync:
+ * Prints a topic's partitions with a column for each broker. It shows how the leaders are spread
+ * and which replicas are out of sync:
  *
  * <pre>
  * PARTITION  1  2  3

@@ -25,17 +25,17 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Lets consumers pass over offsets that remote storage has lost. */
+/** Lets consumers skip offsets that remote storage has lost. */
 @Command(
     name = "skip-gap",
-    description = "Gives up records that remote storage has lost, so that consumers continue.")
+    description = "Skips records that remote storage has lost, so that consumers can continue.")
 final class SkipGapCommand extends ClientCommand {
   private static final Pattern RANGE = Pattern.compile("(\\d{1,18})-(\\d{1,18})");
 
   @Parameters(paramLabel = "TOPIC", description = "The tiered topic.")
   private String topic;
 
-  @Option(names = "--partition", required = true, paramLabel = "N", description = "Its partition.")
+  @Option(names = "--partition", required = true, paramLabel = "N", description = "The partition.")
   private int partition;
 
   @Option(

@@ -23,14 +23,14 @@ import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
-/** Asks the leaders of a tiered topic where its records lie. */
+/** Queries the leaders of a tiered topic for its local and remote offset ranges. */
 final class TieredParts {
   /** A description must not wait long for a leader that is in trouble. */
   private static final int TIMEOUT_MS = 3_000;
 
   private TieredParts() {}
 
-  /** By partition; those whose leaders don't tell are missing. */
+  /** Returns the results by partition, omitting partitions whose leader doesn't respond. */
   static Map<Integer, TieredOffsets> of(Admin admin, TopicDescription topic) {
     List<TopicPartition> led =
         topic.partitions().stream()
@@ -54,7 +54,7 @@ final class TieredParts {
     return parts;
   }
 
-  /** By partition; those whose leaders don't tell are missing. */
+  /** Returns the results by partition, omitting partitions whose leader doesn't respond. */
   static Map<Integer, RemoteGaps> gaps(Properties settings, TopicDescription topic) {
     Map<Node, ListOffsetsTopic> byLeader = new HashMap<>();
     for (TopicPartitionInfo each : topic.partitions()) {

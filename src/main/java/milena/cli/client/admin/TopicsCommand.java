@@ -77,7 +77,7 @@ public final class TopicsCommand extends ClusterCommandGroup {
 
   @Command(name = "create", description = "Creates topics.")
   static final class Create extends ClientCommand {
-    @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "Their names.")
+    @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "Topic names.")
     private List<String> names;
 
     @Option(
@@ -155,7 +155,7 @@ public final class TopicsCommand extends ClusterCommandGroup {
 
   @Command(name = "alter", description = "Adds partitions to a topic or changes its settings.")
   static final class Alter extends ClientCommand {
-    @Parameters(paramLabel = "TOPIC", description = "Its name.")
+    @Parameters(paramLabel = "TOPIC", description = "The topic name.")
     private String name;
 
     @Option(
@@ -167,7 +167,7 @@ public final class TopicsCommand extends ClusterCommandGroup {
     @Option(
         names = {"-c", "--config"},
         paramLabel = "NAME=VALUE",
-        description = "Set a setting. Repeatable.")
+        description = "Change a topic setting. Repeatable.")
     private Map<String, String> set = new LinkedHashMap<>();
 
     @Option(
@@ -198,7 +198,7 @@ public final class TopicsCommand extends ClusterCommandGroup {
 
   @Command(name = "delete", description = "Deletes topics with all their records.")
   static final class Delete extends ClientCommand {
-    @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "Their names.")
+    @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "Topic names.")
     private List<String> names;
 
     @Mixin private Confirmation confirmation;

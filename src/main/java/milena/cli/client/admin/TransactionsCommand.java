@@ -90,7 +90,7 @@ public final class TransactionsCommand extends ClusterCommandGroup {
       name = "describe",
       description = {
         "Shows the transaction of a transactional id.",
-        "Its partitions are those that its end has not reached yet."
+        "Lists the partitions that have not yet received its commit or abort marker."
       })
   static final class Describe extends ClientCommand {
     @Parameters(paramLabel = "ID", description = "The transactional id.")
@@ -108,7 +108,7 @@ public final class TransactionsCommand extends ClusterCommandGroup {
           .forEach(p -> rows.add(p.topic(), p.partition()));
       Long seconds = openSeconds(described);
       show(
-          "%s  %s%s, time-out %s s, producer %d in epoch %d, coordinator %d"
+          "%s  %s%s, timeout %s s, producer %d in epoch %d, coordinator %d"
               .formatted(
                   id,
                   described.state(),
@@ -133,8 +133,8 @@ public final class TransactionsCommand extends ClusterCommandGroup {
   @Command(
       name = "find-hanging",
       description = {
-        "Finds transactions that hold up read_committed consumers and that no coordinator will end."
-            + " Exit code 1 if there are any.",
+        "Finds transactions that block read_committed consumers and that no coordinator"
+            + " will complete. Exit code 1 if there are any.",
         "Looks at transactions whose last record is older than the brokers'"
             + " transaction.max.timeout.ms, in all partitions that have a leader."
       })
@@ -165,7 +165,7 @@ public final class TransactionsCommand extends ClusterCommandGroup {
                           .truncatedTo(ChronoUnit.SECONDS)
                           .toString(),
                       open.producer().producerId()));
-      show(rows, "No transaction hangs.");
+      show(rows, "No hanging transactions.");
       exitWithProblemIf(!rows.isEmpty());
     }
 
@@ -184,25 +184,25 @@ public final class TransactionsCommand extends ClusterCommandGroup {
   @Command(
       name = "abort",
       description = {
-        "Aborts a hanging transaction in one partition, so that read_committed consumers go on.",
-        "Refuses if a coordinator knows the transaction: it will end by itself."
+        "Aborts a hanging transaction in one partition, to unblock read_committed consumers.",
+        "Fails if a coordinator knows the transaction, because the coordinator will complete it."
       })
   static final class Abort extends ClientCommand {
-    @Parameters(paramLabel = "TOPIC", description = "Its topic.")
+    @Parameters(paramLabel = "TOPIC", description = "The topic name.")
     private String topic;
 
     @Option(
         names = {"-p", "--partition"},
         paramLabel = "N",
         required = true,
-        description = "Its partition.")
+        description = "The partition.")
     private int partition;
 
     @Option(
         names = "--start-offset",
         paramLabel = "OFFSET",
         required = true,
-        description = "Its first record, as find-hanging shows it.")
+        description = "The transaction's first offset, as shown by find-hanging.")
     private long startOffset;
 
     @Mixin private Confirmation confirmation;
@@ -229,7 +229,8 @@ public final class TransactionsCommand extends ClusterCommandGroup {
               (short) producer.producerEpoch(),
               producer.coordinatorEpoch().orElse(0));
       confirmation.askAtTerminal(
-          "This hides the records that producer %d wrote to %s from offset %d on from read_committed consumers, for good."
+          ("This permanently hides the records that producer %d wrote to %s, starting at"
+                  + " offset %d, from read_committed consumers.")
               .formatted(producer.producerId(), at, startOffset),
           "yes");
       await(admin.abortTransaction(abort).all());

@@ -12,15 +12,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Brings a deleted tiered topic back, with a CreateTopics request. */
+/** Restores a deleted tiered topic with a CreateTopics request. */
 @Command(
     name = "undelete",
     description = {
-      "Brings back a deleted tiered topic with its id, its settings and the records that are in",
+      "Restores a deleted tiered topic with its id, its settings and the records that are in",
       "remote storage. This works for milena.tier.deleted.topics.ms (one day) after the deletion."
     })
 final class UndeleteCommand extends ClientCommand {
-  @Parameters(paramLabel = "TOPIC", description = "Its name.")
+  @Parameters(paramLabel = "TOPIC", description = "The topic name.")
   private String name;
 
   @Option(

@@ -26,10 +26,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Lists, adds and deletes users who log in with SCRAM. */
+/** Lists, sets and deletes SCRAM credentials. */
 @Command(
     name = "users",
-    description = "Lists, adds and deletes users who log in with SCRAM.",
+    description = "Lists, adds and deletes SCRAM users.",
     synopsisSubcommandLabel = "(list | set | delete)",
     footer = {
       "",
@@ -64,7 +64,7 @@ public final class UsersCommand extends ClusterCommandGroup {
       name = "set",
       description = {
         "Adds a user or changes a password, for both SCRAM mechanisms.",
-        "The password is asked for, or read from standard input."
+        "Prompts for the password, or reads it from standard input."
       })
   static final class SetOne extends ClientCommand {
     @Parameters(paramLabel = "USER", description = "The user's name.")
@@ -74,7 +74,7 @@ public final class UsersCommand extends ClusterCommandGroup {
         names = "--iterations",
         paramLabel = "N",
         defaultValue = "4096",
-        description = "Rounds of hashing, 4096 to 16384: more make guessing slower.")
+        description = "Hash iterations, 4096 to 16384 (default 4096). More slow down guessing.")
     private int iterations;
 
     @Override

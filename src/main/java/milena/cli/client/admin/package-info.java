@@ -1,5 +1,2 @@
-/**
- * Commands that show and change what a cluster's operator sets up: topics, settings, access rules,
- * users and quotas. Transactions are here, too.
- */
+/** Contains the commands for topics, configs, ACLs, users, quotas and transactions. */
 package milena.cli.client.admin;

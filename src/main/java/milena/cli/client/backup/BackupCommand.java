@@ -48,21 +48,21 @@ import picocli.CommandLine.Parameters;
     name = "backup",
     description = {
       "Copies a running cluster into a directory: topics, records with their offsets, groups with",
-      "their positions, settings, access rules and quotas, all as of one moment. Repeated with the",
+      "committed offsets, settings, ACLs and quotas, all as of one moment. Repeated with the",
       "same directory, it copies what is new, and replaces the previous backup only when the new one",
       "is complete. The copy of a deleted topic is kept for 7 days, in a subdirectory."
     },
     footer = {"", "Example:", "  milena backup /backup/monday -b milena-1:9092"})
 public final class BackupCommand extends ClientCommand {
-  @Parameters(paramLabel = "DIRECTORY", description = "Where to put the copy.")
+  @Parameters(paramLabel = "DIRECTORY", description = "The backup directory.")
   private Path directory;
 
   @Option(
       names = "--users-from",
       paramLabel = "FILE",
       description = {
-        "The settings of a controller on this machine. Its files have the users who log in with",
-        "SCRAM and the delegation tokens, which no client can read. Without it, the backup has",
+        "The settings file of a controller on this machine. SCRAM credentials and delegation",
+        "tokens are read from its files, since no client can read them. Otherwise the backup has",
         "none."
       })
   private Path controller;
@@ -71,7 +71,7 @@ public final class BackupCommand extends ClientCommand {
       names = "--key",
       paramLabel = "NAME",
       description = {
-        "Encrypts the copy with this key of --key-file. An encrypted topic keeps its own key if",
+        "Encrypts the backup with this key of --key-file. An encrypted topic keeps its own key if",
         "the file has it."
       })
   private Optional<String> keyName = Optional.empty();
@@ -82,13 +82,13 @@ public final class BackupCommand extends ClientCommand {
   @Override
   protected void run() {
     if (keyName.isEmpty() && keys.isGiven()) {
-      throw new UsageError("Say with --key which key of the file encrypts the copy.");
+      throw new UsageError("Specify with --key which key in the file encrypts the backup.");
     }
     Optional<EncryptionKey> key = keyName.map(keys::key);
     long nowMs = System.currentTimeMillis();
     Admin admin = admin();
     try {
-      // Positions first: what they point at is then in the copy.
+      // Committed offsets are read first, so that the backup has the records they point to.
       Map<String, Map<TopicPartition, OffsetAndMetadata>> positions = positions(admin);
       BackupMetadata metadata = BackupMetadata.read(admin, controller, keyName, this::warn, nowMs);
       requireBackupOrEmpty();
@@ -148,8 +148,8 @@ public final class BackupCommand extends ClientCommand {
     if (!dropped.isEmpty()) {
       Path kept = DroppedTopics.setAside(backup, dropped.keySet(), nowMs);
       warn(
-          ("The previous backup has records that the cluster no longer has: %s. These topics are kept"
-                  + " for %d days in %s, which 'milena restore' takes.")
+          ("The previous backup has records that the cluster no longer has: %s. These"
+                  + " topics are kept for %d days in %s, which 'milena restore' accepts.")
               .formatted(described(dropped), DroppedTopics.RETENTION.toDays(), kept));
     }
     backup.replaceWithNext();
@@ -196,8 +196,8 @@ public final class BackupCommand extends ClientCommand {
     if (key.isEmpty()) {
       if (!keyNames.isEmpty()) {
         warn(
-            ("These topics are encrypted, but their copy is in clear: %s. Encrypt it with --key NAME"
-                    + " --key-file FILE.")
+            ("These topics are encrypted, but their copy is not: %s. Encrypt it with"
+                    + " --key NAME --key-file FILE.")
                 .formatted(String.join(", ", keyNames.keySet())));
       }
       return new BackupKey(key, Map.of());
@@ -233,7 +233,9 @@ public final class BackupCommand extends ClientCommand {
     return ClusterOptions.consumer(config);
   }
 
-  /** The groups' positions. Share groups have none that another cluster could use. */
+  /**
+   * Returns the committed offsets by group. Share groups have none that another cluster could use.
+   */
   private static Map<String, Map<TopicPartition, OffsetAndMetadata>> positions(Admin admin) {
     Map<String, ListConsumerGroupOffsetsSpec> groups = new HashMap<>();
     for (GroupListing group : await(admin.listGroups().all())) {
@@ -249,7 +251,8 @@ public final class BackupCommand extends ClientCommand {
     if (Files.isDirectory(directory)
         && !BackupDirectory.isAt(directory)
         && !LogFiles.namesIn(directory).stream().allMatch(".lock"::equals)) {
-      throw new CommandFailure(directory + " has something else in it: name a new directory.");
+      throw new CommandFailure(
+          directory + " is not empty and is not a backup: choose a new directory.");
     }
   }
 

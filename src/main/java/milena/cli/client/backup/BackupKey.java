@@ -11,8 +11,8 @@ import milena.record.KeyId;
 import milena.record.RecordBatch;
 
 /**
- * The keys that encrypt a backup. A topic keeps its own key, so that erasing that key also reaches
- * the backup and a cluster that is restored from it.
+ * Chooses the keys that encrypt a backup. A topic keeps its own key, so that erasing that key also
+ * reaches the backup and a cluster that is restored from it.
  */
 final class BackupKey {
   private final Optional<EncryptionKey> fallback;
@@ -31,7 +31,7 @@ final class BackupKey {
     return Optional.ofNullable(byTopic.get(topic)).or(() -> fallback);
   }
 
-  /** Empty if the topic's copy is in clear. */
+  /** Empty if the topic's copy is unencrypted. */
   Optional<KeyId> idOf(String topic) {
     return of(topic).map(EncryptionKey::id);
   }

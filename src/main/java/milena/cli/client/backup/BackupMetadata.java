@@ -54,7 +54,8 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 
 /**
- * A cluster's metadata as its clients may see them, which is all but the keys of users and tokens.
+ * Holds the cluster metadata for a backup. Clients can read all of it except SCRAM credentials and
+ * delegation tokens.
  *
  * @param extents what there is of each partition at this moment
  * @param compacted the topics of which old records may be deleted at any place
@@ -78,7 +79,7 @@ record BackupMetadata(
   /**
    * @param controller the settings of a controller whose files have the users; null for no users
    * @param keyName the key of an encrypted backup
-   * @param warnings gets a sentence for what is left out
+   * @param warnings gets a message for what is left out
    */
   static BackupMetadata read(
       Admin admin,
@@ -159,7 +160,7 @@ record BackupMetadata(
     return FeatureLevels.changeGroupProtocols(ClusterImage.EMPTY, levels).events();
   }
 
-  /** Who has the replicas is decided when the backup is restored. */
+  /** The restore decides which brokers get the replicas. */
   private static TopicCreated created(TopicDescription topic, Map<TopicPartition, Extent> extents) {
     List<PartitionImage> partitions = new ArrayList<>();
     for (TopicPartitionInfo partition : topic.partitions()) {
@@ -185,7 +186,7 @@ record BackupMetadata(
     return await(admin.describeConfigs(resources).all());
   }
 
-  /** What is set for the resource itself. */
+  /** Returns the overrides of the resource itself. */
   private static Optional<ConfigsReplaced> own(ConfigResource resource, Config settings) {
     Map<String, String> own = new HashMap<>();
     for (ConfigEntry entry : settings.entries()) {
@@ -196,7 +197,7 @@ record BackupMetadata(
     return own.isEmpty() ? Optional.empty() : Optional.of(new ConfigsReplaced(resource, own));
   }
 
-  /** By their own setting or by the cluster's. */
+  /** Returns the topics that are compacted, by their own setting or by the cluster's default. */
   private static Set<String> compacted(Map<ConfigResource, Config> settings) {
     Set<String> compacted = new HashSet<>();
     settings.forEach(
@@ -209,7 +210,7 @@ record BackupMetadata(
     return compacted;
   }
 
-  /** What topics inherit from the brokers. */
+  /** Returns the retention settings that topics inherit from the brokers. */
   private static RetentionDefaults retentionDefaults(Map<ConfigResource, Config> settings) {
     Map<String, String> inherited = new HashMap<>();
     settings.forEach(

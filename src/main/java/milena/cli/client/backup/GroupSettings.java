@@ -22,7 +22,7 @@ final class GroupSettings {
   private GroupSettings() {}
 
   /**
-   * @param warnings gets a sentence if settings are missing because of ACLs
+   * @param warnings gets a message if settings are missing because of ACLs
    */
   static Map<ConfigResource, Config> read(Admin admin, Consumer<String> warnings) {
     Set<ConfigResource> groups = new HashSet<>();

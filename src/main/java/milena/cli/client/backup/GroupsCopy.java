@@ -21,7 +21,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.internals.Topic;
 
-/** The groups' positions in a backup, as new partitions of {@code __consumer_offsets}. */
+/**
+ * Writes the groups' committed offsets into a backup, as new {@code __consumer_offsets} partitions.
+ */
 final class GroupsCopy implements Closeable {
   /** Keeps batches below the usual limit. */
   private static final int OFFSETS_IN_BATCH = 1000;
@@ -43,9 +45,9 @@ final class GroupsCopy implements Closeable {
   void add(String group, Map<TopicPartition, OffsetAndMetadata> positions) throws IOException {
     if (topic == null) {
       throw new CommandFailure(
-          "You may not see the topic "
+          "You are not authorized to describe the topic "
               + Topic.GROUP_METADATA_TOPIC_NAME
-              + ", so groups are missing.");
+              + ", so groups can't be backed up.");
     }
     PartitionLog log = log(Coordinators.partitionFor(group, topic.partitions().size()));
     BatchBuilder batch = batch(log);

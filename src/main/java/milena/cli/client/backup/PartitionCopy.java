@@ -17,10 +17,10 @@ import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * The copy of a partition in a backup: a log with the same records at the same offsets. Records of
- * transactions are there if they were committed, and belong to none in the copy. Its batches cover
- * the offsets without records, too: a restored replica may roll between any two, and a gap between
- * segments looks like a lost file.
+ * Writes a partition into a backup, as a log with the same records at the same offsets. Committed
+ * transactional records become ordinary records. The batches also cover offsets without records,
+ * because a restored replica may roll between any two batches, and a gap between segments looks
+ * like a lost file.
  */
 final class PartitionCopy implements Closeable {
   private static final int BATCH_BYTES = 1 << 19;
@@ -79,7 +79,7 @@ final class PartitionCopy implements Closeable {
     return new PartitionCopy(log, topic, key, extent, nowMs);
   }
 
-  /** Where the copy goes on. */
+  /** Returns the next offset to copy. */
   long position() {
     return log.logEndOffset();
   }

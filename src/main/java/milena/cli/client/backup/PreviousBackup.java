@@ -75,14 +75,16 @@ record PreviousBackup(
     return found;
   }
 
-  /** As a cluster that has started on empty disks. A single topic may be deleted on purpose. */
+  /**
+   * Detects a cluster that has started on empty disks. A single topic may be deleted on purpose.
+   */
   private static boolean hasLostAllTopics(ClusterImage before, ClusterImage now) {
     List<TopicImage> topics =
         before.topics().values().stream().filter(each -> !Topic.isInternal(each.name())).toList();
     return topics.size() > 1 && topics.stream().allMatch(each -> now.topic(each.id()) == null);
   }
 
-  /** By the retention at the time of the backup, since a wrong new one is a way to lose records. */
+  /** Uses the retention at the time of the backup, since a wrong new setting can lose records. */
   private static boolean hasExpired(
       String topic, LastBatch batch, ClusterImage before, ClusterImage now, long nowMs) {
     Map<String, String> settings = new HashMap<>(HiddenConfig.BACKUP.in(now));

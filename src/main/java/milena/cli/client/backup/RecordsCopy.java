@@ -23,11 +23,9 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 
-/**
- * Copies a cluster's records into a backup, and goes on from what an earlier one has left there.
- */
+/** Copies a cluster's records into a backup, continuing incrementally from the previous backup. */
 final class RecordsCopy {
-  /** What is copied at the same time. */
+  /** The number of partitions that are copied concurrently. */
   private static final int PARTITIONS_AT_ONCE = 100;
 
   private static final Duration POLL = Duration.ofMillis(200);
@@ -214,9 +212,10 @@ final class RecordsCopy {
       }
       if (System.nanoTime() - lastNs > TimeUnit.SECONDS.toNanos(patienceS)) {
         throw new CommandFailure(
-            "Nothing more comes from "
+            "Timed out while reading "
                 + left.iterator().next()
-                + ": repeat the command when it has a leader, no key is missing, and the tiered store answers.");
+                + ": retry when it has a leader, no key is missing, and remote storage is"
+                + " available.");
       }
       left.removeIf(name -> consumer.position(name) >= metadata.extents().get(name).end());
       consumer.pause(copies.keySet().stream().filter(name -> !left.contains(name)).toList());

@@ -1,2 +1,5 @@
-/** The command that copies a running cluster into a log directory. */
+/**
+ * Implements {@code milena backup}, which copies a running cluster into a directory with the layout
+ * of a log directory.
+ */
 package milena.cli.client.backup;

@@ -10,12 +10,17 @@ import milena.cli.client.ResultTable;
 import milena.common.Problem;
 import org.apache.kafka.common.TopicPartition;
 
-/** What a check of the cluster has found. For people, partitions that fare alike share a row. */
+/**
+ * Collects the results of a health check. In text output, partitions with the same finding share a
+ * row.
+ */
 final class Findings {
   static final String ERROR = "error";
   static final String WARNING = "warning";
 
-  /** Of what is no fault of the cluster. Outsiders must not be able to fail the check. */
+  /**
+   * Marks findings that are not the cluster's fault. Clients must not be able to fail the check.
+   */
   static final String NOTICE = "notice";
 
   private static final int PARTITIONS_LISTED = 3;

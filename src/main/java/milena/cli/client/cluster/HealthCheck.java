@@ -49,11 +49,11 @@ import org.apache.kafka.common.requests.DescribeQuorumRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 
 /**
- * One check of a cluster, Milena's or not. It asks the first broker that answers for all that any
- * broker knows, so that dead ones don't hold it up.
+ * Checks the health of a Milena or Apache Kafka cluster. Cluster-wide requests go to the first
+ * broker that responds, so that dead brokers don't delay the check.
  */
 final class HealthCheck {
-  /** For the answers that the check can do without. */
+  /** The timeout for optional responses. */
   private static final int PATIENCE_MS = 8_000;
 
   private final BrokerQuestions brokers;
@@ -97,7 +97,8 @@ final class HealthCheck {
       findings.add(
           NOTICE,
           "not seen",
-          "You may not describe the cluster, so this check sees neither the problems that nodes report nor the controllers, and only the %s that you may see."
+          ("You lack DESCRIBE on the cluster, so this check omits the nodes' problem reports"
+                  + " and the controllers, and covers only the %s that you may see.")
               .formatted(topics(seen.size())));
     }
     partitions(metadata.topics());
@@ -114,7 +115,7 @@ final class HealthCheck {
     return (R) brokers.ask(broker, question, ms).data();
   }
 
-  /** Versions of Kafka before 4.0 don't tell of fenced brokers, and those before 2.8 of nothing. */
+  /** Kafka before 4.0 doesn't list fenced brokers, and Kafka before 2.8 lacks this API. */
   private DescribeClusterResponseData cluster() {
     for (boolean withFenced : List.of(true, false)) {
       try {
@@ -153,7 +154,8 @@ final class HealthCheck {
       findings.add(
           ERROR,
           Kind.NO_MAJORITY.title(),
-          "No controller answers, so no leader can be replaced and nothing can be changed. A majority of the controllers must run.");
+          "No controller responds, so no leader can be replaced and nothing can be changed."
+              + " A majority of the controllers must run.");
     }
   }
 

@@ -7,15 +7,15 @@ import milena.cli.client.ClientCommand;
 import milena.cli.client.ResultTable;
 import picocli.CommandLine.Command;
 
-/** Says whether the cluster is well, and if not, why. */
+/** Checks a cluster's health and lists its problems. */
 @Command(
     name = "health",
     description = {
       "Checks the cluster and lists its problems. Exit code 1 if it has any.",
-      "Finds nodes that are down or refuse each other, controllers without a majority, full disks,"
-          + " partitions without a leader or with replicas out of sync, and too few brokers for"
-          + " consumer groups. Notices name clients that keep failing, and what you may not see;"
-          + " they don't change the exit code."
+      "Finds nodes that are down or reject each other, controllers without a majority, full"
+          + " disks, partitions without a leader or with replicas out of sync, and too few"
+          + " brokers for consumer groups. Notices name clients that keep failing, and resources"
+          + " that you are not authorized to see; they don't change the exit code."
     })
 final class HealthCommand extends ClientCommand {
   @Override

@@ -1,2 +1,2 @@
-/** Commands that show a cluster's nodes and quorum, and check its health. */
+/** Contains the commands that show a cluster's nodes and quorum, and check its health. */
 package milena.cli.client.cluster;

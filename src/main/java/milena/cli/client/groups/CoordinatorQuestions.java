@@ -24,8 +24,8 @@ import org.apache.kafka.common.requests.FindCoordinatorResponse;
 import org.apache.kafka.common.utils.internals.LogContext;
 
 /**
- * Runs a {@link GroupSurvey} for one group from outside the cluster. A node knows the coordinator
- * and does without an answer; a command looks it up, and asks again until its time is over.
+ * Runs a {@link GroupSurvey} for one group from outside the cluster. Unlike a node, a command must
+ * look up the coordinator, and it retries until its timeout.
  */
 record CoordinatorQuestions(BrokerQuestions brokers, String group) {
   private static final long PAUSE_MS = 100;
@@ -50,7 +50,7 @@ record CoordinatorQuestions(BrokerQuestions brokers, String group) {
     return !GroupSurvey.isTransient(described.error().error());
   }
 
-  /** The offsets from which the group goes on. */
+  /** Returns the group's committed offsets. */
   Map<TopicPartition, Long> positions(GroupListing listed) throws InterruptedException {
     return ask(
         (survey, coordinator) ->
@@ -75,7 +75,7 @@ record CoordinatorQuestions(BrokerQuestions brokers, String group) {
       }
       Thread.sleep(PAUSE_MS);
     }
-    throw new TimeoutException("The group's coordinator doesn't answer.");
+    throw new TimeoutException("The group coordinator doesn't respond.");
   }
 
   /** Null while the group has none, or the broker that is asked fails. */

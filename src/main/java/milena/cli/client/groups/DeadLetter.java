@@ -12,7 +12,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 
 /**
- * A record of a dead-letter topic (KIP-1191).
+ * Represents a record of a dead-letter topic (KIP-1191).
  *
  * @param source with {@code sourceOffset}, the place of the record that the group gave up
  */
@@ -47,7 +47,7 @@ record DeadLetter(ConsumerRecord<byte[], byte[]> letter, TopicPartition source, 
         : new String(last.value(), StandardCharsets.UTF_8);
   }
 
-  /** Equal for the letters that two leaders have written about one record. */
+  /** Equal for the dead letters that two leaders have written about one record. */
   List<Object> identity() {
     return List.of(
         source, sourceOffset, Arrays.hashCode(letter.key()), Arrays.hashCode(letter.value()));
@@ -72,7 +72,7 @@ record DeadLetter(ConsumerRecord<byte[], byte[]> letter, TopicPartition source, 
   /**
    * The record to send back. It gets a new time, or retention might delete it at once.
    *
-   * @param original null to take the letter's copy
+   * @param original null to take the dead letter's copy
    * @param partitions of the topic as it is now
    */
   ProducerRecord<byte[], byte[]> sentBack(ConsumerRecord<byte[], byte[]> original, int partitions) {
@@ -84,7 +84,7 @@ record DeadLetter(ConsumerRecord<byte[], byte[]> letter, TopicPartition source, 
             source.topic(), partition, original.key(), original.value(), original.headers());
   }
 
-  /** Drops only the last header of each name, since the original may be a letter itself. */
+  /** Drops only the last header of each name, since the original may be a dead letter itself. */
   private List<Header> copiedHeaders() {
     List<Header> headers = new ArrayList<>(List.of(letter.headers().toArray()));
     for (String name : NAMES) {

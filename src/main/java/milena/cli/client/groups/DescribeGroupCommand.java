@@ -29,12 +29,12 @@ import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Shows how far a group is, who reads, and what holds up those who are behind. */
+/** Shows a group's committed offsets, lag and members, and why members are lagging. */
 @Command(
     name = "describe",
     description = {
       "Shows a group's committed offsets, lag and members.",
-      "If members are behind, Milena's brokers measure for some seconds what holds them up."
+      "If members lag, Milena brokers measure for a few seconds to find the cause."
     })
 final class DescribeGroupCommand extends ClientCommand {
 
@@ -43,7 +43,7 @@ final class DescribeGroupCommand extends ClientCommand {
 
   private static final Member NOBODY = new Member(null, null, null, null, List.of(), false);
 
-  @Parameters(paramLabel = "GROUP", description = "Its name.")
+  @Parameters(paramLabel = "GROUP", description = "The group id.")
   private String group;
 
   @Override

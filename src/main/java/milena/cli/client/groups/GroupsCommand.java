@@ -37,8 +37,7 @@ import picocli.CommandLine.Parameters;
 /** Lists, describes, resets and deletes consumer groups. */
 @Command(
     name = "groups",
-    description =
-        "Lists, describes and deletes groups, resets offsets and sends dead letters back.",
+    description = "Lists, describes and deletes groups, resets offsets and redrives dead letters.",
     synopsisSubcommandLabel = "(list | describe | reset-offsets | redrive | delete)",
     footer = {
       "",
@@ -83,7 +82,7 @@ public final class GroupsCommand extends ClusterCommandGroup {
         "Without --execute, only shows the new offsets."
       })
   static final class ResetOffsets extends ClientCommand {
-    @Parameters(paramLabel = "GROUP", description = "Its name.")
+    @Parameters(paramLabel = "GROUP", description = "The group id.")
     private String group;
 
     @Option(
@@ -99,7 +98,7 @@ public final class GroupsCommand extends ClusterCommandGroup {
       @Option(
           names = "--to",
           paramLabel = "PLACE",
-          description = "New position: " + StartingPoint.SYNTAX)
+          description = "Reset to: " + StartingPoint.SYNTAX)
       private String place;
 
       @Option(

@@ -23,9 +23,9 @@ import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** Finds the records that dead letters are about, and writes them to their topics again. */
+/** Finds the original of each dead-letter record and produces it to its topic again. */
 final class LetterSender implements AutoCloseable {
-  /** What became of a letter. */
+  /** The outcome for one dead-letter record. */
   sealed interface Result {}
 
   record Sent(boolean isCopy) implements Result {}
@@ -92,7 +92,7 @@ final class LetterSender implements AutoCloseable {
   private CompletableFuture<Result> findAndSend(DeadLetter dead) {
     int partitions = partitionCounts.computeIfAbsent(dead.source().topic(), this::partitionCount);
     if (partitions == 0) {
-      return unsent("Its topic is gone.", false);
+      return unsent("The source topic no longer exists.", false);
     }
     Original found =
         dead.source().partition() < partitions ? originals.find(dead) : Unavailable.GONE;
@@ -103,10 +103,13 @@ final class LetterSender implements AutoCloseable {
     } else if (found == Unavailable.UNDECIDED) {
       return unsent("The record is in or behind a transaction that is still open.", true);
     } else if (!dead.hasCopy()) {
-      return unsent("The record is gone, and the letter has no copy.", false);
+      return unsent(
+          "The original no longer exists, and the dead-letter record has no copy.", false);
     } else if (dead.isCopyUncommitted()) {
       return unsent(
-          "The record is gone, and its transaction was aborted or open when it was copied.", false);
+          "The original no longer exists, and its transaction was aborted or open when it"
+              + " was copied.",
+          false);
     }
     return write(dead, null, partitions);
   }
@@ -143,7 +146,7 @@ final class LetterSender implements AutoCloseable {
     }
   }
 
-  /** A record that its topic doesn't take must not hold up the letters behind it. */
+  /** A record that its topic doesn't take must not hold up the dead letters behind it. */
   private Unsent refused(DeadLetter dead, Exception failure) {
     boolean isFinal =
         failure instanceof RecordTooLargeException

@@ -15,8 +15,8 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Finds the records that dead-letter records are about. Share groups read uncommitted records by
- * default, so such a record may belong to a transaction that is aborted or still open.
+ * Finds the original records that dead-letter records refer to. Share groups read uncommitted
+ * records by default, so such a record may belong to a transaction that is aborted or still open.
  */
 final class Originals implements AutoCloseable {
   /** What the source partition has at the offset. */

@@ -18,14 +18,14 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Sends a group's dead letters back in rounds, and stores its position after each. A round that
- * leaves a letter for a later try is the last of its partition.
+ * Redrives a group's dead-letter records in rounds, and commits its progress after each round. A
+ * partition stops after a round in which a record must be retried later.
  */
 final class Redrive {
-  /** A round ends early when its letters have so many bytes. */
+  /** A round ends early when its dead letters have so many bytes. */
   private static final int ROUND_BYTES_MAX = 16 << 20;
 
-  /** A new leader repeats a letter soon after the first one. */
+  /** A new leader repeats a dead letter soon after the first one. */
   private static final int REMEMBERED_MAX = 50_000;
 
   private static final Comparator<DeadLetter> BY_SOURCE =
@@ -59,7 +59,9 @@ final class Redrive {
     this.skips = skips;
   }
 
-  /** Sends the letters of one partition of the dead-letter topic, from a position to an end. */
+  /**
+   * Sends the dead letters of one partition of the dead-letter topic, from a position to an end.
+   */
   void run(
       TopicPartition partition,
       RedrivePosition position,
@@ -99,7 +101,7 @@ final class Redrive {
     return round;
   }
 
-  /** Notes in the position which letters need no further try. */
+  /** Notes in the position which dead letters need no further try. */
   private void send(List<ConsumerRecord<byte[], byte[]>> round, RedrivePosition position) {
     Map<DeadLetter, CompletableFuture<Result>> results = new LinkedHashMap<>();
     for (DeadLetter dead : sendable(round, position)) {
@@ -121,7 +123,7 @@ final class Redrive {
         });
   }
 
-  /** One letter for each record, in the order of the records. The others are done. */
+  /** One dead letter for each record, in the order of the records. The others are done. */
   private List<DeadLetter> sendable(
       List<ConsumerRecord<byte[], byte[]>> round, RedrivePosition position) {
     List<DeadLetter> sendable = new ArrayList<>();

@@ -24,21 +24,21 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Sends a share group's dead letters back to their topics. */
+/** Sends a share group's dead-letter records back to their source topics. */
 @Command(
     name = "redrive",
     description = {
-      "Sends a share group's dead letters back to their topics.",
+      "Sends a share group's dead-letter (DLQ) records back to their source topics.",
       "",
-      "Each record is appended to its partition again, with its key, value and headers. So every"
-          + " other group that reads the topic sees it again, too, and in a compacted topic it"
-          + " replaces newer values of its key. If the record is gone, the letter's copy is sent."
-          + " Records of aborted transactions are never sent.",
+      "Each record is appended to its partition again, with its key, value and headers. So"
+          + " every other group that reads the topic sees it again, too, and in a compacted topic"
+          + " it replaces newer values of its key. If the original no longer exists, the copy in"
+          + " the dead-letter record is sent. Records of aborted transactions are never sent.",
       "",
-      "A call takes the letters that are there when it starts. It keeps its position as the"
-          + " offsets of the group "
+      "A run processes the dead-letter records that exist when it starts. It commits its"
+          + " progress as the offsets of the group "
           + RedriveCommand.POSITIONS
-          + "GROUP, so that the next call sends only new ones. Run one call at a time.",
+          + "GROUP, so that the next run sends only new records. Don't start two runs at once.",
       ""
     })
 final class RedriveCommand extends ClientCommand {
@@ -57,8 +57,8 @@ final class RedriveCommand extends ClientCommand {
       fallbackValue = ANY_TOPIC,
       paramLabel = "TOPIC",
       description =
-          "List and pass over records that can't be sent within --timeout, instead of stopping at"
-              + " them. Later calls don't try them again. With TOPIC, only records of that topic.")
+          "List and skip records that can't be sent within --timeout, instead of stopping"
+              + " at them. Later runs don't retry them. With TOPIC, only records of that topic.")
   private List<String> skipped = new ArrayList<>();
 
   @Override
@@ -67,7 +67,7 @@ final class RedriveCommand extends ClientCommand {
     BrokerChecks.requireGroups(admin());
     Set<TopicPartition> partitions =
         Topics.partitions(Topics.describe(admin(), List.of(topic))).keySet();
-    // Records that fail again become letters behind these ends.
+    // Records that fail again become dead letters behind these ends.
     Map<TopicPartition, Long> ends = Positions.ends(admin(), partitions);
     Map<TopicPartition, RedrivePosition> positions = positions(ends);
     RedriveReport report = new RedriveReport(isDryRun);
@@ -126,7 +126,7 @@ final class RedriveCommand extends ClientCommand {
     if (json) {
       showJson(report.addTo(Json.object().put("group", group).put("dead_letter_topic", topic)));
     } else if (report.sentences().isEmpty()) {
-      say("%s has no new letters of %s.".formatted(topic, group));
+      say("%s has no new dead-letter records of %s.".formatted(topic, group));
     } else {
       report.sentences().forEach(this::say);
       if (!report.unsent().isEmpty()) {

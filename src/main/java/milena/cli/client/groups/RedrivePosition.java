@@ -6,8 +6,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
 /**
- * How far letters of one partition were sent back. It is stored as a committed offset, whose
- * metadata lists the later letters that went through while an earlier one didn't.
+ * Tracks the progress of a redrive in one dead-letter partition. It is stored as a committed
+ * offset, whose metadata lists later records that succeeded while an earlier one failed.
  */
 final class RedrivePosition {
   /** So many offsets fit into the 4,096 bytes that metadata may have by default. */
@@ -29,7 +29,7 @@ final class RedrivePosition {
     }
   }
 
-  /** All letters before it are done. */
+  /** All dead letters before it are done. */
   long offset() {
     return offset;
   }

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import milena.cli.client.ResultTable;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
-/** Counts what became of a group's dead letters. */
+/** Counts and formats the outcomes of a redrive. */
 final class RedriveReport {
   private static final int LISTED_MAX = 1000;
 
@@ -49,7 +49,7 @@ final class RedriveReport {
     skipped += waits ? 0 : 1;
   }
 
-  /** The first of the letters that weren't sent. */
+  /** The first of the dead letters that weren't sent. */
   ResultTable unsent() {
     return unsent;
   }
@@ -62,22 +62,25 @@ final class RedriveReport {
             lines.add("%s %s back to %s.".formatted(send, counted(count, "record"), topic)));
     if (fromCopies > 0) {
       lines.add(
-          "Taken from a letter's copy, since the original is gone: %d.".formatted(fromCopies));
+          "Sent from the dead-letter copy, since the original no longer exists: %d."
+              .formatted(fromCopies));
     }
     if (repeated > 0) {
       lines.add(
-          "Left out %s about the same record as another.".formatted(counted(repeated, "letter")));
+          "Skipped %s with the same original as another."
+              .formatted(counted(repeated, "dead-letter record")));
     }
     if (waiting > 0) {
       lines.add(
-          "Stopped early. Fix the cause and call again to continue from there, or pass over these records with --skip.");
+          "Stopped early. Fix the cause and run the command again to continue, or skip"
+              + " these records with --skip.");
     }
     long all = skipped + waiting;
     if (all > 0) {
       lines.add(
           "Can't send %s%s:"
               .formatted(
-                  counted(all, "letter"),
+                  counted(all, "dead-letter record"),
                   all > LISTED_MAX ? ", the first " + LISTED_MAX + " being" : ""));
     }
     return lines;

@@ -15,7 +15,9 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/** Reads records by their place. Rising offsets of one partition share their fetches. */
+/**
+ * Reads single records by partition and offset. Ascending offsets of one partition share fetches.
+ */
 final class SeekingConsumer implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(100);
 
@@ -65,7 +67,7 @@ final class SeekingConsumer implements AutoCloseable {
       if (System.nanoTime() - begunNanos > timeoutNanos) {
         throw new TimeoutException(partition + " can't be read at offset " + offset);
       }
-      // After a truncation, the consumer begins anew with earlier records.
+      // After a truncation, the consumer restarts at earlier records.
       consumer.poll(POLL).records(partition).stream()
           .filter(record -> record.offset() >= offset)
           .forEach(fetched::add);

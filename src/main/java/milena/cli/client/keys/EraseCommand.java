@@ -20,9 +20,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "erase",
     description = {
-      "Throws a key away and keeps its id, so that consumers skip its records. They are gone for",
-      "good once no copy of the file has the key, or compaction has dropped them a day later.",
-      "At a terminal, it asks first."
+      "Erases a key and keeps its id, so that consumers skip its records. They are unrecoverable",
+      "once no copy of the file has the key, or compaction has dropped them a day later.",
+      "At a terminal, it asks for confirmation."
     })
 final class EraseCommand extends KeyFileCommand {
   @Parameters(
@@ -117,8 +117,9 @@ final class EraseCommand extends KeyFileCommand {
       }
       throw new CommandFailure(
           failures.getOrDefault(own, "The line of " + own + " has the id of a working key.")
-              + " Name the node's settings with --config, so that the command finds its KMS. Only"
-              + " if the key is lost for good, add its --id from 'milena keys status'.");
+              + " Name the node's settings with --config, so that the command finds its"
+              + " KMS. Only if the key is permanently lost, add its --id from 'milena"
+              + " keys status'.");
     }
     String id = givenId.get();
     if (!namesOf(id).isEmpty()) {

@@ -16,7 +16,10 @@ import milena.cli.client.CommandFailure;
 import milena.common.FileErrors;
 import milena.log.disk.DurableFiles;
 
-/** Replaces a key file whole and on disk, so that neither a node nor a crash meets half of it. */
+/**
+ * Replaces a key file atomically and durably, so that a node never reads a partial file, even after
+ * a crash.
+ */
 final class KeyFileChange {
   private KeyFileChange() {}
 

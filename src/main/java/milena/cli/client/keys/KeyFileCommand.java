@@ -19,7 +19,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Base of the commands that change a key file. */
+/** Provides the options and file handling of the commands that change a key file. */
 @Command(mixinStandardHelpOptions = true, sortOptions = false)
 abstract class KeyFileCommand implements Runnable {
   @Mixin KeyOptions keys;

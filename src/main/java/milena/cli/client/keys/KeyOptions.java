@@ -27,17 +27,15 @@ import milena.record.KeyId;
 import milena.record.Keys;
 import picocli.CommandLine.Option;
 
-/**
- * Names a key file and its KMS: by options, or by a node's settings, over which the options win.
- */
+/** Locates a key file and its KMS. Command-line options override a node's settings. */
 public final class KeyOptions {
-  @Option(names = "--key-file", paramLabel = "FILE", description = "The file with the keys.")
+  @Option(names = "--key-file", paramLabel = "FILE", description = "The key file.")
   private Path keyFile;
 
   @Option(
       names = "--unwrap",
       paramLabel = "KMS",
-      description = "What unwraps its keys: exec:COMMAND, vault:URL or a class.")
+      description = "The KMS that unwraps the keys: exec:COMMAND, vault:URL or a class name.")
   private String unwrap;
 
   @Option(
@@ -49,7 +47,7 @@ public final class KeyOptions {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "A node's settings, from which these three come otherwise.")
+      description = "A node's settings, as defaults for --key-file, --unwrap and --token-file.")
   private Path config;
 
   /** Null until a command needs them. */
@@ -149,7 +147,7 @@ public final class KeyOptions {
                         + " --config."));
   }
 
-  /** The key file, which must be sound. */
+  /** Reads the key file, which must be valid. */
   KeyFile read() {
     try {
       KeyFile file = KeyFile.read(path());
@@ -180,13 +178,13 @@ public final class KeyOptions {
   }
 
   EncryptionKey key(KeyLine line) {
-    return await(line.name(), "can't be had", settings().open(line));
+    return await(line.name(), "can't be loaded", settings().open(line));
   }
 
   /**
-   * All keys that can be had; none unless the options lead to a key file.
+   * Returns all keys that can be loaded; none unless the options lead to a key file.
    *
-   * @param complaints gets a sentence for each of the others
+   * @param complaints gets a message for each of the others
    */
   public Keys keys(Consumer<String> complaints) {
     if (!isGiven() || settings().file().isEmpty()) {

@@ -7,8 +7,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "keys",
     description = {
-      "Changes the file with the keys of encrypted topics, on this machine. Without --key-file or",
-      "--config, it is the one that 'milena start' would use. 'status' asks a running cluster."
+      "Edits the local key file for encrypted topics. Without --key-file or --config, it uses",
+      "the same file as 'milena start'. 'status' queries a running cluster."
     },
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "(new | rewrap | erase | status)",

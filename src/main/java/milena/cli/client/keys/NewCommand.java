@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
       "has encrypted records."
     })
 final class NewCommand extends KeyFileCommand {
-  @Parameters(paramLabel = "NAME", description = "The name by which topics ask for the key.")
+  @Parameters(paramLabel = "NAME", description = "The name that topic settings use for the key.")
   private String name;
 
   @Mixin private Wrapping wrapping;
@@ -57,7 +57,8 @@ final class NewCommand extends KeyFileCommand {
     KeyId id = new EncryptionKey(secret).id();
     boolean isWrapped = line.kind() == Kind.WRAPPED;
     tell(
-        "Added the key %s (id %s) to %s, %s. %s, and keep it in two other places: without it the records are gone."
+        ("Added the key %s (id %s) to %s, %s. %s, and keep it in two other places: without"
+                + " it the records are unreadable.")
             .formatted(
                 name,
                 id,
@@ -71,7 +72,8 @@ final class NewCommand extends KeyFileCommand {
 
   private void confirmNewFile(Path logDirectory) {
     confirmation.require(
-        "The key file %s does not exist, but %s has encrypted records. A new file would lack their keys: put the key file back instead, unless it is lost for good."
+        ("The key file %s does not exist, but %s has encrypted records. A new file would"
+                + " lack their keys: put the key file back instead, unless it is permanently lost.")
             .formatted(keys.path(), logDirectory),
         name);
   }
@@ -86,7 +88,8 @@ final class NewCommand extends KeyFileCommand {
     if (line.kind() == Kind.PLAIN
         && file.keys().values().stream().anyMatch(each -> each.kind() == Kind.WRAPPED)) {
       throw new CommandFailure(
-          "%s has wrapped keys, and this key would be stored in clear. Name the KMS with --config or --unwrap, and add --wrap unless it is Vault."
+          ("%s has wrapped keys, and this key would be stored in plaintext. Name the KMS"
+                  + " with --config or --unwrap, and add --wrap unless it is Vault.")
               .formatted(keys.path()));
     }
     return before == null ? List.of(line) : List.of(line, erasedLine(before.text()));

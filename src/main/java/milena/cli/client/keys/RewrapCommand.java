@@ -26,7 +26,7 @@ final class RewrapCommand extends KeyFileCommand {
   @Override
   public void run() {
     if (wrapping.vaultKey.isPresent() && only.isEmpty()) {
-      throw new UsageError("With --wrapping-key, name the keys that it shall wrap.");
+      throw new UsageError("With --wrapping-key, name the keys to wrap.");
     }
     List<KeyLine> rewrapped = new ArrayList<>();
     change(

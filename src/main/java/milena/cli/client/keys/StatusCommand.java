@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "status",
     description = {
-      "Asks the running cluster which keys its topics and stored records need, on disks and in",
+      "Shows which keys the running cluster's topics and stored records need, on disk and in",
       "remote storage. With a KEY, the exit code is 0 only if the cluster no longer needs that key."
     })
 final class StatusCommand extends ClientCommand {

@@ -1,5 +1,5 @@
 /**
- * {@code milena keys}, which changes a key file and shows the keys that a cluster needs, and the
- * options by which other commands get keys. No command prints a key.
+ * Implements {@code milena keys}, which edits a key file and shows the keys that a cluster needs.
+ * Other commands load keys with its options. No command prints a key.
  */
 package milena.cli.client.keys;

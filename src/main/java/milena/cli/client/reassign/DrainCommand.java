@@ -32,26 +32,26 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Takes a broker out of the cluster. */
+/** Decommissions a broker by reassigning all its replicas. */
 @Command(
     name = "drain",
     description = {
-      "Takes a broker out: moves all its replicas to the others, waits, and says when it may be"
-          + " stopped.",
-      "Run it again after the stop, and the cluster forgets the broker. If you interrupt it, the"
-          + " moves go on."
+      "Decommissions a broker: reassigns all its replicas, waits, and reports when it may"
+          + " be stopped.",
+      "After stopping the broker, run the command again to unregister it. If you interrupt"
+          + " the command, the reassignments continue."
     })
 final class DrainCommand extends ClientCommand {
   private static final long POLL_MS = 500;
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  @Parameters(paramLabel = "BROKER", description = "Its id.")
+  @Parameters(paramLabel = "BROKER", description = "The broker id.")
   private int broker;
 
   @Option(
       names = "--throttle",
       paramLabel = "BYTES",
-      description = "Limit copying to this many bytes a second into and out of each broker.")
+      description = "Limit replication into and out of each broker, in bytes per second.")
   private Long throttle;
 
   /** The moves that this run has started. */
@@ -113,7 +113,8 @@ final class DrainCommand extends ClientCommand {
       movingNanos = System.nanoTime();
     } else if (System.nanoTime() - movingNanos > REPORT_NANOS && left(admin) > 0) {
       throw new CommandFailure(
-          "The moves were cancelled. Run this again, or keep the broker: milena configs unset broker %d %s"
+          ("The reassignments were cancelled. Run this again, or keep the broker: milena"
+                  + " configs unset broker %d %s")
               .formatted(broker, Cordon.SETTING));
     }
   }
@@ -211,13 +212,13 @@ final class DrainCommand extends ClientCommand {
       if (node != null) {
         await(admin.unregisterBroker(broker).all());
       }
-      lines.add("Broker %d has no replicas and is down. The cluster has forgotten it.");
+      lines.add("Broker %d has no replicas and is down. It is now unregistered.");
     } else if (mayStop) {
       awaitEmptyDisks(admin);
       lines.add("Broker %d has no replicas and may be stopped.");
       lines.add(
           (isCordoned ? "It gets no new partitions." : "Stop it soon, or new topics will use it.")
-              + " After the stop, run this again, so that the cluster forgets it.");
+              + " After stopping it, run this again to unregister it.");
     } else {
       lines.add(
           "Broker %d has no replicas, but keep it running: without its vote, the controllers have no"

@@ -16,8 +16,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Throttles of moving replicas (KIP-73), which are settings of the brokers and topics that take
- * part.
+ * Sets and clears the replication throttles (KIP-73) on the brokers and topics of a reassignment.
  */
 final class MoveThrottles {
   private static final List<String> BROKER_SETTINGS =

@@ -25,7 +25,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 
-/** Asks a cluster where its replicas are, and tells it to move them. */
+/** Looks up replica assignments, and starts and cancels partition reassignments. */
 final class Moves {
   /** Controllers refuse requests that change more than 10,000 partitions. */
   private static final int PARTITIONS_PER_REQUEST = 2_000;

@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
 /** Moves replicas between running brokers. */
 @Command(
     name = "reassign",
-    description = "Moves replicas between running brokers.",
+    description = "Reassigns partition replicas between brokers.",
     synopsisSubcommandLabel = "(plan | start | status | cancel | drain)",
     footer = {
       "",
@@ -43,7 +43,7 @@ import picocli.CommandLine.Parameters;
       "  milena reassign plan --topic orders --brokers 1,2,3,4 > plan.json",
       "  milena reassign start plan.json --throttle 50000000 --rollback back.json",
       "  milena reassign status --clear-throttle",
-      "  milena reassign drain 4      (takes broker 4 out of the cluster)"
+      "  milena reassign drain 4      (decommissions broker 4)"
     },
     subcommands = {
       ReassignCommand.Plan.class,
@@ -57,14 +57,14 @@ public final class ReassignCommand extends ClusterCommandGroup {
       name = "plan",
       description = {
         "Prints a plan (JSON) that gives each broker its share of replicas, leaders and bytes, with the fewest moves.",
-        "Changes nothing. To take a broker out, use 'drain'."
+        "Changes nothing. To decommission a broker, use 'drain'."
       })
   static final class Plan extends ClientCommand {
     @Option(
         names = {"-t", "--topic"},
         paramLabel = "TOPIC",
         split = ",",
-        description = "Topics to spread (default: all but the internal ones).")
+        description = "Topics to balance (default: all but the internal ones).")
     private List<String> topics = List.of();
 
     @Option(
@@ -94,7 +94,7 @@ public final class ReassignCommand extends ClusterCommandGroup {
     }
   }
 
-  @Command(name = "start", description = "Starts the moves of a plan.")
+  @Command(name = "start", description = "Starts the reassignments of a plan.")
   static final class Start extends ClientCommand {
     @Parameters(paramLabel = "FILE", description = "The plan, as 'plan' prints it.")
     private Path file;
@@ -102,13 +102,13 @@ public final class ReassignCommand extends ClusterCommandGroup {
     @Option(
         names = "--throttle",
         paramLabel = "BYTES",
-        description = "Limit copying to this many bytes a second into and out of each broker.")
+        description = "Limit replication into and out of each broker, in bytes per second.")
     private Long throttle;
 
     @Option(
         names = "--rollback",
         paramLabel = "FILE",
-        description = "Write a plan that undoes this one to this file.")
+        description = "Write a rollback plan to this file.")
     private Path rollback;
 
     @Mixin private Confirmation confirmation;
@@ -153,11 +153,11 @@ public final class ReassignCommand extends ClusterCommandGroup {
     }
   }
 
-  @Command(name = "status", description = "Shows the moves in progress.")
+  @Command(name = "status", description = "Shows the reassignments in progress.")
   static final class Status extends ClientCommand {
     @Option(
         names = "--clear-throttle",
-        description = "Remove the throttle if no moves are in progress.")
+        description = "Remove the throttle if no reassignments are in progress.")
     private boolean clear;
 
     @Override
@@ -179,18 +179,21 @@ public final class ReassignCommand extends ClusterCommandGroup {
       if (moving.isEmpty() && clear) {
         MoveThrottles.clear(admin, Topics.all(admin));
       }
-      show(rows, "No moves in progress.");
+      show(rows, "No reassignments in progress.");
     }
   }
 
   @Command(
       name = "cancel",
       description = {
-        "Cancels moves; replicas stay where they were.",
-        "Removes the throttle, unless it still limits other moves."
+        "Cancels reassignments; replicas stay where they were.",
+        "Rereassignments the throttle, unless it still limits other moves."
       })
   static final class Cancel extends ClientCommand {
-    @Parameters(paramLabel = "FILE", arity = "0..1", description = "A plan (default: all).")
+    @Parameters(
+        paramLabel = "FILE",
+        arity = "0..1",
+        description = "The plan to cancel (default: all).")
     private Path file;
 
     @Option(
@@ -217,7 +220,7 @@ public final class ReassignCommand extends ClusterCommandGroup {
         MoveThrottles.clear(admin, topics);
       }
       tell(
-          "Cancelled the moves of " + moving.size() + " partitions.",
+          "Cancelled the reassignment of " + moving.size() + " partitions.",
           Map.of("cancelled", moving.size()));
     }
   }

@@ -21,8 +21,8 @@ import milena.metadata.decision.Balance.Part;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The brokers that will hold each partition's replicas, in the JSON format of Kafka's reassignment
- * tool.
+ * Assigns each partition's replicas to brokers. A plan is read and written in the JSON format of
+ * Kafka's reassignment tool.
  *
  * @param replicas broker ids by partition, the preferred leader first
  */
@@ -106,7 +106,7 @@ record ReassignmentPlan(Map<TopicPartition, List<Integer>> replicas) {
     for (int i = order.size() - 1; i > 0; i--) {
       int busy = order.get(i);
       for (int idle : order) {
-        // Only part of the way, since leaders are chosen anew after it.
+        // Only part of the way, since leaders are chosen again after it.
         int gap = led.get(busy) - led.get(idle);
         int most = gap < 2 ? 0 : Math.max(1, gap / 4);
         int traded = 0;

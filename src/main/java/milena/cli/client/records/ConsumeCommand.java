@@ -41,7 +41,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "consume",
     description = {
-      "Prints the records of topics, one per line, and ends; with --follow it waits for new ones.",
+      "Prints the records of topics, one per line, and exits; with --follow it waits for"
+          + " new ones.",
       "Commits no offsets, unless --group is given."
     },
     footer = {
@@ -103,7 +104,7 @@ public final class ConsumeCommand extends ClientCommand {
 
   @Option(
       names = "--committed",
-      description = "Leave out records of open and aborted transactions.")
+      description = "Omit records of open and aborted transactions (read_committed).")
   private boolean committed;
 
   /** Whether the group has assigned partitions to this member, possibly none. */

@@ -14,7 +14,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 
-/** Converts an input line to a record. Text that can't be used is an error and never dropped. */
+/**
+ * Converts an input line to a record. Invalid input causes an error and is never silently dropped.
+ */
 interface InputRecord {
   /** The fields that {@code milena consume --format json} prints. */
   Set<String> RECORD_FIELDS =

@@ -9,7 +9,7 @@ import milena.record.EncryptedBatch;
 import milena.record.Keys;
 import milena.record.RecordBatch;
 
-/** Sums up what each key has encrypted of each topic, and what is in clear. */
+/** Counts records and bytes by topic and encryption key, including unencrypted records. */
 final class KeyUse {
   /** Where records are. Those in both places count in both. */
   static final String DISK = "disk";

@@ -9,8 +9,8 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * Latencies of a measurement: any thread records them, one thread prints a line each second and the
- * summary.
+ * Collects the latencies of a benchmark. Any thread may record them; one thread prints the progress
+ * lines and the summary.
  */
 final class Latencies {
   private static final long HIGHEST_US = 3_600_000_000L;

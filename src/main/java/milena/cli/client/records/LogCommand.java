@@ -105,7 +105,7 @@ public final class LogCommand extends CommandGroup {
       return spec.commandLine().getOut();
     }
 
-    /** The keys that the options name. Those that can't be had are complained of. */
+    /** Loads the keys that the options name, and reports those that can't be loaded. */
     Keys keys(KeyOptions options) {
       return options.keys(complaint -> spec.commandLine().getErr().println("milena: " + complaint));
     }
@@ -138,7 +138,7 @@ public final class LogCommand extends CommandGroup {
 
     private Keys keys;
 
-    /** Of the segment that is being shown; null if its directory doesn't say. */
+    /** The topic id of the current segment; null if its directory doesn't record one. */
     private Uuid topicId;
 
     @Override
@@ -256,9 +256,9 @@ public final class LogCommand extends CommandGroup {
   @Command(
       name = "verify",
       description = {
-        "Reads whole segments and reports damage: checksums, offset order, records, indexes.",
+        "Reads whole segments and reports corruption: checksums, offset order, records, indexes.",
         "It needs no key: encrypted records have only their checksum checked.",
-        "Exit code 1 if there is any damage."
+        "Exit code 1 if a segment is corrupt."
       })
   static final class Verify extends OnFiles {
     @Override
@@ -293,7 +293,7 @@ public final class LogCommand extends CommandGroup {
                 segments.size(),
                 records,
                 Amounts.bytes(bytes),
-                damaged.isEmpty() ? "all sound" : damaged.asMaps().size() + " damaged");
+                damaged.isEmpty() ? "all valid" : damaged.asMaps().size() + " damaged");
       }
       out().flush();
       return damaged.isEmpty() ? 0 : 1;

@@ -35,7 +35,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Sums up for each topic what each key has encrypted, and what is plain. It needs no key;",
+      "Counts each topic's records by encryption key, including unencrypted ones. It needs"
+          + " no key;",
       "with a key file, it shows the keys' names. With --config, it also reads the node's remote",
       "storage if a partition is tiered. Exit code 1 if the result is incomplete."
     })
@@ -122,7 +123,9 @@ final class LogKeysCommand implements Callable<Integer> {
     List<String> gaps = new ArrayList<>(remote.failures());
     for (Path directory : unread(segments)) {
       gaps.add(
-          "The result is incomplete: %s is tiered, and its older records in remote storage may need other keys. Add the store's directory or s3:// URL as a PATH, or run 'milena keys status'."
+          ("The result is incomplete: %s is tiered, and its older records in remote storage"
+                  + " may need other keys. Add the remote storage directory or s3:// URL as a PATH,"
+                  + " or run 'milena keys status'.")
               .formatted(directory.getFileName()));
     }
     return gaps;

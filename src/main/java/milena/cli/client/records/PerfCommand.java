@@ -29,11 +29,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Measures a cluster with one client. */
+/** Measures a cluster's throughput and latency with one client. */
 @Command(
     name = "perf",
-    description =
-        "Measures the throughput of producing and consuming, and the latency between them.",
+    description = "Measures produce and consume throughput, and end-to-end latency.",
     synopsisSubcommandLabel = "(produce | consume | latency)",
     footer = {
       "",
@@ -93,7 +92,7 @@ public final class PerfCommand extends ClusterCommandGroup {
         names = "--acks",
         paramLabel = "0|1|all",
         defaultValue = "all",
-        description = "Replicas that must have a record (default ${DEFAULT-VALUE}).")
+        description = "The producer's acks setting (default ${DEFAULT-VALUE}).")
     String acks;
 
     KafkaProducer<byte[], byte[]> producer() {
@@ -113,12 +112,12 @@ public final class PerfCommand extends ClusterCommandGroup {
   @Command(
       name = "produce",
       description =
-          "Produces as fast as possible or at a rate; shows throughput and time to acknowledgement.")
+          "Produces as fast as possible or at a fixed rate; shows throughput and latency.")
   static final class Produce extends Writing {
     @Option(
         names = {"-r", "--rate"},
         paramLabel = "PER-SECOND",
-        description = "At most this many records a second (default: no limit).")
+        description = "Maximum records per second (default: no limit).")
     private Double rate;
 
     @Override
@@ -203,13 +202,13 @@ public final class PerfCommand extends ClusterCommandGroup {
 
   @Command(
       name = "latency",
-      description = "Produces at a rate and consumes at once; shows the time from send to read.")
+      description = "Produces at a fixed rate while consuming; shows end-to-end latency.")
   static final class Latency extends Writing {
     @Option(
         names = {"-r", "--rate"},
         paramLabel = "PER-SECOND",
         defaultValue = "1000",
-        description = "Records a second (default ${DEFAULT-VALUE}).")
+        description = "Records per second (default ${DEFAULT-VALUE}).")
     private double rate;
 
     @Override

@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
     name = "produce",
     description = {
       "Writes records to a topic: the values given, or each line of files or standard input.",
-      "Ends with the partitions and offsets that were written."
+      "Prints the partitions and offsets that were written."
     },
     footer = {
       "",
@@ -101,7 +101,7 @@ public final class ProduceCommand extends ClientCommand {
       names = "--acks",
       paramLabel = "0|1|all",
       defaultValue = "all",
-      description = "Replicas that must have a record before it counts (default ${DEFAULT-VALUE}).")
+      description = "The producer's acks setting (default ${DEFAULT-VALUE}).")
   private String acks;
 
   @Option(
@@ -144,7 +144,7 @@ public final class ProduceCommand extends ClientCommand {
     Progress progress = new Progress(err());
     try (KafkaProducer<byte[], byte[]> producer = ClusterOptions.producer(config, acks)) {
       if (partition != null) {
-        // Fail early: the producer would wait its whole time-out for a missing partition.
+        // Fail early: the producer would wait its whole timeout for a missing partition.
         Topics.requirePartition(topic, partition, producer.partitionsFor(topic).size());
       }
       for (String value : values) {

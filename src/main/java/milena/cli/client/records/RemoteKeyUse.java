@@ -121,7 +121,7 @@ final class RemoteKeyUse {
     return seen;
   }
 
-  /** A sentence for each segment whose key ids are unknown. */
+  /** A message for each segment whose key ids are unknown. */
   List<String> failures() {
     return failures;
   }

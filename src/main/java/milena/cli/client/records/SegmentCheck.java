@@ -27,7 +27,7 @@ import org.apache.kafka.common.InvalidRecordException;
  * @param batches number of whole batches
  * @param records number of records by the batches' headers
  * @param bytes size of the whole batches
- * @param problems one sentence each; empty if the segment is sound
+ * @param problems one message each; empty if the segment is sound
  */
 record SegmentCheck(Path log, long batches, long records, long bytes, List<String> problems) {
   private static final int OFFSET_ENTRY_SIZE = 8;
@@ -111,11 +111,11 @@ record SegmentCheck(Path log, long batches, long records, long bytes, List<Strin
         if (!(at == 0 && position == 0 && entries.getInt(at) == 0)) {
           problems.add(
               index.getFileName()
-                  + " sends offset "
+                  + " maps offset "
                   + offset
                   + " to byte "
                   + position
-                  + ", where no such batch is");
+                  + ", where no such batch starts");
         }
       }
       last = offset;

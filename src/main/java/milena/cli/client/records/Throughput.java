@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Locale;
 import milena.cli.client.Json;
 
-/** What a measurement has moved, and in what time. */
+/** Holds the records, bytes and duration of a benchmark run. */
 record Throughput(long records, double bytes, double seconds) {
 
   String text() {

@@ -1,2 +1,2 @@
-/** Test doubles for the materialized values of sources. */
+/** Provides test doubles for the materialized values of sources. */
 package milena.streams.testkit.javadsl;
