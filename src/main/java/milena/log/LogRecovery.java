@@ -17,6 +17,7 @@ import milena.log.segment.Segment;
 import milena.log.segment.SegmentFile;
 import milena.log.segment.SegmentRecovery;
 import milena.log.segment.StrayBatches;
+import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,7 +75,19 @@ final class LogRecovery {
     this.nowMs = nowMs;
   }
 
-  void run(PartitionFiles files) throws IOException {
+  void run(Uuid topicId) throws IOException {
+    PartitionFiles files = PartitionFiles.find(directory);
+    if (!files.has(LogFiles.PARTITION_METADATA)) {
+      LogFiles.writeTopicId(directory, topicId);
+    }
+    try {
+      run(files);
+    } finally {
+      segments.forEach(segment -> segment.file().closeUntilNeeded());
+    }
+  }
+
+  private void run(PartitionFiles files) throws IOException {
     listed =
         files.has(LogFiles.SEGMENT_LIST) ? SegmentList.read(directory) : SegmentList.Content.NONE;
     recoverLog(files);

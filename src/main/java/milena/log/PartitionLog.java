@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import milena.common.OffsetAndEpoch;
 import milena.common.config.LogConfig;
-import milena.log.disk.LogFiles;
 import milena.log.producer.AppendCheck;
 import milena.log.producer.AppendOutcome;
 import milena.log.producer.ProducerSnapshots;
@@ -127,16 +126,8 @@ public final class PartitionLog implements Closeable {
       OpenOptions options,
       long nowMs)
       throws IOException {
-    PartitionFiles files = PartitionFiles.find(directory);
-    if (!files.has(LogFiles.PARTITION_METADATA)) {
-      LogFiles.writeTopicId(directory, topicId);
-    }
     LogRecovery recovered = new LogRecovery(directory, config, options, nowMs);
-    try {
-      recovered.run(files);
-    } finally {
-      recovered.segments.forEach(segment -> segment.file().closeUntilNeeded());
-    }
+    recovered.run(topicId);
     return new PartitionLog(directory, name, topicId, config, options, recovered, nowMs);
   }
 

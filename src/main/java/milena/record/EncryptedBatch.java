@@ -103,18 +103,6 @@ public final class EncryptedBatch {
     return true;
   }
 
-  /**
-   * Writes a batch without its records, as compaction leaves one: it keeps its offsets and its
-   * producer, so readers pass over it.
-   */
-  public static void empty(RecordBatch encrypted, ByteBuffer into) {
-    int dropped = ENCRYPTED_FLAG | RecordBatch.COMPRESSION_MASK | RecordBatch.DELETE_HORIZON_FLAG;
-    int at = putHeader(encrypted, encrypted.attributes() & ~dropped, 0, into);
-    into.putLong(at + RecordBatch.BASE_TIMESTAMP, RecordBatch.NO_TIMESTAMP);
-    into.putInt(at + RecordBatch.RECORD_COUNT, 0);
-    finish(into, at);
-  }
-
   /** Copies a header for a batch with this many bytes behind it; returns where it begins. */
   private static int putHeader(RecordBatch of, int attributes, int bodyBytes, ByteBuffer into) {
     int at = into.position();

@@ -278,6 +278,20 @@ public final class RecordBatch {
     return bytes;
   }
 
+  /** Returns an empty, unencrypted copy that keeps the offsets, producer and sequence numbers. */
+  public ByteBuffer withoutRecords() {
+    int dropped = ENCRYPTED_FLAG | COMPRESSION_MASK | DELETE_HORIZON_FLAG;
+    ByteBuffer header =
+        ByteBuffer.allocate(HEADER_SIZE)
+            .put(0, bytes(), position(), HEADER_SIZE)
+            .putInt(LENGTH, HEADER_SIZE - LENGTH_OVERHEAD)
+            .putShort(ATTRIBUTES, (short) (attributes() & ~dropped))
+            .putLong(BASE_TIMESTAMP, NO_TIMESTAMP)
+            .putInt(RECORD_COUNT, 0);
+    at(header, 0).renewCrc();
+    return header;
+  }
+
   /** A read-only view of this batch's bytes. */
   public ByteBuffer slice() {
     return bytes.slice(at, sizeInBytes()).asReadOnlyBuffer();

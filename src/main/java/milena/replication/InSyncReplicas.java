@@ -42,16 +42,6 @@ public sealed interface InSyncReplicas {
     public Set<Integer> wanted() {
       return committed;
     }
-
-    /** Proposes to add this follower, which caught up in this broker epoch. */
-    public PendingExpand toPendingExpand(int follower, long brokerEpoch) {
-      return new PendingExpand(committed, follower, brokerEpoch, false);
-    }
-
-    /** Proposes to remove these followers. */
-    public PendingShrink toPendingShrink(Set<Integer> followers) {
-      return new PendingShrink(committed, followers);
-    }
   }
 
   /**

@@ -220,12 +220,13 @@ public final class LeaderState {
       if (lagging.isEmpty() && joining.isEmpty()) {
         return Optional.empty();
       }
-      InSyncReplicas.Committed now = new InSyncReplicas.Committed(inSync.committed());
       if (lagging.isEmpty()) {
         int follower = joining.get();
-        inSync = now.toPendingExpand(follower, followers.brokerEpoch(follower));
+        inSync =
+            new InSyncReplicas.PendingExpand(
+                inSync.committed(), follower, followers.brokerEpoch(follower), false);
       } else {
-        inSync = now.toPendingShrink(lagging);
+        inSync = new InSyncReplicas.PendingShrink(inSync.committed(), lagging);
       }
       pendingRequests = 0;
     } else if (nowMs < retryAtMs) {

@@ -195,11 +195,11 @@ public class LeaderStateTest extends JUnitSuite {
     InSyncReplicas.Committed two = new InSyncReplicas.Committed(Set.of(1, 2));
     assertFalse(two.isPending());
     assertEquals(Set.of(1, 2), two.maximal());
-    InSyncReplicas.PendingExpand expand = two.toPendingExpand(3, 23);
+    InSyncReplicas.PendingExpand expand = new InSyncReplicas.PendingExpand(two.committed(), 3, 23, false);
     assertTrue(expand.isPending());
     assertEquals(Set.of(1, 2), expand.committed());
     assertEquals(Set.of(1, 2, 3), expand.maximal());
-    InSyncReplicas.PendingShrink shrink = two.toPendingShrink(Set.of(2));
+    InSyncReplicas.PendingShrink shrink = new InSyncReplicas.PendingShrink(two.committed(), Set.of(2));
     assertEquals(Set.of(1, 2), shrink.maximal());
     assertEquals(Set.of(1), shrink.wanted());
   }

@@ -2,6 +2,7 @@ package milena.broker.reading;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import milena.broker.partition.PartitionHandle;
@@ -11,6 +12,7 @@ import milena.broker.reading.ReadResult.Loading;
 import milena.broker.tier.cache.NotLoadedException;
 import milena.log.LogSlice;
 import milena.log.LogView.AbortedTransaction;
+import milena.log.LogView.TimestampAndOffset;
 import milena.log.segment.DamagedLogException;
 import milena.log.segment.LogClosedException;
 import milena.log.segment.MissingKeyException;
@@ -183,6 +185,11 @@ public record PartitionReader(
   public boolean isAborted(RecordBatch batch) throws IOException {
     return log().abortedTransactions(batch.baseOffset(), batch.nextOffset()).stream()
         .anyMatch(each -> each.producerId() == batch.producerId());
+  }
+
+  /** Finds the first visible record from an offset on. A remote record's time is an estimate. */
+  public Optional<TimestampAndOffset> estimateFirstFrom(long offset) throws IOException {
+    return log().estimateFirstFrom(offset).filter(record -> record.offset() < end);
   }
 
   private UnifiedLog log() {

@@ -101,7 +101,7 @@ public record UnifiedLog(PartitionHandle replica, PartitionView view) {
    * For the store it is an estimate, which costs no request: monitoring asks often, and must not
    * wait.
    */
-  public Optional<TimestampAndOffset> estimateFirstFrom(long offset) throws IOException {
+  Optional<TimestampAndOffset> estimateFirstFrom(long offset) throws IOException {
     long from = Math.max(offset, view.log().logStartOffset());
     if (!isStored(view, from)) {
       return view.log().firstFrom(from);

@@ -16,9 +16,6 @@ import org.apache.kafka.common.compress.Compression;
  * batch stays as a header if it holds a producer's last sequence number or the log's last offset.
  */
 final class BatchCompactor implements AutoCloseable {
-  private static final int COMPRESSION_BITS = 0x07;
-  private static final int DELETE_HORIZON_BIT = 0x40;
-
   /** A producer's last batch of data; its offset is -1 when only a marker is left. */
   record LastOfProducer(long offset, short epoch) {}
 
@@ -79,7 +76,7 @@ final class BatchCompactor implements AutoCloseable {
     }
     if (kept.isEmpty()) {
       boolean holdsOn = isLastOfProducer(batch) || batch.nextOffset() == endOffset;
-      return holdsOn ? headerOnly(batch) : null;
+      return holdsOn ? batch.withoutRecords() : null;
     }
     boolean stampHorizon =
         (tombstones || batch.isControl() && discardable) && !batch.hasDeleteHorizon();
@@ -131,20 +128,6 @@ final class BatchCompactor implements AutoCloseable {
       }
       return builder.lastOffset(batch.lastOffset()).build();
     }
-  }
-
-  /** A batch without records that keeps the offsets and sequence numbers. */
-  private static ByteBuffer headerOnly(RecordBatch batch) {
-    ByteBuffer header = ByteBuffer.allocate(RecordBatch.HEADER_SIZE);
-    header.put(0, batch.buffer(), batch.position(), RecordBatch.HEADER_SIZE);
-    int dropped = COMPRESSION_BITS | DELETE_HORIZON_BIT;
-    header
-        .putInt(RecordBatch.LENGTH, RecordBatch.HEADER_SIZE - RecordBatch.LENGTH_OVERHEAD)
-        .putShort(RecordBatch.ATTRIBUTES, (short) (batch.attributes() & ~dropped))
-        .putLong(RecordBatch.BASE_TIMESTAMP, RecordBatch.NO_TIMESTAMP)
-        .putInt(RecordBatch.RECORD_COUNT, 0);
-    RecordBatch empty = RecordBatch.at(header, 0);
-    return header.putInt(RecordBatch.CRC, (int) empty.computeCrc());
   }
 
   @Override

@@ -123,7 +123,7 @@ public record LogCipher(String topic, Uuid topicId, KeySource keys, Consumer<byt
     } else if (!stored.isCrcValid()) { // the id itself may be damaged
       throw damaged(stored, "has a wrong checksum");
     } else if (now.isErased(id)) {
-      EncryptedBatch.empty(stored, into);
+      into.put(stored.withoutRecords());
     } else {
       keys.onMissing(topic, id);
       throw missing(id.toString());

@@ -2,10 +2,12 @@ package milena.kafka.api.data;
 
 import java.util.ArrayList;
 import java.util.List;
+import milena.broker.partition.PartitionView;
 import milena.broker.reading.PartitionReader;
 import milena.broker.reading.ReadAhead;
 import milena.broker.reading.ReadRecords;
 import milena.broker.reading.ReadResult;
+import milena.broker.reading.ReadResult.Loading;
 import milena.broker.tier.cache.TierCache;
 import milena.common.MessageLimits;
 import milena.record.RecordBatch;
@@ -100,14 +102,15 @@ final class FetchedRecords {
     if (result instanceof ReadRecords records && records.needsDecryption()) {
       result = limitDecryption(reader, offset, records);
     }
-    if (result == ReadResult.Loading.FROM_REMOTE_STORAGE) {
+    if (result == Loading.FROM_REMOTE_STORAGE) {
       held = reader.replica().cache().orElseThrow();
-      params
-          .partitions()
-          .readers()
-          .waitsForStore(reader.view().id(), params.context(), FetchPass.nowMs());
+      meterWait(Loading.FROM_REMOTE_STORAGE, reader.view());
     }
     return result instanceof ReadRecords records ? count(reader, offset, records) : result;
+  }
+
+  private void meterWait(Loading cause, PartitionView view) {
+    params.partitions().readers().waits(cause, view.id(), params.context(), FetchPass.nowMs());
   }
 
   private long bytesLeft() {
@@ -124,10 +127,7 @@ final class FetchedRecords {
     }
     loading = true;
     loadingBytes += range.bytes();
-    params
-        .partitions()
-        .readers()
-        .waitsForDisk(range.view().id(), params.context(), FetchPass.nowMs());
+    meterWait(Loading.FROM_DISK, range.view());
     return null;
   }
 

@@ -12,7 +12,6 @@ import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
 import milena.broker.reading.FetchIsolation;
 import milena.broker.reading.PartitionReader;
-import milena.broker.reading.UnifiedLog;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import milena.metadata.ClusterImage;
@@ -105,8 +104,7 @@ public record ListOffsetsHandler(LocalPartitions partitions, Executor blocking)
   }
 
   private CompletableFuture<Void> answer(ReaderQuestion question, OffsetLookup lookup) {
-    UnifiedLog log = new UnifiedLog(lookup.reader().replica(), lookup.reader().view());
-    question.answer(log, lookup.reader().end(), partitions.readers()).addTo(lookup.answer());
+    question.answer(lookup.reader(), partitions.readers()).addTo(lookup.answer());
     return CompletableFuture.completedFuture(null);
   }
 

@@ -1,5 +1,6 @@
 package milena.kafka.api.data;
 
+import milena.broker.reading.ReadResult.Loading;
 import milena.metrics.RecentRate;
 import milena.quota.RequestQuota;
 
@@ -52,14 +53,9 @@ final class ReaderMeter {
     askedMs = nowMs;
   }
 
-  /** The records that the client wants next are being read from the disk. */
-  synchronized void waitsForDisk(long nowMs) {
-    disk.begin(nowMs);
-  }
-
-  /** They have to come from the store. */
-  synchronized void waitsForStore(long nowMs) {
-    store.begin(nowMs);
+  /** Notes that the consumer waits for its next records to be loaded. */
+  synchronized void waits(Loading cause, long nowMs) {
+    (cause == Loading.FROM_DISK ? disk : store).begin(nowMs);
   }
 
   /**

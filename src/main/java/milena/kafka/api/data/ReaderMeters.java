@@ -2,6 +2,7 @@ package milena.kafka.api.data;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import milena.broker.reading.ReadResult.Loading;
 import milena.common.TopicIdPartition;
 import milena.kafka.api.RequestContext;
 
@@ -45,19 +46,11 @@ public final class ReaderMeters {
     return meter;
   }
 
-  /** The fetch of this client waits until a partition's records are read from the disk. */
-  void waitsForDisk(TopicIdPartition partition, RequestContext client, long nowMs) {
+  /** Notes that the client's fetch waits for a partition's records to be loaded. */
+  void waits(Loading cause, TopicIdPartition partition, RequestContext client, long nowMs) {
     ReaderMeter meter = find(partition, client, nowMs);
     if (meter != null) {
-      meter.waitsForDisk(nowMs);
-    }
-  }
-
-  /** The fetch of this client waits until a partition's records have come from the store. */
-  void waitsForStore(TopicIdPartition partition, RequestContext client, long nowMs) {
-    ReaderMeter meter = find(partition, client, nowMs);
-    if (meter != null) {
-      meter.waitsForStore(nowMs);
+      meter.waits(cause, nowMs);
     }
   }
 

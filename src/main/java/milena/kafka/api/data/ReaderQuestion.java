@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import milena.broker.partition.PartitionView;
-import milena.broker.reading.UnifiedLog;
+import milena.broker.reading.PartitionReader;
 import milena.common.TaggedField;
 import milena.log.LogView.TimestampAndOffset;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
@@ -45,33 +45,29 @@ public record ReaderQuestion(long position, String clientId, String host) {
             });
   }
 
-  /**
-   * Finds the record, which may read the disk, and begins to measure the consumer.
-   *
-   * @param end of the records that the consumer may read
-   */
-  ReaderPace answer(UnifiedLog log, long end, ReaderMeters readers) {
-    PartitionView view = log.view();
+  /** Finds the record, which may read the disk, and begins to measure the consumer. */
+  ReaderPace answer(PartitionReader reader, ReaderMeters readers) {
+    PartitionView view = reader.view();
     long nowMs = FetchPass.nowMs();
     ReaderMeter meter =
         clientId == null
             ? null
             : readers.ask(new ReaderMeters.Reader(view.id(), clientId, host), nowMs);
-    long recordMs = recordMs(log, end);
+    long recordMs = recordMs(reader);
     return meter == null
         ? ReaderPace.unmeasured(view.leaderId(), recordMs)
         : meter.pace(
             view.leaderId(),
             view.log().sizeInBytes(),
             recordMs,
-            meter.inHandPercent(position, end),
+            meter.inHandPercent(position, reader.end()),
             nowMs);
   }
 
-  private long recordMs(UnifiedLog log, long end) {
+  private long recordMs(PartitionReader reader) {
     try {
-      return log.estimateFirstFrom(position)
-          .filter(record -> record.offset() < end)
+      return reader
+          .estimateFirstFrom(position)
           .map(TimestampAndOffset::timestampMs)
           .orElse(ReaderPace.NO_RECORD);
     } catch (IOException e) {

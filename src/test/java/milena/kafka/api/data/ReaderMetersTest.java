@@ -4,6 +4,7 @@ import static org.junit.Assert.assertEquals;
 
 import java.nio.ByteBuffer;
 import java.util.stream.LongStream;
+import milena.broker.reading.ReadResult.Loading;
 import milena.common.TopicIdPartition;
 import milena.common.config.ThrottleConfig.Windows;
 import milena.kafka.api.data.ReaderMeters.Reader;
@@ -59,8 +60,8 @@ public class ReaderMetersTest extends JUnitSuite {
     quota.pause(600);
     for (int second = 0; second < 10; second++) {
       meter.answered(100, 101, quota, NOW + second * 1000L);
-      meter.waitsForDisk(NOW + second * 1000L + 700);
-      meter.waitsForDisk(NOW + second * 1000L + 800);
+      meter.waits(Loading.FROM_DISK, NOW + second * 1000L + 700);
+      meter.waits(Loading.FROM_DISK, NOW + second * 1000L + 800);
     }
     ReaderPace pace = after(10_000, 0);
     assertEquals(60, pace.pausedPercent());
@@ -69,7 +70,7 @@ public class ReaderMetersTest extends JUnitSuite {
 
   @Test
   public void aWaitCountsWhileItLasts() {
-    meter.waitsForDisk(NOW + 5_000);
+    meter.waits(Loading.FROM_DISK, NOW + 5_000);
     assertEquals(50, after(10_000, 0).diskPercent());
   }
 
