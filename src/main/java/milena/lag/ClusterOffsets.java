@@ -14,8 +14,8 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import milena.kafka.api.Answers;
 import milena.kafka.api.RequestSender;
-import milena.kafka.api.data.ReaderPace;
-import milena.kafka.api.data.ReaderQuestion;
+import milena.kafka.api.data.ConsumerStats;
+import milena.kafka.api.data.ConsumerStatsRequest;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
@@ -202,8 +202,8 @@ public final class ClusterOffsets {
   }
 
   /** How consumers read partitions. Leaders of earlier releases don't tell. */
-  public CompletionStage<Map<TopicPartition, ReaderPace>> paces(
-      Map<TopicPartition, ReaderQuestion> readers) {
+  public CompletionStage<Map<TopicPartition, ConsumerStats>> paces(
+      Map<TopicPartition, ConsumerStatsRequest> readers) {
     return ask(
         readers.keySet(),
         partition ->
@@ -211,7 +211,7 @@ public final class ClusterOffsets {
                 .get(partition)
                 .addTo(
                     new ListOffsetsPartition().setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP)),
-        ReaderPace::in);
+        ConsumerStats::in);
   }
 
   private <T> CompletionStage<Map<TopicPartition, T>> ask(

@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import milena.common.PartitionOrder;
-import milena.kafka.api.data.ReaderPace;
-import milena.kafka.api.data.ReaderQuestion;
+import milena.kafka.api.data.ConsumerStats;
+import milena.kafka.api.data.ConsumerStatsRequest;
 import milena.lag.GroupDescription.Member;
 import org.apache.kafka.common.TopicPartition;
 
@@ -99,25 +99,25 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
   }
 
   /** What to ask the leaders of the partitions with the largest lag. */
-  public Map<TopicPartition, ReaderQuestion> questions() {
+  public Map<TopicPartition, ConsumerStatsRequest> questions() {
     return behind()
         .sorted(Comparator.comparing(PartitionLag::records).reversed())
         .limit(MEASURED_MAX)
         .collect(Collectors.toMap(PartitionLag::name, this::question));
   }
 
-  private ReaderQuestion question(PartitionLag partition) {
+  private ConsumerStatsRequest question(PartitionLag partition) {
     Member reader = reader(partition);
     return reader == null
-        ? new ReaderQuestion(partition.position(), null, null)
-        : new ReaderQuestion(partition.position(), reader.client(), reader.host());
+        ? new ConsumerStatsRequest(partition.position(), null, null)
+        : new ConsumerStatsRequest(partition.position(), reader.client(), reader.host());
   }
 
   /** The same with the leaders' answers. */
-  public GroupLag with(Map<TopicPartition, ReaderPace> paces) {
+  public GroupLag with(Map<TopicPartition, ConsumerStats> paces) {
     List<PartitionLag> measured = new ArrayList<>();
     for (PartitionLag each : partitions) {
-      ReaderPace pace = paces.get(each.name());
+      ConsumerStats pace = paces.get(each.name());
       measured.add(
           new PartitionLag(each.name(), each.position(), each.end(), each.readers(), pace));
     }
@@ -126,7 +126,7 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
 
   /** The members that are slow, and why, in the order of their partitions. */
   public Map<Member, LagDiagnosis> slowMembers(long nowMs) {
-    Map<Member, List<ReaderPace>> paces = new LinkedHashMap<>();
+    Map<Member, List<ConsumerStats>> paces = new LinkedHashMap<>();
     for (PartitionLag each : partitions) {
       if (each.pace() != null && reader(each) != null) {
         paces.computeIfAbsent(reader(each), any -> new ArrayList<>()).add(each.pace());

@@ -2,7 +2,7 @@ package milena.lag;
 
 import java.util.Collection;
 import milena.common.Amounts;
-import milena.kafka.api.data.ReaderPace;
+import milena.kafka.api.data.ConsumerStats;
 
 /**
  * Where a consumer stands that hasn't read all, and whose fault it is.
@@ -10,7 +10,7 @@ import milena.kafka.api.data.ReaderPace;
  * @param behindMs the age of the next record that it will read; negative if unknown
  * @param pace of all partitions in which it is behind
  */
-public record LagDiagnosis(long behindMs, ReaderPace pace) {
+public record LagDiagnosis(long behindMs, ConsumerStats pace) {
   /** Rates over a shorter time say little. */
   public static final long MEASURED_MS_MIN = 2_000;
 
@@ -36,15 +36,15 @@ public record LagDiagnosis(long behindMs, ReaderPace pace) {
   /**
    * @param paces one for each partition in which the consumer is behind; not empty
    */
-  public static LagDiagnosis of(Collection<ReaderPace> paces, long nowMs) {
-    ReaderPace all = paces.stream().reduce(LagDiagnosis::together).orElseThrow();
+  public static LagDiagnosis of(Collection<ConsumerStats> paces, long nowMs) {
+    ConsumerStats all = paces.stream().reduce(LagDiagnosis::together).orElseThrow();
     return new LagDiagnosis(all.recordMs() < 0 ? -1 : Math.max(0, nowMs - all.recordMs()), all);
   }
 
-  private static ReaderPace together(ReaderPace one, ReaderPace other) {
+  private static ConsumerStats together(ConsumerStats one, ConsumerStats other) {
     boolean isOlder = one.recordMs() >= 0 && one.recordMs() <= other.recordMs();
-    ReaderPace oldest = isOlder || other.recordMs() < 0 ? one : other;
-    return new ReaderPace(
+    ConsumerStats oldest = isOlder || other.recordMs() < 0 ? one : other;
+    return new ConsumerStats(
         one.diskPercent() >= other.diskPercent() ? one.leader() : other.leader(),
         oldest.recordMs(),
         Math.min(one.measuredMs(), other.measuredMs()),

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import milena.kafka.api.RequestSender;
-import milena.kafka.api.data.ReaderPace;
-import milena.kafka.api.data.ReaderQuestion;
+import milena.kafka.api.data.ConsumerStats;
+import milena.kafka.api.data.ConsumerStatsRequest;
 import milena.metadata.ImageSource;
 import milena.metadata.PartitionImage;
 import org.apache.kafka.common.TopicPartition;
@@ -43,7 +43,7 @@ final class LagSurvey {
   private final LongSupplier wallMs;
   private Map<TopicPartition, Long> lastEnds = Map.of();
   private long lastMs;
-  private Map<Position, ReaderPace> known = Map.of();
+  private Map<Position, ConsumerStats> known = Map.of();
 
   /**
    * @param brokers reaches all brokers, this one included
@@ -85,14 +85,14 @@ final class LagSurvey {
   private CompletionStage<Void> findTimes(Collection<GroupLag> lags) {
     long nowMs = wallMs.getAsLong();
     Map<TopicPartition, Long> ends = new HashMap<>();
-    Map<Position, ReaderPace> found = new HashMap<>();
+    Map<Position, ConsumerStats> found = new HashMap<>();
     Set<Position> unknown = new HashSet<>();
     for (GroupLag lag : lags) {
       for (PartitionLag each : lag.partitions()) {
         ends.put(each.name(), each.end());
         if (each.isBehind()) {
           Position position = new Position(each);
-          ReaderPace time =
+          ConsumerStats time =
               known.containsKey(position) ? known.get(position) : estimate(each, nowMs);
           if (time != null) {
             found.put(position, time);
@@ -108,26 +108,26 @@ final class LagSurvey {
   }
 
   /** Records that have come since the last survey are estimated from its time; null for others. */
-  private ReaderPace estimate(PartitionLag lag, long nowMs) {
+  private ConsumerStats estimate(PartitionLag lag, long nowMs) {
     Long lastEnd = nowMs - lastMs > RECENT_MS ? null : lastEnds.get(lag.name());
     if (lastEnd == null || lag.position() < lastEnd) {
       return null;
     }
     double share = (double) (lag.position() - lastEnd) / (lag.end() - lastEnd);
-    return ReaderPace.unmeasured(
+    return ConsumerStats.unmeasured(
         PartitionImage.NO_LEADER, lastMs + (long) (share * (nowMs - lastMs)));
   }
 
   /** Asks one question for each partition at a time, since a request can't have more. */
   private CompletionStage<Void> ask(
-      Collection<Position> positions, Map<Position, ReaderPace> found) {
+      Collection<Position> positions, Map<Position, ConsumerStats> found) {
     if (positions.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
-    Map<TopicPartition, ReaderQuestion> questions = new HashMap<>();
+    Map<TopicPartition, ConsumerStatsRequest> questions = new HashMap<>();
     List<Position> later = new ArrayList<>();
     for (Position position : positions) {
-      ReaderQuestion question = new ReaderQuestion(position.offset(), null, null);
+      ConsumerStatsRequest question = new ConsumerStatsRequest(position.offset(), null, null);
       if (questions.putIfAbsent(position.partition(), question) != null) {
         later.add(position);
       }
@@ -148,7 +148,7 @@ final class LagSurvey {
   }
 
   private GroupLag timed(GroupLag lag) {
-    Map<TopicPartition, ReaderPace> times = new HashMap<>();
+    Map<TopicPartition, ConsumerStats> times = new HashMap<>();
     lag.partitions().forEach(each -> times.put(each.name(), known.get(new Position(each))));
     return lag.with(times);
   }

@@ -1,7 +1,7 @@
 package milena.lag;
 
 import java.util.List;
-import milena.kafka.api.data.ReaderPace;
+import milena.kafka.api.data.ConsumerStats;
 import milena.lag.GroupDescription.Member;
 import org.apache.kafka.common.TopicPartition;
 
@@ -14,7 +14,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param pace what the leader says about the position; null if it wasn't asked or doesn't tell
  */
 public record PartitionLag(
-    TopicPartition name, Long position, Long end, List<Member> readers, ReaderPace pace) {
+    TopicPartition name, Long position, Long end, List<Member> readers, ConsumerStats pace) {
 
   /** The number of records that the group has yet to read; null if unknown. */
   public Long records() {

@@ -15,7 +15,7 @@ final class Followers {
   private static final int EARLY_MAX = 16;
 
   private final int leader;
-  private final Brokers brokers;
+  private final FollowerBrokers brokers;
   private final Map<Integer, FollowerProgress> followers = new TreeMap<>();
 
   /**
@@ -24,7 +24,7 @@ final class Followers {
    */
   private final Map<Integer, FollowerProgress> early = new TreeMap<>();
 
-  Followers(int leader, Brokers brokers) {
+  Followers(int leader, FollowerBrokers brokers) {
     this.leader = leader;
     this.brokers = brokers;
   }

@@ -75,9 +75,9 @@ public final class LeaderState {
    */
   public LeaderState(
       int self,
-      Brokers brokers,
+      FollowerBrokers brokers,
       int leaderEpoch,
-      Members members,
+      ReplicaMembership members,
       Limits limits,
       long logEnd,
       long highWatermark,
@@ -110,7 +110,7 @@ public final class LeaderState {
    *
    * @return whether the decision was new
    */
-  public boolean onDecided(Members members, long nowMs) {
+  public boolean onDecided(ReplicaMembership members, long nowMs) {
     if (members.partitionEpoch() <= partitionEpoch) {
       return false;
     }
@@ -119,7 +119,7 @@ public final class LeaderState {
     return true;
   }
 
-  private void apply(Members members, long nowMs) {
+  private void apply(ReplicaMembership members, long nowMs) {
     partitionEpoch = members.partitionEpoch();
     replicas = Set.copyOf(members.replicas());
     inSync = new InSyncReplicas.Committed(Set.copyOf(members.inSync()));

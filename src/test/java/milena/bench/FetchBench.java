@@ -11,8 +11,8 @@ import milena.broker.reading.ReadAhead;
 import milena.broker.throttle.TestThrottles;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.RequestContexts;
-import milena.kafka.api.data.FetchAnswer;
 import milena.kafka.api.data.FetchHandler;
+import milena.kafka.api.data.FetchResult;
 import milena.kafka.api.data.LocalTopics;
 import milena.log.LogSlice;
 import milena.log.LogView;
@@ -94,7 +94,7 @@ public class FetchBench {
             Optional.empty());
     FetchRequestData first = request().setSessionEpoch(0);
     first.topics().add(new FetchTopic().setTopic("t").setPartitions(all));
-    FetchAnswer answer = answer(first);
+    FetchResult answer = answer(first);
     session = answer.sessionId();
     answer.close();
   }
@@ -109,14 +109,14 @@ public class FetchBench {
     return new FetchRequestData().setMaxWaitMs(0).setMinBytes(1).setMaxBytes(50 << 20);
   }
 
-  private FetchAnswer answer(FetchRequestData request) {
-    return (FetchAnswer) handler.handle(context, request).toCompletableFuture().join();
+  private FetchResult answer(FetchRequestData request) {
+    return (FetchResult) handler.handle(context, request).toCompletableFuture().join();
   }
 
   /** An incremental fetch of a session: one partition has a batch, the others are idle. */
   @Benchmark
   public int plan() {
-    FetchAnswer answer = answer(request().setSessionId(session).setSessionEpoch(epoch++));
+    FetchResult answer = answer(request().setSessionId(session).setSessionEpoch(epoch++));
     answer.close();
     return answer.responses().size();
   }

@@ -5,7 +5,7 @@ import static org.junit.Assert.assertEquals;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import milena.kafka.api.data.ReaderPace;
+import milena.kafka.api.data.ConsumerStats;
 import milena.lag.GroupDescription.Member;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
@@ -19,8 +19,8 @@ public class GroupLagTest extends JUnitSuite {
   private static final long NOW_MS = 100_000;
 
   /** Its next record is a minute old, and a quota pauses it half of the time. */
-  private static final ReaderPace PAUSED =
-      new ReaderPace(1, 40_000, 5_000, 10, 20, 100, 50, 0, 0, 0);
+  private static final ConsumerStats PAUSED =
+      new ConsumerStats(1, 40_000, 5_000, 10, 20, 100, 50, 0, 0, 0);
 
   private static Member member(String client) {
     return new Member(client, null, client, "/10.0.0.1", Set.of(PARTITION), false);
@@ -41,7 +41,7 @@ public class GroupLagTest extends JUnitSuite {
   @Test
   public void onlyAMemberThatReadsAloneIsCalledSlow() {
     Map<TopicPartition, Long> ends = Map.of(PARTITION, 5L, OTHER, 9L);
-    Map<TopicPartition, ReaderPace> paces = Map.of(PARTITION, PAUSED, OTHER, PAUSED);
+    Map<TopicPartition, ConsumerStats> paces = Map.of(PARTITION, PAUSED, OTHER, PAUSED);
     GroupLag alone = lag(GroupType.CONSUMER, ends, member("a")).with(paces);
     assertEquals(Set.of(member("a")), alone.slowMembers(NOW_MS).keySet());
     GroupLag shared = lag(GroupType.SHARE, ends, member("a")).with(paces);

@@ -5,7 +5,7 @@ import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import java.util.List;
-import milena.kafka.api.data.ReaderPace;
+import milena.kafka.api.data.ConsumerStats;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -13,12 +13,12 @@ import org.scalatestplus.junit.JUnitSuite;
 public class LagDiagnosisTest extends JUnitSuite {
   private static final long NOW = 1_700_000_000_000L;
 
-  private static ReaderPace pace(
+  private static ConsumerStats pace(
       long ageMs, long read, long written, long round, long paused, long disk, long inHand) {
-    return new ReaderPace(3, NOW - ageMs, 60_000, read, written, round, paused, disk, inHand, 0);
+    return new ConsumerStats(3, NOW - ageMs, 60_000, read, written, round, paused, disk, inHand, 0);
   }
 
-  private static void says(String expected, ReaderPace... paces) {
+  private static void says(String expected, ConsumerStats... paces) {
     assertEquals(expected, LagDiagnosis.of(List.of(paces), NOW).text());
   }
 
@@ -35,7 +35,7 @@ public class LagDiagnosisTest extends JUnitSuite {
     says(
         "behind by 2 h; reads 0 B/s while 0 B/s come in; it waits for remote storage 100 % of"
             + " the time",
-        new ReaderPace(3, NOW - 7_300_000, 60_000, 0, 0, 0, 0, 0, 0, 100));
+        new ConsumerStats(3, NOW - 7_300_000, 60_000, 0, 0, 0, 0, 0, 0, 100));
     says(
         "behind by 30 s; reads 2.0 kB/s while 5.0 kB/s come in; its client takes 900 ms a round",
         pace(30_000, 2_000, 5_000, 900, 0, 10, 5));
@@ -65,7 +65,7 @@ public class LagDiagnosisTest extends JUnitSuite {
   public void onlyThoseWhoWereMeasuredAndAreLateAreSlow() {
     assertTrue(LagDiagnosis.of(List.of(pace(2_000, 1, 1, 1, 0, 0, 0)), NOW).isSlow());
     assertFalse(LagDiagnosis.of(List.of(pace(200, 1, 1, 1, 0, 0, 0)), NOW).isSlow());
-    ReaderPace fresh = new ReaderPace(3, NOW - 5_000, 100, 1, 1, 1, 1, 1, 1, 0);
+    ConsumerStats fresh = new ConsumerStats(3, NOW - 5_000, 100, 1, 1, 1, 1, 1, 1, 0);
     assertFalse(LagDiagnosis.of(List.of(fresh), NOW).isSlow());
   }
 }

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.kafka.api.ImageBox;
-import milena.kafka.api.data.ReaderPace;
-import milena.kafka.api.data.ReaderQuestion;
+import milena.kafka.api.data.ConsumerStats;
+import milena.kafka.api.data.ConsumerStatsRequest;
 import milena.metadata.BrokerEvent;
 import milena.metadata.BrokerImage;
 import milena.metadata.PartitionImage;
@@ -117,10 +117,10 @@ public class LagSurveyTest extends JUnitSuite {
           new ListOffsetsPartitionResponse()
               .setPartitionIndex(asked.partitionIndex())
               .setOffset(times.size());
-      ReaderQuestion.in(asked)
+      ConsumerStatsRequest.in(asked)
           .ifPresent(
               question ->
-                  ReaderPace.unmeasured(broker, times.get((int) question.position()))
+                  ConsumerStats.unmeasured(broker, times.get((int) question.position()))
                       .addTo(answer));
       topic.partitions().add(answer);
     }

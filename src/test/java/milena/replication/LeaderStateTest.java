@@ -14,9 +14,9 @@ public class LeaderStateTest extends JUnitSuite {
   private static final long NOW = 1000;
   private static final long LAG = 30_000;
 
-  /** Brokers 1 to 3 are alive with broker epoch 7; broker 4 is not. */
-  static final Brokers NOT_FOUR =
-      new Brokers() {
+  /** FollowerBrokers 1 to 3 are alive with broker epoch 7; broker 4 is not. */
+  static final FollowerBrokers NOT_FOUR =
+      new FollowerBrokers() {
         @Override
         public boolean isAlive(int broker) {
           return broker != 4;
@@ -29,7 +29,7 @@ public class LeaderStateTest extends JUnitSuite {
       };
 
   private static LeaderState leader(
-      int leaderEpoch, Members members, int minInSync, long logEnd, long highWatermark) {
+      int leaderEpoch, ReplicaMembership members, int minInSync, long logEnd, long highWatermark) {
     return new LeaderState(
         1,
         NOT_FOUR,
@@ -44,7 +44,8 @@ public class LeaderStateTest extends JUnitSuite {
 
   @Test
   public void theLowWatermarkCountsLiveReplicas() {
-    LeaderState leader = leader(0, new Members(0, List.of(1, 2, 3, 4), List.of(1, 2)), 1, 8, 8);
+    LeaderState leader =
+        leader(0, new ReplicaMembership(0, List.of(1, 2, 3, 4), List.of(1, 2)), 1, 8, 8);
     assertEquals("not reported yet", -1, leader.lowWatermark(5));
     leader.onFollowerFetched(2, 7, 8, NOW);
     leader.onFollowerLogStart(2, 7, 5);
@@ -60,7 +61,8 @@ public class LeaderStateTest extends JUnitSuite {
 
   @Test
   public void tellsHowFarTheFollowersAre() {
-    LeaderState leader = leader(0, new Members(0, List.of(1, 2, 3), List.of(1, 2)), 1, 8, 8);
+    LeaderState leader =
+        leader(0, new ReplicaMembership(0, List.of(1, 2, 3), List.of(1, 2)), 1, 8, 8);
     leader.onFollowerFetched(2, 7, 6, NOW + 10);
     assertEquals(
         List.of(new FollowerPosition(2, 6, 20), new FollowerPosition(3, -1, 30)),
@@ -69,7 +71,7 @@ public class LeaderStateTest extends JUnitSuite {
 
   @Test
   public void aLoneReplicaCommitsItsOwnRecords() {
-    LeaderState leader = leader(0, new Members(0, List.of(1), List.of(1)), 1, 5, 0);
+    LeaderState leader = leader(0, new ReplicaMembership(0, List.of(1), List.of(1)), 1, 5, 0);
     assertEquals(5, leader.highWatermark());
     leader.onOwnLog(9, 9, NOW);
     assertEquals(9, leader.highWatermark());
@@ -77,14 +79,15 @@ public class LeaderStateTest extends JUnitSuite {
 
   @Test
   public void minInSyncIsLimitedToTheNumberOfReplicas() {
-    LeaderState leader = leader(0, new Members(0, List.of(1), List.of(1)), 3, 5, 0);
+    LeaderState leader = leader(0, new ReplicaMembership(0, List.of(1), List.of(1)), 3, 5, 0);
     assertTrue(leader.hasEnoughInSync());
     assertEquals(5, leader.highWatermark());
   }
 
   @Test
   public void theSlowestInSyncReplicaDecides() {
-    LeaderState leader = leader(4, new Members(0, List.of(1, 2, 3), List.of(1, 2, 3)), 2, 10, 3);
+    LeaderState leader =
+        leader(4, new ReplicaMembership(0, List.of(1, 2, 3), List.of(1, 2, 3)), 2, 10, 3);
     assertEquals(3, leader.highWatermark());
     assertFalse(leader.onFollowerFetched(2, 7, 8, NOW));
     assertTrue(leader.onFollowerFetched(3, 7, 6, NOW));
@@ -96,7 +99,7 @@ public class LeaderStateTest extends JUnitSuite {
   /** Otherwise it would never catch up under continuous writes. */
   @Test
   public void theHighWatermarkWaitsForAFollowerAboutToJoin() {
-    Members alone = new Members(0, List.of(1, 2, 3, 4), List.of(1));
+    ReplicaMembership alone = new ReplicaMembership(0, List.of(1, 2, 3, 4), List.of(1));
     LeaderState leader = leader(4, alone, 1, 10, 0);
     assertEquals("nobody has fetched yet", 10, leader.highWatermark());
     leader.onFollowerFetched(2, 7, 6, NOW);
@@ -114,7 +117,7 @@ public class LeaderStateTest extends JUnitSuite {
 
   @Test
   public void theHighWatermarkDoesNotWaitForLostFollowers() {
-    LeaderState leader = leader(4, new Members(0, List.of(1, 2), List.of(1)), 1, 10, 0);
+    LeaderState leader = leader(4, new ReplicaMembership(0, List.of(1, 2), List.of(1)), 1, 10, 0);
     leader.onFollowerFetched(2, 7, 10, NOW);
     leader.onOwnLog(12, 12, NOW);
     assertEquals(10, leader.highWatermark());
@@ -122,7 +125,7 @@ public class LeaderStateTest extends JUnitSuite {
     assertTrue(leader.onTime(NOW + LAG + 1));
     assertEquals(12, leader.highWatermark());
 
-    leader = leader(4, new Members(0, List.of(1, 2), List.of(1)), 1, 10, 0);
+    leader = leader(4, new ReplicaMembership(0, List.of(1, 2), List.of(1)), 1, 10, 0);
     leader.onFollowerFetched(2, 7, 10, NOW);
     leader.propose(NOW);
     leader.onOwnLog(12, 12, NOW);
@@ -134,19 +137,21 @@ public class LeaderStateTest extends JUnitSuite {
 
   @Test
   public void theHighWatermarkNeverGoesBack() {
-    LeaderState leader = leader(4, new Members(0, List.of(1, 2), List.of(1, 2)), 1, 10, 7);
+    LeaderState leader =
+        leader(4, new ReplicaMembership(0, List.of(1, 2), List.of(1, 2)), 1, 10, 7);
     assertFalse(leader.onFollowerFetched(2, 7, 5, NOW));
     assertEquals(7, leader.highWatermark());
   }
 
   @Test
   public void belowTheMinimumIsrTheHighWatermarkStays() {
-    LeaderState leader = leader(4, new Members(0, List.of(1, 2, 3), List.of(1, 2, 3)), 2, 10, 0);
+    LeaderState leader =
+        leader(4, new ReplicaMembership(0, List.of(1, 2, 3), List.of(1, 2, 3)), 2, 10, 0);
     leader.onFollowerFetched(2, 7, 10, NOW);
     assertEquals(0, leader.highWatermark());
-    assertTrue(leader.onDecided(new Members(1, List.of(1, 2, 3), List.of(1, 2)), NOW));
+    assertTrue(leader.onDecided(new ReplicaMembership(1, List.of(1, 2, 3), List.of(1, 2)), NOW));
     assertEquals(10, leader.highWatermark());
-    assertTrue(leader.onDecided(new Members(2, List.of(1, 2, 3), List.of(1)), NOW));
+    assertTrue(leader.onDecided(new ReplicaMembership(2, List.of(1, 2, 3), List.of(1)), NOW));
     assertFalse(leader.hasEnoughInSync());
     leader.onOwnLog(20, 20, NOW);
     assertEquals(10, leader.highWatermark());
@@ -156,14 +161,16 @@ public class LeaderStateTest extends JUnitSuite {
 
   @Test
   public void anOlderDecisionIsIgnored() {
-    LeaderState leader = leader(4, new Members(7, List.of(1, 2), List.of(1, 2)), 1, 10, 0);
-    assertFalse(leader.onDecided(new Members(7, List.of(1, 2), List.of(1)), NOW));
+    LeaderState leader =
+        leader(4, new ReplicaMembership(7, List.of(1, 2), List.of(1, 2)), 1, 10, 0);
+    assertFalse(leader.onDecided(new ReplicaMembership(7, List.of(1, 2), List.of(1)), NOW));
     assertEquals(0, leader.highWatermark());
   }
 
   @Test
   public void onlyReplicasCount() {
-    LeaderState leader = leader(4, new Members(7, List.of(1, 2), List.of(1, 2)), 1, 10, 0);
+    LeaderState leader =
+        leader(4, new ReplicaMembership(7, List.of(1, 2), List.of(1, 2)), 1, 10, 0);
     assertFalse(leader.onFollowerFetched(9, 7, 10, NOW));
     assertFalse(leader.onFollowerFetched(1, 7, 10, NOW));
     assertEquals(0, leader.highWatermark());
@@ -171,22 +178,22 @@ public class LeaderStateTest extends JUnitSuite {
 
   @Test
   public void remembersAFetchBeforeTheFollowerIsKnown() {
-    LeaderState leader = leader(4, new Members(7, List.of(1, 2), List.of(1, 2)), 1, 0, 0);
+    LeaderState leader = leader(4, new ReplicaMembership(7, List.of(1, 2), List.of(1, 2)), 1, 0, 0);
     leader.onFollowerFetched(3, 9, 0, NOW);
     leader.onFollowerLogStart(3, 9, 0);
     assertTrue(leader.propose(NOW).isEmpty());
-    leader.onDecided(new Members(8, List.of(1, 2, 3), List.of(1, 2)), NOW);
+    leader.onDecided(new ReplicaMembership(8, List.of(1, 2, 3), List.of(1, 2)), NOW);
     assertEquals(Set.of(1, 2, 3), leader.propose(NOW).orElseThrow().inSync().keySet());
     assertEquals(-1, leader.lowWatermark(0));
   }
 
   @Test
   public void remembersALimitedNumberOfUnknownBrokers() {
-    LeaderState leader = leader(4, new Members(7, List.of(1), List.of(1)), 1, 0, 0);
+    LeaderState leader = leader(4, new ReplicaMembership(7, List.of(1), List.of(1)), 1, 0, 0);
     for (int id = 2; id < 1_000; id++) {
       leader.onFollowerFetched(id, 9, 0, NOW);
     }
-    leader.onDecided(new Members(8, List.of(1, 999), List.of(1)), NOW);
+    leader.onDecided(new ReplicaMembership(8, List.of(1, 999), List.of(1)), NOW);
     assertTrue(leader.propose(NOW).isEmpty());
   }
 
@@ -195,11 +202,13 @@ public class LeaderStateTest extends JUnitSuite {
     InSyncReplicas.Committed two = new InSyncReplicas.Committed(Set.of(1, 2));
     assertFalse(two.isPending());
     assertEquals(Set.of(1, 2), two.maximal());
-    InSyncReplicas.PendingExpand expand = new InSyncReplicas.PendingExpand(two.committed(), 3, 23, false);
+    InSyncReplicas.PendingExpand expand =
+        new InSyncReplicas.PendingExpand(two.committed(), 3, 23, false);
     assertTrue(expand.isPending());
     assertEquals(Set.of(1, 2), expand.committed());
     assertEquals(Set.of(1, 2, 3), expand.maximal());
-    InSyncReplicas.PendingShrink shrink = new InSyncReplicas.PendingShrink(two.committed(), Set.of(2));
+    InSyncReplicas.PendingShrink shrink =
+        new InSyncReplicas.PendingShrink(two.committed(), Set.of(2));
     assertEquals(Set.of(1, 2), shrink.maximal());
     assertEquals(Set.of(1), shrink.wanted());
   }

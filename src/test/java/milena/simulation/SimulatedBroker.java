@@ -13,12 +13,12 @@ import milena.metadata.InSyncChange;
 import milena.metadata.LogReport;
 import milena.metadata.PartitionImage;
 import milena.metadata.PreviousStop;
-import milena.replication.Brokers;
+import milena.replication.FollowerBrokers;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /** A broker with a replica of each partition: it registers, beats, and hears of decisions. */
-final class SimulatedBroker implements Brokers {
+final class SimulatedBroker implements FollowerBrokers {
   /** How often a voter looks for a controller of its own before it gives a request up. */
   private static final int WAITS = 40;
 

@@ -22,7 +22,7 @@ import milena.replication.FollowerState;
 import milena.replication.InSyncProposal;
 import milena.replication.InSyncReplicas;
 import milena.replication.LeaderState;
-import milena.replication.Members;
+import milena.replication.ReplicaMembership;
 import org.apache.kafka.common.protocol.Errors;
 
 /** One replica: the real states in a shell that a page can hold. */
@@ -168,7 +168,8 @@ final class SimulatedReplica {
     }
     decided = decision;
     world.trace("%s hears of %s", this, decision);
-    Members members = new Members(decision.partitionEpoch(), decision.replicas(), decision.isr());
+    ReplicaMembership members =
+        new ReplicaMembership(decision.partitionEpoch(), decision.replicas(), decision.isr());
     if (decision.leader() == id) {
       if (leader != null && leader.leaderEpoch() == decision.leaderEpoch()) {
         leader.onDecided(members, broker.nowMs());
@@ -214,7 +215,7 @@ final class SimulatedReplica {
     invariants.gaveUp(this);
   }
 
-  private void lead(PartitionImage decision, Members members) {
+  private void lead(PartitionImage decision, ReplicaMembership members) {
     LeaderState before = world.bug == Bug.FORGET_WHO_WAS_ASKED_IN ? null : leader;
     resign();
     ifTiered(tiered -> tiered.resume(decision.leaderEpoch()));
@@ -238,7 +239,9 @@ final class SimulatedReplica {
   void startAfresh() {
     if (leader != null) {
       world.trace("%s starts afresh", this);
-      lead(decided, new Members(decided.partitionEpoch(), decided.replicas(), decided.isr()));
+      lead(
+          decided,
+          new ReplicaMembership(decided.partitionEpoch(), decided.replicas(), decided.isr()));
     }
   }
 

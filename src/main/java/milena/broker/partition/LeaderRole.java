@@ -24,7 +24,7 @@ import milena.record.BatchValidator;
 import milena.record.BatchValidator.InvalidRecord;
 import milena.replication.FollowerPosition;
 import milena.replication.LeaderState;
-import milena.replication.Members;
+import milena.replication.ReplicaMembership;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
 import org.slf4j.Logger;
@@ -89,7 +89,7 @@ final class LeaderRole extends ReplicaRole {
 
   private final ReplicaCounter counter;
   private final LeaderState state;
-  private final UnansweredAppends unanswered;
+  private final PendingAppends unanswered;
   private final RecordDeletions deletions;
   private long stagedBytes;
 
@@ -125,13 +125,12 @@ final class LeaderRole extends ReplicaRole {
     this.lastLed = state;
     this.counter = handle.counter();
     this.safeEnd = end;
-    this.unanswered =
-        new UnansweredAppends(() -> log.get().logStartOffset(), state::hasEnoughInSync);
+    this.unanswered = new PendingAppends(() -> log.get().logStartOffset(), state::hasEnoughInSync);
     this.deletions = new RecordDeletions(log, state);
   }
 
-  private Members members() {
-    return new Members(image.partitionEpoch(), image.replicas(), image.isr());
+  private ReplicaMembership members() {
+    return new ReplicaMembership(image.partitionEpoch(), image.replicas(), image.isr());
   }
 
   private LeaderState.Limits limits() {

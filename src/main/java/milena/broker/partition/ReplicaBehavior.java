@@ -51,7 +51,7 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
   private final ReplicaTimers timers;
   private final ReplicaHandle handle;
   private final ReplicaLog log;
-  private final UnexpectedErrors errors = new UnexpectedErrors();
+  private final ReplicaRestarts errors = new ReplicaRestarts();
   private ReplicaRole role;
 
   /** The controller's newest decision; null before the first. */

@@ -187,7 +187,7 @@ public final class ReplicaGauges implements Metrics.Source {
     }
 
     private void readCompactions() {
-      CompactionTurns turns = host.compactions();
+      CompactionSlots turns = host.compactions();
       if (turns.lastMs() > 0) {
         samples.add(SINCE_COMPACTION, nowMs - turns.lastMs());
         samples.add(COMPACTION_TIME, turns.lastTookNanos() / 1e9);

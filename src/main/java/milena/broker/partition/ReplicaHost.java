@@ -50,7 +50,7 @@ public record ReplicaHost(
     Executor blocking,
     UpkeepSettings upkeep,
     Consumer<ReplicaDirectory> directoryFailed,
-    CompactionTurns compactions,
+    CompactionSlots compactions,
     RateLimiter pace,
     RetentionTally retention,
     ReplicationServices replication,
@@ -90,7 +90,7 @@ public record ReplicaHost(
         blocking,
         upkeep,
         directoryFailed,
-        new CompactionTurns(() -> compactionsAtOnce(upkeep.current())),
+        new CompactionSlots(() -> compactionsAtOnce(upkeep.current())),
         new RateLimiter(
             () -> upkeep.current().cleaner().bytesPerSecond(),
             System::nanoTime,

@@ -8,7 +8,7 @@ import milena.common.TopicIdPartition;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.LogReport;
-import milena.replication.Brokers;
+import milena.replication.FollowerBrokers;
 import milena.replication.InSyncProposal;
 
 /**
@@ -16,11 +16,11 @@ import milena.replication.InSyncProposal;
  * their proposals and the brokers' states. Until {@link #connect}, replicas neither fetch nor
  * propose.
  */
-public final class ReplicationServices implements Brokers {
+public final class ReplicationServices implements FollowerBrokers {
   private final long lagMaxMs;
   private volatile ActorRef<FetcherCommand> fetchers;
   private volatile ActorRef<LeaderProposal> proposals;
-  private volatile ActorRef<LogReporting> reports;
+  private volatile ActorRef<PendingLogReport> reports;
   private volatile RecoveryProblems problems = new RecoveryProblems(new Problems(Problem.CLUSTER));
   private volatile Supplier<ClusterImage> images = () -> ClusterImage.EMPTY;
 
@@ -44,7 +44,7 @@ public final class ReplicationServices implements Brokers {
   }
 
   /** Lets replicas report lost records to the controller and to the operator. */
-  public void connectRecovery(ActorRef<LogReporting> reportsOfNode, Problems board) {
+  public void connectRecovery(ActorRef<PendingLogReport> reportsOfNode, Problems board) {
     reports = reportsOfNode;
     problems = new RecoveryProblems(board);
   }
@@ -58,9 +58,9 @@ public final class ReplicationServices implements Brokers {
   }
 
   void report(LogReport report) {
-    ActorRef<LogReporting> to = reports;
+    ActorRef<PendingLogReport> to = reports;
     if (to != null) {
-      to.tell(new LogReporting(report));
+      to.tell(new PendingLogReport(report));
     }
   }
 

@@ -6,7 +6,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import milena.kafka.api.ConnectionClosing;
-import milena.kafka.api.data.RecordsAnswer;
+import milena.kafka.api.data.RecordsResponse;
 import milena.kafka.server.limits.Throttling;
 import milena.kafka.server.limits.UnreadResponses;
 import milena.kafka.server.wire.ChunkedFileWriter;
@@ -75,7 +75,7 @@ final class ResponseWriter {
         if (pauseMs > 0) {
           Throttling.tell(reply.message(), pauseMs);
         }
-        if (!sendsFiles && reply.message() instanceof RecordsAnswer) {
+        if (!sendsFiles && reply.message() instanceof RecordsResponse) {
           sendsFiles = true;
           context.pipeline().addBefore(context.name(), null, new ChunkedFileWriter(encrypted));
         }

@@ -19,11 +19,11 @@ import milena.broker.fetcher.FetcherConnection;
 import milena.broker.fetcher.ReplicaFetchers;
 import milena.broker.partition.LateAppends;
 import milena.broker.partition.LeaderProposal;
-import milena.broker.partition.LogReporting;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.PartitionReplica;
 import milena.broker.partition.PartitionView;
+import milena.broker.partition.PendingLogReport;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.partition.ReplicaGauges;
 import milena.broker.partition.ReplicaHost;
@@ -188,7 +188,7 @@ public final class BrokerActors {
         core.images()::current);
     replication.connectRecovery(
         spawn(
-            LogReporting.sender(broker.nodeId(), registration::epoch, core.controller()),
+            PendingLogReport.sender(broker.nodeId(), registration::epoch, core.controller()),
             "log-reports"),
         core.problems());
     ActorRef<DirectoryAssignment> assignments =

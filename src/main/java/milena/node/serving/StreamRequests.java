@@ -12,7 +12,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import milena.kafka.api.ApiHandler;
-import milena.kafka.api.data.RecordsAnswer;
+import milena.kafka.api.data.RecordsResponse;
 import milena.kafka.api.data.RecordsSlice;
 import milena.streams.link.BrokerApis;
 import org.apache.kafka.common.errors.KafkaStorageException;
@@ -89,7 +89,7 @@ final class StreamRequests implements BrokerApis {
   }
 
   private CompletionStage<ApiMessage> withRecordsInHeap(ApiMessage response) {
-    if (!(response instanceof RecordsAnswer files)) {
+    if (!(response instanceof RecordsResponse files)) {
       return CompletableFuture.completedFuture(response);
     }
     try {
@@ -100,7 +100,7 @@ final class StreamRequests implements BrokerApis {
     }
   }
 
-  private static ApiMessage read(RecordsAnswer files) {
+  private static ApiMessage read(RecordsResponse files) {
     try (files) {
       ShareFetchResponseData response = (ShareFetchResponseData) files;
       for (var topic : response.responses()) {

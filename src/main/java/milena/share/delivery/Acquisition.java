@@ -12,9 +12,9 @@ import milena.share.state.DeliveryState;
  * before they are archived. That spares the other records of the batch.
  */
 final class Acquisition {
-  private final Runs runs;
+  private final InFlightBatches runs;
   private final ShareSettings settings;
-  private final Demand demand;
+  private final AcquireRequest demand;
   private final List<LogBatch> log;
   private final long logStart;
   private final long logEnd;
@@ -24,7 +24,12 @@ final class Acquisition {
   /**
    * @param log the batches that were read; at least one
    */
-  Acquisition(Runs runs, ShareSettings settings, Demand demand, List<LogBatch> log, long nowMs) {
+  Acquisition(
+      InFlightBatches runs,
+      ShareSettings settings,
+      AcquireRequest demand,
+      List<LogBatch> log,
+      long nowMs) {
     this.runs = runs;
     this.settings = settings;
     this.demand = demand;
@@ -72,7 +77,8 @@ final class Acquisition {
   }
 
   private void hide(long first, long last) {
-    for (Run run : runs.exactly(Math.max(first, runs.start()), Math.min(last, runs.end() - 1))) {
+    for (InFlightBatch run :
+        runs.exactly(Math.max(first, runs.start()), Math.min(last, runs.end() - 1))) {
       if (run.isAvailable()) {
         run.hide();
       }
@@ -81,7 +87,7 @@ final class Acquisition {
 
   private void acquireAvailable() {
     long wanted = demand.recordsMax();
-    for (Run run : List.copyOf(runs.touching(logStart, logEnd - 1))) {
+    for (InFlightBatch run : List.copyOf(runs.touching(logStart, logEnd - 1))) {
       if (!run.isAvailable()) {
         continue;
       }
@@ -109,7 +115,7 @@ final class Acquisition {
   }
 
   /** How many records of a suspect batch are delivered together: half, then a quarter ... */
-  private long partOf(Run run) {
+  private long partOf(InFlightBatch run) {
     boolean isLastAttempt = run.deliveries >= settings.deliveriesMax() - 1;
     int halvings = Math.min(Long.SIZE - 1, run.deliveries - patience() + 1);
     return isLastAttempt ? 1 : Math.max(1, run.batchSize >> halvings);
@@ -130,7 +136,7 @@ final class Acquisition {
   }
 
   private void lock(long first, long last) {
-    for (Run run : runs.exactly(first, last)) {
+    for (InFlightBatch run : runs.exactly(first, last)) {
       run.state = DeliveryState.ACQUIRED;
       run.member = demand.member();
       run.lockEndMs = nowMs + settings.lockMs();

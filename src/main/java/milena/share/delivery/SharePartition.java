@@ -33,7 +33,7 @@ import org.apache.kafka.common.protocol.Errors;
 public final class SharePartition {
   private final int stateEpoch;
   private final int leaderEpoch;
-  private final Runs runs;
+  private final InFlightBatches runs;
   private ShareSettings settings;
   private boolean writing;
 
@@ -62,7 +62,8 @@ public final class SharePartition {
     this.settings = settings;
     this.storedStart = stored.startOffset();
     this.runs =
-        new Runs(storedStart == ShareStateRequest.NO_START_OFFSET ? firstOffset : storedStart);
+        new InFlightBatches(
+            storedStart == ShareStateRequest.NO_START_OFFSET ? firstOffset : storedStart);
     for (StateBatch batch : stored.batches()) {
       restore(batch);
     }
@@ -76,7 +77,7 @@ public final class SharePartition {
     if (batch.firstOffset() > runs.end()) {
       runs.add(batch.firstOffset() - 1);
     }
-    Run run = runs.add(batch.lastOffset());
+    InFlightBatch run = runs.add(batch.lastOffset());
     run.state = batch.state();
     run.deliveries = batch.deliveryCount();
     run.batchSize = run.size();
@@ -101,7 +102,7 @@ public final class SharePartition {
 
   /** The first offset that can be acquired, if the log has it. */
   public long nextOffset() {
-    for (Run run : runs.all()) {
+    for (InFlightBatch run : runs.all()) {
       if (run.isAvailable()) {
         return run.first;
       }
@@ -137,7 +138,7 @@ public final class SharePartition {
     if (offset > runs.end()) {
       runs.add(offset - 1);
     }
-    for (Run run : runs.exactly(runs.start(), offset - 1)) {
+    for (InFlightBatch run : runs.exactly(runs.start(), offset - 1)) {
       if (run.first == runs.start() && !run.isArchiving()) {
         runs.startAt(run.last + 1);
       } else if (run.isAvailable()) {
@@ -153,7 +154,7 @@ public final class SharePartition {
    * @param from the result of {@link #nextOffset}
    * @param log the batches that the log has from there on
    */
-  public List<Acquired> acquire(Demand demand, long from, List<LogBatch> log, long nowMs) {
+  public List<Acquired> acquire(AcquireRequest demand, long from, List<LogBatch> log, long nowMs) {
     if (log.isEmpty() || demand.recordsMax() <= 0) {
       return List.of();
     }
@@ -180,7 +181,7 @@ public final class SharePartition {
       long first = Math.max(each.first(), runs.start());
       while (first <= each.last()) {
         long last = each.sameTypeUntil(first);
-        for (Run run : runs.exactly(first, last)) {
+        for (InFlightBatch run : runs.exactly(first, last)) {
           apply(each.type(first), run, nowMs);
         }
         first = last + 1;
@@ -196,7 +197,7 @@ public final class SharePartition {
     if (each.last() >= runs.end()) {
       return Errors.INVALID_REQUEST;
     }
-    for (Run run : runs.touching(Math.max(each.first(), runs.start()), each.last())) {
+    for (InFlightBatch run : runs.touching(Math.max(each.first(), runs.start()), each.last())) {
       if (!run.isAcquired() || run.next != null || !run.member.equals(member)) {
         return Errors.INVALID_RECORD_STATE;
       }
@@ -205,7 +206,7 @@ public final class SharePartition {
     return renews && !settings.mayRenew() ? Errors.INVALID_RECORD_STATE : Errors.NONE;
   }
 
-  private void apply(byte type, Run run, long nowMs) {
+  private void apply(byte type, InFlightBatch run, long nowMs) {
     switch (type) {
       case Type.RENEW -> run.lockEndMs = nowMs + settings.lockMs();
       case Type.ACCEPT -> answer(run, DeliveryState.ACKNOWLEDGED);
@@ -216,16 +217,16 @@ public final class SharePartition {
     run.isRejected = type == Type.REJECT;
   }
 
-  private static void answer(Run run, DeliveryState next) {
+  private static void answer(InFlightBatch run, DeliveryState next) {
     run.next = next;
     run.changed = true;
   }
 
-  private DeliveryState afterFailure(Run run) {
+  private DeliveryState afterFailure(InFlightBatch run) {
     return run.deliveries >= settings.deliveriesMax() ? givenUp(run) : DeliveryState.AVAILABLE;
   }
 
-  private DeliveryState givenUp(Run run) {
+  private DeliveryState givenUp(InFlightBatch run) {
     return settings.hasDeadLetters() && run.last >= logStart
         ? DeliveryState.ARCHIVING
         : DeliveryState.ARCHIVED;
@@ -255,9 +256,9 @@ public final class SharePartition {
     unlock(run -> run.member.equals(member));
   }
 
-  private long unlock(Predicate<Run> which) {
+  private long unlock(Predicate<InFlightBatch> which) {
     long records = 0;
-    for (Run run : runs.all()) {
+    for (InFlightBatch run : runs.all()) {
       if (run.isAcquired() && !run.unlocked && which.test(run)) {
         records += run.size();
         if (run.next == null) {
@@ -271,7 +272,7 @@ public final class SharePartition {
     return records;
   }
 
-  private void free(Run run) {
+  private void free(InFlightBatch run) {
     run.state = afterFailure(run);
     run.changed = true;
     run.unlocked = false;
@@ -280,7 +281,7 @@ public final class SharePartition {
 
   // Dead letters ----------------------------------------------------------------------------
 
-  private void noteLetters(Run run) {
+  private void noteLetters(InFlightBatch run) {
     if (run.state == DeliveryState.ARCHIVING && !run.isLetterDue) {
       run.isLetterDue = true;
       lettersDue += run.size();
@@ -308,7 +309,7 @@ public final class SharePartition {
 
   /** Archives records whose letters were due, and are now written or given up. */
   public void archive(DeadRecords records) {
-    for (Run run : runs.exactly(records.first(), records.last())) {
+    for (InFlightBatch run : runs.exactly(records.first(), records.last())) {
       run.state = DeliveryState.ARCHIVED;
       run.isLetterDue = false;
       run.changed = true;
@@ -337,7 +338,7 @@ public final class SharePartition {
     }
     long start = runs.start();
     List<StateBatch> batches = new ArrayList<>();
-    for (Run run : runs.all()) {
+    for (InFlightBatch run : runs.all()) {
       writing |= run.changed;
       run.writing = run.changed;
       StateBatch stored = stored(run);
@@ -354,7 +355,7 @@ public final class SharePartition {
     return writing ? new ShareStateRequest.Write(stateEpoch, leaderEpoch, start, batches) : null;
   }
 
-  private static StateBatch stored(Run run) {
+  private static StateBatch stored(InFlightBatch run) {
     boolean isDelivered = run.isAcquired() && run.next == null;
     DeliveryState state =
         isDelivered ? DeliveryState.AVAILABLE : run.next != null ? run.next : run.state;
@@ -366,7 +367,7 @@ public final class SharePartition {
   public void written(boolean succeeded) {
     writing = false;
     storedStart = succeeded ? writtenStart : storedStart;
-    for (Run run : runs.all()) {
+    for (InFlightBatch run : runs.all()) {
       if (run.writing) {
         run.writing = false;
         if (!run.changed) {
@@ -377,7 +378,7 @@ public final class SharePartition {
     runs.tidy();
   }
 
-  private void written(Run run, boolean succeeded) {
+  private void written(InFlightBatch run, boolean succeeded) {
     DeliveryState next = run.next;
     run.next = null;
     if (next == null) {

@@ -94,7 +94,7 @@ public class ReplicaCleanupTest extends ReplicaFixture {
   public void replicasTakeTurnsAtCompaction() {
     var first = node.kit.<Command>createTestProbe();
     var second = node.kit.<Command>createTestProbe();
-    CompactionTurns turns = new CompactionTurns(() -> 1);
+    CompactionSlots turns = new CompactionSlots(() -> 1);
     turns.ask(first.getRef());
     turns.ask(second.getRef());
     turns.ask(second.getRef());

@@ -167,7 +167,7 @@ public class ReplicaTroubleTest extends JUnitSuite {
             0,
             TestSettings.topic(
                 Map.of("flush.ms", ages, "file.delete.delay.ms", ages, "retention.ms", 1)));
-    for (int round = 1; round <= 2 * UnexpectedErrors.TRIES_AT_ONCE; round++) {
+    for (int round = 1; round <= 2 * ReplicaRestarts.TRIES_AT_ONCE; round++) {
       assertEquals(Errors.NONE, append(leader, "a").await().error());
       node.nowMs.addAndGet(2);
       leader.tell(Tick.RETENTION);

@@ -110,9 +110,9 @@ public final class Replicas implements AutoCloseable {
 
   /** Makes a leader fail each time its log is open again. */
   public void failByItself(ActorRef<Command> leader) {
-    for (int errors = 0; errors <= UnexpectedErrors.TRIES_AT_ONCE; errors++) {
+    for (int errors = 0; errors <= ReplicaRestarts.TRIES_AT_ONCE; errors++) {
       Errors then =
-          errors < UnexpectedErrors.TRIES_AT_ONCE ? Errors.NONE : Errors.KAFKA_STORAGE_ERROR;
+          errors < ReplicaRestarts.TRIES_AT_ONCE ? Errors.NONE : Errors.KAFKA_STORAGE_ERROR;
       leader.tell(new PartitionReplica.Reconfigure(null));
       kit.createTestProbe()
           .awaitAssert(

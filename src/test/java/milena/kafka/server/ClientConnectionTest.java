@@ -31,7 +31,7 @@ import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.ConnectionClosing;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.ServedFeatures;
-import milena.kafka.api.data.FetchAnswer;
+import milena.kafka.api.data.FetchResult;
 import milena.kafka.api.data.RecordsSlice;
 import milena.kafka.server.wire.FileCountingEstimator;
 import milena.kafka.server.wire.FrameReader;
@@ -511,7 +511,7 @@ public class ClientConnectionTest extends JUnitSuite {
     Path path = Files.createTempFile("records", null);
     Files.write(path, new byte[ResponseEncoder.COPIED_BYTES_MAX]);
     try (FileChannel file = FileChannel.open(path, StandardOpenOption.DELETE_ON_CLOSE)) {
-      FetchAnswer answer = new FetchAnswer();
+      FetchResult answer = new FetchResult();
       List<Slice> slices = new ArrayList<>();
       for (int i = 1; i <= 800; i++) {
         slices.add(new Slice(file, 64 * i));
@@ -533,8 +533,8 @@ public class ClientConnectionTest extends JUnitSuite {
     }
   }
 
-  static FetchAnswer answerOf(LogSlice slice) {
-    FetchAnswer answer = new FetchAnswer();
+  static FetchResult answerOf(LogSlice slice) {
+    FetchResult answer = new FetchResult();
     answer
         .responses()
         .add(

@@ -51,7 +51,8 @@ public class SharePartitionTest extends JUnitSuite {
   private List<Acquired> fetch(String member, int records, boolean wholeBatches) {
     long from = partition.nextOffset();
     List<LogBatch> read = log.stream().filter(batch -> batch.last() >= from).toList();
-    return partition.acquire(new Demand(member, records, wholeBatches, 500), from, read, nowMs);
+    return partition.acquire(
+        new AcquireRequest(member, records, wholeBatches, 500), from, read, nowMs);
   }
 
   private Errors acknowledge(String member, long first, long last, int... types) {
@@ -87,7 +88,7 @@ public class SharePartitionTest extends JUnitSuite {
   @Test
   public void manyBatchesComeInPiecesOfThePreferredSize() {
     append(30, 30, 30, 30);
-    Demand demand = new Demand("a", 500, true, 50);
+    AcquireRequest demand = new AcquireRequest("a", 500, true, 50);
     assertEquals(
         List.of(acquired(0, 59, 1), acquired(60, 119, 1)), partition.acquire(demand, 0, log, 0));
   }

@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import milena.common.FirstOffset;
+import milena.share.deadletter.DeadLetterOutbox;
 import milena.share.deadletter.DeadLetterResult;
 import milena.share.deadletter.DeadLetterWrite;
-import milena.share.deadletter.Outbox;
 import milena.share.delivery.Acknowledgement.Type;
 import milena.share.state.DeliveryState;
 import milena.share.state.ShareStateRequest;
@@ -75,7 +75,7 @@ public class ShareSimulationTest extends JUnitSuite {
     private long nowMs;
 
     private final boolean hasDeadLetters;
-    private Outbox outbox;
+    private DeadLetterOutbox outbox;
     private DeadLetterWrite parcel;
 
     World(Random random, boolean hasDeadLetters) {
@@ -128,7 +128,8 @@ public class ShareSimulationTest extends JUnitSuite {
       long from = partition.nextOffset();
       List<LogBatch> read =
           log.stream().filter(batch -> batch.last() >= from).limit(1 + random.nextInt(5)).toList();
-      Demand demand = new Demand(member, wanted, random.nextBoolean(), 1 + random.nextInt(20));
+      AcquireRequest demand =
+          new AcquireRequest(member, wanted, random.nextBoolean(), 1 + random.nextInt(20));
       List<Acquired> acquired = partition.acquire(demand, from, read, nowMs);
       for (Acquired each : acquired) {
         assertTrue(each.deliveries() <= DELIVERIES_MAX);
@@ -284,7 +285,7 @@ public class ShareSimulationTest extends JUnitSuite {
                   true,
                   FirstOffset.Edge.EARLIEST,
                   hasDeadLetters));
-      outbox = new Outbox(partition);
+      outbox = new DeadLetterOutbox(partition);
       parcel = null;
       records.values().forEach(record -> record.owner = null);
       inWrite.clear();

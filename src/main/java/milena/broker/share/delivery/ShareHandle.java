@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import milena.share.delivery.Acknowledgement;
-import milena.share.delivery.Demand;
+import milena.share.delivery.AcquireRequest;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -61,7 +61,7 @@ public final class ShareHandle {
    *     its own thread, with their size, just before it decrypts them
    */
   public CompletableFuture<Delivery> fetch(
-      Demand demand, int maxBytes, IntUnaryOperator decryptedMax) {
+      AcquireRequest demand, int maxBytes, IntUnaryOperator decryptedMax) {
     return ask(reply -> new ShareLeader.Fetch(demand, maxBytes, decryptedMax, reply));
   }
 

@@ -21,11 +21,11 @@ import milena.broker.reading.FetchIsolation;
 import milena.broker.reading.PartitionReader;
 import milena.broker.reading.ReadAhead;
 import milena.common.ClientText;
+import milena.share.deadletter.DeadLetterOutbox;
 import milena.share.deadletter.DeadLetterResult;
 import milena.share.deadletter.DeadLetterWrite;
-import milena.share.deadletter.Outbox;
 import milena.share.delivery.Acknowledgement;
-import milena.share.delivery.Demand;
+import milena.share.delivery.AcquireRequest;
 import milena.share.delivery.SharePartition;
 import milena.share.delivery.ShareSettings;
 import milena.share.state.SharePartitionKey;
@@ -59,7 +59,10 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   sealed interface Command {}
 
   record Fetch(
-      Demand demand, int maxBytes, IntUnaryOperator decryptedMax, CompletableFuture<Delivery> reply)
+      AcquireRequest demand,
+      int maxBytes,
+      IntUnaryOperator decryptedMax,
+      CompletableFuture<Delivery> reply)
       implements Command {}
 
   record Acknowledge(String member, List<Acknowledgement> all, CompletableFuture<Errors> reply)
@@ -104,7 +107,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   private final int leaderEpoch;
 
   private SharePartition state; // null until it has been read
-  private Outbox outbox; // likewise
+  private DeadLetterOutbox outbox; // likewise
   private ReadAhead.Loaded prefetched = ReadAhead.Loaded.NOTHING;
   private boolean isPausing;
   private boolean wasNotFound;
@@ -218,7 +221,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   private Behavior<Command> onLoaded(Loaded loaded) {
     if (loaded.state() instanceof ShareStateResponse.State stored) {
       state = new SharePartition(stored, leaderEpoch, loaded.firstOffset(), settings());
-      outbox = new Outbox(state);
+      outbox = new DeadLetterOutbox(state);
       return next();
     }
     Errors error = error(loaded.state());
@@ -373,7 +376,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   }
 
   private Behavior<Command> onSent(Sent sent) {
-    Outbox.Outcome outcome = outbox.answered(sent.receipt(), setup.time().hiResClockMs());
+    DeadLetterOutbox.Outcome outcome = outbox.answered(sent.receipt(), setup.time().hiResClockMs());
     if (outcome.isLate()) {
       setup.letters().late(key.groupId(), log.partition(), sent.receipt().reason());
     }

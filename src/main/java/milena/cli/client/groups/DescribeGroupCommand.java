@@ -13,7 +13,7 @@ import milena.cli.client.Positions;
 import milena.cli.client.ResultTable;
 import milena.cli.client.Results;
 import milena.cli.client.Topics;
-import milena.kafka.api.data.ReaderQuestion;
+import milena.kafka.api.data.ConsumerStatsRequest;
 import milena.kafka.api.share.group.LostDeadLetters;
 import milena.lag.ClusterOffsets;
 import milena.lag.GroupDescription;
@@ -73,7 +73,7 @@ final class DescribeGroupCommand extends ClientCommand {
   private GroupLag measured(BrokerQuestions brokers, GroupDescription described)
       throws InterruptedException {
     GroupLag first = lag(brokers, described);
-    Map<TopicPartition, ReaderQuestion> questions = questions(first);
+    Map<TopicPartition, ConsumerStatsRequest> questions = questions(first);
     Map<TopicPartition, Node> leaders = Topics.leaders(admin(), topics(questions.keySet()));
     leaders.keySet().retainAll(questions.keySet());
     ClusterOffsets offsets = new ClusterOffsets(brokers.to(leaders.values()), leaders);
@@ -106,7 +106,7 @@ final class DescribeGroupCommand extends ClientCommand {
   }
 
   /** Only partitions with a reader are worth the wait. */
-  private static Map<TopicPartition, ReaderQuestion> questions(GroupLag lag) {
+  private static Map<TopicPartition, ConsumerStatsRequest> questions(GroupLag lag) {
     return lag.only(each -> lag.reader(each) != null).questions();
   }
 

@@ -20,7 +20,7 @@ import milena.broker.tier.cache.TierCache;
  *
  * <p>Runs on the connection's event loop; partitions and the disk only wake it.
  */
-final class FetchCall extends CompletableFuture<FetchAnswer> implements ReadAhead.Waiter {
+final class FetchCall extends CompletableFuture<FetchResult> implements ReadAhead.Waiter {
   /**
    * Maximum delay of a follower's fetch when no client needs the records replicated. With acks=1
    * the leader has a new batch as soon as the follower has taken the last one, and a request for
@@ -93,7 +93,7 @@ final class FetchCall extends CompletableFuture<FetchAnswer> implements ReadAhea
     }
     due |= now;
     FetchPass pass = new FetchPass(params, positions == null, !isHoldOver, this);
-    FetchAnswer answer;
+    FetchResult answer;
     try {
       answer =
           session == null
@@ -124,7 +124,7 @@ final class FetchCall extends CompletableFuture<FetchAnswer> implements ReadAhea
     return true;
   }
 
-  private void sendWithHistories(FetchAnswer answer) {
+  private void sendWithHistories(FetchResult answer) {
     params
         .readAhead()
         .onDisk(() -> answer.moved().addHistories(params))
@@ -137,7 +137,7 @@ final class FetchCall extends CompletableFuture<FetchAnswer> implements ReadAhea
             });
   }
 
-  private void send(FetchAnswer answer) {
+  private void send(FetchResult answer) {
     if (!complete(answer)) {
       answer.close();
     }

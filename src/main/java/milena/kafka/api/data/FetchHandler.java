@@ -103,7 +103,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
     boolean full =
         request.sessionEpoch() == FetchMetadata.INITIAL_EPOCH
             || request.sessionEpoch() == FetchMetadata.FINAL_EPOCH;
-    CompletionStage<FetchAnswer> answer =
+    CompletionStage<FetchResult> answer =
         full ? full(params, request) : incremental(params, request);
     if (replicaId >= 0) {
       // After the read: a follower that gets no error reports its position only once, and a replica
@@ -158,7 +158,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
     }
   }
 
-  private CompletionStage<FetchAnswer> full(FetchParams params, FetchRequestData request) {
+  private CompletionStage<FetchResult> full(FetchParams params, FetchRequestData request) {
     if (request.sessionId() != FetchMetadata.INVALID_SESSION_ID) {
       sessions.remove(request.sessionId());
     }
@@ -183,7 +183,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
     return call;
   }
 
-  private CompletionStage<FetchAnswer> incremental(FetchParams params, FetchRequestData request) {
+  private CompletionStage<FetchResult> incremental(FetchParams params, FetchRequestData request) {
     FetchSession session = sessions.find(request.sessionId());
     if (session == null) {
       return failed(Errors.FETCH_SESSION_ID_NOT_FOUND);
@@ -210,8 +210,8 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
     return params.context().apiVersion() >= TOPIC_IDS_SINCE_VERSION;
   }
 
-  private static CompletionStage<FetchAnswer> failed(Errors error) {
+  private static CompletionStage<FetchResult> failed(Errors error) {
     return CompletableFuture.completedFuture(
-        FetchAnswer.failed(error, FetchMetadata.INVALID_SESSION_ID));
+        FetchResult.failed(error, FetchMetadata.INVALID_SESSION_ID));
   }
 }

@@ -58,7 +58,7 @@ final class FetchPass {
   private final boolean changesOnly;
   private final boolean awaitsStore;
   private final List<Exhausted> exhausted = new ArrayList<>();
-  private final FetchAnswer answer = new FetchAnswer();
+  private final FetchResult answer = new FetchResult();
   private final List<Listed> served = new ArrayList<>();
   private final List<Listed> listed = new ArrayList<>();
   private PartitionReader reader; // of the current partition; null if it isn't here
@@ -87,7 +87,7 @@ final class FetchPass {
    * @param now whether to answer even with too little; records that are being loaded are waited for
    * @return null when the fetch has to wait
    */
-  FetchAnswer read(Iterable<FetchPosition> positions, boolean now) {
+  FetchResult read(Iterable<FetchPosition> positions, boolean now) {
     try {
       for (FetchPosition position : positions) {
         read(position);
@@ -149,16 +149,16 @@ final class FetchPass {
   }
 
   /** Returns an empty response, since the client has exceeded its quota. */
-  private FetchAnswer holdBack() {
+  private FetchResult holdBack() {
     served.forEach(each -> meter(each, 0, each.records.nextOffset()));
     discard();
     served.clear();
     exhausted.clear();
-    return new FetchAnswer();
+    return new FetchResult();
   }
 
   private void meter(Listed partition, int sentBytes, long nextOffset) {
-    ReaderMeters meters = params.partitions().readers();
+    ConsumerMeters meters = params.partitions().readers();
     if (!meters.isIdle()) {
       meters.answered(
           partition.reader.replica().id(), params.context(), sentBytes, nextOffset, nowMs());

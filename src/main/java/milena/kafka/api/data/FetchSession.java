@@ -122,22 +122,22 @@ final class FetchSession {
    *     whose response lists what is new
    * @return null when there is too little yet
    */
-  synchronized FetchAnswer read(
+  synchronized FetchResult read(
       FetchPass pass, List<FetchPosition> first, int requestEpoch, boolean now) {
     if (epoch != FetchMetadata.nextEpoch(requestEpoch)) {
-      return FetchAnswer.failed(Errors.INVALID_FETCH_SESSION_EPOCH, id);
+      return FetchResult.failed(Errors.INVALID_FETCH_SESSION_EPOCH, id);
     }
-    FetchAnswer answer = first == null ? readActive(pass, now) : pass.read(first, now);
+    FetchResult answer = first == null ? readActive(pass, now) : pass.read(first, now);
     if (answer != null) {
       answer.setSessionId(id);
     }
     return answer;
   }
 
-  private FetchAnswer readActive(FetchPass pass, boolean now) {
+  private FetchResult readActive(FetchPass pass, boolean now) {
     activateChanged();
     pass.skip(positions.size() - active.size());
-    FetchAnswer answer = pass.read(active, now);
+    FetchResult answer = pass.read(active, now);
     if (answer != null) {
       moveToEnd(pass.served());
       pass.exhausted().forEach(this::deactivate);

@@ -31,7 +31,7 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 /**
  * ListOffsets: finds the first and last offsets of partitions, and offsets by timestamp. Only a
  * timestamp needs the disk, which another thread reads; none waits for the store. Milena's own
- * tools also ask how a consumer does ({@link ReaderQuestion}).
+ * tools also ask how a consumer does ({@link ConsumerStatsRequest}).
  *
  * @param blocking runs blocking reads
  */
@@ -99,11 +99,12 @@ public record ListOffsetsHandler(LocalPartitions partitions, Executor blocking)
     if (!lookup.fromView()) {
       lookups.add(() -> lookup.run(request.timeoutMs(), blocking));
     }
-    ReaderQuestion.in(wanted).ifPresent(question -> lookups.add(() -> answer(question, lookup)));
+    ConsumerStatsRequest.in(wanted)
+        .ifPresent(question -> lookups.add(() -> answer(question, lookup)));
     return Errors.forCode(answer.errorCode());
   }
 
-  private CompletableFuture<Void> answer(ReaderQuestion question, OffsetLookup lookup) {
+  private CompletableFuture<Void> answer(ConsumerStatsRequest question, OffsetLookup lookup) {
     question.answer(lookup.reader(), partitions.readers()).addTo(lookup.answer());
     return CompletableFuture.completedFuture(null);
   }

@@ -18,10 +18,10 @@ import org.apache.kafka.common.protocol.Errors;
  * @param readers measures some of the consumers that read them
  */
 public record LocalPartitions(
-    ImageSource images, PartitionRegistry registry, ReaderMeters readers) {
+    ImageSource images, PartitionRegistry registry, ConsumerMeters readers) {
 
   public LocalPartitions(ImageSource images, PartitionRegistry registry) {
-    this(images, registry, new ReaderMeters());
+    this(images, registry, new ConsumerMeters());
   }
 
   public ClusterImage image() {

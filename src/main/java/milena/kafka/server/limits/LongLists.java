@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import milena.common.MessageLimits;
-import milena.kafka.api.data.RecordsAnswer;
+import milena.kafka.api.data.RecordsResponse;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Message;
@@ -29,7 +29,7 @@ public final class LongLists {
   /** Whether a list at any depth has more than {@link MessageLimits#LIST_ENTRIES_MAX} entries. */
   public static boolean areIn(ApiMessage answer) {
     // These are frequent, and their requests and their bytes bound their lists.
-    return !(answer instanceof ProduceResponseData || answer instanceof RecordsAnswer)
+    return !(answer instanceof ProduceResponseData || answer instanceof RecordsResponse)
         && isOrHasOne(answer);
   }
 

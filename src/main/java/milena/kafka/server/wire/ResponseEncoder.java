@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import milena.kafka.api.ConnectionClosing;
-import milena.kafka.api.data.RecordsAnswer;
+import milena.kafka.api.data.RecordsResponse;
 import milena.kafka.api.data.RecordsSlice;
 import milena.log.LogSlice;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -82,7 +82,7 @@ public final class ResponseEncoder {
 
   /** Releases the files of a response. */
   public static void close(ApiMessage response) {
-    if (response instanceof RecordsAnswer answer) {
+    if (response instanceof RecordsResponse answer) {
       answer.close();
     }
   }
@@ -90,7 +90,7 @@ public final class ResponseEncoder {
   /** The longest range that is copied into a response of this size. */
   private static int copiedBytesMax(int bytes, ApiMessage response) {
     int copied = COPIED_BYTES_MAX;
-    if (bytes > COPIES_BYTES_MAX && response instanceof RecordsAnswer) {
+    if (bytes > COPIES_BYTES_MAX && response instanceof RecordsResponse) {
       int withoutRecords = inBuffer(bytes, response, 0);
       while (inBuffer(bytes, response, copied) - withoutRecords > COPIES_BYTES_MAX) {
         copied /= 2;
@@ -100,7 +100,7 @@ public final class ResponseEncoder {
   }
 
   private static int inBuffer(int bytes, ApiMessage response, int copiedBytesMax) {
-    if (!(response instanceof RecordsAnswer answer)) {
+    if (!(response instanceof RecordsResponse answer)) {
       return bytes;
     }
     int[] left = {bytes};

@@ -43,7 +43,7 @@ public abstract class FetchFixture extends JUnitSuite {
           10 * ONE_BATCH,
           SESSIONS,
           Optional.empty());
-  final List<FetchAnswer> answers = new ArrayList<>();
+  final List<FetchResult> answers = new ArrayList<>();
   FilePartition first;
   FilePartition second;
 
@@ -57,8 +57,8 @@ public abstract class FetchFixture extends JUnitSuite {
 
   @After
   public void nothingStaysOpenOrWatched() {
-    answers.forEach(FetchAnswer::close);
-    for (FetchAnswer answer : List.copyOf(answers)) {
+    answers.forEach(FetchResult::close);
+    for (FetchResult answer : List.copyOf(answers)) {
       if (answer.sessionId() != 0) {
         now(fetch(12, inSession(answer.sessionId(), FetchMetadata.FINAL_EPOCH, 0)));
       }
@@ -118,7 +118,7 @@ public abstract class FetchFixture extends JUnitSuite {
     assertTrue("It still waits", stage.isDone());
     FetchResponseData answer = stage.join();
     if (!answers.contains(answer)) {
-      answers.add((FetchAnswer) answer);
+      answers.add((FetchResult) answer);
     }
     return answer;
   }

@@ -59,8 +59,8 @@ public class FetchQuotaTest extends JUnitSuite {
     FetchRequestData request =
         new FetchRequestData().setMinBytes(1).setSessionId(session).setSessionEpoch(epoch);
     request.topics().add(new FetchTopic().setTopic("t").setPartitions(List.of(position)));
-    try (FetchAnswer answer =
-        (FetchAnswer) handler.handle(context, request).toCompletableFuture().join()) {
+    try (FetchResult answer =
+        (FetchResult) handler.handle(context, request).toCompletableFuture().join()) {
       assertEquals(0, answer.errorCode());
       return new Fetched(
           answer.sessionId(),
@@ -104,7 +104,7 @@ public class FetchQuotaTest extends JUnitSuite {
     fetch(0, -1, 1);
     assertTrue(topics.pace(2).readPerSecond() > 0);
     assertEquals(0, fetch(0, -1, 2).bytes());
-    ReaderPace pace = topics.pace(2);
+    ConsumerStats pace = topics.pace(2);
     while (pace.pausedPercent() == 0) { // the pause has just begun
       pace = topics.pace(2);
     }

@@ -44,7 +44,7 @@ public final class LocalTopics implements AutoCloseable {
   private final PartitionRegistry registry = new PartitionRegistry();
   private final List<FilePartition> hosted = new ArrayList<>();
   private final Map<String, Uuid> ids = new HashMap<>();
-  private final ReaderMeters readers = new ReaderMeters();
+  private final ConsumerMeters readers = new ConsumerMeters();
   private ClusterImage image = ClusterImage.EMPTY;
 
   public LocalTopics() {
@@ -144,9 +144,9 @@ public final class LocalTopics implements AutoCloseable {
   }
 
   /** Asks partition 0 of the topic "t" how the client of these tests reads it. */
-  ReaderPace pace(long position) {
+  ConsumerStats pace(long position) {
     ListOffsetsPartition wanted = new ListOffsetsPartition().setTimestamp(-1);
-    new ReaderQuestion(position, "test-client", "/127.0.0.1").addTo(wanted);
+    new ConsumerStatsRequest(position, "test-client", "/127.0.0.1").addTo(wanted);
     ListOffsetsRequestData request = new ListOffsetsRequestData().setReplicaId(-1);
     request.topics().add(new ListOffsetsTopic().setName("t").setPartitions(List.of(wanted)));
     return new ListOffsetsHandler(partitions(), Runnable::run)
@@ -157,7 +157,7 @@ public final class LocalTopics implements AutoCloseable {
             .get(0)
             .partitions()
             .stream()
-            .flatMap(answer -> ReaderPace.in(answer).stream())
+            .flatMap(answer -> ConsumerStats.in(answer).stream())
             .findFirst()
             .orElseThrow();
   }

@@ -50,7 +50,7 @@ public class StoredRecordsTest extends JUnitSuite {
   private final EmbeddedChannel loop = new EmbeddedChannel();
   private final LocalTopics topics = new LocalTopics();
   private final FetchHandler handler = topics.fetchHandler(1);
-  private final List<FetchAnswer> answers = new ArrayList<>();
+  private final List<FetchResult> answers = new ArrayList<>();
   private TieredReplica tiered;
   private FilePartition local;
 
@@ -64,7 +64,7 @@ public class StoredRecordsTest extends JUnitSuite {
 
   @After
   public void close() {
-    answers.forEach(FetchAnswer::close);
+    answers.forEach(FetchResult::close);
     tiered.close();
     topics.close();
     loop.finish();
@@ -259,7 +259,7 @@ public class StoredRecordsTest extends JUnitSuite {
 
   private PartitionData part(CompletableFuture<? extends FetchResponseData> answer, int index) {
     assertTrue("It still waits", answer.isDone());
-    answers.add((FetchAnswer) answer.join());
+    answers.add((FetchResult) answer.join());
     return answer.join().responses().get(0).partitions().stream()
         .filter(part -> part.partitionIndex() == index)
         .findFirst()

@@ -14,7 +14,7 @@ import java.util.function.IntUnaryOperator;
 import milena.broker.share.delivery.Delivery;
 import milena.common.TopicIdPartition;
 import milena.kafka.api.data.DecryptedBytes;
-import milena.share.delivery.Demand;
+import milena.share.delivery.AcquireRequest;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -145,8 +145,8 @@ final class ShareFetchCall extends CompletableFuture<Map<TopicIdPartition, Share
       return;
     }
     ShareFetchSources.Source source = ready.get(next);
-    Demand demand =
-        new Demand(session.key.member(), wanted, params.wholeBatches(), params.batchSize());
+    AcquireRequest demand =
+        new AcquireRequest(session.key.member(), wanted, params.wholeBatches(), params.batchSize());
     int leadersLeft = ready.size() - next;
     CompletableFuture<Void> freed = new CompletableFuture<>();
     source

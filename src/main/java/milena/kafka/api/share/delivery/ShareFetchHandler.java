@@ -157,16 +157,16 @@ record ShareFetchHandler(
   /**
    * @param closing the session that ends with this answer; null for none
    */
-  private CompletionStage<ShareFetchAnswer> answer(
+  private CompletionStage<ShareFetchResult> answer(
       RequestContext context,
       ShareFetchCall call,
       CompletableFuture<Map<TopicIdPartition, Errors>> errors,
       ShareSession closing) {
-    CompletableFuture<ShareFetchAnswer> answer = new CompletableFuture<>();
+    CompletableFuture<ShareFetchResult> answer = new CompletableFuture<>();
     call.thenCombine(
             errors,
             (fetched, acknowledged) ->
-                new ShareFetchAnswer(partitions.image(), context.listenerName())
+                new ShareFetchResult(partitions.image(), context.listenerName())
                     .add(fetched, acknowledged))
         .whenComplete(
             (complete, failure) -> {

@@ -63,7 +63,7 @@ public class ShareApisTest extends ShareFixture {
   @Test
   public void aWaitingFetchGetsNewRecords() throws Exception {
     Consumer a = new Consumer("a");
-    CompletableFuture<ShareFetchAnswer> waiting = a.ask(WAIT_MS);
+    CompletableFuture<ShareFetchResult> waiting = a.ask(WAIT_MS);
     append(1);
     assertEquals(List.of("0-0 x 1"), acquired(waiting));
   }
@@ -75,7 +75,7 @@ public class ShareApisTest extends ShareFixture {
     append(10);
     Consumer a = new Consumer("a");
     assertEquals(List.of("0-9 x 1"), a.fetch());
-    CompletableFuture<ShareFetchAnswer> waiting = new Consumer("b").ask(WAIT_MS);
+    CompletableFuture<ShareFetchResult> waiting = new Consumer("b").ask(WAIT_MS);
     assertEquals(List.of(), acquired(new Consumer("c").ask(1)));
     assertFalse(waiting.isDone());
     assertEquals(Errors.NONE, a.acknowledge(0, 9, Type.ACCEPT));
@@ -94,7 +94,7 @@ public class ShareApisTest extends ShareFixture {
   public void aWaitingFetchWakesWhenTheStateHasBeenRead() throws Exception {
     states.open = new CompletableFuture<>();
     append(1);
-    CompletableFuture<ShareFetchAnswer> waiting = new Consumer("a").ask(WAIT_MS);
+    CompletableFuture<ShareFetchResult> waiting = new Consumer("a").ask(WAIT_MS);
     states.open.complete(null);
     assertEquals(List.of("0-0 x 1"), acquired(waiting));
   }
@@ -105,7 +105,7 @@ public class ShareApisTest extends ShareFixture {
     Consumer a = new Consumer("a");
     a.fetch();
     assertEquals(Errors.NONE, a.acknowledge(0, 4, Type.ACCEPT));
-    CompletableFuture<ShareFetchAnswer> waiting = new Consumer("b").ask(WAIT_MS);
+    CompletableFuture<ShareFetchResult> waiting = new Consumer("b").ask(WAIT_MS);
     RequestContexts.disconnect(a.context);
     assertEquals(List.of("5-9 x 2"), acquired(waiting));
   }
@@ -130,7 +130,7 @@ public class ShareApisTest extends ShareFixture {
   @Test
   public void nothingIsKeptOfAGroupWhoseLastConsumerHasDied() throws Exception {
     Consumer a = new Consumer("a");
-    CompletableFuture<ShareFetchAnswer> waiting = a.ask(WAIT_MS);
+    CompletableFuture<ShareFetchResult> waiting = a.ask(WAIT_MS);
     SharePartitionKey key = new SharePartitionKey("g", partition.id());
     ShareHandle leader = leaders.find(key);
     await(() -> assertEquals("It has begun", 0, leader.view().nextOffset()));
@@ -150,7 +150,7 @@ public class ShareApisTest extends ShareFixture {
     Consumer a = new Consumer("a");
     a.fetch();
     assertEquals(Errors.NONE, a.acknowledge(5, 9, Type.ACCEPT));
-    CompletableFuture<ShareFetchAnswer> waiting = a.ask(WAIT_MS);
+    CompletableFuture<ShareFetchResult> waiting = a.ask(WAIT_MS);
     partition.leads(false, 1);
     assertEquals(Errors.NOT_LEADER_OR_FOLLOWER.code(), data(waiting).errorCode());
     partition.leads(true, 2);
@@ -278,7 +278,7 @@ public class ShareApisTest extends ShareFixture {
     FetchTopic deleted = new FetchTopic().setTopicId(Uuid.randomUuid());
     deleted.partitions().add(new FetchPartition());
     request.topics().add(deleted);
-    ShareFetchAnswer answer = a.send(request, any -> true).get(WAIT_MS, TimeUnit.MILLISECONDS);
+    ShareFetchResult answer = a.send(request, any -> true).get(WAIT_MS, TimeUnit.MILLISECONDS);
     answers.add(answer);
     assertEquals(Errors.NONE.code(), answer.errorCode());
     assertEquals(

@@ -62,7 +62,7 @@ public abstract class ShareFixture extends JUnitSuite {
   final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
   final LocalTopics topics = new LocalTopics();
   final StoredStates states = new StoredStates();
-  final List<ShareFetchAnswer> answers = new ArrayList<>();
+  final List<ShareFetchResult> answers = new ArrayList<>();
   volatile ShareSettings settings = settings(30_000, 2000);
   ShareFetchHandler fetches;
   ShareAcknowledgeHandler acknowledgements;
@@ -110,7 +110,7 @@ public abstract class ShareFixture extends JUnitSuite {
 
   @After
   public void nothingStaysOpen() {
-    answers.forEach(ShareFetchAnswer::close);
+    answers.forEach(ShareFetchResult::close);
     assertEquals(0, partition.openSlices.get());
     topics.close();
     loop.shutdownNow();
@@ -148,7 +148,7 @@ public abstract class ShareFixture extends JUnitSuite {
       this.member = member;
     }
 
-    CompletableFuture<ShareFetchAnswer> ask(int waitMs, AcknowledgementBatch... batches) {
+    CompletableFuture<ShareFetchResult> ask(int waitMs, AcknowledgementBatch... batches) {
       return send(request(waitMs, batches), topic -> true);
     }
 
@@ -170,13 +170,13 @@ public abstract class ShareFixture extends JUnitSuite {
       return request;
     }
 
-    CompletableFuture<ShareFetchAnswer> send(
+    CompletableFuture<ShareFetchResult> send(
         ShareFetchRequestData request, Predicate<String> mayRead) {
       context = RequestContexts.next(context);
-      CompletableFuture<ShareFetchAnswer> answer =
+      CompletableFuture<ShareFetchResult> answer =
           fetches
               .handle(RequestContexts.withQuota(context, quota), request, mayRead)
-              .thenApply(response -> (ShareFetchAnswer) response)
+              .thenApply(response -> (ShareFetchResult) response)
               .toCompletableFuture();
       epoch++;
       return answer;
@@ -232,8 +232,8 @@ public abstract class ShareFixture extends JUnitSuite {
         .setAcknowledgeTypes(bytes(Type.ACCEPT));
   }
 
-  PartitionData data(CompletableFuture<ShareFetchAnswer> answer) throws Exception {
-    ShareFetchAnswer got = answer.get(WAIT_MS, TimeUnit.MILLISECONDS);
+  PartitionData data(CompletableFuture<ShareFetchResult> answer) throws Exception {
+    ShareFetchResult got = answer.get(WAIT_MS, TimeUnit.MILLISECONDS);
     answers.add(got);
     assertEquals(Errors.NONE.code(), got.errorCode());
     return got.responses().isEmpty()
@@ -241,7 +241,7 @@ public abstract class ShareFixture extends JUnitSuite {
         : got.responses().iterator().next().partitions().get(0);
   }
 
-  List<String> acquired(CompletableFuture<ShareFetchAnswer> answer) throws Exception {
+  List<String> acquired(CompletableFuture<ShareFetchResult> answer) throws Exception {
     PartitionData data = data(answer);
     assertEquals(Errors.NONE, Errors.forCode(data.errorCode()));
     List<String> all = new ArrayList<>();

@@ -44,7 +44,7 @@ public class ShareReadsTest extends ShareFixture {
       log.keys = new Keys(Map.of(), Map.of("shop-1", KeyedLog.SHOP_1.id()));
       host(log);
       Consumer a = new Consumer("a");
-      CompletableFuture<ShareFetchAnswer> waiting = a.ask(Integer.MAX_VALUE);
+      CompletableFuture<ShareFetchResult> waiting = a.ask(Integer.MAX_VALUE);
       Await.until("bytes were counted", () -> a.context.connection().unsentBytesOfNode() > 0);
       Await.until("the bytes are released", () -> RequestContexts.heldBytes(a.context) == 0);
       assertFalse(waiting.isDone());
@@ -108,7 +108,7 @@ public class ShareReadsTest extends ShareFixture {
   public void aNewGroupBeginsWhereItsSettingsSay() throws Exception {
     append(5);
     settings = begin(FirstOffset.Edge.LATEST, false);
-    CompletableFuture<ShareFetchAnswer> waiting = new Consumer("a").ask(WAIT_MS);
+    CompletableFuture<ShareFetchResult> waiting = new Consumer("a").ask(WAIT_MS);
     SharePartitionKey key = new SharePartitionKey("g", partition.id());
     await(() -> assertEquals("It has begun", 5, leaders.find(key).view().nextOffset()));
     append(1);
@@ -122,7 +122,7 @@ public class ShareReadsTest extends ShareFixture {
     append(3, ofTransaction(8));
     partition.write(new ControlRecord(false, 0).toBatch(7, (short) 0, 1)).abort(7, 0, 5);
     partition.publish(6, 2); // the other transaction is open
-    CompletableFuture<ShareFetchAnswer> waiting = new Consumer("a").ask(WAIT_MS);
+    CompletableFuture<ShareFetchResult> waiting = new Consumer("a").ask(WAIT_MS);
     assertEquals(List.of(), acquired(new Consumer("b").ask(100)));
     partition.write(new ControlRecord(true, 0).toBatch(8, (short) 0, 1)).publish(7, 7);
     assertEquals(List.of("2-4 x 1"), acquired(waiting));

@@ -8,7 +8,7 @@ import milena.quota.RequestQuota;
  * Measures how one consumer reads a partition. Times are milliseconds of a monotonic clock.
  * Thread-safe.
  */
-final class ReaderMeter {
+final class ConsumerMeter {
   private static final long NEVER = -1;
 
   private final long sinceMs;
@@ -35,7 +35,7 @@ final class ReaderMeter {
 
   private long answeredMs;
 
-  ReaderMeter(long nowMs) {
+  ConsumerMeter(long nowMs) {
     this.sinceMs = nowMs;
     this.reads = new RecentRate(0, nowMs);
     this.writes = new RecentRate(0, nowMs);
@@ -91,13 +91,13 @@ final class ReaderMeter {
    * What was measured in the last half minute or so.
    *
    * @param size of the log. What is deleted between two calls hides what is written
-   * @param recordMs see {@link ReaderPace}, as for the leader and what is in hand
+   * @param recordMs see {@link ConsumerStats}, as for the leader and what is in hand
    */
-  synchronized ReaderPace pace(
+  synchronized ConsumerStats pace(
       int leader, long size, long recordMs, long inHandPercent, long nowMs) {
     bytesWritten += logBytes == NEVER ? 0 : Math.max(0, size - logBytes);
     logBytes = size;
-    return new ReaderPace(
+    return new ConsumerStats(
         leader,
         recordMs,
         nowMs - sinceMs,

@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.Errors;
  * then waiting as their {@code acks} ask. Appends with the same {@code acks} are answered in offset
  * order. Owned by the replica's actor.
  */
-final class UnansweredAppends {
+final class PendingAppends {
   private record Unanswered(Append append, long baseOffset, long endOffset, long appendTimeMs) {}
 
   private final LongSupplier logStart;
@@ -28,7 +28,7 @@ final class UnansweredAppends {
    * @param logStart the log start offset for the answers
    * @param hasEnoughInSync whether the ISR has {@code min.insync.replicas} members
    */
-  UnansweredAppends(LongSupplier logStart, BooleanSupplier hasEnoughInSync) {
+  PendingAppends(LongSupplier logStart, BooleanSupplier hasEnoughInSync) {
     this.logStart = logStart;
     this.hasEnoughInSync = hasEnoughInSync;
   }

@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** All offsets from a start to an end, as runs without gaps between them. */
-final class Runs {
-  private final TreeMap<Long, Run> runs = new TreeMap<>();
+final class InFlightBatches {
+  private final TreeMap<Long, InFlightBatch> runs = new TreeMap<>();
   private long start;
   private long end;
 
-  Runs(long start) {
+  InFlightBatches(long start) {
     this.start = start;
     this.end = start;
   }
@@ -31,26 +31,26 @@ final class Runs {
     return end - start;
   }
 
-  Collection<Run> all() {
+  Collection<InFlightBatch> all() {
     return runs.values();
   }
 
   /** Adds available offsets up to and with this one. */
-  Run add(long last) {
-    Run run = new Run(end, last);
+  InFlightBatch add(long last) {
+    InFlightBatch run = new InFlightBatch(end, last);
     runs.put(end, run);
     end = last + 1;
     return run;
   }
 
   /** The runs that have an offset of this range; they may be larger than it. */
-  Collection<Run> touching(long first, long last) {
+  Collection<InFlightBatch> touching(long first, long last) {
     Long from = runs.floorKey(first);
     return runs.subMap(from == null ? first : from, true, Math.max(first, last), true).values();
   }
 
   /** The runs of exactly this range; cuts those that are larger. */
-  List<Run> exactly(long first, long last) {
+  List<InFlightBatch> exactly(long first, long last) {
     if (first > last) {
       return List.of();
     }
@@ -60,7 +60,7 @@ final class Runs {
   }
 
   private void cut(long offset) {
-    Map.Entry<Long, Run> before = runs.lowerEntry(offset);
+    Map.Entry<Long, InFlightBatch> before = runs.lowerEntry(offset);
     if (before != null && before.getValue().last >= offset) {
       runs.put(offset, before.getValue().cut(offset));
     }
@@ -84,9 +84,9 @@ final class Runs {
     while (!runs.isEmpty() && isNew(runs.lastEntry().getValue())) {
       end = runs.pollLastEntry().getKey();
     }
-    Run before = null;
-    for (Iterator<Run> all = runs.values().iterator(); all.hasNext(); ) {
-      Run run = all.next();
+    InFlightBatch before = null;
+    for (Iterator<InFlightBatch> all = runs.values().iterator(); all.hasNext(); ) {
+      InFlightBatch run = all.next();
       if (before != null && before.continuesIn(run)) {
         before.last = run.last;
         all.remove();
@@ -96,7 +96,7 @@ final class Runs {
     }
   }
 
-  private static boolean isNew(Run run) {
+  private static boolean isNew(InFlightBatch run) {
     return run.isAvailable() && run.deliveries == 0;
   }
 }

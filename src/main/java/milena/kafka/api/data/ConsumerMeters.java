@@ -10,7 +10,7 @@ import milena.kafka.api.RequestContext;
  * Measures the consumers about whom somebody asks: how fast each reads a partition, and what it
  * waits for. The fetches of others cost one look at an empty map. Thread-safe.
  */
-public final class ReaderMeters {
+public final class ConsumerMeters {
   /** Nobody asks about more at a time; further consumers aren't measured. */
   static final int MAX = 1_000;
 
@@ -25,22 +25,22 @@ public final class ReaderMeters {
    */
   record Reader(TopicIdPartition partition, String clientId, String host) {}
 
-  private final Map<Reader, ReaderMeter> meters = new ConcurrentHashMap<>();
+  private final Map<Reader, ConsumerMeter> meters = new ConcurrentHashMap<>();
   private volatile long lastAskedMs;
 
   /** Begins to measure a consumer, or goes on; null at a bound. */
-  ReaderMeter ask(Reader reader, long nowMs) {
+  ConsumerMeter ask(Reader reader, long nowMs) {
     if (reader.clientId().length() + reader.host().length() > NAMES_MAX) {
       return null;
     }
     lastAskedMs = nowMs;
-    ReaderMeter meter = meters.get(reader);
+    ConsumerMeter meter = meters.get(reader);
     if (meter == null) {
       meters.values().removeIf(each -> nowMs - each.askedMs() > UNASKED_MS);
       if (meters.size() >= MAX) {
         return null;
       }
-      meter = meters.computeIfAbsent(reader, any -> new ReaderMeter(nowMs));
+      meter = meters.computeIfAbsent(reader, any -> new ConsumerMeter(nowMs));
     }
     meter.asked(nowMs);
     return meter;
@@ -48,7 +48,7 @@ public final class ReaderMeters {
 
   /** Notes that the client's fetch waits for a partition's records to be loaded. */
   void waits(Loading cause, TopicIdPartition partition, RequestContext client, long nowMs) {
-    ReaderMeter meter = find(partition, client, nowMs);
+    ConsumerMeter meter = find(partition, client, nowMs);
     if (meter != null) {
       meter.waits(cause, nowMs);
     }
@@ -62,7 +62,7 @@ public final class ReaderMeters {
    */
   void answered(
       TopicIdPartition partition, RequestContext client, long bytes, long next, long nowMs) {
-    ReaderMeter meter = find(partition, client, nowMs);
+    ConsumerMeter meter = find(partition, client, nowMs);
     if (meter != null) {
       meter.answered(bytes, next, client.quota(), nowMs);
     }
@@ -72,7 +72,7 @@ public final class ReaderMeters {
     return meters.isEmpty();
   }
 
-  private ReaderMeter find(TopicIdPartition partition, RequestContext client, long nowMs) {
+  private ConsumerMeter find(TopicIdPartition partition, RequestContext client, long nowMs) {
     if (isIdle()) {
       return null;
     }

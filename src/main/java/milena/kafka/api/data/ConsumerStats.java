@@ -20,7 +20,7 @@ import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartit
  * @param inHandPercent the share of the records after its position that it has got already
  * @param storePercent the share of time for which it waits for the tiered store
  */
-public record ReaderPace(
+public record ConsumerStats(
     long leader,
     long recordMs,
     long measuredMs,
@@ -38,19 +38,19 @@ public record ReaderPace(
   private static final int FIELDS_MIN = 9;
 
   /** The answer if no consumer is measured. */
-  public static ReaderPace unmeasured(int leader, long recordMs) {
-    return new ReaderPace(leader, recordMs, 0, 0, 0, 0, 0, 0, 0, 0);
+  public static ConsumerStats unmeasured(int leader, long recordMs) {
+    return new ConsumerStats(leader, recordMs, 0, 0, 0, 0, 0, 0, 0, 0);
   }
 
   /** The answer to a question; empty if the leader doesn't know questions of this kind. */
-  public static Optional<ReaderPace> in(ListOffsetsPartitionResponse answer) {
+  public static Optional<ConsumerStats> in(ListOffsetsPartitionResponse answer) {
     long[] sent = TaggedField.CONSUMER_STATS.getLongs(answer);
     if (sent.length < FIELDS_MIN) {
       return Optional.empty();
     }
     long[] each = Arrays.copyOf(sent, FIELDS);
     return Optional.of(
-        new ReaderPace(
+        new ConsumerStats(
             each[0], each[1], each[2], each[3], each[4], each[5], each[6], each[7], each[8],
             each[9]));
   }

@@ -15,13 +15,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-public class UnansweredAppendsTest extends JUnitSuite {
+public class PendingAppendsTest extends JUnitSuite {
   private static final int ALL = -1;
   private static final long LOG_START = 3;
 
   private boolean enoughInSync = true;
-  private final UnansweredAppends appends =
-      new UnansweredAppends(() -> LOG_START, () -> enoughInSync);
+  private final PendingAppends appends = new PendingAppends(() -> LOG_START, () -> enoughInSync);
   private final List<String> happened = new ArrayList<>();
 
   /** Stages a record, identified by its offset. */

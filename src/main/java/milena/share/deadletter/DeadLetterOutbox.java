@@ -19,7 +19,7 @@ import org.apache.kafka.common.protocol.Errors;
  * so that the topic drops a batch that it already has. Those numbers never stand for other letters:
  * when a batch is abandoned, the producer's epoch rises.
  */
-public final class Outbox {
+public final class DeadLetterOutbox {
   /** Letters are given up after this time of errors, and only if they crowd the partition. */
   static final long PATIENCE_MS = 5 * 60_000;
 
@@ -68,7 +68,7 @@ public final class Outbox {
   private long failingSinceMs;
   private boolean wasLate;
 
-  public Outbox(SharePartition partition) {
+  public DeadLetterOutbox(SharePartition partition) {
     this.partition = partition;
   }
 

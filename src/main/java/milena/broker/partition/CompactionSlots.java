@@ -15,14 +15,14 @@ import milena.broker.partition.PartitionReplica.Tick;
  * <p>A replica asks for a turn, receives {@link Tick#COMPACT}, and calls {@link #done} when it has
  * finished or has nothing to compact. A replica that stops withdraws.
  */
-final class CompactionTurns {
+final class CompactionSlots {
   private final IntSupplier maxTurns;
   private final Set<ActorRef<Command>> waiting = new LinkedHashSet<>();
   private final Set<ActorRef<Command>> turns = new HashSet<>();
   private volatile long lastMs;
   private volatile long lastTookNanos;
 
-  CompactionTurns(IntSupplier maxTurns) {
+  CompactionSlots(IntSupplier maxTurns) {
     this.maxTurns = maxTurns;
   }
 

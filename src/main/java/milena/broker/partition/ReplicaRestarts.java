@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * Counts and logs a replica's unexpected errors. A restart fixes most of them within milliseconds.
  * After several in a row the replica counts as offline, and tries again only after a pause.
  */
-final class UnexpectedErrors {
+final class ReplicaRestarts {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionReplica.class);
   private static final Duration PAUSE = Duration.ofMinutes(1);
   private static final int FILE_PAUSE_MAX_SECONDS = 10;

@@ -8,4 +8,4 @@ package milena.share.delivery;
  * @param wholeBatches whether record batches are only divided after failed deliveries
  * @param batchSize the preferred size of each {@link Acquired}
  */
-public record Demand(String member, int recordsMax, boolean wholeBatches, int batchSize) {}
+public record AcquireRequest(String member, int recordsMax, boolean wholeBatches, int batchSize) {}

@@ -3,7 +3,7 @@ package milena.share.delivery;
 import milena.share.state.DeliveryState;
 
 /** Neighbouring offsets with the same state. */
-final class Run {
+final class InFlightBatch {
   final long first;
   long last;
   DeliveryState state = DeliveryState.AVAILABLE;
@@ -35,14 +35,14 @@ final class Run {
   /** Whether archiving records have had their write, so that their dead letters may be sent. */
   boolean isLetterDue;
 
-  Run(long first, long last) {
+  InFlightBatch(long first, long last) {
     this.first = first;
     this.last = last;
   }
 
   /** Cuts the run before this offset, which is within it, and returns the second part. */
-  Run cut(long offset) {
-    Run rest = new Run(offset, last);
+  InFlightBatch cut(long offset) {
+    InFlightBatch rest = new InFlightBatch(offset, last);
     rest.state = state;
     rest.deliveries = deliveries;
     rest.batchSize = batchSize;
@@ -59,7 +59,7 @@ final class Run {
   }
 
   /** Whether this run and the following one can be one. */
-  boolean continuesIn(Run following) {
+  boolean continuesIn(InFlightBatch following) {
     boolean alike = deliveries == following.deliveries && batchSize == following.batchSize;
     return (alike || isDone())
         && state != DeliveryState.ACQUIRED

@@ -18,7 +18,7 @@ import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartiti
  * @param clientId as a group's description has it; null to ask only for the record's time
  * @param host the consumer's address, which may begin with a slash
  */
-public record ReaderQuestion(long position, String clientId, String host) {
+public record ConsumerStatsRequest(long position, String clientId, String host) {
   private static final String SEPARATOR = "\n";
 
   /** Asks this together with an offset of the partition. */
@@ -33,7 +33,7 @@ public record ReaderQuestion(long position, String clientId, String host) {
   }
 
   /** The question in a request; empty if there is none. */
-  public static Optional<ReaderQuestion> in(ListOffsetsPartition wanted) {
+  public static Optional<ConsumerStatsRequest> in(ListOffsetsPartition wanted) {
     return Optional.ofNullable(TaggedField.CONSUMER_STATS.get(wanted))
         .map(ByteBuffer::wrap)
         .filter(bytes -> bytes.remaining() >= Long.BYTES)
@@ -41,21 +41,22 @@ public record ReaderQuestion(long position, String clientId, String host) {
             bytes -> {
               long position = bytes.getLong();
               String[] names = StandardCharsets.UTF_8.decode(bytes).toString().split(SEPARATOR, 2);
-              return new ReaderQuestion(position, names.length < 2 ? null : names[1], names[0]);
+              return new ConsumerStatsRequest(
+                  position, names.length < 2 ? null : names[1], names[0]);
             });
   }
 
   /** Finds the record, which may read the disk, and begins to measure the consumer. */
-  ReaderPace answer(PartitionReader reader, ReaderMeters readers) {
+  ConsumerStats answer(PartitionReader reader, ConsumerMeters readers) {
     PartitionView view = reader.view();
     long nowMs = FetchPass.nowMs();
-    ReaderMeter meter =
+    ConsumerMeter meter =
         clientId == null
             ? null
-            : readers.ask(new ReaderMeters.Reader(view.id(), clientId, host), nowMs);
+            : readers.ask(new ConsumerMeters.Reader(view.id(), clientId, host), nowMs);
     long recordMs = recordMs(reader);
     return meter == null
-        ? ReaderPace.unmeasured(view.leaderId(), recordMs)
+        ? ConsumerStats.unmeasured(view.leaderId(), recordMs)
         : meter.pace(
             view.leaderId(),
             view.log().sizeInBytes(),
@@ -69,9 +70,9 @@ public record ReaderQuestion(long position, String clientId, String host) {
       return reader
           .estimateFirstFrom(position)
           .map(TimestampAndOffset::timestampMs)
-          .orElse(ReaderPace.NO_RECORD);
+          .orElse(ConsumerStats.NO_RECORD);
     } catch (IOException e) {
-      return ReaderPace.NO_RECORD; // the consumer's fetches meet the same failure and report it
+      return ConsumerStats.NO_RECORD; // the consumer's fetches meet the same failure and report it
     }
   }
 }

@@ -11,19 +11,19 @@ import milena.metadata.LogReport;
 import org.apache.kafka.common.protocol.Errors;
 
 /** A {@link LogReport} on its way. It is sent once; the replica repeats it while it is due. */
-public record LogReporting(LogReport report) implements PartitionReports.Report {
+public record PendingLogReport(LogReport report) implements PartitionReports.Report {
 
   /** The actor that sends them; one per node. */
-  public static Behavior<LogReporting> sender(
+  public static Behavior<PendingLogReport> sender(
       int brokerId, LongSupplier brokerEpoch, ActorRef<Controller.Command> controller) {
     return PartitionReports.create(
-        LogReporting.class,
+        PendingLogReport.class,
         controller,
         (all, replyTo) ->
             new ReportLogs(
                 brokerId,
                 brokerEpoch.getAsLong(),
-                all.stream().map(LogReporting::report).toList(),
+                all.stream().map(PendingLogReport::report).toList(),
                 replyTo.narrow()));
   }
 

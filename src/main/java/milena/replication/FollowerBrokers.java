@@ -1,7 +1,7 @@
 package milena.replication;
 
 /** The controller's view of the brokers that host a leader's followers. */
-public interface Brokers {
+public interface FollowerBrokers {
   /** Whether the broker is registered and not fenced. */
   boolean isAlive(int broker);
 

@@ -7,8 +7,8 @@ import java.util.List;
  *
  * @param partitionEpoch grows with each such decision
  */
-public record Members(int partitionEpoch, List<Integer> replicas, List<Integer> inSync) {
-  public Members {
+public record ReplicaMembership(int partitionEpoch, List<Integer> replicas, List<Integer> inSync) {
+  public ReplicaMembership {
     replicas = List.copyOf(replicas);
     inSync = List.copyOf(inSync);
   }

@@ -7,7 +7,7 @@ import java.util.stream.LongStream;
 import milena.broker.reading.ReadResult.Loading;
 import milena.common.TopicIdPartition;
 import milena.common.config.ThrottleConfig.Windows;
-import milena.kafka.api.data.ReaderMeters.Reader;
+import milena.kafka.api.data.ConsumerMeters.Reader;
 import milena.quota.ClientQuotas;
 import milena.quota.Quotas;
 import milena.quota.RequestQuota;
@@ -19,12 +19,12 @@ import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** What the leader knows of a consumer about whom somebody asks. */
-public class ReaderMetersTest extends JUnitSuite {
+public class ConsumerMetersTest extends JUnitSuite {
   private static final long NOW = 1_000_000;
 
-  private final ReaderMeter meter = new ReaderMeter(NOW);
+  private final ConsumerMeter meter = new ConsumerMeter(NOW);
 
-  private ReaderPace after(long ms, long logBytes) {
+  private ConsumerStats after(long ms, long logBytes) {
     return meter.pace(1, logBytes, 5, meter.inHandPercent(100, 200), NOW + ms);
   }
 
@@ -35,7 +35,8 @@ public class ReaderMetersTest extends JUnitSuite {
       meter.answered(2_000, 110 + second, RequestQuota.NONE, NOW + second * 1000L);
     }
     assertEquals(
-        new ReaderPace(1, 5, 10_000, 2_000, 5_000, 1_000, 0, 0, 20, 0), after(10_000, 1_050_000));
+        new ConsumerStats(1, 5, 10_000, 2_000, 5_000, 1_000, 0, 0, 20, 0),
+        after(10_000, 1_050_000));
   }
 
   @Test
@@ -44,10 +45,10 @@ public class ReaderMetersTest extends JUnitSuite {
     LongStream.rangeClosed(1, 9).forEach(nine::putLong);
     ListOffsetsPartitionResponse earlier = new ListOffsetsPartitionResponse();
     earlier.unknownTaggedFields().add(new RawTaggedField(10_000, nine.array()));
-    assertEquals(new ReaderPace(1, 2, 3, 4, 5, 6, 7, 8, 9, 0), ReaderPace.in(earlier).get());
+    assertEquals(new ConsumerStats(1, 2, 3, 4, 5, 6, 7, 8, 9, 0), ConsumerStats.in(earlier).get());
 
     ListOffsetsPartitionResponse now = new ListOffsetsPartitionResponse();
-    new ReaderPace(1, 2, 3, 4, 5, 6, 7, 8, 9, 10).addTo(now);
+    new ConsumerStats(1, 2, 3, 4, 5, 6, 7, 8, 9, 10).addTo(now);
     byte[] sent = now.unknownTaggedFields().get(0).data();
     assertEquals(nine.flip(), ByteBuffer.wrap(sent, 0, nine.limit()));
   }
@@ -63,7 +64,7 @@ public class ReaderMetersTest extends JUnitSuite {
       meter.waits(Loading.FROM_DISK, NOW + second * 1000L + 700);
       meter.waits(Loading.FROM_DISK, NOW + second * 1000L + 800);
     }
-    ReaderPace pace = after(10_000, 0);
+    ConsumerStats pace = after(10_000, 0);
     assertEquals(60, pace.pausedPercent());
     assertEquals(30, pace.diskPercent());
   }
@@ -76,14 +77,14 @@ public class ReaderMetersTest extends JUnitSuite {
 
   @Test
   public void measuresABoundedNumberAndForgetsThemWhenNobodyAsks() {
-    ReaderMeters meters = new ReaderMeters();
+    ConsumerMeters meters = new ConsumerMeters();
     TopicIdPartition partition = new TopicIdPartition(Uuid.randomUuid(), 0);
-    for (int i = 0; i <= ReaderMeters.MAX; i++) {
+    for (int i = 0; i <= ConsumerMeters.MAX; i++) {
       boolean isMeasured = meters.ask(new Reader(partition, "c" + i, "host"), NOW) != null;
-      assertEquals(i < ReaderMeters.MAX, isMeasured);
+      assertEquals(i < ConsumerMeters.MAX, isMeasured);
     }
-    long later = NOW + ReaderMeters.UNASKED_MS + 1;
-    Reader endless = new Reader(partition, "x".repeat(ReaderMeters.NAMES_MAX), "host");
+    long later = NOW + ConsumerMeters.UNASKED_MS + 1;
+    Reader endless = new Reader(partition, "x".repeat(ConsumerMeters.NAMES_MAX), "host");
     assertEquals(null, meters.ask(endless, later));
     assertEquals(true, meters.ask(new Reader(partition, "new", "host"), later) != null);
   }

@@ -14,9 +14,9 @@ import milena.common.FirstOffset;
 import milena.share.deadletter.DeadLetterWrite.Form;
 import milena.share.delivery.Acknowledgement;
 import milena.share.delivery.Acknowledgement.Type;
+import milena.share.delivery.AcquireRequest;
 import milena.share.delivery.Acquired;
 import milena.share.delivery.DeadRecords;
-import milena.share.delivery.Demand;
 import milena.share.delivery.LogBatch;
 import milena.share.delivery.SharePartition;
 import milena.share.delivery.ShareSettings;
@@ -29,17 +29,17 @@ import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Which records get dead letters, and what follows from each answer of their topic. */
-public class OutboxTest extends JUnitSuite {
+public class DeadLetterOutboxTest extends JUnitSuite {
   private static final int LOCK_MS = 1_000;
   private static final int DELIVERIES_MAX = 2;
   private static final int LOCKS_MAX = 100;
   private static final long PRODUCER = 7;
 
   private SharePartition partition;
-  private Outbox outbox;
+  private DeadLetterOutbox outbox;
   private long nowMs;
 
-  public OutboxTest() {
+  public DeadLetterOutboxTest() {
     lead();
   }
 
@@ -51,7 +51,7 @@ public class OutboxTest extends JUnitSuite {
   private void lead(StateBatch... stored) {
     var state = new ShareStateResponse.State(1, 0, List.of(stored));
     partition = new SharePartition(state, 1, -1, settings(true));
-    outbox = new Outbox(partition);
+    outbox = new DeadLetterOutbox(partition);
   }
 
   private static StateBatch batch(long first, long last, DeliveryState state, int deliveries) {
@@ -61,7 +61,7 @@ public class OutboxTest extends JUnitSuite {
   private List<Acquired> fetch(int records) {
     List<LogBatch> log = List.of(new LogBatch(0, 999, false));
     return partition.acquire(
-        new Demand("a", records, false, 500), partition.nextOffset(), log, nowMs);
+        new AcquireRequest("a", records, false, 500), partition.nextOffset(), log, nowMs);
   }
 
   private void answer(long first, long last, byte type) {
@@ -82,12 +82,12 @@ public class OutboxTest extends JUnitSuite {
   }
 
   /** The topic's answer to a batch with the next parcel's letters up to an offset. */
-  private Outbox.Outcome send(DeadLetterWrite parcel, long last, Errors error) {
+  private DeadLetterOutbox.Outcome send(DeadLetterWrite parcel, long last, Errors error) {
     int letters = (int) (last - parcel.records().get(0).first() + 1);
     return outbox.answered(new DeadLetterResult(error, "", last, letters, PRODUCER), nowMs);
   }
 
-  private Outbox.Outcome send(Errors error) {
+  private DeadLetterOutbox.Outcome send(Errors error) {
     DeadLetterWrite parcel = outbox.next();
     return send(parcel, parcel.lastOffset(), error);
   }
@@ -214,10 +214,10 @@ public class OutboxTest extends JUnitSuite {
             Errors.NETWORK_EXCEPTION,
             Errors.THROTTLING_QUOTA_EXCEEDED,
             Errors.UNKNOWN_SERVER_ERROR)) {
-      nowMs += Outbox.PATIENCE_MS;
+      nowMs += DeadLetterOutbox.PATIENCE_MS;
       DeadLetterWrite again = outbox.next();
       assertEquals(new DeadLetterWrite(rejected(0, 3), Form.MANY, PRODUCER, (short) 0, 0), again);
-      Outbox.Outcome outcome = send(again, 3, error);
+      DeadLetterOutbox.Outcome outcome = send(again, 3, error);
       assertEquals(List.of(), outcome.lost());
       assertTrue(outcome.pauseMs() > 0);
       assertEquals("It is said once", error == Errors.NOT_ENOUGH_REPLICAS, outcome.isLate());
@@ -233,7 +233,7 @@ public class OutboxTest extends JUnitSuite {
   public void lettersAreGivenUpWhenTheyCrowdThePartitionAfterALongFault() {
     reject(LOCKS_MAX / 2);
     assertEquals(List.of(), send(Errors.NOT_ENOUGH_REPLICAS).lost());
-    nowMs += Outbox.PATIENCE_MS - 1;
+    nowMs += DeadLetterOutbox.PATIENCE_MS - 1;
     assertEquals(List.of(), send(Errors.NOT_ENOUGH_REPLICAS).lost());
     nowMs++;
     assertEquals(rejected(0, 49), send(Errors.NOT_ENOUGH_REPLICAS).lost());

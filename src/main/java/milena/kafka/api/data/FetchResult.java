@@ -6,12 +6,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.BaseRecords;
 
 /** A Fetch response. */
-public final class FetchAnswer extends FetchResponseData implements RecordsAnswer {
+public final class FetchResult extends FetchResponseData implements RecordsResponse {
   /** Null unless a follower needs histories. */
   private MovedPartitions moved;
 
-  static FetchAnswer failed(Errors error, int sessionId) {
-    FetchAnswer answer = new FetchAnswer();
+  static FetchResult failed(Errors error, int sessionId) {
+    FetchResult answer = new FetchResult();
     answer.setErrorCode(error.code()).setSessionId(sessionId);
     return answer;
   }

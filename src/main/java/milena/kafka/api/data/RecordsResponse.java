@@ -4,7 +4,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.record.internal.BaseRecords;
 
 /** A response that holds the segment files of its records open until it is closed. */
-public interface RecordsAnswer extends AutoCloseable {
+public interface RecordsResponse extends AutoCloseable {
   /** Calls the consumer with the records of each partition. */
   void forEachRecords(Consumer<BaseRecords> consumer);
 

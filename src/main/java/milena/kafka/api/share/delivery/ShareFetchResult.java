@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import milena.common.Keyed;
 import milena.common.TopicIdPartition;
 import milena.kafka.api.data.LeaderHint;
-import milena.kafka.api.data.RecordsAnswer;
+import milena.kafka.api.data.RecordsResponse;
 import milena.kafka.api.data.RecordsSlice;
 import milena.metadata.ClusterImage;
 import milena.share.delivery.Acquired;
@@ -16,7 +16,7 @@ import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /** A ShareFetch response. */
-final class ShareFetchAnswer extends ShareFetchResponseData implements RecordsAnswer {
+final class ShareFetchResult extends ShareFetchResponseData implements RecordsResponse {
   private final ClusterImage image;
   private final String listenerName;
   private final Map<TopicIdPartition, PartitionData> partitions = new HashMap<>();
@@ -24,12 +24,12 @@ final class ShareFetchAnswer extends ShareFetchResponseData implements RecordsAn
   /**
    * @param listenerName decides the addresses of leaders
    */
-  ShareFetchAnswer(ClusterImage image, String listenerName) {
+  ShareFetchResult(ClusterImage image, String listenerName) {
     this.image = image;
     this.listenerName = listenerName;
   }
 
-  ShareFetchAnswer add(
+  ShareFetchResult add(
       Map<TopicIdPartition, ShareFetchCall.Result> fetched,
       Map<TopicIdPartition, Errors> acknowledged) {
     fetched.forEach(this::add);
