@@ -3,16 +3,24 @@ package milena.keys;
 import com.typesafe.config.Config;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import milena.common.StartFailure;
 import milena.common.config.ConfigProviders;
 import milena.common.config.SettingsException;
 import milena.record.EncryptionKey;
+import milena.threads.GuardedCalls;
+import milena.threads.GuardedCalls.Option;
+import milena.threads.Threads;
 import org.apache.kafka.common.config.provider.EnvVarConfigProvider;
 
 /**
@@ -28,10 +36,13 @@ public final class KeySettings {
 
   private static final String PROVIDERS = "config.providers";
 
+  /** Limits the concurrent calls to config providers and the KMS. Further calls queue. */
+  private static final int THREADS = 8;
+
   private final Optional<Path> file;
   private final Optional<Kms> kms;
   private final ConfigProviders providers;
-  private final SecretCalls calls = new SecretCalls(Kms.TIMEOUT_MS);
+  private final GuardedCalls calls = guard(Kms.TIMEOUT_MS);
 
   /**
    * @param own the settings under {@code milena}
@@ -87,7 +98,8 @@ public final class KeySettings {
    * @param sample shows whether a token works that lacks Vault's default policy
    */
   CompletableFuture<VaultToken> renewToken(Optional<KeyLine> sample) {
-    return calls.run(
+    return redacted(
+        calls,
         () -> {
           try {
             return ((VaultKms) kms.orElseThrow()).renewToken();
@@ -100,7 +112,7 @@ public final class KeySettings {
 
   /** The key of a line that is not erased. */
   public CompletableFuture<EncryptionKey> open(KeyLine line) {
-    return calls.run(() -> new EncryptionKey(secret(line)));
+    return redacted(calls, () -> new EncryptionKey(secret(line)));
   }
 
   private byte[] secret(KeyLine line) throws Exception {
@@ -142,7 +154,7 @@ public final class KeySettings {
   /** The same with a wrapping key in Vault other than that of {@link #UNWRAP}. */
   public CompletableFuture<KeyLine> wrap(
       String name, byte[] secret, Optional<String> command, Optional<String> wrappingKey) {
-    return calls.run(() -> wrapped(name, secret, command, wrappingKey));
+    return redacted(calls, () -> wrapped(name, secret, command, wrappingKey));
   }
 
   /** A plain or wrapped line, wrapped by the command or else by Vault. */
@@ -153,7 +165,8 @@ public final class KeySettings {
   /** The same with another wrapping key in Vault. */
   public CompletableFuture<KeyLine> rewrap(
       KeyLine line, Optional<String> command, Optional<String> wrappingKey) {
-    return calls.run(
+    return redacted(
+        calls,
         () -> {
           if (command.isEmpty() && !hasVault()) {
             throw new KeyFailure(UNWRAP + " names no Vault, and there is no command that wraps");
@@ -192,5 +205,29 @@ public final class KeySettings {
       throw new KeyFailure("the wrapped key is not one line of text");
     }
     return new KeyLine(name, KeyLine.Kind.WRAPPED, text);
+  }
+
+  static GuardedCalls guard(int timeoutMs) {
+    ThreadPoolExecutor threads =
+        Threads.pool(THREADS, Integer.MAX_VALUE, task -> Threads.daemon("milena-keys", task));
+    threads.setKeepAliveTime(1, TimeUnit.SECONDS); // nothing shuts this pool down
+    return new GuardedCalls(
+        threads, Duration.ofMillis(timeoutMs), Set.of(Option.INTERRUPT, Option.EXCLUDE_QUEUE_TIME));
+  }
+
+  /** Turns each failure into a {@link KeyFailure}, since other exceptions may contain secrets. */
+  static <T> CompletableFuture<T> redacted(GuardedCalls calls, Callable<T> call) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    calls
+        .call(call)
+        .whenComplete(
+            (value, failure) -> {
+              if (failure == null) {
+                result.complete(value);
+              } else {
+                result.completeExceptionally(KeyFailure.of(failure, calls.timeout()));
+              }
+            });
+    return result;
   }
 }

@@ -6,11 +6,12 @@ import javax.management.InstanceAlreadyExistsException;
 import javax.management.JMException;
 import milena.metrics.jmx.MetricBeans;
 import milena.node.actors.NodeCore;
+import milena.node.actors.NodeFeature;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Shows a node's metrics by JMX until its actor system ends. */
-final class JmxMetrics {
+final class JmxMetrics implements NodeFeature {
   private static final Duration REFRESH_EVERY = Duration.ofSeconds(2);
 
   /** An MBean takes 1.5 KB with an exporter's notes on it, so all take a fifth of the heap. */
@@ -18,9 +19,8 @@ final class JmxMetrics {
 
   private static final Logger LOG = LoggerFactory.getLogger("milena.node");
 
-  private JmxMetrics() {}
-
-  static void show(NodeCore core) {
+  @Override
+  public void start(NodeCore core) {
     try {
       MetricBeans beans =
           MetricBeans.register(

@@ -129,7 +129,7 @@ final class NodeRuns implements NodeHandle {
   private RunningNode startNext() {
     try {
       while (true) {
-        RunningNode next = RunningNode.of(settings, filter, this::ended, this::restart);
+        RunningNode next = new RunningNode(settings, filter, this::ended, this::restart);
         starting = next;
         http.ifPresent(port -> port.starting(next));
         if (ended) {

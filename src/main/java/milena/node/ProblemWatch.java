@@ -22,6 +22,7 @@ import milena.metadata.MemberNode;
 import milena.metadata.TieredTopics;
 import milena.node.actors.BrokerParts;
 import milena.node.actors.NodeCore;
+import milena.node.actors.NodeFeature;
 import milena.node.network.NodePort;
 import milena.node.serving.BrokerNetwork;
 import milena.node.storage.ClockWatch;
@@ -37,6 +38,7 @@ final class ProblemWatch {
 
   private final NodeCore core;
   private final RunState state;
+  private final List<NodeFeature> features;
   private final NodeOutages absences;
   private final Optional<LinkCheck> links;
   private final List<FailingClients> clients = new ArrayList<>();
@@ -50,9 +52,14 @@ final class ProblemWatch {
   private boolean hasFailed;
 
   private ProblemWatch(
-      NodeCore core, RunState state, Optional<BrokerNetwork> network, Optional<NodePort> port) {
+      NodeCore core,
+      RunState state,
+      List<NodeFeature> features,
+      Optional<BrokerNetwork> network,
+      Optional<NodePort> port) {
     this.core = core;
     this.state = state;
+    this.features = features;
     this.absences = new NodeOutages(core.problems(), () -> core.log().voters().keySet());
     this.links = network.map(each -> each.linkCheck(core.problems()));
     network.ifPresent(each -> clients.add(each.server().failingClients()));
@@ -78,8 +85,12 @@ final class ProblemWatch {
    * @param port for other nodes, if it is not Akka's own
    */
   static void start(
-      NodeCore core, RunState state, Optional<BrokerNetwork> network, Optional<NodePort> port) {
-    ProblemWatch watch = new ProblemWatch(core, state, network, port);
+      NodeCore core,
+      RunState state,
+      List<NodeFeature> features,
+      Optional<BrokerNetwork> network,
+      Optional<NodePort> port) {
+    ProblemWatch watch = new ProblemWatch(core, state, features, network, port);
     core.system()
         .scheduler()
         .scheduleWithFixedDelay(INTERVAL, INTERVAL, watch::look, core.system().executionContext());
@@ -110,7 +121,7 @@ final class ProblemWatch {
     absences.look(image, core.log().quorum().leader(), silent(image), Set.copyOf(core.refusing()));
     links.ifPresent(each -> each.look(image));
     clients.forEach(each -> each.report(core.problems()));
-    core.store().ifPresent(store -> store.look(image));
+    features.forEach(feature -> feature.check(image));
     if (!core.config().tier().isEnabled() && image.configs() != checkedSettings) {
       checkedSettings = image.configs();
       lookForTieredTopics(image);

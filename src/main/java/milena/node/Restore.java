@@ -32,7 +32,6 @@ import milena.node.settings.NodeConfig;
 import milena.node.settings.Settings;
 import milena.node.storage.Directories;
 import milena.node.storage.EncryptedDisks;
-import milena.node.tier.NodeStore;
 import milena.restore.BackupDirectory;
 import milena.restore.OwnersObjects;
 import milena.restore.Placement;
@@ -41,6 +40,7 @@ import milena.restore.RestoredBackup;
 import milena.restore.SignsOfLife;
 import milena.restore.StoredCluster;
 import milena.store.ObjectStore;
+import milena.store.ObjectStores;
 import milena.store.StoreException;
 import milena.tier.upkeep.Owner;
 import org.apache.kafka.common.utils.Utils;
@@ -83,18 +83,7 @@ public final class Restore {
    * @param report gets the lines that say what came back and what is lost
    */
   public record Operator(
-      boolean keepsExpired, Consumer<String> confirmation, Consumer<String> report) {
-
-    /** Confirms nothing. */
-    private static Operator absent(Consumer<String> report) {
-      return new Operator(
-          false,
-          effect -> {
-            throw new CannotStart(effect + " Nothing was changed.");
-          },
-          report);
-    }
-  }
+      boolean keepsExpired, Consumer<String> confirmation, Consumer<String> report) {}
 
   /**
    * Restores a backup. If the node has no store, no topic is tiered any more.
@@ -103,12 +92,6 @@ public final class Restore {
    * @return the cluster's metadata
    * @throws CannotStart when that is impossible
    */
-  public static ClusterImage run(
-      Path backup, Path configFile, Map<String, String> overrides, List<Integer> brokers) {
-    return run(backup, configFile, overrides, brokers, Operator.absent(line -> {}));
-  }
-
-  /** The same with an operator. */
   public static ClusterImage run(
       Path backup,
       Path configFile,
@@ -120,24 +103,12 @@ public final class Restore {
 
   /**
    * Restores a cluster from its tiered store, which belongs to the new cluster from then on. It
-   * fails if the old cluster seems to be running. The other arguments and the result are those of
-   * {@link #run}.
+   * needs confirmation if the old cluster seems to be running. The other arguments and the result
+   * are those of {@link #run}.
    *
    * @param store a folder, or s3://BUCKET/PREFIX. The node's settings must name it, too
    * @param clusterId needed if the store has several clusters
-   * @param report gets the lines that say what came back and what is lost
    */
-  public static ClusterImage fromStore(
-      String store,
-      Optional<String> clusterId,
-      Path configFile,
-      Map<String, String> overrides,
-      List<Integer> brokers,
-      Consumer<String> report) {
-    return fromStore(store, clusterId, configFile, overrides, brokers, Operator.absent(report));
-  }
-
-  /** The same with an operator, who may confirm the takeover from a running cluster. */
   public static ClusterImage fromStore(
       String store,
       Optional<String> clusterId,
@@ -196,7 +167,7 @@ public final class Restore {
 
   private <R> R inStore(String name, Optional<String> clusterId, StoreWork<R> work) {
     TierStore store = ownStore(name);
-    try (ObjectStore objects = NodeStore.objectsOf(store)) {
+    try (ObjectStore objects = ObjectStores.open(store)) {
       return work.on(StoredCluster.find(objects, clusterId, System.currentTimeMillis()));
     } catch (StartFailure e) {
       throw new CannotStart(settings.withoutSecrets(e.getMessage()), e);

@@ -1,12 +1,20 @@
 package milena.node;
 
 import java.util.concurrent.CompletableFuture;
+import milena.metrics.Family;
 
 /**
  * The state of a run of a node, and whether the cluster has removed it. The first caller to end the
  * run does so; others wait. Thread-safe.
  */
 final class RunState {
+  static final Family BROKER_STATE =
+      Family.gauge(
+          "kafka.server",
+          "KafkaServer",
+          "BrokerState",
+          "0 not running, 1 starting, 3 running, 6 handing over its partitions.");
+
   private enum Phase {
     STARTING,
     RUNNING,

@@ -3,10 +3,7 @@ package milena.node;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
-import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -18,6 +15,7 @@ import java.util.concurrent.TimeoutException;
 import milena.broker.membership.ActorAddresses;
 import milena.broker.raft.MetadataLog;
 import milena.broker.raft.RaftSettings;
+import milena.broker.tier.work.TierWork;
 import milena.common.Problem;
 import milena.common.config.BrokerConfig;
 import milena.http.HttpHandler;
@@ -26,19 +24,15 @@ import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterImage;
 import milena.metadata.LaterReleaseException;
 import milena.metadata.MetadataEvent;
-import milena.metadata.decision.Policies;
-import milena.metrics.Family;
 import milena.metrics.ProblemGauges;
 import milena.node.actors.BrokerActors;
 import milena.node.actors.BrokerParts;
 import milena.node.actors.MetadataLogFactory;
 import milena.node.actors.NodeCore;
+import milena.node.actors.NodeFeature;
 import milena.node.actors.NodeGuardian;
 import milena.node.network.QuorumPeers;
 import milena.node.network.StartupThread;
-import milena.node.plugins.NodeGroupPlugins;
-import milena.node.plugins.PolicyPlugins;
-import milena.node.plugins.TierPlugins;
 import milena.node.serving.BrokerNetwork;
 import milena.node.serving.NodeConsole;
 import milena.node.serving.NodeNetwork;
@@ -50,7 +44,6 @@ import milena.node.settings.SharedSettings;
 import milena.node.storage.Directories;
 import milena.node.storage.DiskWatch;
 import milena.node.storage.EncryptedDisks;
-import milena.node.tier.NodeStore;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.LocalBroker;
 import org.slf4j.Logger;
@@ -64,43 +57,24 @@ import org.slf4j.LoggerFactory;
 final class RunningNode implements NodeGuardian.EndListener {
   private static final Logger LOG = LoggerFactory.getLogger("milena.node");
 
-  private static final Family BROKER_STATE =
-      Family.gauge(
-          "kafka.server",
-          "KafkaServer",
-          "BrokerState",
-          "0 not running, 1 starting, 3 running, 6 handing over its partitions.");
-
   private final NodeConfig config;
   private final ClientFilter filter;
   private final Runnable onEnd;
   private final Runnable onRemoved;
   private final NodeShutdown shutdown;
   private final RunState state = new RunState();
+  private final NodeFeatures features = new NodeFeatures();
   private final Readiness readiness;
   private final CompletableFuture<NodeGuardian.Up> up = new CompletableFuture<>();
   private final CompletableFuture<BrokerLink> streams = new CompletableFuture<>();
   private volatile boolean hasFailed;
   private Directories directories;
-  private Policies policies = Policies.NONE;
-  private NodeGroupPlugins groupPlugins;
   private Optional<BrokerNetwork> network = Optional.empty();
-  private Optional<NodeStore> store = Optional.empty();
   private NodeNetwork nodes;
   private CompletableFuture<MetadataLog> metadataLog;
   private volatile ActorSystem<NodeGuardian.Command> system;
   private NodeCore core;
   private Optional<BrokerParts> broker = Optional.empty();
-
-  private RunningNode(NodeConfig config, ClientFilter filter, Runnable onEnd, Runnable onRemoved) {
-    this.config = config;
-    this.readiness = new Readiness(config.broker().nodeId(), System.nanoTime());
-    this.shutdown = new NodeShutdown(config.stopTimeout());
-    this.filter = filter;
-    config.problems().logOutagesWith(filter.outages());
-    this.onEnd = onEnd;
-    this.onRemoved = onRemoved;
-  }
 
   /**
    * A run that is not yet started.
@@ -108,9 +82,14 @@ final class RunningNode implements NodeGuardian.EndListener {
    * @param onEnd called when the node has ended on its own
    * @param onRemoved called once when the cluster removes this run, which must then end
    */
-  static RunningNode of(
-      Settings settings, ClientFilter filter, Runnable onEnd, Runnable onRemoved) {
-    return new RunningNode(NodeConfig.of(settings), filter, onEnd, onRemoved);
+  RunningNode(Settings settings, ClientFilter filter, Runnable onEnd, Runnable onRemoved) {
+    this.config = NodeConfig.of(settings);
+    this.readiness = new Readiness(config.broker().nodeId(), System.nanoTime());
+    this.shutdown = new NodeShutdown(config.stopTimeout());
+    this.filter = filter;
+    config.problems().logOutagesWith(filter.outages());
+    this.onEnd = onEnd;
+    this.onRemoved = onRemoved;
   }
 
   /**
@@ -156,11 +135,7 @@ final class RunningNode implements NodeGuardian.EndListener {
     if (leader < 0) {
       return awaited().orElse("It was waiting for " + StartupWait.what(config.broker(), -1) + ".");
     }
-    return Cluster.get(system).selfMember().status() == MemberStatus.up()
-        ? "It was waiting for its logs to load, and for the controller, node %d, to unfence it."
-            .formatted(leader)
-        : "It was waiting for the controller, node %d, and the other nodes to let it join."
-            .formatted(leader);
+    return StartupWait.withController(leader, system);
   }
 
   /** Makes a waiting start fail; does nothing once the node is up. */
@@ -180,19 +155,38 @@ final class RunningNode implements NodeGuardian.EndListener {
       directories.requireMetadataLog(
           settings.directories().metadata().resolve(RaftSettings.DIRECTORY));
     }
-    policies = PolicyPlugins.load(settings);
-    groupPlugins = new NodeGroupPlugins(settings);
-    Optional<TierPlugins> tierPlugins = TierPlugins.find(settings);
-    if (tierPlugins.isPresent()) {
-      store = Optional.of(NodeStore.of(tierPlugins.get().open(), config.problems()));
-    } else if (settings.tier().hasOwnStore()) {
-      store =
-          Optional.of(
-              NodeStore.open(settings.tier(), this::image, this::controller, config.problems()));
-    }
+    NodeGuardian.Features opened = features.open(config, this::image, this::controller);
     CompletableFuture<MetadataLog> openLog = new CompletableFuture<>();
     nodes = new NodeNetwork(config, openLog);
     QuorumPeers peers = new QuorumPeers(config, nodes.port());
+    joinCluster(opened, peers, openLog);
+    if (network.isPresent()) {
+      serveClients(network.get(), opened);
+    }
+    nodes.serveTools(core, peers, network);
+    core.metrics().add(disks);
+    core.metrics().add(new ProblemGauges(core.problems()));
+    core.metrics().gauge(RunState.BROKER_STATE, state::number);
+    features.all().forEach(feature -> feature.start(core));
+    if (!state.started()) {
+      throw removedException(); // after it had joined
+    }
+    ProblemWatch.start(core, state, features.all(), network, nodes.port());
+    SharedSettings.compare(settings, core.controllerClient());
+    LOG.info(
+        "Node {} of cluster {} is up after {} ms: {}; data in {}.",
+        settings.nodeId(),
+        core.images().current().clusterId().orElse("?"),
+        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began),
+        network.map(BrokerNetwork::description).orElse("controller only"),
+        disks);
+  }
+
+  /** Starts the metadata log and the actors, and waits until the cluster accepts this node. */
+  private void joinCluster(
+      NodeGuardian.Features opened, QuorumPeers peers, CompletableFuture<MetadataLog> openLog)
+      throws Exception {
+    BrokerConfig settings = config.broker();
     MetadataLogFactory logFactory = new MetadataLogFactory(settings, peers, directories::clusterId);
     metadataLog = StartupThread.run("metadata-log", () -> logFactory.open(this::metadataFailed));
     metadataLog.thenAccept(openLog::complete);
@@ -201,9 +195,7 @@ final class RunningNode implements NodeGuardian.EndListener {
           logFactory.giveUp(failure);
           return null;
         });
-    NodeGuardian.Setup setup =
-        new NodeGuardian.Setup(
-            config, peers, directories, policies, groupPlugins.plugins(), store, this, up);
+    NodeGuardian.Setup setup = new NodeGuardian.Setup(config, peers, directories, opened, this, up);
     // On a thread of its own: if Akka is interrupted while it starts, it prints a stack trace.
     system = StartupThread.run("actors", () -> NodeGuardian.start(setup, nodes.port())).join();
     logFactory.connect(system);
@@ -217,34 +209,15 @@ final class RunningNode implements NodeGuardian.EndListener {
         new StartupWait(settings, this::controllerId, config.problems()).await(up);
     core = parts.core();
     broker = parts.broker();
-    if (network.isPresent()) {
-      broker.orElseThrow().startKeys();
-      LocalBroker own = network.get().open(broker.orElseThrow(), filter::around);
-      system.tell(new NodeGuardian.ServeStreams(own, streams));
-      streams.thenAccept(link -> network.get().showLag(broker.orElseThrow(), link));
-      tierPlugins.ifPresent(
-          each -> each.start(core.images()::current, parts().registry(), advertised()));
-    }
-    nodes.serveTools(core, peers, network);
-    core.metrics().add(disks);
-    core.metrics().add(new ProblemGauges(core.problems()));
-    store.ifPresent(each -> each.addTo(core.metrics()));
-    core.metrics().gauge(BROKER_STATE, state::number);
-    if (config.showsJmx()) {
-      JmxMetrics.show(core);
-    }
-    if (!state.started()) {
-      throw removedException(); // after it had joined
-    }
-    ProblemWatch.start(core, state, network, nodes.port());
-    SharedSettings.compare(settings, core.controllerClient());
-    LOG.info(
-        "Node {} of cluster {} is up after {} ms: {}; data in {}.",
-        settings.nodeId(),
-        core.images().current().clusterId().orElse("?"),
-        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began),
-        network.map(BrokerNetwork::description).orElse("controller only"),
-        disks);
+  }
+
+  private void serveClients(BrokerNetwork listeners, NodeGuardian.Features opened)
+      throws Exception {
+    parts().startKeys(opened.tierWork().map(TierWork::store));
+    LocalBroker own = listeners.open(parts(), filter::around);
+    system.tell(new NodeGuardian.ServeStreams(own, streams));
+    streams.thenAccept(link -> listeners.showLag(parts(), link));
+    features.all().forEach(feature -> feature.startBroker(parts(), advertised()));
   }
 
   private ControllerClient controller() {
@@ -376,33 +349,19 @@ final class RunningNode implements NodeGuardian.EndListener {
   /** What every end closes last. */
   private ShutdownSequence lastSteps() {
     ShutdownSequence sequence = new ShutdownSequence();
-    sequence.add("lock of the log directories", this::unlock);
-    store.ifPresent(each -> sequence.add("tiered store", each));
-    network.ifPresent(each -> sequence.add("connections to other brokers", each::closeLinks));
-    sequence.add("actor system", this::terminate);
-    return sequence;
-  }
-
-  private void terminate() throws Exception {
-    try {
-      if (system != null) {
-        shutdown.terminate(system);
-      }
-    } finally {
-      if (nodes != null) {
-        nodes.close();
-      }
-    }
-    PolicyPlugins.close(policies);
-    if (groupPlugins != null) {
-      groupPlugins.close();
-    }
-  }
-
-  private void unlock() {
     if (directories != null) {
-      directories.close();
+      sequence.add("lock of the log directories", directories);
     }
+    features.addSteps(sequence, NodeFeature::close);
+    network.ifPresent(each -> sequence.add("connections to other brokers", each::closeLinks));
+    features.addSteps(sequence, NodeFeature::stop);
+    if (nodes != null) {
+      sequence.add("controller listener", nodes);
+    }
+    if (system != null) {
+      sequence.add("actor system", () -> shutdown.terminate(system));
+    }
+    return sequence;
   }
 
   /** Closes the log, even if it is still being opened. */
@@ -465,20 +424,9 @@ final class RunningNode implements NodeGuardian.EndListener {
     if (cause instanceof LaterReleaseException) {
       fail(cause.getMessage(), null);
     } else {
-      reportDisk(cause);
-      fail("the metadata log has failed", cause);
-    }
-  }
-
-  private void reportDisk(Throwable failure) {
-    Throwable root = failure;
-    while (root != null && root.getCause() != null) {
-      root = root.getCause();
-    }
-    if (root instanceof IOException cause) {
-      Path directory = config.broker().directories().metadata();
       new DiskWatch(config.problems())
-          .failed(directory, "The metadata log in %s can't be written".formatted(directory), cause);
+          .metadataLogFailed(config.broker().directories().metadata(), cause);
+      fail("the metadata log has failed", cause);
     }
   }
 

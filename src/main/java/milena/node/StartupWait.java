@@ -1,5 +1,8 @@
 package milena.node;
 
+import akka.actor.typed.ActorSystem;
+import akka.cluster.MemberStatus;
+import akka.cluster.typed.Cluster;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -95,6 +98,15 @@ final class StartupWait {
         ? "a leader of the metadata log: a majority of the controllers %s must run and be reachable, and all of them for a new cluster. If they run, they may be slow"
             .formatted(controllers(config))
         : "the controller, node %d, to accept it".formatted(leader);
+  }
+
+  /** Describes the last steps of a start, after the metadata log has found its leader. */
+  static String withController(int leader, ActorSystem<?> system) {
+    return Cluster.get(system).selfMember().status() == MemberStatus.up()
+        ? "It was waiting for its logs to load, and for the controller, node %d, to unfence it."
+            .formatted(leader)
+        : "It was waiting for the controller, node %d, and the other nodes to let it join."
+            .formatted(leader);
   }
 
   private static String controllers(BrokerConfig config) {

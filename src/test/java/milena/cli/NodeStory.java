@@ -29,6 +29,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.Assert;
 
 /** What a whole node and the commands promise. What they have answered outlasts a loss of power. */
 public final class NodeStory {
@@ -82,7 +83,12 @@ public final class NodeStory {
               keys.toString()));
       disk.promise("the time after a backup", root -> requireBackup(root.resolve("backup")));
     }
-    Restore.run(backup, settings(disk.root(), "restored", "1@127.0.0.1:1"), Map.of(), List.of());
+    Restore.run(
+        backup,
+        settings(disk.root(), "restored", "1@127.0.0.1:1"),
+        Map.of(),
+        List.of(),
+        new Restore.Operator(false, Assert::fail, line -> {}));
     disk.promise(
         "the time after a restore", root -> requireNode(root.resolve("restored"), 1, RECORDS));
   }

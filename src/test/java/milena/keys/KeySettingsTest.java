@@ -119,7 +119,7 @@ public class KeySettingsTest extends JUnitSuite {
             ended.countDown();
           }
         };
-    assertFails("no answer within", new SecretCalls(100).run(silent));
+    assertFails("no answer within", KeySettings.redacted(KeySettings.guard(100), silent));
     assertTrue(ended.await(1, TimeUnit.MINUTES));
   }
 

@@ -102,7 +102,7 @@ public class BeginAnewIT extends JUnitSuite {
   public void whoIsStruckOffJustAsItIsUpDoesNotStay() throws Exception {
     AtomicBoolean restarted = new AtomicBoolean();
     RunningNode run =
-        RunningNode.of(
+        new RunningNode(
             Settings.of(alone()),
             ClientFilter.NONE,
             () -> ended.set(true),

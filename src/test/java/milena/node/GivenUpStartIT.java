@@ -85,7 +85,7 @@ public class GivenUpStartIT extends JUnitSuite {
   public void aNewClusterSaysInOneLineForWhomItWaits() {
     int port = FreePorts.withOffsets(0, 1, 2);
     RunningNode node =
-        RunningNode.of(
+        new RunningNode(
             Settings.of(
                 Map.of(
                     "process.roles",
@@ -117,7 +117,7 @@ public class GivenUpStartIT extends JUnitSuite {
 
   private RunningNode lonely() {
     int nobodyListens = FreePorts.withOffsets(0);
-    return RunningNode.of(
+    return new RunningNode(
         Settings.of(
             Map.of(
                 "process.roles", "broker",

@@ -63,7 +63,7 @@ public class ListenersIT extends JUnitSuite {
   public void aBrokerWithoutItsControllerRefusesClientsSoThatTheyAskAnother() throws Exception {
     List<Integer> ports = FreePorts.some(2);
     RunningNode node =
-        RunningNode.of(
+        new RunningNode(
             Settings.of(
                 Map.of(
                     "process.roles",

@@ -32,7 +32,7 @@ public class PartFailureIT extends JUnitSuite {
                 "controller.listener.names", "CONTROLLER",
                 "controller.quorum.voters", "1@127.0.0.1:1",
                 "log.dirs", folder.getRoot().toString()));
-    RunningNode node = RunningNode.of(settings, ClientFilter.NONE, ended::countDown, () -> {});
+    RunningNode node = new RunningNode(settings, ClientFilter.NONE, ended::countDown, () -> {});
     node.start();
     node.parts().lifecycle().tell(new BrokerLifecycle.Stop(node.core().system().deadLetters()));
     assertTrue(ended.await(180, TimeUnit.SECONDS));

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import milena.broker.tier.work.TierWork;
 import milena.common.config.BrokerConfig.Upkeep;
 import milena.log.TruncatedRecords;
 import milena.log.disk.LogDirectory.Checkpoint;
@@ -206,7 +205,6 @@ public final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command>
   }
 
   private Behavior<Command> onFinish(Finish finish) {
-    host.tier().ifPresent(TierWork::stop);
     for (ReplicaDirectory directory : directories) {
       onDisk(
           directory,

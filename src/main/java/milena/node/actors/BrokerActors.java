@@ -19,24 +19,18 @@ import milena.broker.fetcher.FetcherConnection;
 import milena.broker.fetcher.ReplicaFetchers;
 import milena.broker.partition.LateAppends;
 import milena.broker.partition.LeaderProposal;
-import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.PartitionReplica;
-import milena.broker.partition.PartitionView;
 import milena.broker.partition.PendingLogReport;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.partition.ReplicaGauges;
 import milena.broker.partition.ReplicaHost;
 import milena.broker.partition.ReplicationServices;
-import milena.broker.partition.TierGauges;
 import milena.broker.partition.UpkeepSettings;
 import milena.broker.reconciler.DirectoryAssignment;
 import milena.broker.reconciler.ReplicaReconciler;
 import milena.broker.throttle.ReplicationThrottles;
-import milena.broker.tier.upkeep.TierUpkeep;
-import milena.broker.tier.work.TierWork;
 import milena.common.Cordon;
-import milena.common.TopicIdPartition;
 import milena.common.config.BrokerConfig;
 import milena.common.config.ThrottleConfig;
 import milena.group.GroupPlugins;
@@ -49,8 +43,6 @@ import milena.node.settings.NodeConfig;
 import milena.node.storage.Directories;
 import milena.node.storage.DirectoryGauges;
 import milena.node.storage.DiskWatch;
-import milena.node.tier.NodeCache;
-import milena.node.tier.NodeStore;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -94,7 +86,7 @@ public final class BrokerActors {
     this.context = context;
     this.config = setup.config();
     this.directories = setup.directories();
-    this.groupPlugins = setup.groupPlugins();
+    this.groupPlugins = setup.features().groupPlugins();
     BrokerConfig broker = config.broker();
     this.replication = new ReplicationServices(broker.replication().maxLagMs());
     this.upkeep = new UpkeepSettings(broker.upkeep());
@@ -113,15 +105,7 @@ public final class BrokerActors {
             this::onDirectoryFailed,
             replication,
             keys,
-            setup
-                .store()
-                .map(
-                    store ->
-                        new TierWork(
-                            store.segments(),
-                            store::isConfirmed,
-                            broker.tier(),
-                            config.problems())));
+            setup.features().tierWork());
     this.replicas =
         PinnedShards.init(
             context.getSystem(),
@@ -143,10 +127,6 @@ public final class BrokerActors {
         .add(
             new ReplicaGauges(
                 host, core.images(), core.settings(), config.broker().transactions()));
-    if (host.tier().isPresent()) {
-      core.metrics().add(host.tier().get());
-      core.metrics().add(new TierGauges(registry));
-    }
     endpoints = shown;
     spawn(
         keys.watch(
@@ -165,8 +145,6 @@ public final class BrokerActors {
               if (old.configs() != now.configs()) {
                 upkeep.change(core.settings().broker(now).upkeep());
                 throttles.change(now, ThrottleConfig.of(core.settings().broker(now).layers()));
-                host.tier()
-                    .ifPresent(tier -> tier.change(core.settings().broker(now).tier().copying()));
               }
             });
   }
@@ -178,7 +156,6 @@ public final class BrokerActors {
     loaded = read;
     read.directories().forEach(new DiskWatch(config.problems())::failed);
     core.metrics().add(new DirectoryGauges(read.directories()));
-    core.store().ifPresent(this::readFrom);
     replication.connect(
         // Fetchers share the replicas' dispatcher, which saves thread switches.
         spawn(ReplicaFetchers.create(fetching()), "fetchers", PARTITIONS),
@@ -218,18 +195,6 @@ public final class BrokerActors {
             "replicas");
     coordinators.start(this::spawn);
     GroupShards.serveEarlierReleases(context.getSystem(), core.images(), core.blocking());
-  }
-
-  /** Lets the replicas' readers have the records that are only in the store. */
-  private void readFrom(NodeStore store) {
-    NodeCache reads =
-        new NodeCache(
-            store, config.broker().tier().reading(), loaded.directories(), core.problems());
-    core.images()
-        .subscribe((old, now) -> reads.change(core.settings().broker(now).tier().reading()));
-    context.getSystem().getWhenTerminated().thenRun(reads::stop);
-    registry.readThrough(reads.cache());
-    core.metrics().add(reads.cache());
   }
 
   private ReplicaFetchers.Setup fetching() {
@@ -304,13 +269,8 @@ public final class BrokerActors {
         reconciler);
   }
 
-  /** A partition's committed records; null unless this broker leads it. For any thread. */
-  TierUpkeep.Committed committed(TopicIdPartition id) {
-    PartitionHandle replica = registry.find(id);
-    PartitionView view = replica == null ? null : replica.view();
-    return view == null || !view.leading()
-        ? null
-        : new TierUpkeep.Committed(view.log(), view.highWatermark());
+  PartitionRegistry registry() {
+    return registry;
   }
 
   private void onDirectoryFailed(ReplicaDirectory directory) {

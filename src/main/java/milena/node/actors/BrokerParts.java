@@ -2,6 +2,7 @@ package milena.node.actors;
 
 import akka.actor.typed.ActorRef;
 import java.util.List;
+import java.util.Optional;
 import milena.broker.controller.BrokerLifecycle;
 import milena.broker.controller.RegistrationState;
 import milena.broker.partition.PartitionRegistry;
@@ -10,7 +11,7 @@ import milena.broker.reconciler.ReplicaReconciler;
 import milena.broker.throttle.ReplicationThrottle;
 import milena.keys.KeyScan;
 import milena.keys.NodeKeys;
-import milena.node.tier.NodeStore;
+import milena.store.SegmentStore;
 
 /**
  * The parts of a running broker.
@@ -29,13 +30,13 @@ public record BrokerParts(
     ActorRef<ReplicaReconciler.Command> reconciler) {
 
   /** Waits briefly until the controller knows the broker's keys, and starts to scan for key ids. */
-  public void startKeys() {
+  public void startKeys(Optional<SegmentStore> remoteStorage) {
     keys.awaitAnnouncement();
     keys.scanWith(
         new KeyScan(
             core.config().nodeId(),
             registry,
-            core.store().map(NodeStore::segments),
+            remoteStorage,
             core.settings(),
             directories.stream()
                 .filter(ReplicaDirectory::isOnline)

@@ -95,8 +95,7 @@ final class MetadataActors {
         ConcurrentHashMap.newKeySet(),
         metrics(log),
         setup.config().problems(),
-        setup.store(),
-        setup.groupPlugins().streams().nameOrDefault(null));
+        setup.features().groupPlugins().streams().nameOrDefault(null));
   }
 
   private Metrics metrics(MetadataLog log) {
@@ -150,7 +149,7 @@ final class MetadataActors {
             config,
             setup.directories().clusterId(),
             founding,
-            setup.policies(),
+            setup.features().policies(),
             SharedSettings.of(config),
             setup.config().problems().outages());
     PortProbe ports = new PortProbe(blocking);
@@ -163,7 +162,7 @@ final class MetadataActors {
         log,
         ControllerFactory.of(
             controllerSettings,
-            new SettingsRules(config, setup.groupPlugins().streams().names()),
+            new SettingsRules(config, setup.features().groupPlugins().streams().names()),
             () -> System.nanoTime() / 1_000_000,
             new SecureRandom(),
             probe,

@@ -21,7 +21,6 @@ import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
 import milena.metadata.MemberNode;
 import milena.metrics.Metrics;
-import milena.node.tier.NodeStore;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +31,6 @@ import org.slf4j.LoggerFactory;
  * @param blocking runs blocking tasks
  * @param refusing the ids of the brokers whose port refuses connections
  * @param metrics where each part adds what it knows
- * @param store empty without tiered storage
  * @param taskAssignor the name of the default assignor of streams groups
  */
 public record NodeCore(
@@ -46,7 +44,6 @@ public record NodeCore(
     Set<Integer> refusing,
     Metrics metrics,
     Problems problems,
-    Optional<NodeStore> store,
     String taskAssignor) {
   /** The dispatcher of slow work that clients cause. */
   public static final String REQUESTS = "milena.request-dispatcher";

@@ -23,7 +23,7 @@ import milena.broker.membership.ClusterMember;
 import milena.broker.membership.FastGossip;
 import milena.broker.membership.PeerWatch;
 import milena.broker.raft.MetadataLog;
-import milena.broker.tier.upkeep.TierUpkeep;
+import milena.broker.tier.work.TierWork;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.group.GroupPlugins;
@@ -36,8 +36,6 @@ import milena.node.network.NodeSystem;
 import milena.node.network.QuorumPeers;
 import milena.node.settings.NodeConfig;
 import milena.node.storage.Directories;
-import milena.node.tier.NodeStore;
-import milena.store.ObjectStore;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.LocalBroker;
 import milena.streams.link.MemberLink;
@@ -134,10 +132,19 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private boolean directoriesRead;
 
   /**
-   * What a run gives its actors.
+   * Lists a node's open features, and the services that they provide to its actors.
    *
-   * @param policies the controller's policies
-   * @param store empty without tiered storage
+   * @param tierWork empty without tiered storage
+   */
+  public record Features(
+      List<NodeFeature> all,
+      Policies policies,
+      GroupPlugins groupPlugins,
+      Optional<TierWork> tierWork) {}
+
+  /**
+   * Holds the dependencies of a run's actors.
+   *
    * @param endListener called when this run ends on its own
    * @param ready completed when the node is up or its start fails
    */
@@ -145,9 +152,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       NodeConfig config,
       QuorumPeers peers,
       Directories directories,
-      Policies policies,
-      GroupPlugins groupPlugins,
-      Optional<NodeStore> store,
+      Features features,
       EndListener endListener,
       CompletableFuture<Up> ready) {
 
@@ -281,24 +286,13 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   }
 
   private Behavior<Command> onDirectoriesRead(DirectoriesRead read) {
+    for (NodeFeature feature : setup.features().all()) {
+      feature.prepare(
+          core, broker.map(BrokerActors::registry), read.found().directories(), this::spawn);
+    }
     broker.ifPresent(side -> side.open(read.found()));
-    core.store().flatMap(NodeStore::objects).ifPresent(this::keepUp);
     directoriesRead = true;
     return registerWhenReady();
-  }
-
-  private void keepUp(ObjectStore objects) {
-    spawn(
-        TierUpkeep.create(
-            new TierUpkeep.Setup(
-                objects,
-                core.run(),
-                core.settings(),
-                core.log(),
-                core.controller(),
-                id -> broker.map(side -> side.committed(id)).orElse(null),
-                core.problems())),
-        "tier-upkeep");
   }
 
   private Behavior<Command> onJoined() {

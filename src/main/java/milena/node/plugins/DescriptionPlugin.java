@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import milena.common.SinceKafka;
 import milena.group.streams.DescriptionStore;
 import milena.kafka.api.streams.DescriptionFormat;
+import milena.threads.GuardedCalls;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopologyDescription;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopologyDescriptionGlobalStore;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopologyDescriptionNode;
@@ -30,18 +31,18 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsTopologyDescription
 
 /** Lets a plug-in with Kafka's interface store the descriptions of topologies. */
 @SinceKafka("4.4")
-record DescriptionPlugin(StreamsGroupTopologyDescriptionPlugin plugin, PluginThreads threads)
+record DescriptionPlugin(StreamsGroupTopologyDescriptionPlugin plugin, GuardedCalls calls)
     implements DescriptionStore {
 
   static DescriptionStore load(PluginLoader loader, String className) {
     var plugin = loader.load(className, StreamsGroupTopologyDescriptionPlugin.class);
-    return new DescriptionPlugin(plugin, loader.threadsFor(plugin));
+    return new DescriptionPlugin(plugin, loader.guard(plugin));
   }
 
   @Override
   public CompletionStage<Failure> set(String groupId, int topologyEpoch, byte[] description) {
-    return threads
-        .call(() -> beginSet(groupId, topologyEpoch, description))
+    return calls
+        .callAsync(() -> beginSet(groupId, topologyEpoch, description))
         .handle((done, failure) -> failure == null ? null : failure(failure));
   }
 
@@ -65,7 +66,7 @@ record DescriptionPlugin(StreamsGroupTopologyDescriptionPlugin plugin, PluginThr
 
   @Override
   public CompletionStage<byte[]> get(String groupId, int topologyEpoch) {
-    return threads.call(
+    return calls.callAsync(
         () ->
             plugin
                 .getTopology(groupId, topologyEpoch)
@@ -75,7 +76,7 @@ record DescriptionPlugin(StreamsGroupTopologyDescriptionPlugin plugin, PluginThr
 
   @Override
   public CompletionStage<Void> delete(String groupId) {
-    return threads.call(() -> plugin.deleteTopology(groupId));
+    return calls.callAsync(() -> plugin.deleteTopology(groupId));
   }
 
   private static StreamsGroupTopologyDescription forPlugin(TopologyDescription from) {

@@ -13,19 +13,20 @@ import milena.group.modern.Assignors;
 import milena.group.sharemembers.ShareAssignor;
 import milena.group.streams.DescriptionStore;
 import milena.group.streams.TaskAssignor;
+import milena.node.actors.NodeFeature;
 
 /**
  * The assignors and the store of topology descriptions that a node's settings name. Kafka's
  * interfaces for them are loaded only if there is a plug-in. A controller loads only the assignors
  * of streams groups, whose names it checks in groups' settings.
  */
-public final class NodeGroupPlugins implements AutoCloseable {
+public final class NodeGroupPlugins implements NodeFeature {
   /** Kafka's plug-in for tests. A node does the same without it. */
   private static final String IN_MEMORY =
       "org.apache.kafka.server.streams.InMemoryTopologyDescriptionPlugin";
 
   private final BrokerConfig config;
-  private final List<PluginThreads> opened = new ArrayList<>();
+  private final List<Runnable> closers = new ArrayList<>();
   private final GroupPlugins plugins;
 
   /**
@@ -37,10 +38,10 @@ public final class NodeGroupPlugins implements AutoCloseable {
       Assignors<Assignor> consumer = config.isBroker() ? forConsumers() : BUILT_IN.consumer();
       Assignors<ShareAssignor> share = config.isBroker() ? forShareGroups() : BUILT_IN.share();
       Assignors<TaskAssignor> streams = forStreamsGroups();
-      boolean hasOwnAssignor = !opened.isEmpty();
+      boolean hasOwnAssignor = !closers.isEmpty();
       this.plugins = new GroupPlugins(consumer, share, streams, hasOwnAssignor, descriptions());
     } catch (StartFailure e) {
-      close();
+      stop();
       throw e;
     }
   }
@@ -79,7 +80,7 @@ public final class NodeGroupPlugins implements AutoCloseable {
   }
 
   private PluginLoader loader(String setting) {
-    return new PluginLoader(config, setting, opened);
+    return new PluginLoader(config, setting, closers);
   }
 
   public GroupPlugins plugins() {
@@ -87,7 +88,7 @@ public final class NodeGroupPlugins implements AutoCloseable {
   }
 
   @Override
-  public void close() {
-    opened.forEach(PluginThreads::close);
+  public void stop() {
+    closers.forEach(Runnable::run);
   }
 }

@@ -24,6 +24,7 @@ import milena.group.message.GroupTopics.GroupTopic;
 import milena.group.sharemembers.ShareAssignor;
 import milena.group.sharemembers.ShareAssignor.Reader;
 import milena.node.plugins.PluginLoader.Loaded;
+import milena.threads.GuardedCalls;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.coordinator.group.api.assignor.ConsumerGroupPartitionAssignor;
 import org.apache.kafka.coordinator.group.api.assignor.GroupSpec;
@@ -35,7 +36,7 @@ import org.apache.kafka.coordinator.group.api.assignor.SubscribedTopicDescriber;
 import org.apache.kafka.coordinator.group.api.assignor.SubscriptionType;
 
 /** Lets a plug-in with Kafka's interface assign the partitions of consumer or share groups. */
-record PartitionPlugin(PartitionAssignor plugin, PluginThreads threads) {
+record PartitionPlugin(PartitionAssignor plugin, GuardedCalls calls) {
 
   static Loaded<Assignor> forConsumers(PluginLoader loader, String className) {
     PartitionPlugin its = load(loader, className, ConsumerGroupPartitionAssignor.class);
@@ -50,7 +51,7 @@ record PartitionPlugin(PartitionAssignor plugin, PluginThreads threads) {
   private static PartitionPlugin load(
       PluginLoader loader, String className, Class<? extends PartitionAssignor> type) {
     PartitionAssignor plugin = loader.load(className, type);
-    return new PartitionPlugin(plugin, loader.threadsFor(plugin));
+    return new PartitionPlugin(plugin, loader.guard(plugin));
   }
 
   private Map<String, Set<TopicIdPartition>> assignConsumers(
@@ -66,7 +67,7 @@ record PartitionPlugin(PartitionAssignor plugin, PluginThreads threads) {
               each.previous()));
     }
     Spec spec = Spec.of(members, topics, partition -> true);
-    return threads.assign(() -> withOneReaderEach(assign(spec)));
+    return PluginLoader.awaitAssignment(plugin, calls.call(() -> withOneReaderEach(assign(spec))));
   }
 
   private Map<String, Set<TopicIdPartition>> assignReaders(
@@ -84,7 +85,7 @@ record PartitionPlugin(PartitionAssignor plugin, PluginThreads threads) {
               each.previous()));
     }
     Spec spec = Spec.of(members, topics, readable::contains);
-    return threads.assign(() -> assign(spec));
+    return PluginLoader.awaitAssignment(plugin, calls.call(() -> assign(spec)));
   }
 
   /** Partitions that a member may not read, or not yet, are left out. */

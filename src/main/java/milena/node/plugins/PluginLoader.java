@@ -4,19 +4,29 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
+import milena.group.modern.AssignorFailure;
 import milena.group.modern.Assignors;
+import milena.threads.GuardedCalls;
+import milena.threads.Threads;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Loads the plug-ins of groups that one setting names. Each method throws a {@link StartFailure}
  * when one can't be used.
  *
- * @param opened gets all that must be closed
+ * @param closers collects an action for each loaded plugin, which closes it and its threads
  */
-record PluginLoader(BrokerConfig config, String setting, List<PluginThreads> opened) {
+record PluginLoader(BrokerConfig config, String setting, List<Runnable> closers) {
+  private static final int THREADS = 16;
+  private static final int WAITING_MAX = 1_000;
 
   /** Far below the time that a client waits for an answer, and below a member's session. */
   private static final Duration CALL_LIMIT = Duration.ofSeconds(15);
@@ -80,10 +90,30 @@ record PluginLoader(BrokerConfig config, String setting, List<PluginThreads> ope
     return PolicyPlugins.load(config, setting, className, type);
   }
 
-  PluginThreads threadsFor(Object plugin) {
-    PluginThreads threads = new PluginThreads(plugin, CALL_LIMIT);
-    opened.add(threads);
-    return threads;
+  /** Gives a plugin its own threads, so that a slow plugin delays only its own callers. */
+  GuardedCalls guard(Object plugin) {
+    ExecutorService threads = Threads.pool(THREADS, WAITING_MAX, Threads.numbered("milena-plugin"));
+    closers.add(
+        () -> {
+          threads.shutdownNow();
+          if (plugin instanceof AutoCloseable closeable) {
+            Utils.closeQuietly(closeable, plugin.getClass().getName());
+          }
+        });
+    return new GuardedCalls(threads, CALL_LIMIT, Set.of(GuardedCalls.Option.INTERRUPT));
+  }
+
+  /**
+   * Waits for an assignor's result. A fork-join pool replaces the waiting thread meanwhile.
+   *
+   * @throws AssignorFailure when the call fails or times out
+   */
+  static <T> T awaitAssignment(Object assignor, CompletableFuture<T> call) {
+    try {
+      return call.join();
+    } catch (CompletionException e) {
+      throw new AssignorFailure(assignor.getClass().getName(), e.getCause());
+    }
   }
 
   StartFailure refusal(String why) {

@@ -5,11 +5,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.kafka.authentication.SecurityValues;
-import milena.metadata.decision.Policies;
 import org.apache.kafka.common.Configurable;
 import org.apache.kafka.common.Reconfigurable;
 import org.apache.kafka.common.internals.Plugin;
@@ -22,8 +20,6 @@ import org.apache.kafka.common.metrics.Monitorable;
 import org.apache.kafka.common.replica.ReplicaSelector;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.server.policy.AlterConfigPolicy;
-import org.apache.kafka.server.policy.CreateTopicPolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,17 +29,6 @@ public final class PolicyPlugins {
   private static final String SELECTOR = "replica.selector.class";
 
   private PolicyPlugins() {}
-
-  /**
-   * @throws StartFailure when one can't be loaded
-   */
-  public static Policies load(BrokerConfig config) {
-    return config.isController()
-        ? new Policies(
-            load(config, "create.topic.policy.class.name", CreateTopicPolicy.class),
-            load(config, "alter.config.policy.class.name", AlterConfigPolicy.class))
-        : Policies.NONE;
-  }
 
   /** Empty if it can't be loaded: earlier releases started with any class name here. */
   public static Optional<ReplicaSelector> replicaSelector(BrokerConfig config) {
@@ -145,11 +130,5 @@ public final class PolicyPlugins {
   static StartFailure failure(String setting, String name, Throwable cause) {
     return new StartFailure(
         "%s: %s does not start: %s".formatted(setting, name, SecurityValues.reason(cause)), cause);
-  }
-
-  public static void close(Policies policies) {
-    Stream.of(policies.creation(), policies.alteration())
-        .flatMap(Optional::stream)
-        .forEach(policy -> Utils.closeQuietly((AutoCloseable) policy, "policy"));
   }
 }

@@ -20,6 +20,7 @@ import milena.group.streams.Task.Role;
 import milena.group.streams.TaskAssignor;
 import milena.group.streams.Topology.Subtopology;
 import milena.node.plugins.PluginLoader.Loaded;
+import milena.threads.GuardedCalls;
 import org.apache.kafka.coordinator.group.api.streams.assignor.AssignmentConfigs;
 import org.apache.kafka.coordinator.group.api.streams.assignor.GroupAssignment;
 import org.apache.kafka.coordinator.group.api.streams.assignor.GroupSpec;
@@ -31,22 +32,22 @@ import org.apache.kafka.coordinator.group.api.streams.assignor.TopologyDescriber
 /** Lets a plug-in with Kafka's interface assign the tasks of streams groups. */
 @SinceKafka("4.4")
 record TaskPlugin(
-    org.apache.kafka.coordinator.group.api.streams.assignor.TaskAssignor plugin,
-    PluginThreads threads)
+    org.apache.kafka.coordinator.group.api.streams.assignor.TaskAssignor plugin, GuardedCalls calls)
     implements TaskAssignor {
 
   static Loaded<TaskAssignor> load(PluginLoader loader, String className) {
     var plugin =
         loader.load(
             className, org.apache.kafka.coordinator.group.api.streams.assignor.TaskAssignor.class);
-    TaskPlugin its = new TaskPlugin(plugin, loader.threadsFor(plugin));
+    TaskPlugin its = new TaskPlugin(plugin, loader.guard(plugin));
     return new Loaded<>(plugin.name(), its);
   }
 
   @Override
   public Map<String, Set<Task>> assign(Application application) {
     Spec spec = new Spec(application);
-    return threads.assign(() -> checked(plugin.assign(spec, spec), spec));
+    return PluginLoader.awaitAssignment(
+        plugin, calls.call(() -> checked(plugin.assign(spec, spec), spec)));
   }
 
   private static Map<String, Set<Task>> checked(GroupAssignment assignment, Spec spec) {

@@ -73,4 +73,15 @@ public final class DiskWatch {
             .formatted(problems.nodeId(), effect, reason);
     problems.report("disk " + directory, new Problem(Kind.DISK_FAILED, problems.nodeId(), text));
   }
+
+  /** Reports a failure of the metadata log, if an I/O error caused it. */
+  public void metadataLogFailed(Path directory, Throwable failure) {
+    Throwable root = failure;
+    while (root != null && root.getCause() != null) {
+      root = root.getCause();
+    }
+    if (root instanceof IOException cause) {
+      failed(directory, "The metadata log in %s can't be written".formatted(directory), cause);
+    }
+  }
 }

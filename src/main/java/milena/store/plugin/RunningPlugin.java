@@ -2,8 +2,6 @@ package milena.store.plugin;
 
 import java.io.Closeable;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,6 +14,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import milena.common.ClientText;
 import milena.store.StoreException;
+import milena.threads.GuardedCalls;
+import milena.threads.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,8 +41,7 @@ final class RunningPlugin<T extends Closeable> implements AutoCloseable {
   }
 
   private final String name;
-  private final Duration limit;
-  private final ThreadPoolExecutor threads;
+  private final GuardedCalls calls;
   private final Set<CompletableFuture<?>> awaited = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isClosed = new AtomicBoolean();
   private final T instance;
@@ -54,8 +53,7 @@ final class RunningPlugin<T extends Closeable> implements AutoCloseable {
    */
   RunningPlugin(TierPlugin<T> plugin, Duration limit) throws StoreException {
     this.name = plugin.name();
-    this.limit = limit;
-    this.threads =
+    ThreadPoolExecutor threads =
         new ThreadPoolExecutor(
             0,
             CALLS_MAX,
@@ -63,11 +61,11 @@ final class RunningPlugin<T extends Closeable> implements AutoCloseable {
             TimeUnit.MINUTES,
             new SynchronousQueue<>(),
             task -> {
-              Thread thread = new Thread(task, "milena-tier-plug-in");
-              thread.setDaemon(true);
+              Thread thread = Threads.daemon("milena-tier-plugin", task);
               thread.setContextClassLoader(plugin.loader());
               return thread;
             });
+    this.calls = new GuardedCalls(threads, limit, Set.of());
     try {
       this.instance =
           call(
@@ -94,64 +92,64 @@ final class RunningPlugin<T extends Closeable> implements AutoCloseable {
    *     has not run or may still run
    */
   <R> R call(int bytes, Runnable meanwhile, Call<T, R> call) throws StoreException {
-    CompletableFuture<R> result = new CompletableFuture<>();
+    requireOpen();
+    int transferSeconds = bytes / SLOWEST_BYTES_PER_SECOND;
+    CompletableFuture<R> result = submit(call, calls.timeout().plusSeconds(transferSeconds));
     awaited.add(result);
     try {
-      if (!isClosed.get()) {
-        begin(call, result);
-        for (int left = bytes / SLOWEST_BYTES_PER_SECOND;
-            left > 0 && !ends(result, SECOND);
-            left--) {
+      requireOpen(); // a concurrent close may have missed this call
+      for (int second = 0; !succeedsWithin(SECOND, result); second++) {
+        if (second < transferSeconds) {
           meanwhile.run();
         }
-        R value = await(result, limit);
-        if (!isClosed.get()) { // one that is closing may give half an answer
-          return value;
-        }
       }
-      throw closed();
+      requireOpen(); // a plugin that is closing may return a partial result
+      return result.join();
     } finally {
       awaited.remove(result);
     }
   }
 
-  private <R> void begin(Call<T, R> call, CompletableFuture<R> result) throws StoreException {
-    try {
-      threads.execute(() -> run(call, result));
-    } catch (RejectedExecutionException e) {
-      throw isClosed.get() ? closed() : new StoreException(name + " has too many calls that hang");
-    }
+  private <R> CompletableFuture<R> submit(Call<T, R> call, Duration timeout) {
+    return calls
+        .withTimeout(timeout)
+        .call(
+            () -> {
+              try {
+                return call.on(instance);
+              } catch (Throwable failure) {
+                throw new StoreException(name + " fails with " + describe(failure), failure);
+              }
+            });
   }
 
-  private <R> void run(Call<T, R> call, CompletableFuture<R> result) {
-    try {
-      result.complete(call.on(instance));
-    } catch (Throwable failure) {
-      result.completeExceptionally(
-          new StoreException(name + " fails with " + describe(failure), failure));
-    }
-  }
-
-  private <R> R await(CompletableFuture<R> result, Duration wait) throws StoreException {
-    if (!ends(result, wait)) {
-      throw new StoreException(name + " doesn't answer");
-    }
-    return result.join();
-  }
-
-  /** Whether the call succeeds in this time. Throws its failure. */
-  private boolean ends(CompletableFuture<?> result, Duration wait) throws StoreException {
+  /** Returns false if the call is still running after this time. Throws the call's failure. */
+  private boolean succeedsWithin(Duration wait, CompletableFuture<?> result) throws StoreException {
     try {
       result.get(wait.toMillis(), TimeUnit.MILLISECONDS);
       return true;
     } catch (TimeoutException e) {
       return false;
     } catch (ExecutionException e) {
-      throw (StoreException) e.getCause();
+      if (e.getCause() instanceof RejectedExecutionException) {
+        requireOpen();
+        throw new StoreException(name + " has too many calls that hang");
+      }
+      throw e.getCause() instanceof StoreException failure ? failure : timedOut();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw closed();
     }
+  }
+
+  private void requireOpen() throws StoreException {
+    if (isClosed.get()) {
+      throw closed();
+    }
+  }
+
+  private StoreException timedOut() {
+    return new StoreException(name + " doesn't answer");
   }
 
   /** The first cause says most: the others only wrap it. */
@@ -179,14 +177,14 @@ final class RunningPlugin<T extends Closeable> implements AutoCloseable {
     }
     awaited.forEach(result -> result.completeExceptionally(closed()));
     try {
-      CompletableFuture<Void> result = new CompletableFuture<>();
-      begin(
+      Call<T, Void> close =
           plugin -> {
             plugin.close();
             return null;
-          },
-          result);
-      await(result, Collections.min(List.of(limit, CLOSE_LIMIT)));
+          };
+      if (!succeedsWithin(CLOSE_LIMIT, submit(close, calls.timeout()))) {
+        throw timedOut();
+      }
     } catch (StoreException e) {
       LOG.warn("Closing a plug-in of tiered storage has failed: {}.", e.getMessage());
     }
@@ -194,7 +192,7 @@ final class RunningPlugin<T extends Closeable> implements AutoCloseable {
   }
 
   private void end() {
-    threads.shutdown();
+    calls.threads().shutdown();
     KafkaExit.release();
   }
 }

@@ -25,6 +25,7 @@ import milena.broker.partition.PartitionReplica.Reconfigure;
 import milena.broker.partition.PartitionReplica.Stopped;
 import milena.broker.partition.PartitionReplica.Tick;
 import milena.broker.throttle.ReplicationQuota;
+import milena.broker.tier.work.TierThreads;
 import milena.broker.tier.work.TierWork;
 import milena.common.OffsetRange;
 import milena.common.Problem;
@@ -57,11 +58,13 @@ public class LeaderTierTest extends JUnitSuite {
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
   private final HangingObjectStore store = new HangingObjectStore();
   private final Problems problems = new Problems(SELF);
+  private final TierThreads threads = new TierThreads(SELF);
   private final TierWork work =
       new TierWork(
           new BucketSegments(store, () -> "cluster"),
           () -> true,
           TestSettings.broker(Map.of()).tier(),
+          threads,
           problems);
   private Replicas node;
 
@@ -74,7 +77,7 @@ public class LeaderTierTest extends JUnitSuite {
   public void stop() throws IOException {
     store.gate.complete(null);
     node.close();
-    work.stop();
+    threads.stop();
     assertFalse(store.interrupted);
   }
 

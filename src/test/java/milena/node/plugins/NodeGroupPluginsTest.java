@@ -11,6 +11,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import milena.common.StartFailure;
@@ -27,6 +29,7 @@ import milena.group.streams.TaskAssignor.Application;
 import milena.group.streams.TaskAssignor.Member;
 import milena.it.group.OwnGroupPlugins.FirstOnly;
 import milena.testing.CombinedNode;
+import milena.threads.GuardedCalls;
 import org.apache.kafka.common.Configurable;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.coordinator.group.api.assignor.ConsumerGroupPartitionAssignor;
@@ -140,8 +143,11 @@ public class NodeGroupPluginsTest extends JUnitSuite {
         Stream.of("a", "b")
             .map(id -> new Subscriber(id, null, null, List.of(TOPICS.find("read")), Set.of()))
             .toList();
-    try (NodeGroupPlugins node = load(CONSUMER + OfPartitions.class.getName(), "own.name=own")) {
+    NodeGroupPlugins node = load(CONSUMER + OfPartitions.class.getName(), "own.name=own");
+    try {
       return node.plugins().consumer().get("own").assign(members, TOPICS);
+    } finally {
+      node.stop();
     }
   }
 
@@ -183,11 +189,14 @@ public class NodeGroupPluginsTest extends JUnitSuite {
                         Set.of(),
                         null)));
     var topology = new ConfiguredTopology(null, 0, new TreeMap<>(Map.of("0", 1)), List.of(), null);
-    try (NodeGroupPlugins node = load("group.streams.assignors=" + OfTasks.class.getName())) {
+    NodeGroupPlugins node = load("group.streams.assignors=" + OfTasks.class.getName());
+    try {
       return node.plugins()
           .streams()
           .get("own")
           .assign(new Application(members, topology, 1, List.of()));
+    } finally {
+      node.stop();
     }
   }
 
@@ -204,11 +213,19 @@ public class NodeGroupPluginsTest extends JUnitSuite {
 
   @Test
   public void aCallThatHangsEndsAtItsLimit() {
-    try (PluginThreads threads = new PluginThreads(this, Duration.ofMillis(50))) {
+    ExecutorService thread = Executors.newSingleThreadExecutor();
+    var calls =
+        new GuardedCalls(thread, Duration.ofMillis(50), Set.of(GuardedCalls.Option.INTERRUPT));
+    try {
       var failure =
           Assert.assertThrows(
-              AssignorFailure.class, () -> threads.assign(() -> new CompletableFuture<>().get()));
+              AssignorFailure.class,
+              () ->
+                  PluginLoader.awaitAssignment(
+                      this, calls.call(() -> new CompletableFuture<>().get())));
       assertEquals(TimeoutException.class, failure.getCause().getClass());
+    } finally {
+      thread.shutdown();
     }
   }
 }

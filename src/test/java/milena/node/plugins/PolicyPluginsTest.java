@@ -73,7 +73,8 @@ public class PolicyPluginsTest extends JUnitSuite {
   }
 
   private static Policies load(String setting, String policy) {
-    return PolicyPlugins.load(CombinedNode.config("few.partitions=3", setting + "=" + policy));
+    return ControllerPolicies.load(CombinedNode.config("few.partitions=3", setting + "=" + policy))
+        .policies();
   }
 
   @Test

@@ -2,7 +2,6 @@ package milena.broker.tier.upkeep;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -15,8 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import milena.broker.controller.ClusterCommands.EndGracePeriods;
 import milena.broker.controller.Controller;
@@ -31,7 +29,6 @@ import milena.metadata.EffectiveSettings;
 import milena.metadata.MemberNode;
 import milena.metadata.decision.DeletedTopic;
 import milena.store.ObjectStore;
-import milena.threads.Threads;
 import milena.tier.TieredPartition;
 
 /**
@@ -60,6 +57,7 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
       MetadataLog log,
       ActorRef<Controller.Command> controller,
       Function<TopicIdPartition, Committed> led,
+      Executor thread,
       Problems problems) {}
 
   /** A log whose records are committed below the high watermark. */
@@ -101,8 +99,6 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
   private final PositionCopies positions;
   private final NodeRecords nodeRecords;
   private final TierConfig.Chores chores;
-  private final ExecutorService thread =
-      Executors.newSingleThreadExecutor(work -> Threads.daemon("milena-tier-upkeep", work));
   private final Set<Task> due = new LinkedHashSet<>();
   private final Set<Task> failed = new LinkedHashSet<>();
   private boolean isBusy;
@@ -148,7 +144,6 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
         .onMessageEquals(Event.RETRY, () -> add(failed))
         .onMessage(TaskEnded.class, this::onTaskEnded)
         .onMessage(TaskFailed.class, this::onTaskFailed)
-        .onSignal(PostStop.class, stopped -> onStopped())
         .build();
   }
 
@@ -229,7 +224,7 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
       due.remove(task);
       getContext()
           .pipeToSelf(
-              CompletableFuture.supplyAsync(() -> run(task), thread),
+              CompletableFuture.supplyAsync(() -> run(task), setup.thread()),
               (end, bug) -> bug == null ? end : new TaskFailed(task, bug));
     }
     return this;
@@ -275,11 +270,5 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
                 setup.objects(), topics.size(), topics.get(0).topic(), topics.get(0).topicId());
     int node = setup.problems().nodeId();
     setup.problems().update(UNKNOWN_TOPICS, new Problem(Problem.Kind.TIERED_STORE, node, text));
-  }
-
-  /** An interrupt would close the files of the log that is being copied. */
-  private Behavior<Command> onStopped() {
-    thread.shutdown();
-    return this;
   }
 }

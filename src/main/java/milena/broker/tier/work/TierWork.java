@@ -1,11 +1,10 @@
 package milena.broker.tier.work;
 
+import java.util.concurrent.ThreadPoolExecutor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
@@ -51,8 +50,7 @@ public final class TierWork implements Metrics.Source {
   private final BooleanSupplier isConfirmed;
   private final TierConfig config;
   private final int nodeId;
-  private final ThreadPoolExecutor copiers;
-  private final ThreadPoolExecutor others;
+  private final TierThreads threads;
   private volatile long copyBytesPerSecond = Long.MAX_VALUE;
   private final RateLimiter quota =
       new RateLimiter(() -> copyBytesPerSecond, System::nanoTime, LockSupport::parkNanos);
@@ -61,13 +59,16 @@ public final class TierWork implements Metrics.Source {
   private final TierTroubles.Boards boards;
 
   public TierWork(
-      SegmentStore store, BooleanSupplier isConfirmed, TierConfig config, Problems problems) {
+      SegmentStore store,
+      BooleanSupplier isConfirmed,
+      TierConfig config,
+      TierThreads threads,
+      Problems problems) {
     this.store = store;
     this.isConfirmed = isConfirmed;
     this.config = config;
     this.nodeId = problems.nodeId();
-    this.copiers = threads("copy");
-    this.others = threads("list");
+    this.threads = threads;
     this.boards = TierTroubles.Boards.on(problems);
     change(config.copying());
   }
@@ -82,23 +83,10 @@ public final class TierWork implements Metrics.Source {
         which + " time in ms that a recent copy of a segment has waited for the quota.");
   }
 
-  private ThreadPoolExecutor threads(String job) {
-    AtomicInteger count = new AtomicInteger();
-    ThreadPoolExecutor threads =
-        Threads.pool(
-            1,
-            Integer.MAX_VALUE,
-            work ->
-                Threads.daemon(
-                    "milena-" + nodeId + "-tier-" + job + "-" + count.incrementAndGet(), work));
-    threads.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // after the stop
-    return threads;
-  }
-
   /** Applies the settings that may change while the node runs. */
   public synchronized void change(TierConfig.Copying copying) {
-    Threads.resize(copiers, copying.threads());
-    Threads.resize(others, copying.expiryThreads());
+    Threads.resize(threads.uploads(), copying.threads());
+    Threads.resize(threads.listings(), copying.expiryThreads());
     copyBytesPerSecond = copying.bytesPerSecond();
   }
 
@@ -130,7 +118,8 @@ public final class TierWork implements Metrics.Source {
       ClosedSegment segment,
       int leaderEpoch,
       BiConsumer<StoreCall, TierResult> ended) {
-    return new StoreCall(copiers, call -> copy(partition, segment, leaderEpoch, call), ended)
+    return new StoreCall(
+            threads.uploads(), call -> copy(partition, segment, leaderEpoch, call), ended)
         .start();
   }
 
@@ -165,7 +154,7 @@ public final class TierWork implements Metrics.Source {
             task instanceof TierTask.Delete && !mayDelete.getAsBoolean()
                 ? new TierResult.Failed(false)
                 : run(partition, task);
-    return new StoreCall(others, action, ended).start();
+    return new StoreCall(threads.listings(), action, ended).start();
   }
 
   /**
@@ -197,7 +186,7 @@ public final class TierWork implements Metrics.Source {
               store.bridge(partition, plan.remoteEnd(), plan.bridgeEnd(), plan.epochs(), nowMs);
           return new TierResult.Resumed(plan.history(isBridged), plan.remoteEnd());
         };
-    return new StoreCall(others, action, ended).start();
+    return new StoreCall(threads.listings(), action, ended).start();
   }
 
   /** Bridges a gap. The result is false if the store can't hold bridges. */
@@ -211,7 +200,7 @@ public final class TierWork implements Metrics.Source {
             throw new UncheckedIOException(e);
           }
         },
-        others);
+        threads.listings());
   }
 
   private TierResult run(TieredPartition partition, TierTask task) throws IOException {
@@ -231,18 +220,17 @@ public final class TierWork implements Metrics.Source {
     return new TierResult.Done();
   }
 
-  /** Lets idle threads end now. It waits for no call. */
-  public void stop() {
-    copiers.shutdown();
-    others.shutdown();
+  public SegmentStore store() {
+    return store;
   }
 
   @Override
   public void read(Samples samples) {
-    samples.add(
-        IDLE, Math.max(0, 1 - copiers.getActiveCount() / (double) copiers.getCorePoolSize()));
+    ThreadPoolExecutor uploads = threads.uploads();
+samples.add(
+        IDLE, Math.max(0, 1 - uploads.getActiveCount() / (double) uploads.getCorePoolSize()));
     RecentQuantiles.Values throttled = recentlyThrottled.read(System.currentTimeMillis());
-    samples.add(THROTTLE_AVG, throttled.mean());
+samples.add(THROTTLE_AVG, throttled.mean());
     samples.add(THROTTLE_MAX, throttled.quantile(1));
   }
 

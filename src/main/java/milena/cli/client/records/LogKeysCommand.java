@@ -19,8 +19,8 @@ import milena.common.StartFailure;
 import milena.common.TopicIdPartition;
 import milena.common.config.TierStore;
 import milena.log.disk.LogFiles;
-import milena.node.tier.NodeStore;
 import milena.store.ObjectStore;
+import milena.store.ObjectStores;
 import milena.store.StoreException;
 import org.apache.kafka.common.Uuid;
 import picocli.CommandLine.Command;
@@ -102,7 +102,7 @@ final class LogKeysCommand implements Callable<Integer> {
   }
 
   private void read(TierStore store) throws IOException {
-    try (ObjectStore objects = NodeStore.objectsOf(store)) {
+    try (ObjectStore objects = ObjectStores.open(store)) {
       remote.read(objects);
     } catch (StoreException e) {
       throw new CommandFailure(

@@ -1,4 +1,4 @@
-package milena.node.tier;
+package milena.store;
 
 import static org.junit.Assert.assertEquals;
 
@@ -9,7 +9,7 @@ import org.junit.Assert;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-public class NodeStoreTest extends JUnitSuite {
+public class ObjectStoresTest extends JUnitSuite {
   @Test
   public void aProgramWithoutTheSdkIsToldWhatToAdd() {
     TierStore.Bucket bucket =
@@ -19,7 +19,7 @@ public class NodeStoreTest extends JUnitSuite {
             + " url-connection-client of software.amazon.awssdk to this program.",
         Assert.assertThrows(
                 StartFailure.class,
-                () -> NodeStore.requireSdk(bucket, ClassLoader.getPlatformClassLoader()))
+                () -> ObjectStores.requireSdk(bucket, ClassLoader.getPlatformClassLoader()))
             .getMessage());
   }
 }

@@ -1,0 +1,66 @@
+package milena.node;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import milena.broker.tier.work.TierWork;
+import milena.common.config.BrokerConfig;
+import milena.group.GroupPlugins;
+import milena.kafka.api.ControllerClient;
+import milena.metadata.ClusterImage;
+import milena.metadata.decision.Policies;
+import milena.node.actors.NodeFeature;
+import milena.node.actors.NodeGuardian;
+import milena.node.plugins.ControllerPolicies;
+import milena.node.plugins.NodeGroupPlugins;
+import milena.node.settings.NodeConfig;
+import milena.node.tier.TieredStorage;
+
+/**
+ * Opens the optional features of one run of a node. A new {@link NodeFeature} needs one line in
+ * {@link #open}.
+ */
+final class NodeFeatures {
+  private final List<NodeFeature> opened = new CopyOnWriteArrayList<>();
+
+  /**
+   * Opens the enabled features, in the order in which they start and stop. If one fails to open,
+   * {@link #all} has those that must be closed.
+   *
+   * @param image must not be called before the metadata log is being opened
+   * @param controller blocks until the node is up
+   */
+  NodeGuardian.Features open(
+      NodeConfig config, Supplier<ClusterImage> image, Supplier<ControllerClient> controller) {
+    BrokerConfig settings = config.broker();
+    Policies policies = add(ControllerPolicies.load(settings)).policies();
+    GroupPlugins groupPlugins = add(new NodeGroupPlugins(settings)).plugins();
+    Optional<TierWork> tierWork = Optional.empty();
+    if (settings.isBroker() ? settings.tier().isEnabled() : settings.tier().hasOwnStore()) {
+      tierWork = Optional.of(add(new TieredStorage(config, image, controller)).work());
+    }
+    if (config.showsJmx()) {
+      add(new JmxMetrics());
+    }
+    return new NodeGuardian.Features(opened, policies, groupPlugins, tierWork);
+  }
+
+  private <F extends NodeFeature> F add(F feature) {
+    opened.add(feature);
+    return feature;
+  }
+
+  List<NodeFeature> all() {
+    return opened;
+  }
+
+  /** Adds a step for each feature, so that a failure of one doesn't skip the others. */
+  void addSteps(ShutdownSequence sequence, Consumer<NodeFeature> step) {
+    for (int i = opened.size() - 1; i >= 0; i--) { // the sequence runs in reverse
+      NodeFeature feature = opened.get(i);
+      sequence.add("feature " + feature.getClass().getSimpleName(), () -> step.accept(feature));
+    }
+  }
+}
