@@ -1,19 +1,22 @@
 package milena.node;
 
+import static milena.node.ReplicaFiles.delete;
+import static milena.node.ReplicaFiles.files;
+import static milena.node.ReplicaFiles.flipBit;
+import static milena.node.ReplicaFiles.restore;
+import static milena.node.ReplicaFiles.restoreBlocks;
+import static milena.node.ReplicaFiles.shorten;
+import static milena.node.ReplicaFiles.values;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
-import static org.junit.Assert.assertTrue;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,7 +48,6 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetFor
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.After;
@@ -362,12 +364,6 @@ public class ReturningReplicasIT extends JUnitSuite {
     assertNothingLost(6, 2, 3);
   }
 
-  private static void flipBit(Path segment, int position) throws IOException {
-    byte[] bytes = Files.readAllBytes(segment);
-    bytes[position] ^= 1;
-    Files.write(segment, bytes, StandardOpenOption.WRITE);
-  }
-
   private void start(MilenaCluster.Builder builder, int minInSync, Integer... replicas)
       throws Exception {
     cluster = builder.directory(folder.getRoot().toPath()).start();
@@ -475,24 +471,6 @@ public class ReturningReplicasIT extends JUnitSuite {
     return values(kept.get(0));
   }
 
-  private static List<String> values(Path directory) throws IOException {
-    List<String> values = new ArrayList<>();
-    for (Path segment : files(directory, ".log")) {
-      try (FileRecords records = FileRecords.open(segment.toFile(), false)) {
-        records
-            .records()
-            .forEach(each -> values.add(StandardCharsets.UTF_8.decode(each.value()).toString()));
-      }
-    }
-    return values;
-  }
-
-  private static List<Path> files(Path directory, String suffix) throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      return files.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
-    }
-  }
-
   private Path snapshot(Path directory) throws IOException {
     Path copy = folder.newFolder().toPath().resolve("snapshot");
     try (Stream<Path> files = Files.walk(directory)) {
@@ -502,31 +480,5 @@ public class ReturningReplicasIT extends JUnitSuite {
       }
     }
     return copy;
-  }
-
-  private static void restore(Path snapshot, Path directory) throws IOException {
-    delete(directory);
-    Files.move(snapshot, directory);
-  }
-
-  /** As a block-level snapshot, which the broker can't tell from the original files. */
-  private static void restoreBlocks(Path snapshot, Path directory) throws IOException {
-    restore(snapshot, directory);
-    Files.delete(directory.resolve("milena.boot.inode"));
-  }
-
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
-  }
-
-  private static void shorten(Path segment) throws IOException {
-    try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
-      assertTrue(file.size() > 0);
-      file.truncate(file.size() / 2);
-    }
   }
 }

@@ -1,9 +1,9 @@
 package milena.broker.tier.work;
 
-import java.util.concurrent.ThreadPoolExecutor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -227,10 +227,10 @@ public final class TierWork implements Metrics.Source {
   @Override
   public void read(Samples samples) {
     ThreadPoolExecutor uploads = threads.uploads();
-samples.add(
+    samples.add(
         IDLE, Math.max(0, 1 - uploads.getActiveCount() / (double) uploads.getCorePoolSize()));
     RecentQuantiles.Values throttled = recentlyThrottled.read(System.currentTimeMillis());
-samples.add(THROTTLE_AVG, throttled.mean());
+    samples.add(THROTTLE_AVG, throttled.mean());
     samples.add(THROTTLE_MAX, throttled.quantile(1));
   }
 
