@@ -7,9 +7,13 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import milena.broker.raft.RaftEndpoint.Answer;
@@ -20,11 +24,17 @@ public final class ActorTransport implements RaftRpc.Transport {
   /** How late a vote may arrive and still count in a later round. */
   private static final Duration LATE_VOTE = Duration.ofSeconds(5);
 
+  /** The longest wait for a slow voter, in timeouts. A leader steps down at about that time. */
+  private static final int SLOW_TIMEOUTS = 3;
+
   private final ActorSystem<?> system;
   private final Function<String, Optional<ActorRef<Call>>> find;
   private final Supplier<Optional<String>> clusterId;
   private final Duration timeout;
   private final VoteRequests votes;
+
+  /** The voters whose latest response took more than half the timeout. */
+  private final Set<String> slowVoters = ConcurrentHashMap.newKeySet();
 
   /**
    * @param find finds a voter's endpoint
@@ -52,7 +62,7 @@ public final class ActorTransport implements RaftRpc.Transport {
       return votes.call(peer, request);
     }
     try {
-      return send(peer, kind, request, timeout).toCompletableFuture().get();
+      return sendAndWait(peer, kind, request);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       // Ratis takes this kind as its own end, and logs any other with a stack trace.
@@ -61,6 +71,37 @@ public final class ActorTransport implements RaftRpc.Transport {
       throw e.getCause() instanceof IOException refusal
           ? refusal
           : new IOException("Voter " + peer + " did not respond", e.getCause());
+    } catch (TimeoutException e) {
+      throw new IOException("Voter " + peer + " did not respond", e);
+    }
+  }
+
+  /**
+   * Gives up after the timeout, so that a lost request is retried soon, but waits longer for a
+   * voter that is only slow. Otherwise nothing would be committed while every response is a little
+   * late.
+   */
+  private byte[] sendAndWait(String peer, RaftRpc.Kind kind, byte[] request)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    long sentNanos = System.nanoTime();
+    CompletableFuture<byte[]> response =
+        send(peer, kind, request, timeout.multipliedBy(SLOW_TIMEOUTS))
+            .whenComplete(
+                (reply, failure) -> {
+                  if (failure == null && System.nanoTime() - sentNanos > timeout.toNanos() / 2) {
+                    slowVoters.add(peer);
+                  } else {
+                    slowVoters.remove(peer);
+                  }
+                })
+            .toCompletableFuture();
+    try {
+      return response.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException late) {
+      if (!slowVoters.contains(peer)) {
+        throw late;
+      }
+      return response.get();
     }
   }
 

@@ -80,6 +80,11 @@ public final class TestVoters extends ExternalResource {
     this(electionTimeoutMs, new OneSystem(firstAnswer));
   }
 
+  /** Delays each AppendEntries request from now on, if the voters were created as slow ones. */
+  void delayAppends(Duration delay) {
+    ((OneSystem) way).appendDelay = delay;
+  }
+
   @Override
   protected void before() throws Throwable {
     folder.create();
@@ -225,6 +230,7 @@ public final class TestVoters extends ExternalResource {
     private final ActorTestKit kit = ActorTestKit.create("voters", ConfigFactory.load());
     private final Map<String, ActorRef<RaftEndpoint.Call>> endpoints = new ConcurrentHashMap<>();
     private final Duration firstAnswer;
+    private volatile Duration appendDelay = Duration.ZERO;
 
     OneSystem(Duration firstAnswer) {
       this.firstAnswer = firstAnswer;
@@ -246,13 +252,15 @@ public final class TestVoters extends ExternalResource {
           Integer.toString(id), firstAnswer.isZero() ? endpoint : kit.spawn(late(endpoint)));
     }
 
-    /** Delays pre-vote requests. */
+    /** Delays pre-vote and AppendEntries requests. */
     private Behavior<RaftEndpoint.Call> late(ActorRef<RaftEndpoint.Call> endpoint) {
       return Behaviors.receive(
           (context, call) -> {
             if (call.kind() == RaftRpc.Kind.REQUEST_VOTE
                 && RequestVoteRequestProto.parseFrom(call.request()).getPreVote()) {
               context.scheduleOnce(firstAnswer, endpoint, call);
+            } else if (call.kind() == RaftRpc.Kind.APPEND_ENTRIES && !appendDelay.isZero()) {
+              context.scheduleOnce(appendDelay, endpoint, call);
             } else {
               endpoint.tell(call);
             }
