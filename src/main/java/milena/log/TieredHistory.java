@@ -38,7 +38,7 @@ public record TieredHistory(
 
   public TieredHistory {
     if (logStart < 0 || localStart < logStart) {
-      throw new IllegalArgumentException("No log goes from " + logStart + " to " + localStart);
+      throw new IllegalArgumentException("Invalid remote offset range from " + logStart + " to " + localStart);
     }
     epochs = epochs.truncatedTo(localStart);
     producers = List.copyOf(producers);

@@ -165,7 +165,7 @@ final class TimestampSearch {
           new BatchHeaders(stored.channel(), start, start + stored.sizeInBytes());
       return search(headers, fromOffset, timestampMs);
     } catch (InvalidRecordException e) {
-      throw damaged("the store", e);
+      throw damaged("remote storage", e);
     }
   }
 

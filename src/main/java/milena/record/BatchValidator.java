@@ -236,7 +236,7 @@ public final class BatchValidator implements AutoCloseable {
     for (int i = 0; walk.next(); i++) {
       long timestamp = walk.timestampMs();
       if (config.compaction().enabled() && !walk.hasKey()) {
-        refuse(i, Errors.INVALID_RECORD, "A compacted topic takes no record without a key");
+        refuse(i, Errors.INVALID_RECORD, "A compacted topic can't accept a record without a key");
       } else if (createTime && timestamp != RecordBatch.NO_TIMESTAMP) {
         if (isOutOfRange(timestamp, config, nowMs)) {
           refuse(i, Errors.INVALID_TIMESTAMP, outOfRange(timestamp, config, nowMs));
@@ -256,7 +256,7 @@ public final class BatchValidator implements AutoCloseable {
       return null;
     }
     boolean hasKeys = invalidError == Errors.INVALID_TIMESTAMP;
-    String message = "Records were refused, the first because: " + invalid.get(0).message();
+    String message = "Records were rejected, the first because: " + invalid.get(0).message();
     Flaw flaw = hasKeys ? null : Flaw.MISSING_KEY;
     return new Outcome(invalidError, flaw, message, invalid, null, 0, -1, -1);
   }

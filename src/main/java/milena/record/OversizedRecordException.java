@@ -11,7 +11,7 @@ public final class OversizedRecordException extends InvalidRecordException {
 
   OversizedRecordException(int bytes, int bytesMax) {
     super(
-        "A record unpacks to %d bytes, but max.decompressed.message.bytes is %d"
+        "A record decompresses to %d bytes, but max.decompressed.message.bytes is %d"
             .formatted(bytes, bytesMax));
   }
 }

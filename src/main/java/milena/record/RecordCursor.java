@@ -156,7 +156,7 @@ public final class RecordCursor implements AutoCloseable {
     try {
       return Varints.readInt(from);
     } catch (IllegalArgumentException e) {
-      throw new InvalidRecordException("A number of a record is longer than five bytes");
+      throw new InvalidRecordException("A varint in a record is longer than five bytes");
     }
   }
 
@@ -164,7 +164,7 @@ public final class RecordCursor implements AutoCloseable {
     try {
       return Varints.readLong(from);
     } catch (IllegalArgumentException e) {
-      throw new InvalidRecordException("A number of a record is longer than ten bytes");
+      throw new InvalidRecordException("A varint in a record is longer than ten bytes");
     }
   }
 
@@ -234,7 +234,7 @@ public final class RecordCursor implements AutoCloseable {
         return (value >>> 1) ^ -(value & 1);
       }
     }
-    throw new InvalidRecordException("A number of a record is longer than five bytes");
+    throw new InvalidRecordException("A varint in a record is longer than five bytes");
   }
 
   private void ensureNothingRemains() {

@@ -195,7 +195,7 @@ public final class RecordScanner implements AutoCloseable {
         return (value >>> 1) ^ -(value & 1);
       }
     }
-    throw new InvalidRecordException("A number of a record is longer than five bytes");
+    throw new InvalidRecordException("A varint in a record is longer than five bytes");
   }
 
   private long varlong() {
@@ -207,6 +207,6 @@ public final class RecordScanner implements AutoCloseable {
         return (value >>> 1) ^ -(value & 1);
       }
     }
-    throw new InvalidRecordException("A number of a record is longer than ten bytes");
+    throw new InvalidRecordException("A varint in a record is longer than ten bytes");
   }
 }

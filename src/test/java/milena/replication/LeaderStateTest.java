@@ -14,7 +14,7 @@ public class LeaderStateTest extends JUnitSuite {
   private static final long NOW = 1000;
   private static final long LAG = 30_000;
 
-  /** FollowerBrokers 1 to 3 are alive with broker epoch 7; broker 4 is not. */
+  /** Brokers 1 to 3 are alive with broker epoch 7; broker 4 is not. */
   static final FollowerBrokers NOT_FOUR =
       new FollowerBrokers() {
         @Override

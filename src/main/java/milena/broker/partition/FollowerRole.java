@@ -276,7 +276,7 @@ final class FollowerRole extends ReplicaRole {
         state.onStartedAt(history.localStart());
         started = true;
         LOG.info(
-            "{} goes on at offset {} instead of {}: the store has the records before it.",
+            "{} continues at offset {} instead of {}: the earlier records are in remote storage.",
             open.name(),
             history.localStart(),
             end);

@@ -183,7 +183,7 @@ final class ReplicaCleanup {
       handle.suspectDamage();
       LOG.error("Stopped compacting {}, which can't be read: {}", handle, why);
     } else {
-      LOG.warn("Could not compact {}: {}. Trying again later.", handle, why);
+      LOG.warn("Could not compact {}: {}. Compaction will be retried.", handle, why);
     }
   }
 

@@ -25,19 +25,19 @@ public final class ReplicaGauges implements Metrics.Source {
   private static final Family OFFLINE =
       manager("OfflineReplicaCount", "Replicas on failed disks of this broker.");
   private static final Family UNDER_REPLICATED =
-      manager("UnderReplicatedPartitions", "Led here, with replicas that are not in sync.");
+      manager("UnderReplicatedPartitions", "Partitions led by this broker that have replicas outside the ISR.");
   private static final Family UNDER_MIN_ISR =
-      manager("UnderMinIsrPartitionCount", "Led here; writes with acks=all fail.");
+      manager("UnderMinIsrPartitionCount", "Partitions led by this broker whose ISR is below min.insync.replicas.");
   private static final Family AT_MIN_ISR =
-      manager("AtMinIsrPartitionCount", "Led here; after one more loss, acks=all fails.");
+      manager("AtMinIsrPartitionCount", "Partitions led by this broker whose ISR is exactly at min.insync.replicas.");
   private static final Family REASSIGNING =
-      manager("ReassigningPartitions", "Led here, and moving to other brokers.");
+      manager("ReassigningPartitions", "Partitions led by this broker that are being reassigned.");
   private static final Family PRODUCER_IDS =
       manager("ProducerIdCount", "Idempotent producers that the replicas remember.");
   private static final Family LATE_TRANSACTIONS =
       manager(
           "PartitionsWithLateTransactionsCount",
-          "Led here, with a transaction that is open for longer than the maximum.");
+          "Partitions led by this broker with a transaction open past the maximum timeout.");
 
   private static final Family UNCOMPACTABLE =
       cleaner(
@@ -48,7 +48,7 @@ public final class ReplicaGauges implements Metrics.Source {
       cleaner(
           "Manager",
           "time-since-last-run-ms",
-          "Time since a replica last looked whether to compact.");
+          "Time since a replica last checked whether to compact.");
   private static final Family COMPACTION_TIME =
       cleaner("", "max-clean-time-secs", "Time that the last compaction took.");
   private static final Family MAX_LAG =
@@ -56,7 +56,7 @@ public final class ReplicaGauges implements Metrics.Source {
           "kafka.server",
           "ReplicaFetcherManager",
           "MaxLag",
-          "The most committed records that a follower here lacks.",
+          "Largest lag of any follower on this broker, in records.",
           "clientId");
 
   private static final Family LAG =
@@ -64,7 +64,7 @@ public final class ReplicaGauges implements Metrics.Source {
           "kafka.server",
           "FetcherLagMetrics",
           "ConsumerLag",
-          "Committed records that this broker's follower lacks.",
+          "Lag of the follower on this broker, in records.",
           "clientId",
           "topic",
           "partition");
@@ -86,13 +86,13 @@ public final class ReplicaGauges implements Metrics.Source {
   private static final Family IS_UNDER_REPLICATED =
       partition("UnderReplicated", "1 if a replica is not in sync.");
   private static final Family IS_UNDER_MIN_ISR =
-      partition("UnderMinIsr", "1 if writes with acks=all fail.");
+      partition("UnderMinIsr", "1 if the ISR is below min.insync.replicas, so acks=all fails.");
   private static final Family IS_AT_MIN_ISR =
-      partition("AtMinIsr", "1 if acks=all fails after one more loss.");
+      partition("AtMinIsr", "1 if the ISR is exactly at min.insync.replicas.");
   private static final Family IN_SYNC = partition("InSyncReplicasCount", "Replicas in sync.");
   private static final Family REPLICAS = partition("ReplicasCount", "Replicas of the partition.");
   private static final Family STABLE_LAG =
-      partition("LastStableOffsetLag", "Committed records that open transactions hide.");
+      partition("LastStableOffsetLag", "High watermark minus last stable offset.");
 
   /** As in Kafka, a transaction is late some time after its longest possible timeout. */
   private static final long LATE_MS = 300_000;
@@ -124,7 +124,7 @@ public final class ReplicaGauges implements Metrics.Source {
         "kafka.server",
         "BrokerTopicMetrics",
         request + "MessageConversionsPerSec",
-        "0: records have one format only.");
+        "Always 0: records are never converted.");
   }
 
   private static Family log(String name, String help) {

@@ -144,7 +144,7 @@ final class ReplicaRecovery {
     fitsMetadata = outdatedMetadata == null;
     if (!fitsMetadata) {
       LOG.warn(
-          "{} has a leader epoch or a producer id that the metadata have not given out, so they may be an older copy. Waiting for the controller to skip those.",
+          "{} has a leader epoch or a producer id that the controller has not assigned, so" + " the metadata may be an older copy. Waiting for the controller to skip past it.",
           handle);
     }
   }
@@ -378,8 +378,7 @@ final class ReplicaRecovery {
     }
     List<Integer> silent =
         image.replicas().stream().filter(broker -> note.end(broker).isEmpty()).toList();
-    return ("%s is offline: no replica is known to be complete, so the controller compares the logs"
-            + " of all. Start or upgrade brokers %s. To go on without their records, run: %s")
+    return ("%s is offline: no replica is known to be complete, so the controller compares the logs of all. Start or upgrade brokers %s. To continue without their records, run: %s")
         .formatted(handle, silent.isEmpty() ? image.replicas() : silent, command);
   }
 

@@ -35,7 +35,7 @@ final class ReplicaRestarts {
     if (!keepClosed) {
       LOG.error("Restarting " + replica + ": " + why + ".", trace);
     } else if (inRow == TRIES_AT_ONCE + 1) {
-      String line = "Replica %s is offline: it fails after each restart: %s. It keeps trying.";
+      String line = "Replica %s is offline: it fails after each restart: %s. The broker keeps retrying.";
       LOG.error(line.formatted(replica, why), trace);
     }
   }

@@ -14,24 +14,24 @@ public final class TierGauges implements Metrics.Source {
   private enum Sum {
     COPY_BYTES(
         "CopyLagBytes",
-        "Bytes of closed segments that aren't in the tiered store yet.",
+        "Bytes of closed segments that are not uploaded to remote storage yet.",
         sizes -> sizes.toCopy().bytes()),
     COPY_SEGMENTS(
         "CopyLagSegments",
-        "Closed segments that aren't in the tiered store yet.",
+        "Closed segments that are not uploaded to remote storage yet.",
         sizes -> sizes.toCopy().segments()),
     DELETE_BYTES(
         "DeleteLagBytes",
-        "Bytes in the tiered store that wait for their deletion.",
+        "Bytes in remote storage that are waiting to be deleted.",
         sizes -> sizes.toDelete().bytes()),
     DELETE_SEGMENTS(
         "DeleteLagSegments",
-        "Segments in the tiered store that wait for their deletion.",
+        "Segments in remote storage that are waiting to be deleted.",
         sizes -> sizes.toDelete().segments()),
-    BYTES("LogSizeBytes", "Bytes of records in the tiered store.", sizes -> sizes.stored().bytes()),
+    BYTES("LogSizeBytes", "Bytes of records in remote storage.", sizes -> sizes.stored().bytes()),
     SEGMENTS(
-        "LogMetadataCount", "Segments in the tiered store.", sizes -> sizes.stored().segments()),
-    COMPUTATION("LogSizeComputationTime", "0: leaders keep the sizes in memory.", sizes -> 0);
+        "LogMetadataCount", "Segments in remote storage.", sizes -> sizes.stored().segments()),
+    COMPUTATION("LogSizeComputationTime", "Always 0: leaders keep the sizes in memory.", sizes -> 0);
 
     private final Family family;
     private final ToLongFunction<TierSizes> value;
@@ -46,7 +46,7 @@ public final class TierGauges implements Metrics.Source {
   private static final Family RETENTION_USED =
       partition(
           "RetentionSizeInPercent",
-          "Size of a tiered log, in the store and on disk, in percent of retention.bytes.");
+          "Size of a tiered log, remote and local, in percent of retention.bytes.");
   private static final Family LOCAL_RETENTION_USED =
       partition(
           "LocalRetentionSizeInPercent",

@@ -135,7 +135,7 @@ public record UnifiedLog(PartitionHandle replica, PartitionView view) {
     return replica
         .cache()
         .orElseThrow(
-            () -> new IOException("its old records are tiered, and this broker has no store"));
+            () -> new IOException("its old records are tiered, and this broker has no remote storage configured"));
   }
 
   CachedLog stored() {

@@ -57,7 +57,7 @@ public record LogCipher(String topic, Uuid topicId, KeySource keys, Consumer<byt
 
   /** The failure for a key, given by name or id. */
   public MissingKeyException missing(String key) {
-    return new MissingKeyException("The key %s of %s is not there".formatted(key, topic));
+    return new MissingKeyException("The key %s of %s is missing".formatted(key, topic));
   }
 
   /** Whether the batch is encrypted with the key of this name. */

@@ -8,6 +8,6 @@ import java.io.IOException;
  */
 public final class OffsetMovedException extends IOException {
   public OffsetMovedException(long offset, long localStartOffset) {
-    super("Offset " + offset + " is in the store; this disk begins at " + localStartOffset);
+    super("Offset " + offset + " is in remote storage; the local log starts at " + localStartOffset);
   }
 }

@@ -162,7 +162,7 @@ public abstract class SparseIndex {
   private synchronized ByteBuffer load() throws IOException {
     ByteBuffer bytes = readFile(path);
     if (!isSound(bytes)) {
-      throw new CorruptIndexException("Not a sound index: " + path);
+      throw new CorruptIndexException("Corrupt index: " + path);
     }
     return bytes;
   }

@@ -18,7 +18,7 @@ public record DeadLetterTopic(
   /** Why the topic gets no letters about records of this source topic; empty if it does. */
   public Optional<String> refusal(String source) {
     if (name.isEmpty()) {
-      return Optional.of("dead letters were turned off while they waited");
+      return Optional.of("the dead-letter queue was turned off before they were written");
     } else if (name.startsWith("__")) {
       return because("is an internal name");
     } else if (exists && !isEnabled) {
@@ -28,9 +28,9 @@ public record DeadLetterTopic(
           "doesn't exist, and errors.deadletterqueue.auto.create.topics.enable is false");
     } else if (!name.startsWith(prefix)) {
       return because(
-          "doesn't begin with %s (errors.deadletterqueue.topic.name.prefix)".formatted(prefix));
+          "doesn't start with %s (errors.deadletterqueue.topic.name.prefix)".formatted(prefix));
     } else if (name.equals(source)) {
-      return because("is their own topic, where they would go round for ever");
+      return because("is their source topic, so they would loop forever");
     }
     return Optional.empty();
   }

@@ -11,7 +11,7 @@ public record SharePartitionKey(String groupId, TopicIdPartition partition) {
     Objects.requireNonNull(groupId, "groupId");
     Objects.requireNonNull(partition, "partition");
     if (groupId.isEmpty()) {
-      throw new IllegalArgumentException("A share group has a name");
+      throw new IllegalArgumentException("The group id must not be empty");
     }
   }
 

@@ -12,7 +12,7 @@ public record StateBatch(
   public StateBatch {
     if (firstOffset < 0 || lastOffset < firstOffset) {
       throw new IllegalArgumentException(
-          "Offsets %d to %d are no batch".formatted(firstOffset, lastOffset));
+          "Offsets %d to %d are not a valid range".formatted(firstOffset, lastOffset));
     }
   }
 }

@@ -161,12 +161,12 @@ public class DeadLetterFaultsIT extends JUnitSuite {
     answer("bad", "bad");
     worker.close();
     admin.alterShareGroupOffsets(group, Map.of(new TopicPartition(jobs, 0), 1L)).all().get();
-    Await.until("the reset", () -> log.containing("lost 2 dead letters").size() == 1);
+    Await.until("the reset", () -> log.containing("lost 2 dead-letter records").size() == 1);
     join();
     work(1);
     worker.close();
     admin.deleteShareGroups(List.of(group)).all().get();
-    Await.until("the deletion", () -> log.containing("lost 1 dead letters").size() == 1);
+    Await.until("the deletion", () -> log.containing("lost 1 dead-letter records").size() == 1);
 
     admin.alterShareGroupOffsets(group, Map.of(new TopicPartition(jobs, 0), 2L)).all().get();
     join();

@@ -18,7 +18,7 @@ public class DeadLetterTopicTest extends JUnitSuite {
             new DeadLetterTopic("x", false, false, false, "dlq."), "auto.create",
             new DeadLetterTopic("x", false, false, true, "dlq."), "prefix",
             new DeadLetterTopic("x", true, true, true, "dlq."), "prefix",
-            new DeadLetterTopic("jobs", true, true, true, ""), "own topic")
+            new DeadLetterTopic("jobs", true, true, true, ""), "source topic")
         .forEach(
             (topic, words) ->
                 assertTrue(topic.toString(), topic.refusal("jobs").orElseThrow().contains(words)));

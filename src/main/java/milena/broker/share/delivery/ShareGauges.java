@@ -23,13 +23,13 @@ public record ShareGauges(ShareLeaders leaders) implements Metrics.Source {
           LABELS);
   private static final Family BATCHES =
       Family.gauge(
-          GROUP, TYPE, "InFlightBatchCount", "Runs of these records with one state.", LABELS);
+          GROUP, TYPE, "InFlightBatchCount", "Ranges of in-flight records that share one state.", LABELS);
   private static final Family ENDED_LOCKS =
       Family.counter(
           GROUP,
           TYPE,
           "AcquisitionLockTimeoutPerSec",
-          "Records whose consumer didn't answer in time.",
+          "Records whose acquisition lock has expired.",
           LABELS);
 
   @Override

@@ -439,7 +439,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   }
 
   private Behavior<Command> end(Errors why) {
-    LOG.debug("The leader of {} ends: {}", key, why);
+    LOG.debug("Stopping the share leader of {}: {}", key, why);
     end = why;
     leaders.remove(key, handle);
     return Behaviors.stopped();

@@ -88,7 +88,7 @@ final class ProduceCall extends CompletableFuture<ProduceResponseData> {
     }
     if (anyError != Errors.NONE) {
       if (CLIENTS_FAULTS.contains(anyError)) {
-        context.connection().denied("its records are refused with " + anyError);
+        context.connection().denied("its records are rejected with " + anyError);
       }
       addLeaderHints();
     }

@@ -22,17 +22,17 @@ public final class DeadLetterCounters implements Metrics.Source {
 
   private static final long MINUTE_MS = 60_000;
 
-  private static final Family WRITTEN = family("RecordCount", "Dead letters that were written.");
+  private static final Family WRITTEN = family("RecordCount", "Dead-letter records written.");
   private static final Family LOST =
-      family("LostRecordCount", "Records that were archived without the letter that was due.");
+      family("LostRecordCount", "Records that were archived without their dead-letter record.");
   private static final Family WITHOUT_CONTENT =
       family(
           "NoContentRecordCount",
-          "Dead-letter records that were written without the copy that was due.");
+          "Dead-letter records that were written without the requested copy of the record.");
   private static final Family REQUESTS =
-      family("TotalProduceRequestsPerSec", "Tries to write a batch of dead letters.");
+      family("TotalProduceRequestsPerSec", "Attempts to write a batch of dead-letter records.");
   private static final Family FAILURES =
-      family("FailedProduceRequestsPerSec", "Those of the tries that failed.");
+      family("FailedProduceRequestsPerSec", "Failed attempts to write a batch of dead-letter records.");
 
   private static final class Counts {
     private long written;
@@ -74,8 +74,7 @@ public final class DeadLetterCounters implements Metrics.Source {
     counts.writtenInMinute += letters;
     if (!wasFlood && counts.writtenInMinute >= FLOOD_LETTERS) {
       LOG.warn(
-          "The share group {} has had {} dead letters within a minute. See whether its consumers,"
-              + " or a service that they call, fail on every record.",
+          "Share group {} has written {} dead-letter records within a minute. Check whether" + " its consumers, or a service that they call, fail on every record.",
           ClientText.escaped(group),
           counts.writtenInMinute);
     }

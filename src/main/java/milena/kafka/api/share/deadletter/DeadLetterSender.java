@@ -110,8 +110,7 @@ public final class DeadLetterSender implements DeadLetters {
   @Override
   public void late(String group, TopicPartition source, String reason) {
     log.warn(
-        "Dead letters of the share group {} for {} wait: {}. The partition stops for the group when"
-            + " its locks are used up.",
+        "Dead-letter records of share group {} for {} are delayed: {}. Delivery from this" + " partition stops when the group's record locks are used up.",
         ClientText.escaped(group),
         source,
         ClientText.escaped(reason));
@@ -123,7 +122,7 @@ public final class DeadLetterSender implements DeadLetters {
     counters.lost(group, letters);
     problems.lost(group, reason);
     log.warn(
-        "The share group {} has lost {} dead letters for {}, at offsets {} to {}: {}.",
+        "Share group {} has lost {} dead-letter records for {}, at offsets {} to {}: {}.",
         ClientText.escaped(group),
         letters,
         source,
@@ -241,7 +240,7 @@ public final class DeadLetterSender implements DeadLetters {
     } else {
       counters.failed(job.group());
     }
-    String reason = "the write to %s ends with %s".formatted(job.target().topic(), error);
+    String reason = "the write to %s failed with %s".formatted(job.target().topic(), error);
     job.receipt().complete(sent.letters().receipt(error, reason));
   }
 

@@ -17,7 +17,7 @@ final class ShareCounters implements Metrics.Source {
           "Sessions of share consumers.");
   private static final Family PARTITIONS =
       Family.gauge(
-          "kafka.server", "ShareSessionCache", "SharePartitionsCount", "Partitions in them.");
+          "kafka.server", "ShareSessionCache", "SharePartitionsCount", "Partitions in all share sessions.");
   private static final Family ACKNOWLEDGED =
       Family.counter(
           "kafka.server",

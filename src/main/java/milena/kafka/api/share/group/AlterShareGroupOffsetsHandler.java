@@ -36,7 +36,7 @@ record AlterShareGroupOffsetsHandler(
     protocols.requireShareGroups();
     String groupId = request.groupId();
     if (groupId.isEmpty()) {
-      throw new InvalidGroupIdException("A share group has a name.");
+      throw new InvalidGroupIdException("The group id must not be empty.");
     }
     ClusterImage image = images.current();
     Map<TopicIdPartition, Long> wanted = wanted(request, image);

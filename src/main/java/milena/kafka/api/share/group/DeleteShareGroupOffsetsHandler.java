@@ -34,7 +34,7 @@ record DeleteShareGroupOffsetsHandler(
     protocols.requireShareGroups();
     String groupId = request.groupId();
     if (groupId.isEmpty()) {
-      throw new InvalidGroupIdException("A share group has a name.");
+      throw new InvalidGroupIdException("The group id must not be empty.");
     }
     ClusterImage image = images.current();
     Set<Uuid> topics = new HashSet<>();

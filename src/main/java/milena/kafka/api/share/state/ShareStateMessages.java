@@ -128,7 +128,7 @@ final class ShareStateMessages {
               batchesOf(entry));
       case DELETE_SHARE_GROUP_STATE -> new Delete();
       case READ_SHARE_GROUP_STATE_SUMMARY -> new ReadSummary();
-      default -> throw new IllegalStateException(api + " is no API of the share coordinator");
+      default -> throw new IllegalStateException(api + " is not a share coordinator API");
     };
   }
 
