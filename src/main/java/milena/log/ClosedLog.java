@@ -11,7 +11,7 @@ import milena.log.disk.LogFiles;
 import milena.log.segment.BatchHeaders;
 import milena.log.segment.LeaderEpochs;
 
-/** Reads facts from the directory of a log that isn't open, and changes nothing there. */
+/** Inspects the directory of a log that is not open, without changing it. */
 public final class ClosedLog {
   /** The order in which one log has all committed records of another. */
   private static final Comparator<OffsetAndEpoch> PROGRESS =

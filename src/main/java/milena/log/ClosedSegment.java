@@ -12,7 +12,10 @@ import milena.log.segment.Segment;
 import milena.log.segment.SegmentFile;
 import milena.record.RecordBatch;
 
-/** A segment that takes no more records, as one view of its log shows it. For any thread. */
+/**
+ * Represents a segment that accepts no more records, as one view of its log shows it. Any thread
+ * may use it.
+ */
 public final class ClosedSegment {
   private final LogSnapshot log;
   private final Segment segment;
@@ -56,7 +59,7 @@ public final class ClosedSegment {
   }
 
   /**
-   * Reads all batches and checks them, since a copy of damage would outlive the sound replicas.
+   * Reads all batches and checks them, since uploaded damage would outlive the intact replicas.
    *
    * @param each is given each batch's header and its position
    * @throws DamagedLogException at a wrong checksum, or at offsets out of order
@@ -76,7 +79,7 @@ public final class ClosedSegment {
     }
   }
 
-  /** The log's folder, with the segment's indexes and the producer snapshot of its end. */
+  /** The log's directory, with the segment's indexes and the producer snapshot of its end. */
   public Path directory() {
     return segment.file().path().getParent();
   }

@@ -3,7 +3,7 @@ package milena.log;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
-/** Plain batches in the heap, such as decrypted ones, from 0 to the buffer's limit. */
+/** Holds plaintext batches on the heap, such as decrypted ones, from 0 to the buffer's limit. */
 record DecryptedSlice(ByteBuffer bytes, long nextOffset) implements LogSlice {
   @Override
   public FileChannel channel() {

@@ -6,17 +6,17 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import milena.log.segment.Segment;
 
 /**
- * Segments that were removed from their log and renamed, and wait for deletion. Until then, or
- * until the log is closed, older views may still read them.
+ * Holds segments that were removed from their log and renamed, until their files are deleted. Until
+ * then, or until the log is closed, older views may still read them.
  *
- * <p>Thread-safe: each segment is either erased or released, once.
+ * <p>This class is thread-safe: each segment is either erased or released, once.
  */
 public final class DeletedSegments {
   private final Queue<Segment> segments = new ConcurrentLinkedQueue<>();
 
   DeletedSegments() {}
 
-  /** Whether none waits, or waits any more. */
+  /** Whether no segment is waiting for deletion. */
   public boolean isEmpty() {
     return segments.isEmpty();
   }
@@ -26,8 +26,8 @@ public final class DeletedSegments {
   }
 
   /**
-   * Deletes the files, on any thread. Once the log is closed it does nothing, since the folder may
-   * be another log's by then. The next open deletes what is left.
+   * Deletes the files, on any thread. Once the log is closed it does nothing, since the directory
+   * may be another log's by then. The next open deletes what is left.
    */
   public void erase() throws IOException {
     Segment segment;

@@ -11,7 +11,7 @@ import milena.record.EncryptedBatch;
 import milena.record.RecordBatch;
 import milena.record.RecordBatches;
 
-/** A slice of a segment with encrypted batches. All readers but followers decrypt it here. */
+/** Wraps a slice of a segment with encrypted batches. All readers but followers decrypt it here. */
 record EncryptedSlice(LogSlice stored, LogCipher cipher) implements LogSlice {
   @Override
   public FileChannel channel() {

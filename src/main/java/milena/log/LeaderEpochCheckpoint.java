@@ -6,8 +6,9 @@ import milena.log.disk.LogFiles;
 import milena.log.segment.LeaderEpochs;
 
 /**
- * An open log's leader epochs and their checkpoint file. The file is written with an epoch's first
- * batch, since an epoch without records may get lost. Owned by the log's writer.
+ * Maintains an open log's leader epochs and their checkpoint file. The file is written with an
+ * epoch's first batch, since an epoch without records may get lost. The log's writer owns this
+ * object.
  */
 final class LeaderEpochCheckpoint {
   private final Path file;
@@ -34,7 +35,7 @@ final class LeaderEpochCheckpoint {
     current = epochs;
   }
 
-  /** Writes changes to the file without forcing them to disk. */
+  /** Writes changes to the file without flushing them to disk. */
   void write() throws IOException {
     if (current != written) {
       current.write(file);
@@ -42,12 +43,12 @@ final class LeaderEpochCheckpoint {
     }
   }
 
-  /** The epochs that are written but not forced to disk; null if there are none. */
+  /** The epochs that are written but not flushed to disk; null if there are none. */
   LeaderEpochs unforced() {
     return written == forced ? null : written;
   }
 
-  /** The result of {@link #unforced} was forced to disk. */
+  /** The result of {@link #unforced} was flushed to disk. */
   void forced(LeaderEpochs epochs) {
     forced = epochs;
   }

@@ -7,8 +7,8 @@ import milena.log.segment.LogClosedException;
 import milena.record.RecordBatch;
 
 /**
- * The result of verifying some of a log's batches: their checksums, and that their offsets follow
- * each other. Fetches send segments without reading them, so only this finds most damage.
+ * Verifies the checksums and the offset order of some of a log's batches, and holds the result.
+ * Fetches send segments without reading them, so only this finds most damage.
  *
  * @param nextOffset where the next check continues
  * @param bytes how much was read

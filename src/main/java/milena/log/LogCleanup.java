@@ -14,10 +14,11 @@ import milena.log.segment.Segment;
 
 /**
  * Applies {@code cleanup.policy} to a log's old segments: retention deletes them, compaction
- * rewrites them. Owned by the log's writer; the returned objects may be used on other threads.
+ * rewrites them. The log's writer owns this object; the returned objects may be used on other
+ * threads.
  *
  * <p>A compaction is cancelled before anything else changes the segments that it reads: a deletion,
- * a truncation, or the closing of the log. So it is when the topic's key changes.
+ * a truncation, or the closing of the log. It is also cancelled when the topic's key changes.
  */
 public final class LogCleanup {
   private final Path directory;
@@ -77,10 +78,10 @@ public final class LogCleanup {
     return planRetention(nowMs, highWatermark, -1);
   }
 
-  /** The same for a log whose records below {@code tieredEnd} are in the store. */
+  /** The same for a log whose records below {@code tieredEnd} are in remote storage. */
   public RetentionPlan planRetention(long nowMs, long highWatermark, long tieredEnd)
       throws IOException {
-    // A prepared deletion comes first. Else a log that grows fast would prepare for ever.
+    // A prepared deletion comes first. Else a log that grows fast would prepare forever.
     long prepared = mark.wantedLocalStart();
     long end = prepared > segments.first().baseOffset() ? Math.min(prepared, tieredEnd) : tieredEnd;
     var offsets =
@@ -106,14 +107,14 @@ public final class LogCleanup {
     return count < all.size() ? all.get(count).baseOffset() : tail.writtenEnd();
   }
 
-  /** Whether the plan's records stay in the log, since the store has them. */
+  /** Whether the plan's records stay in the log, since remote storage has them. */
   private boolean leavesToStore(RetentionPlan plan) {
     return config.get().tiering().enabled() && endOf(plan) > status.startOffset();
   }
 
   /**
-   * Prepares a plan that isn't empty. Segments that stay in the store may go only when their epochs
-   * and producers' states are safely on disk, since nothing could rebuild those.
+   * Prepares a plan that isn't empty. Segments that stay in remote storage may be deleted only when
+   * their epochs and producers' states are safely on disk, since nothing could rebuild those.
    *
    * @return true if {@link #delete} may follow; else flush the log, and plan again
    */

@@ -8,7 +8,7 @@ import milena.log.disk.LogFiles;
 import milena.log.segment.LeaderEpochs;
 import milena.log.segment.Segment;
 
-/** A flush in progress, from {@link PartitionLog#startFlush}. Any thread may run it. */
+/** Represents a flush that {@link PartitionLog#startFlush} has started. Any thread may run it. */
 public final class LogFlush {
   private final Path directory;
   private final List<Segment> segments;
@@ -23,7 +23,7 @@ public final class LogFlush {
 
   /**
    * @param segments each retained once
-   * @param newEpochs epochs written but not forced; null if there are none
+   * @param newEpochs epochs written but not fsynced; null if there are none
    * @param newFiles whether there are new files since the last flush
    * @param isFirst whether the log has records, but its directory may not be on disk yet
    * @param truncations number of truncations before the flush
@@ -68,7 +68,7 @@ public final class LogFlush {
     return newEpochs;
   }
 
-  /** Forces the files to disk. Blocks; call it exactly once. */
+  /** Flushes the files to disk. Blocks; call it exactly once. */
   public void force() throws IOException {
     try {
       list.extend();

@@ -149,7 +149,7 @@ final class LogRecovery {
     recoveryPoint =
         options.cleanShutdown() ? logEndOffset : Math.min(options.recoveryPoint(), logEndOffset);
     if (mark.exists()) {
-      // The snapshot there was forced, and knows the transactions that began in the store.
+      // The snapshot there was fsynced, and knows the transactions that began in remote storage.
       recoveryPoint = Math.max(recoveryPoint, firstBase);
     }
     recoverProducers(firstInDoubt);
@@ -221,7 +221,7 @@ final class LogRecovery {
       reportDamage(savedStart, end, "the segments are missing");
     }
     startAt(end);
-    if (mark.exists()) { // a higher log start would delete what the store has
+    if (mark.exists()) { // a higher log start would delete what remote storage has
       logStartOffset = savedStart;
       epochs = mark.epochs();
     }
@@ -346,7 +346,7 @@ final class LogRecovery {
 
   /**
    * Whether batches are missing between a segment and the next, for instance because the next one
-   * reached the disk first. In compacted logs, gaps after forced segments are normal.
+   * reached the disk first. In compacted logs, gaps after fsynced segments are normal.
    */
   private boolean isFollowedByHole(int i) {
     return i < segments.size() - 1

@@ -13,8 +13,8 @@ import milena.log.segment.Segment;
 import milena.log.segment.SegmentRecovery;
 
 /**
- * An open log's segments in the order of their offsets; the last one is active. Owned by the log's
- * writer; readers get {@link #published}.
+ * Holds an open log's segments in offset order. The last segment is the active one. The log's
+ * writer owns this object; readers get {@link #published}.
  */
 final class LogSegments {
   private static final Segment[] NONE = new Segment[0];
@@ -120,7 +120,7 @@ final class LogSegments {
       segments.remove(segments.size() - 1).erase();
     }
     if (segments.size() < count) {
-      // After a loss of power, they must not follow the records that replace theirs.
+      // After a power loss, they must not follow the records that replace theirs.
       DurableFiles.forceDirectory(directory);
     }
     Segment before = active();

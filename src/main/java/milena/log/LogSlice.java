@@ -12,11 +12,11 @@ import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 
 /**
- * A range of a segment file, to be sent by the kernel or read. It keeps the file open: call {@link
- * #close} exactly once.
+ * Represents a region of a segment file, for {@code sendfile} or for reading. It keeps the file
+ * open, so call {@link #close} exactly once.
  *
- * <p>Its bytes are as they are stored, which is what followers need. All other readers must take
- * {@link #decrypted} or {@link #readBatches}.
+ * <p>The bytes are as they are stored, and may be encrypted. Code that serves clients gets its
+ * slices from {@code PartitionReader}, which decrypts them for all clients but followers.
  */
 public interface LogSlice extends AutoCloseable {
   /** The result of a read that found no batches. */

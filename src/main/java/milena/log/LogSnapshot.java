@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The view that a log's writer has published.
+ * Implements the immutable view that a log's writer publishes.
  *
  * @param segments in the order of their offsets; shared with other snapshots. Only {@link
  *     #UNOPENED} has none
@@ -132,7 +132,7 @@ record LogSnapshot(
     return SegmentSlice.empty(fromOffset);
   }
 
-  /** Null if the segment has no batch that ends at or past the offset. */
+  /** Returns null if the segment has no batch that ends at or past the offset. */
   private LogSlice readSegment(int i, long from, long end, int maxBytes, boolean atLeastOne)
       throws IOException {
     Segment segment = segments[i];

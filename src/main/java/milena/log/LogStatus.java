@@ -4,8 +4,8 @@ import milena.log.segment.LogClosedException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * An open log's status: its start offset, its damage, whether its directory has changed since a
- * clean close, and whether it is closed. Owned by the log's writer.
+ * Tracks an open log's status: its start offset, its damage, whether its directory has changed
+ * since a clean close, and whether it is closed. The log's writer owns this object.
  */
 final class LogStatus {
   private final TopicPartition name;
@@ -44,7 +44,7 @@ final class LogStatus {
     changed = true;
   }
 
-  /** Records below the offset were deleted for good. */
+  /** Records below the offset were deleted permanently. */
   void deletedBelow(long offset) {
     raiseStart(offset);
     epochs.note(epochs.current().startingAt(offset));

@@ -12,10 +12,10 @@ import milena.record.RecordBatch;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The active end of a log. Stages batches in the order of their offsets, writes them with one
- * gathering write per segment, and rolls segments that are full or old, or when encryption begins
- * or ends. Epochs, producer states and indexes are updated when a batch is staged. Owned by the
- * log's writer.
+ * Appends to the active end of a log. It stages batches in the order of their offsets, writes them
+ * with one gathering write per segment, and rolls segments that are full or old, or when encryption
+ * begins or ends. Epochs, producer states and indexes are updated when a batch is staged. The log's
+ * writer owns this object.
  */
 final class LogTail {
   private final TopicPartition name;
@@ -136,7 +136,7 @@ final class LogTail {
 
   /**
    * Whether the active segment has records, and is past {@code segment.ms} by the clock or past
-   * local retention. Without further appends, nothing else would close it for its copy.
+   * local retention. Without further appends, nothing else would roll it for its upload.
    */
   boolean isDueForTier(LogConfig config, long nowMs) throws IOException {
     Segment active = segments.active();

@@ -7,8 +7,8 @@ import milena.log.producer.ProducerStates;
 import milena.log.segment.LeaderEpochs;
 
 /**
- * Truncates a log: its segments, leader epochs, producer states and recovery point. Owned by the
- * log's writer.
+ * Truncates a log: its segments, leader epochs, producer states and recovery point. The log's
+ * writer owns this object.
  */
 record LogTruncation(
     LogSegments segments,
@@ -30,7 +30,7 @@ record LogTruncation(
     }
     if (offset < segments.first().baseOffset()) {
       // A tiered log doesn't know its producers there. It keeps its start, and its leader says
-      // where to go on.
+      // where to continue.
       restartAt(mark.exists() ? Math.min(offset, status.startOffset()) : offset);
       return true;
     }
@@ -61,7 +61,7 @@ record LogTruncation(
   }
 
   /**
-   * Deletes all records, and goes on behind the history. The new segment comes last: without one,
+   * Deletes all records, and continues behind the history. The new segment comes last: without one,
    * recovery finds an empty log without a history.
    */
   void restartBehind(TieredHistory history) throws IOException {
@@ -83,7 +83,7 @@ record LogTruncation(
     mark.cancel();
     tail.drop();
     segments.eraseAll(logStart);
-    snapshots.deleteAbove(-1); // after the segments: they can't tell of the producers in the store
+    snapshots.deleteAbove(-1); // after the segments, which can't restore remote producers
     producers.clear();
   }
 

@@ -10,9 +10,9 @@ import milena.log.segment.OffsetOutOfLogException;
 import milena.record.VerificationGuard;
 
 /**
- * An immutable view of a partition's log, as its writer last published it. Any number of readers
- * may use it while the writer goes on. After a segment is deleted from disk, reading it fails with
- * {@link OffsetOutOfLogException}.
+ * Provides an immutable view of a partition's log, as its writer last published it. Any number of
+ * readers may use it while the writer continues. After a segment is deleted from disk, reading it
+ * fails with {@link OffsetOutOfLogException}.
  */
 public interface LogView {
   /** Returns an empty view, for a log that could not be opened. */
@@ -43,8 +43,8 @@ public interface LogView {
   LeaderEpochs epochs();
 
   /**
-   * What another log needs to begin behind the store: at the last segment that starts at or below
-   * {@code offset}, or else at the local start. Reads a file.
+   * Returns the history that another log needs to start after the remote data: at the last segment
+   * that starts at or below {@code offset}, or else at the local start. Reads a file.
    */
   TieredHistory historyUpTo(long offset) throws IOException;
 
@@ -61,8 +61,8 @@ public interface LogView {
       throws IOException;
 
   /**
-   * Whether the record at this offset is surely in the page cache, because it was written recently.
-   * Only decides which thread reads it.
+   * Whether the record at this offset is certainly in the page cache, because it was written
+   * recently. Only decides which thread reads it.
    *
    * @param nowMs by the clock that appends were given
    */
@@ -92,8 +92,8 @@ public interface LogView {
   Optional<TimestampAndOffset> offsetOfMaxTimestamp() throws IOException;
 
   /**
-   * The first record at or past both an offset and a timestamp, in batches of this log that have
-   * come back from the store. Fails as {@link #offsetForTimestamp}.
+   * The first record at or past both an offset and a timestamp, in batches of this log that were
+   * downloaded from remote storage. Fails as {@link #offsetForTimestamp}.
    */
   Optional<TimestampAndOffset> search(LogSlice stored, long fromOffset, long timestampMs)
       throws IOException;
@@ -118,7 +118,7 @@ public interface LogView {
    * @param ownEpoch whether each of the producer's transactions has an epoch of its own: Produce
    *     from version 12, TxnOffsetCommit from version 5
    * @return null to append at once: this transaction is open here already, or the epoch is old and
-   *     the log will refuse the batch
+   *     the log will reject the batch
    */
   VerificationGuard guard(long producerId, short epoch, int baseSequence, boolean ownEpoch);
 

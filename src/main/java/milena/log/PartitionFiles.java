@@ -15,7 +15,7 @@ import milena.log.disk.LogFiles;
 import milena.log.segment.BatchHeaders;
 import milena.log.segment.DamagedLogException;
 
-/** The files in a partition's directory, after cleaning up what a crash left. */
+/** Lists the files in a partition's directory, after cleaning up the leftovers of a crash. */
 final class PartitionFiles {
   private static final String[] LEFTOVERS = {LogFiles.DELETED, LogFiles.CLEANED, ".tmp", ".new"};
 

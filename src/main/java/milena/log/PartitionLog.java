@@ -23,9 +23,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A partition's log and its only writer. Not thread-safe: only the actor that owns it may call it.
- * The results of {@link #view}, {@link #startFlush} and the methods of {@link #cleanup} may be used
- * on other threads.
+ * Writes a partition's log. It is not thread-safe: only the actor that owns it may call it. The
+ * results of {@link #view}, {@link #startFlush} and the methods of {@link #cleanup} may be used on
+ * other threads.
  *
  * <p>After an {@link IOException} the state on disk is unknown: close the log without flushing and
  * open it again, which recovers it.
@@ -33,7 +33,7 @@ import org.apache.kafka.common.Uuid;
 public final class PartitionLog implements Closeable {
 
   /**
-   * What is known about a log before it is opened.
+   * Holds the checkpointed state of a log that is about to be opened.
    *
    * @param recoveryPoint records below this offset are on disk; recovery starts here
    * @param logStartOffset records below this offset were deleted; 0 if unknown
@@ -150,7 +150,7 @@ public final class PartitionLog implements Closeable {
   /** Changes the settings, from the next append or check on. */
   public void reconfigure(LogConfig newConfig) {
     if (!newConfig.encryptionKey().equals(config.encryptionKey())) {
-      cleanup.cancelCompaction(); // it would go on writing by the old setting, maybe in clear
+      cleanup.cancelCompaction(); // it would keep the old key, or write plaintext
     }
     config = newConfig;
   }
@@ -285,7 +285,7 @@ public final class PartitionLog implements Closeable {
   /**
    * Appends batches of another log, with their offsets and epochs: the leader's, or the log that
    * this one is copied from. Batches below the log's end are skipped. There may be a gap before the
-   * first, since compaction leaves gaps. All batches are refused if one is damaged, overlaps the
+   * first, since compaction leaves gaps. All batches are rejected if one is damaged, overlaps the
    * log's end, or has an epoch that the other log can't have had.
    *
    * <p>A log start offset may lie within a batch. So an empty log begins with the batch that
@@ -409,7 +409,7 @@ public final class PartitionLog implements Closeable {
     truncation.restartAt(offset);
   }
 
-  /** Deletes all records; the next one follows those of the history, which the store has. */
+  /** Deletes all records, and restarts the log after the remote records of the history. */
   public void restartBehind(TieredHistory history) throws IOException {
     status.ensureOpen();
     truncation.restartBehind(history);
@@ -426,8 +426,8 @@ public final class PartitionLog implements Closeable {
   }
 
   /**
-   * Gives up the records that only the store has: the log start becomes the local start. False if
-   * there are none.
+   * Gives up the records that only remote storage has: the log start becomes the local start. False
+   * if there are none.
    */
   public boolean leaveTier() throws IOException {
     status.ensureOpen();
@@ -455,7 +455,7 @@ public final class PartitionLog implements Closeable {
     return true;
   }
 
-  /** Writes and forces everything to disk, stores the producer states, and closes the log. */
+  /** Writes and flushes everything to disk, stores the producer states, and closes the log. */
   @Override
   public void close() throws IOException {
     if (status.isClosed()) {
@@ -470,14 +470,14 @@ public final class PartitionLog implements Closeable {
       }
       long end = tail.writtenEnd();
       if (snapshots.newest(end) < end) {
-        // Needs no forcing: a lost or torn snapshot is rebuilt from the batches.
+        // Needs no fsync: a lost or torn snapshot is rebuilt from the batches.
         snapshots.write(end, producers.live());
       }
     }
     closeWithoutFlush();
   }
 
-  /** Closes like a crash: staged batches are lost and nothing is forced to disk. */
+  /** Closes like a crash: staged batches are lost and nothing is flushed to disk. */
   public void closeWithoutFlush() {
     if (!status.isClosed()) {
       status.closes();

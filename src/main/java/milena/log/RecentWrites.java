@@ -1,9 +1,9 @@
 package milena.log;
 
 /**
- * Knows which records were written so recently that they are surely in the page cache: those of the
- * last one to two minutes, or the last 64 to 128 MiB if that is less. Keeps only two offsets, so
- * that it costs little per batch.
+ * Tracks which records were written so recently that they are certainly in the page cache: those of
+ * the last one to two minutes, or the last 64 to 128 MiB if that is less. It keeps only two
+ * offsets, so that it costs little per batch.
  *
  * <p>The log's writer adds writes; any thread may ask.
  */

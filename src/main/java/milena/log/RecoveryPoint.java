@@ -8,8 +8,8 @@ import milena.log.segment.Segment;
 import milena.log.segment.TransactionIndex;
 
 /**
- * An open log's recovery point: records below it are on disk. It moves up after a flush and back
- * when the log is truncated. Owned by the log's writer.
+ * Tracks an open log's recovery point, below which all records are flushed to disk. It moves up
+ * after a flush and back when the log is truncated. The log's writer owns this object.
  */
 final class RecoveryPoint {
   /**

@@ -13,8 +13,9 @@ import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 
 /**
- * The retention and compaction settings that a cluster's topics inherit from its brokers. Backups
- * and remote storage record them, because the configuration files are lost with the cluster.
+ * Holds the retention and compaction settings that a cluster's topics inherit from its brokers.
+ * Backups and remote storage record them, because the configuration files are lost with the
+ * cluster.
  *
  * @param values by the name of the topic setting; a missing one is unknown
  */

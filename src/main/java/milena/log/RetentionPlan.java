@@ -5,7 +5,7 @@ import java.util.List;
 import milena.common.config.LogConfig;
 import milena.log.segment.SegmentFacts;
 
-/** The number of old segments to delete, and the reason. */
+/** Decides how many old segments retention deletes, and for which reason. */
 public record RetentionPlan(int segmentCount, Reason reason) {
   /** The limit that the segments exceed. */
   public enum Reason {
@@ -19,9 +19,10 @@ public record RetentionPlan(int segmentCount, Reason reason) {
   }
 
   /**
-   * Where a log stands.
+   * The offsets that limit retention.
    *
-   * @param tieredEnd the store surely has the log's records below it; -1 if that is unknown
+   * @param tieredEnd remote storage is known to have the log's records below it; -1 if that is
+   *     unknown
    */
   public record Offsets(long logStart, long logEnd, long highWatermark, long tieredEnd) {}
 
@@ -35,9 +36,9 @@ public record RetentionPlan(int segmentCount, Reason reason) {
    * Plans the deletion for these segments. Keeps everything at or past the high watermark, and the
    * last segment if it is empty.
    *
-   * <p>A tiered log loses only what lies below the log start, or is in the store and past the local
-   * limits. Its leader applies the total limits, by raising the log start. While copies are
-   * disabled, those are the only ones.
+   * <p>A tiered log loses only what lies below the log start, or is in remote storage and past the
+   * local limits. Its leader applies the total limits, by raising the log start. While uploads are
+   * disabled, only the total limits apply.
    */
   public static RetentionPlan of(
       List<? extends SegmentFacts> segments, LogConfig config, Offsets offsets, long nowMs)

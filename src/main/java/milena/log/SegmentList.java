@@ -16,16 +16,17 @@ import milena.log.disk.LogFiles;
 import milena.log.segment.Segment;
 
 /**
- * The file that lists the sealed segments which a log must have, so that recovery can tell lost
- * files from retention and compaction. It is a checkpoint whose first entry is an offset from which
- * the broker has given up no records; each other entry is a segment's base offset and size.
+ * Maintains the file that lists the sealed segments which a log must have, so that recovery can
+ * tell lost files from retention and compaction. It is a checkpoint whose first entry is an offset
+ * from which the broker has given up no records; each other entry is a segment's base offset and
+ * size.
  *
  * <p>The log's writer shortens the list before it deletes or replaces a segment. A flush extends it
  * on another thread, so that no append waits for it. It needs no fsync: a list that is missing,
  * torn or too short raises no alarm.
  */
 final class SegmentList {
-  /** What the file holds. */
+  /** The contents of the file. */
   record Content(long start, NavigableMap<Long, Integer> sizes) {
     static final Content NONE = new Content(Long.MAX_VALUE, new TreeMap<>());
 
@@ -93,7 +94,7 @@ final class SegmentList {
     }
   }
 
-  /** Has the next {@link #extend} list these segments, but for the last one. */
+  /** Schedules these segments, except the last, for the next {@link #extend}. */
   void want(Segment[] segments) {
     unlisted.set(segments);
   }
@@ -106,7 +107,7 @@ final class SegmentList {
     }
   }
 
-  /** Lists these segments, but for the last one. Call it before any others go. */
+  /** Lists these segments, except the last. Call it before any other segment is deleted. */
   synchronized void keep(List<Segment> segments) throws IOException {
     keep(start, segments);
   }

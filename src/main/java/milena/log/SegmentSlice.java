@@ -13,7 +13,7 @@ import milena.common.Platform;
 import milena.log.segment.SegmentFile;
 
 /**
- * A slice of a segment; keeps the file open until it is closed.
+ * Represents a region of a segment file, and keeps the file open until it is closed.
  *
  * @param file the slice takes over one reference to it
  */

@@ -12,31 +12,32 @@ import milena.log.disk.LogFiles;
 import milena.log.segment.LeaderEpochs;
 
 /**
- * The file which says that a log begins below its first segment, in the store. Without it, recovery
- * starts a log at its first segment, so that a stale checkpoint is never taken for a gap.
+ * Maintains the marker file of a log that starts below its first local segment, in remote storage.
+ * Without it, recovery starts a log at its first segment, so that a stale checkpoint is never taken
+ * for a gap.
  *
- * <p>It holds what the segments can no longer tell: a log start from which on the store had all
- * records, and the leader epochs from there. It is a checkpoint whose first entry is that log
- * start, followed by the topic's tier epoch if that is known; each other entry is a leader epoch
- * and its first offset.
+ * <p>The file holds what can't be rebuilt from the local segments: a log start offset from which
+ * remote storage had all records, and the leader epochs from there. It is a checkpoint whose first
+ * entry is that log start, followed by the topic's tier epoch if that is known; each other entry is
+ * a leader epoch and its first offset.
  *
- * <p>Owned by the log's writer. A flush writes the file on another thread, so that no writer waits
- * for the disk; a lock keeps it from bringing back a file that the writer has removed.
+ * <p>The log's writer owns this object. A flush writes the file on another thread, so that no
+ * writer waits for the disk; a lock keeps it from bringing back a file that the writer has removed.
  */
 public final class TierMark {
   /**
    * A version of the file.
    *
-   * @param localStart the segments below it may go once it is written; -1 for none
+   * @param localStart the segments below it may be deleted once it is written; -1 for none
    */
   record Version(long logStart, long localStart, LeaderEpochs epochs) {}
 
   private final Path directory;
 
-  /** What the next flush writes; null for nothing. */
+  /** The version that the next flush writes; null for none. */
   private volatile Version wanted;
 
-  /** What the file holds; null if there is none. */
+  /** The version in the file; null if there is no file. */
   private volatile Version written;
 
   /** How often the topic's tiering has been turned off; -1 if that is unknown. */
@@ -67,7 +68,7 @@ public final class TierMark {
     }
   }
 
-  /** Marks the folder of a closed log, for good. */
+  /** Durably writes the marker file for a closed log. */
   public static void write(Path directory, long logStart, LeaderEpochs epochs) throws IOException {
     write(directory, logStart, -1, epochs);
   }
@@ -95,7 +96,7 @@ public final class TierMark {
     return written != null;
   }
 
-  /** 0 without a file. */
+  /** Returns the log start offset in the file; 0 without a file. */
   long logStart() {
     Version now = written;
     return now == null ? 0 : now.logStart();
@@ -106,7 +107,7 @@ public final class TierMark {
     return now == null ? LeaderEpochs.EMPTY : now.epochs();
   }
 
-  /** Has the next flush write this version. */
+  /** Schedules this version for the next flush. */
   void want(Version version) {
     wanted = version;
   }
@@ -116,18 +117,18 @@ public final class TierMark {
     return wanted == null ? -1 : wanted.localStart();
   }
 
-  /** Whether the segments below this offset may go. */
+  /** Whether the segments below this offset may be deleted. */
   boolean allows(long localStart) {
     return wantedLocalStart() == localStart && wanted == written;
   }
 
-  /** What a flush that starts now passes to {@link #store}; null for nothing. */
+  /** Returns the version that a new flush passes to {@link #store}; null for none. */
   Version unwritten() {
     return wanted == written ? null : wanted;
   }
 
   /**
-   * Forces the producer snapshot at the local start and writes the file, unless the version is no
+   * Fsyncs the producer snapshot at the local start and writes the file, unless the version is no
    * longer wanted. Any thread.
    */
   synchronized void store(Version version) throws IOException {
@@ -139,12 +140,14 @@ public final class TierMark {
     }
   }
 
-  /** The log is truncated or closed: no running flush may write, and no segment may go yet. */
+  /**
+   * The log is truncated or closed: no running flush may write, and no segment may be deleted yet.
+   */
   synchronized void cancel() {
     wanted = null;
   }
 
-  /** Removes the file for good, if there is one. */
+  /** Removes the file permanently, if there is one. */
   void remove() throws IOException {
     cancel();
     if (written != null) {

@@ -11,8 +11,8 @@ import milena.log.producer.ProducerState;
 import milena.log.segment.LeaderEpochs;
 
 /**
- * What a log must know of the records that it leaves to the store. It has no record, so a replica
- * needs no key for it. Leaders send it to followers as these bytes:
+ * Holds the leader epochs and producer states of the records that only remote storage has. It has
+ * no record, so a replica needs no key for it. Leaders send it to followers as these bytes:
  *
  * <pre>
  *   version 0 (1) | log start (8) | local start (8) | number of epochs (4)
@@ -27,8 +27,8 @@ public record TieredHistory(
     long logStart, long localStart, LeaderEpochs epochs, List<ProducerState> producers) {
 
   /**
-   * The bytes hold so many producers, in at most 15 MB: those with an open transaction, then the
-   * most recent ones. The others are forgotten as if they had expired.
+   * The serialized form holds this many producers, in at most 15 MB: those with an open
+   * transaction, then the most recent ones. The others are forgotten as if they had expired.
    */
   public static final int PRODUCERS_MAX = 100_000;
 
@@ -38,7 +38,8 @@ public record TieredHistory(
 
   public TieredHistory {
     if (logStart < 0 || localStart < logStart) {
-      throw new IllegalArgumentException("Invalid remote offset range from " + logStart + " to " + localStart);
+      throw new IllegalArgumentException(
+          "Invalid remote offset range from " + logStart + " to " + localStart);
     }
     epochs = epochs.truncatedTo(localStart);
     producers = List.copyOf(producers);
@@ -63,7 +64,7 @@ public record TieredHistory(
         : producers.stream().sorted(byNeed.reversed()).limit(PRODUCERS_MAX).toList();
   }
 
-  /** Empty if the bytes are invalid, or of a later version. */
+  /** Returns empty if the bytes are invalid, or of a later version. */
   public static Optional<TieredHistory> parse(byte[] from) {
     ByteBuffer bytes = ByteBuffer.wrap(from);
     try {

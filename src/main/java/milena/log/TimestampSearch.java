@@ -179,7 +179,7 @@ final class TimestampSearch {
       int epoch = header.partitionLeaderEpoch();
       RecordBatch plain = log.cipher().decrypt(headers.readWhole());
       if (timestampMs == ANY_TIME && header.hasData() && !plain.hasData()) {
-        // Its key is erased. Each survey of the lag would read all such batches that follow.
+        // Its key is erased. Each lag query would read all such batches that follow.
         long offset = Math.max(fromOffset, header.baseOffset());
         return Optional.of(new TimestampAndOffset(header.maxTimestamp(), offset, epoch));
       }

@@ -10,10 +10,10 @@ import milena.log.disk.DurableFiles;
 import milena.log.disk.LogFiles;
 
 /**
- * The file which says that a tiered log may end before its remote data: it was created for a
- * partition that has had a leader before, or was elected although it has lost records. It must not
- * lead until its end was compared with remote storage. The file holds that end: a log that has
- * since fetched records needs no such check.
+ * Maintains the marker file of a tiered log that may end before its remote data. Such a log was
+ * created for a partition that has had a leader before, or was elected although it has lost
+ * records. It must not lead until its end was compared with remote storage. The file holds that
+ * end: a log that has since fetched records needs no such check.
  */
 public final class UncheckedEnd {
   private UncheckedEnd() {}

@@ -1,6 +1,8 @@
 package milena.record;
 
-/** The writer of batches that a leader appends. It decides which checks apply. */
+/**
+ * Identifies the writer of the batches that a leader appends, which decides the checks that apply.
+ */
 public sealed interface AppendOrigin {
   /** A producer whose batch needs no guard. */
   AppendOrigin CLIENT = new Client(null);

@@ -26,7 +26,7 @@ public final class BatchValidator implements AutoCloseable {
   /** Maximum number of record errors in one response. */
   private static final int RECORD_ERRORS_MAX = 100;
 
-  /** What Kafka counts among the reasons for refusing a batch. */
+  /** The reasons for rejecting a batch that Kafka has metrics for. */
   public enum Flaw {
     VERSION,
     OFFSETS_OR_SEQUENCE,
@@ -158,7 +158,7 @@ public final class BatchValidator implements AutoCloseable {
         stamped ? nowMs : -1);
   }
 
-  /** As in Kafka, a torn batch after a whole one is dropped, and a lone one is refused. */
+  /** As in Kafka, a torn batch after a whole one is dropped, and a lone one is rejected. */
   private Outcome checkEnding(ByteBuffer records, boolean nothingWhole) {
     if (batches.ending() == RecordBatches.Ending.MALFORMED) {
       byte magic = records.get(batches.position() + RecordBatch.MAGIC);
@@ -326,7 +326,7 @@ public final class BatchValidator implements AutoCloseable {
           .timestampsOf(config.batches().timestampType(), nowMs)
           .leaderEpoch(RecordBatch.NO_LEADER_EPOCH);
       cursor.start(batch);
-      // A batch that has become too large is refused, so the rest of it needn't fill the heap.
+      // A batch that has become too large is rejected, so the rest of it needn't fill the heap.
       int bytesMax =
           origin instanceof AppendOrigin.Client ? config.batches().maxBytes() : Integer.MAX_VALUE;
       while (builder.sizeInBytes() <= bytesMax && cursor.next()) {

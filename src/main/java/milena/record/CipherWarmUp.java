@@ -10,7 +10,7 @@ import javax.crypto.Cipher;
  * methods that the JIT has fully compiled, which takes many thousand calls. With batches of 1 MiB
  * that would be gigabytes at 50 MB/s. So a JVM's first large batches each bring along some tiny
  * messages. {@code bin/milena} has those methods compiled early, but an embedded node lacks its
- * options. Thread-safe.
+ * options. This class is thread-safe.
  */
 final class CipherWarmUp {
   private static final int LARGE_BYTES = 32 << 10;

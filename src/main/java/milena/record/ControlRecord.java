@@ -5,9 +5,10 @@ import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.compress.Compression;
 
 /**
- * The marker that ends a producer's transaction in a partition (KIP-98): the single record of a
- * control batch. Its key is a version (2 bytes) and the type (2 bytes: 0 abort, 1 commit), its
- * value a version (2 bytes) and the epoch of the transaction coordinator that wrote it (4 bytes).
+ * Represents the marker that ends a producer's transaction in a partition (KIP-98), which is the
+ * single record of a control batch. Its key is a version (2 bytes) and the type (2 bytes: 0 abort,
+ * 1 commit), its value a version (2 bytes) and the epoch of the transaction coordinator that wrote
+ * it (4 bytes).
  */
 public record ControlRecord(boolean committed, int coordinatorEpoch) {
   private static final short VERSION = 0;

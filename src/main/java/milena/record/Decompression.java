@@ -11,9 +11,9 @@ import org.apache.kafka.common.record.internal.CompressionType;
 import org.xerial.snappy.SnappyError;
 
 /**
- * Decompresses records that may come from anyone. Codecs' errors become {@link
+ * Decompresses records from untrusted clients. Codecs' errors become {@link
  * InvalidRecordException}s. Snappy's decoder allocates as many bytes as a chunk claims, so
- * impossible sizes are refused first. For one thread.
+ * impossible sizes are rejected first. This class is not thread-safe.
  */
 final class Decompression {
   /** Snappy's best case is a copy of 64 bytes encoded in 3. */

@@ -11,8 +11,8 @@ import javax.crypto.Cipher;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The format of a batch with encrypted records. Its header stays readable, so a log needs no key to
- * replicate, recover, index or truncate it.
+ * Implements the format of a batch with encrypted records. Its header stays readable, so a log
+ * needs no key to replicate, recover, index or truncate it.
  *
  * <pre>
  *    0 | header (61), with attribute bit 15, and the length and checksum of these bytes

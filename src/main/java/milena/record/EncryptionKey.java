@@ -9,11 +9,11 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * A key for XAES-256-GCM (https://c2sp.org/XAES-256-GCM). That cipher derives an AES-256-GCM key
- * from half of each nonce, so one key may encrypt any number of batches with random nonces.
+ * Holds a key for XAES-256-GCM (https://c2sp.org/XAES-256-GCM). That cipher derives an AES-256-GCM
+ * key from half of each nonce, so one key may encrypt any number of batches with random nonces.
  *
- * <p>Immutable and thread-safe. No method gives the secret away, and keys with the same secret are
- * equal.
+ * <p>Keys are immutable and thread-safe. No method exposes the secret, and keys with the same
+ * secret are equal.
  */
 public final class EncryptionKey {
   public static final int SECRET_BYTES = 32;

@@ -1,17 +1,17 @@
 package milena.record;
 
 /**
- * Gives logs the node's keys, and hears of those that they miss. Any thread calls it, event loops
- * too, and for every refused request: no method may block or log each call.
+ * Provides the node's keys to the logs, and is notified of missing keys. Any thread calls it, event
+ * loops too, and for every rejected request: no method may block or log each call.
  */
 public interface KeySource {
-  /** Of a node without keys, which tells nobody of missing ones. */
+  /** The source for a node without keys, which reports nothing. */
   KeySource NONE = () -> Keys.NONE;
 
   /** The keys as they are now. */
   Keys keys();
 
-  /** A read or a compaction was refused: the key of a stored batch is missing. */
+  /** A read or a compaction was rejected: the key of a stored batch is missing. */
   default void onMissing(String topic, KeyId id) {}
 
   /** Whether this key was erased too recently for compaction to drop its batches. */

@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The keys that a node has at one time. A key is there, erased or missing. Topics name their key;
- * batches have its id. Immutable; {@link #toString} has only names and ids.
+ * Holds an immutable snapshot of a node's keys. A key is present, erased or missing. Topics refer
+ * to a key by name, and batches by id. {@link #toString} shows only names and ids.
  */
 public final class Keys {
   public static final Keys NONE = new Keys(Map.of(), Map.of());
@@ -51,12 +51,12 @@ public final class Keys {
     return erased;
   }
 
-  /** Empty if the key is missing or erased. */
+  /** Returns empty if the key is missing or erased. */
   public Optional<EncryptionKey> named(String name) {
     return Optional.ofNullable(present.get(name));
   }
 
-  /** Empty if the key is missing or erased. */
+  /** Returns empty if the key is missing or erased. */
   public Optional<EncryptionKey> withId(KeyId id) {
     return Optional.ofNullable(byId.get(id));
   }

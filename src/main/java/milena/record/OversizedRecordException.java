@@ -3,8 +3,8 @@ package milena.record;
 import org.apache.kafka.common.InvalidRecordException;
 
 /**
- * A record unpacks to more than {@code max.decompressed.message.bytes}. Its batch isn't damaged,
- * and can be read under a higher limit.
+ * A record decompresses to more than {@code max.decompressed.message.bytes}. Its batch isn't
+ * damaged, and can be read under a higher limit.
  */
 public final class OversizedRecordException extends InvalidRecordException {
   private static final long serialVersionUID = 1;

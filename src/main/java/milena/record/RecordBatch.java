@@ -6,9 +6,9 @@ import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.CompressionType;
 
 /**
- * A window on one record batch in a buffer: fields are read from and written to where they lie, and
- * moving the window to another batch allocates nothing. Numbers are big-endian; the positions are
- * relative to the batch.
+ * Provides a movable window on one record batch in a buffer. Fields are read and written in place,
+ * and moving the window allocates nothing. Numbers are big-endian; the positions are relative to
+ * the batch.
  *
  * <pre>
  *    0 |               base offset (8)               |
@@ -26,7 +26,8 @@ import org.apache.kafka.common.record.internal.CompressionType;
  * timestamp is the delete horizon, 15 encrypted ({@link EncryptedBatch}). Because base offset and
  * leader epoch lie outside of the checksum, a leader assigns both without reading the records.
  *
- * <p>Used by one thread at a time. The window keeps no reference to more than the last buffer.
+ * <p>Only one thread at a time may use a window. The window keeps no reference to more than the
+ * last buffer.
  */
 public final class RecordBatch {
   public static final int BASE_OFFSET = 0;

@@ -37,8 +37,9 @@ import org.xerial.snappy.SnappyError;
  * </pre>
  *
  * where a key or value of size -1 is null. Steps throw {@link InvalidRecordException} where the
- * bytes can't be records, or there are fewer or more of them than the header says. So they do for a
- * record that would take more than an eighth of the heap, as one in a small compressed batch may.
+ * bytes can't be records, or there are fewer or more of them than the header says. They also throw
+ * it for a record that would take more than an eighth of the heap, as one in a small compressed
+ * batch may.
  */
 public final class RecordCursor implements AutoCloseable {
   private static final Header[] NO_HEADERS = new Header[0];
@@ -91,7 +92,8 @@ public final class RecordCursor implements AutoCloseable {
   }
 
   /**
-   * Makes {@link #next} throw {@link OversizedRecordException} before it unpacks a larger record.
+   * Makes {@link #next} throw {@link OversizedRecordException} before it decompresses a larger
+   * record.
    */
   public RecordCursor limitDecompressed(int bytes) {
     expandedBytesMax = bytes;

@@ -8,8 +8,8 @@ import org.apache.kafka.common.record.TimestampType;
 import org.xerial.snappy.SnappyError;
 
 /**
- * Scans a batch's records: their structure, offsets and timestamps, and whether they have a key.
- * Skips keys, values and headers, and allocates nothing per record. Compressed batches are read
+ * Scans a batch's records: their structure, offsets and timestamps, and whether they have a key. It
+ * skips keys, values and headers, and allocates nothing per record. Compressed batches are read
  * through a small window, so that their expanded size doesn't matter.
  *
  * <p>All methods throw {@link InvalidRecordException} for invalid records.

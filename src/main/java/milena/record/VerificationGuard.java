@@ -1,8 +1,8 @@
 package milena.record;
 
 /**
- * Lets a transaction's first batch into a log (KIP-890). The log hands a guard out before the
- * transaction's coordinator is asked whether the transaction is open, and takes the batch only with
- * that guard. A marker ends the guard, so an old answer can't open a transaction after its end.
+ * Admits a transaction's first batch to a log (KIP-890). The log issues a guard before the
+ * coordinator verifies the transaction, and accepts the batch only with that guard. A marker
+ * invalidates the guard, so a stale verification can't reopen a completed transaction.
  */
 public final class VerificationGuard {}

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Items to complete when an offset reaches a target: acks=all appends when the high watermark
- * passes their last record, a coordinator's or controller's answers when their events are
- * committed. Items complete in the order of their targets; equal targets complete in the order of
- * their arrival.
+ * Holds items until an offset reaches their target, like Kafka's purgatory. It completes acks=all
+ * appends when the high watermark passes their last record, a coordinator's or controller's
+ * responses when their events are committed. Items complete in the order of their targets; equal
+ * targets complete in the order of their arrival.
  *
  * <p>Adding at the end, as appends do, and completing at the front take constant time and allocate
  * one small object.

@@ -1,6 +1,6 @@
 package milena.replication;
 
-/** The controller's view of the brokers that host a leader's followers. */
+/** Provides the controller's view of the brokers that host a leader's followers. */
 public interface FollowerBrokers {
   /** Whether the broker is registered and not fenced. */
   boolean isAlive(int broker);

@@ -1,6 +1,6 @@
 package milena.replication;
 
-/** A follower's progress, as its fetches report it to the leader. */
+/** Tracks a follower's progress from its fetch requests. */
 final class FollowerProgress {
   /** The follower's broker epoch; -1 before its first fetch. */
   private long brokerEpoch = -1;

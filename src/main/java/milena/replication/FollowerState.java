@@ -6,19 +6,19 @@ import milena.common.OffsetRange;
 import milena.log.TieredHistory;
 
 /**
- * A follower's state in one leader epoch: decides what to do with the leader's answers.
+ * Decides how a follower handles the leader's fetch responses in one leader epoch.
  *
  * <p>Only leader epochs tell up to which offset the follower's log and the leader's agree (KIP-101,
  * KIP-279). Each fetch names the epoch of the follower's last record (KIP-595). If the leader's log
- * has no such record, the leader answers with its largest epoch at or below that one, and the
+ * has no such record, the leader responds with its largest epoch at or below that one, and the
  * epoch's end offset. The follower truncates its log and fetches again. Each round goes back at
  * least one epoch, so this ends. Truncating to the high watermark would lose data: a follower's
  * lags behind its leader's, so records above it may be committed.
  *
- * <p>In a tiered topic the leader also tells how far the store has its records. That says something
- * about this log only while the two agree, and only in this epoch.
+ * <p>In a tiered topic the leader also tells how far remote storage has its records. That says
+ * something about this log only while the two agree, and only in this epoch.
  *
- * <p>Plain and single-threaded; the replica's actor owns it.
+ * <p>This class is single-threaded, and the replica's actor owns it.
  */
 public final class FollowerState {
   private final int leader;
@@ -39,14 +39,15 @@ public final class FollowerState {
   }
 
   /**
-   * A leader's answer to a fetch, without the records.
+   * A leader's response to a fetch, without the records.
    *
    * @param diverging the largest epoch of the leader at or below the follower's, and its end
    *     offset; null when the leader's log has the follower's last record
    * @param outOfRange whether the follower's log end is outside the leader's log
-   * @param tieredEnd the store surely has the leader's records below it; -1 if that is unknown
-   * @param moved null unless only the store has the records at the follower's log end
-   * @param gap the highest offsets that neither the store nor the leader has; null for none
+   * @param tieredEnd remote storage is known to have the leader's records below it; -1 if that is
+   *     unknown
+   * @param moved null unless only remote storage has the records at the follower's log end
+   * @param gap the highest offsets that neither remote storage nor the leader has; null for none
    */
   public record Answer(
       long highWatermark,
@@ -56,7 +57,7 @@ public final class FollowerState {
       long tieredEnd,
       TieredHistory moved,
       OffsetRange gap) {
-    /** An answer without a gap. */
+    /** A response without a gap. */
     public Answer(
         long highWatermark,
         long logStart,
@@ -67,13 +68,13 @@ public final class FollowerState {
       this(highWatermark, logStart, diverging, outOfRange, tieredEnd, moved, null);
     }
 
-    /** The answer for a topic without tiering. */
+    /** The response for a topic without tiering. */
     public Answer(long highWatermark, long logStart, OffsetAndEpoch diverging, boolean outOfRange) {
       this(highWatermark, logStart, diverging, outOfRange, -1, null);
     }
   }
 
-  /** The follower's next step after an answer. */
+  /** The follower's next step after a response. */
   public sealed interface Step {}
 
   /** Append the records, if any. */
@@ -87,11 +88,11 @@ public final class FollowerState {
   /** Delete all records and restart the log at the leader's log start. */
   public record StartAt(long offset) implements Step {}
 
-  /** Delete all records and restart the log behind those that the store has. */
+  /** Delete all records and restart the log behind those that remote storage has. */
   public record StartBehind(TieredHistory history) implements Step {}
 
   /**
-   * Decides what to do with the answer to a fetch from the log's end.
+   * Decides what to do with the response to a fetch from the log's end.
    *
    * @param endOfEpoch finds the largest epoch of this log at or below the given one, and its end
    *     offset; epoch -1 when there is none
@@ -130,21 +131,23 @@ public final class FollowerState {
     highWatermark = localStart;
   }
 
-  /** What the leader has told may no longer be true, as when the store is emptied. */
+  /** Discards the leader's information about remote storage, which may have been emptied since. */
   public void forgetTieredEnd() {
     tieredEnd = -1;
     gap = null;
   }
 
   /**
-   * The gap in the store if this log may have the only copy of some of its records; else null. The
-   * follower then uploads those, and ignores {@link #tieredEnd}.
+   * The gap in remote storage if this log may have the only copy of some of its records; else null.
+   * The follower then uploads those, and ignores {@link #tieredEnd}.
    */
   public OffsetRange gapToFill(long localStart) {
     return gap != null && localStart < gap.to() ? gap : null;
   }
 
-  /** The store surely has this log's records below this offset; -1 if that is unknown. */
+  /**
+   * Remote storage is known to have this log's records below this offset; -1 if that is unknown.
+   */
   public long tieredEnd() {
     return Math.min(tieredEnd, highWatermark);
   }

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The followers' progress in one leader epoch. Called after every fetch and every write, so it
- * allocates nothing in the normal case.
+ * Tracks the progress of all followers in one leader epoch. The leader calls it after every fetch
+ * and every write, so it normally allocates nothing.
  */
 final class Followers {
   private static final int EARLY_MAX = 16;

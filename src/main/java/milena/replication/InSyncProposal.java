@@ -3,8 +3,8 @@ package milena.replication;
 import java.util.SortedMap;
 
 /**
- * A leader's request to the controller to change the ISR. It holds only while the leader epoch and
- * the partition epoch are unchanged.
+ * Describes a leader's request to the controller to change the ISR. It holds only while the leader
+ * epoch and the partition epoch are unchanged.
  *
  * @param inSync each member with the broker epoch in which it caught up; {@link #UNCHECKED} for
  *     present members

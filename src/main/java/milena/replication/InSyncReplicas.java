@@ -4,8 +4,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The in-sync replicas (ISR): the replicas that must have a record before it is committed. Only the
- * controller changes them. While the leader waits for the result of a change (a timeout is no
+ * Represents the in-sync replicas (ISR), which must all have a record before it is committed. Only
+ * the controller changes them. While the leader waits for the result of a change (a timeout is no
  * result), there are two sets:
  *
  * <ul>
@@ -71,7 +71,7 @@ public sealed interface InSyncReplicas {
       return withdrawn ? committed : maximal();
     }
 
-    /** The controller refused, but an earlier request may still be accepted. */
+    /** The controller rejected, but an earlier request may still be accepted. */
     PendingExpand toWithdrawn() {
       return new PendingExpand(committed, added, brokerEpoch, true);
     }

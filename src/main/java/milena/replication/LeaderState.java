@@ -8,8 +8,7 @@ import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A leader's state in one leader epoch: tracks the followers, moves the high watermark and proposes
- * changes of the ISR.
+ * Tracks the followers, advances the high watermark and proposes ISR changes, for one leader epoch.
  *
  * <p>The high watermark is the smallest log end of the {@linkplain InSyncReplicas#maximal in-sync
  * replicas}. It never goes back. It moves only while the committed ISR has at least {@code
@@ -29,14 +28,14 @@ import org.apache.kafka.common.protocol.Errors;
  *       (and no earlier request is pending)
  * </pre>
  *
- * <p>A refusal is final for its own request, because each request reaches at most one controller
+ * <p>A rejection is final for its own request, because each request reaches at most one controller
  * once. An earlier request of the same partition epoch may still be accepted, by this controller or
  * the next.
  *
- * <p>Plain and single-threaded; the replica's actor owns it.
+ * <p>This class is single-threaded, and the replica's actor owns it.
  */
 public final class LeaderState {
-  /** How long to wait for an answer, and before proposing a refused follower again. */
+  /** How long to wait for a response, and before proposing a rejected follower again. */
   static final long RETRY_MS = 1000;
 
   private static final long UNTIL_DECIDED = Long.MAX_VALUE;
@@ -145,7 +144,7 @@ public final class LeaderState {
    * The leader's own log has grown.
    *
    * @param end the log's end
-   * @param safe the end of the part that is flushed as far as the topic's settings ask
+   * @param safe the end of the part that is flushed as far as the topic's settings require
    */
   public void onOwnLog(long end, long safe, long nowMs) {
     if (end < logEnd || safe < safeEnd || safe > end) {
@@ -250,7 +249,7 @@ public final class LeaderState {
   }
 
   /**
-   * The controller refused a proposal, or its result is unknown.
+   * The controller rejected a proposal, or its result is unknown.
    *
    * @param proposedAt the proposal's partition epoch
    */

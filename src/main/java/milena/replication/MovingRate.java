@@ -3,9 +3,9 @@ package milena.replication;
 import milena.common.RateCounter;
 
 /**
- * The rate in bytes per second over a number of time windows, including the current one; it begins
- * with the first window that has traffic. As in Kafka's replication quotas (KIP-73), the time
- * counts as one window at least, so that a first burst doesn't look like a high rate.
+ * Measures a rate in bytes per second over a number of time windows, including the current one; it
+ * begins with the first window that has traffic. As in Kafka's replication quotas (KIP-73), the
+ * time counts as one window at least, so that a first burst doesn't look like a high rate.
  */
 public final class MovingRate {
   private static final double SECOND_MS = 1000;

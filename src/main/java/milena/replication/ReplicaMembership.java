@@ -3,7 +3,7 @@ package milena.replication;
 import java.util.List;
 
 /**
- * A partition's replicas and ISR, as the controller decided.
+ * Holds a partition's replicas and ISR, as the controller has decided them.
  *
  * @param partitionEpoch grows with each such decision
  */

@@ -1,7 +1,7 @@
 package milena.replication;
 
 /**
- * Says up to when a broker is known to have had the cluster's current settings. Retention and
+ * Tracks until when a broker is known to have had the cluster's current settings. Retention and
  * compaction destroy records by those settings, so they wait while the lease is not held: an
  * operator may have raised a limit without an isolated broker knowing.
  *
@@ -82,7 +82,7 @@ public final class SettingsLease {
         : Math.min(confirmed, nowMs) - clockJumpMs;
   }
 
-  /** Has {@link #confirmedMs} ignore a forward jump of the clock; 0 for none. Any thread. */
+  /** Makes {@link #confirmedMs} ignore a forward jump of the clock; 0 for none. Any thread. */
   public void ignoreClockJump(long jumpMs) {
     clockJumpMs = jumpMs;
   }

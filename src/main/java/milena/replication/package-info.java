@@ -1,8 +1,9 @@
 /**
- * The replication protocol as plain single-threaded objects. {@link milena.replication.LeaderState}
- * moves the high watermark and proposes changes of the {@link milena.replication.InSyncReplicas}.
- * {@link milena.replication.FollowerState} decides what a follower does with its leader's answers.
- * {@link milena.replication.DeferredUntil} holds requests until an offset is reached. They use no
- * clock, disk or network: times and offsets are arguments, and decisions are return values.
+ * Implements the replication protocol as plain single-threaded objects. {@link
+ * milena.replication.LeaderState} moves the high watermark and proposes changes of the {@link
+ * milena.replication.InSyncReplicas}. {@link milena.replication.FollowerState} decides what a
+ * follower does with its leader's responses. {@link milena.replication.DeferredUntil} holds
+ * requests until an offset is reached. They use no clock, disk or network: times and offsets are
+ * arguments, and decisions are return values.
  */
 package milena.replication;

@@ -13,8 +13,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Runs a dispatcher's actors on the event loop that sent them a message ({@link LoopHost}), and
- * otherwise on a fork-join pool, which {@code fork-join-executor} configures. Only for actors that
- * block on nothing but the page cache. A dispatcher selects it by its {@code executor} setting.
+ * otherwise on a fork-join pool, which {@code fork-join-executor} configures. Use it only for
+ * actors that block on nothing but the page cache. A dispatcher selects it by its {@code executor}
+ * setting.
  */
 public final class HostedExecutor extends ExecutorServiceConfigurator {
   private final ForkJoinExecutorConfigurator pools;

@@ -12,13 +12,13 @@ import java.util.function.LongSupplier;
  * <p>After a task of more than {@link #LONG_NANOS}, such as a write to a slow disk, it pauses for
  * {@link #PAUSE_NANOS}: waiting and new tasks run on their dispatcher's threads.
  *
- * <p>Used only by the loop's thread.
+ * <p>Only the loop's thread uses this class.
  */
 public final class LoopHost {
-  /** More than a thread usually waits for a busy core. */
+  /** This is longer than a thread usually waits for a busy core. */
   static final long LONG_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** So a slow disk stalls a loop once a second at most. */
+  /** With this pause, a slow disk stalls a loop at most once a second. */
   static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final ThreadLocal<LoopHost> CURRENT = new ThreadLocal<>();
@@ -34,7 +34,7 @@ public final class LoopHost {
   private long pausedUntilNanos;
 
   /**
-   * @param loop runs tasks later on the loop's thread; refuses them once it has stopped
+   * @param loop runs tasks later on the loop's thread; rejects them once it has stopped
    * @param nanos as {@code System.nanoTime}
    */
   LoopHost(Executor loop, LongSupplier nanos) {

@@ -24,27 +24,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads all logs of a node in the background, again and again, to find damaged batches, missing
- * segments and what recovery has set aside. It reads the published views, so no replica waits for
- * it. A replica is told of damage, and of the result of a scan that it has requested. Not
- * thread-safe; blocks.
+ * Scans all logs of a node continuously in the background, to find corrupt batches, missing
+ * segments and batches that recovery has set aside. It reads the published views, so no replica
+ * waits for it. It notifies a replica of damage, and of the result of a scan that the replica has
+ * requested. This class blocks and is not thread-safe.
  */
 final class LogScans {
-  /** Read in one round while logs haven't been scanned since they were opened or asked to be. */
+  /** The bytes per round for first scans and requested scans. */
   private static final int FIRST_SCAN_BYTES = 8 << 20;
 
-  /** Later scans read this many times less. */
+  /** Routine scans are slower by this factor. */
   private static final int LATER_SCAN_SLOWDOWN = 8;
 
   private static final int STEP_BYTES = 1 << 20;
 
-  /** What a step counts at least, which limits the files that a round opens. */
+  /** The minimum cost of a step, which limits the files that a round opens. */
   private static final int STEP_BYTES_MIN = 64 << 10;
 
   private static final int ROUNDS_BETWEEN_SCANS = 30;
   private static final long SCANNING = Long.MAX_VALUE;
 
-  /** Each round verifies the findings again. Later scans find those that had no room. */
+  /** Limits the findings, since each round verifies them again. Later scans find the rest. */
   private static final int FINDINGS_MAX = 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(LogScans.class);
@@ -80,7 +80,7 @@ final class LogScans {
   /** Flaws of this round. A truncation may have caused them, so the next round confirms them. */
   private final Map<PartitionHandle, Flaw> suspected = new HashMap<>();
 
-  /** The scans out of turn. Each stays for some rounds after its end, which delays the next. */
+  /** The requested scans. A finished scan stays for some rounds, which delays the next request. */
   private final Map<PartitionHandle, Scan> requested = new HashMap<>();
 
   /** The round in which each replica's next scan starts. */
@@ -97,7 +97,7 @@ final class LogScans {
     return flaws;
   }
 
-  /** What recovery has set aside and the replica hasn't fetched again. */
+  /** Returns the batches that recovery has set aside and the replica hasn't fetched again. */
   Map<PartitionHandle, List<StrayBatches>> strays() {
     return strays;
   }
@@ -227,7 +227,7 @@ final class LogScans {
     return persists;
   }
 
-  /** Empty if the replica doesn't have this offset, or its log is closed. */
+  /** Returns empty if the replica doesn't have this offset, or its log is closed. */
   private Optional<LogCheck> check(PartitionHandle replica, long from, int maxBytes) {
     LogView log = replica.view().log();
     if (!isOpen(replica) || from < log.localStartOffset() || from >= log.logEndOffset()) {

@@ -5,7 +5,9 @@ import milena.log.ClosedSegment;
 import milena.log.LogCheck.Flaw;
 import milena.log.LogView;
 
-/** The records that a replica must fetch again to repair a flaw: all from an offset on. */
+/**
+ * Describes the records that a replica must fetch again to repair damage: all from one offset on.
+ */
 record Refetch(PartitionHandle replica, long from) {
 
   /**

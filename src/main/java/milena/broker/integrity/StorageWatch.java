@@ -14,8 +14,8 @@ import milena.log.LogCheck.Flaw;
 import milena.log.segment.StrayBatches;
 
 /**
- * Reports a broker's local records that are unreadable or were set aside, for as long as that is
- * so. Not thread-safe.
+ * Reports a broker's unreadable and set-aside records as problems, until they are repaired or
+ * removed. This class is not thread-safe.
  */
 public final class StorageWatch {
   private final List<ReplicaDirectory> directories;
@@ -23,7 +23,7 @@ public final class StorageWatch {
   private final int brokerId;
   private final LogScans scans;
 
-  /** By their keys on the board. */
+  /** The reported problems by key. */
   private Map<String, Problem> reported = Map.of();
 
   public StorageWatch(

@@ -10,10 +10,11 @@ import milena.broker.partition.PartitionReplica.Tick;
 
 /**
  * Limits how many replicas of a node compact their logs at the same time ({@code
- * log.cleaner.threads}), first come, first served, and remembers the last ones. Thread-safe.
+ * log.cleaner.threads}), and records the time of the last compaction. Replicas get their turns in
+ * the order of their requests. This class is thread-safe.
  *
- * <p>A replica asks for a turn, receives {@link Tick#COMPACT}, and calls {@link #done} when it has
- * finished or has nothing to compact. A replica that stops withdraws.
+ * <p>A replica requests a turn, receives {@link Tick#COMPACT}, and calls {@link #done} when it has
+ * finished or has nothing to compact. A replica that stops withdraws its request.
  */
 final class CompactionSlots {
   private final IntSupplier maxTurns;
@@ -47,7 +48,7 @@ final class CompactionSlots {
     }
   }
 
-  /** A replica looks whether it has something to compact. */
+  /** Notes that a replica checks whether it has something to compact. */
   void began(long nowMs) {
     lastMs = nowMs;
   }

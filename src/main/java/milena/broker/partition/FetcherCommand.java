@@ -3,10 +3,10 @@ package milena.broker.partition;
 import akka.actor.typed.ActorRef;
 import milena.common.TopicIdPartition;
 
-/** A message to a node's fetchers. Followers send those that are named here. */
+/** Marks the messages to a node's replica fetchers. Followers send the messages declared here. */
 public interface FetcherCommand {
   /**
-   * Where a follower is. It sends this when it has processed fetched data.
+   * A follower's fetch position, which it sends after it has processed fetched data.
    *
    * @param offset the replica's log end
    * @param lastEpoch the leader epoch of its last record; -1 for none

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A replica's work as a follower in one leader epoch: appends fetched records, and truncates the
- * log where it differs from the leader's. Owned by the replica's actor.
+ * Implements the follower role of a replica for one leader epoch. It appends fetched records, and
+ * truncates the log where it diverges from the leader's. The replica's actor owns this object.
  */
 final class FollowerRole extends ReplicaRole {
   private static final Logger LOG = LoggerFactory.getLogger(FollowerRole.class);
@@ -74,7 +74,7 @@ final class FollowerRole extends ReplicaRole {
 
   @Override
   long tieredEnd() {
-    // The leader's store may be a folder that only the leader sees.
+    // The leader's remote storage may be a directory that only the leader sees.
     boolean doubtsStore = host.tier().filter(TierWork::doubtsStore).isPresent();
     return doubtsStore || hasGapToFill() ? -1 : state.tieredEnd();
   }
@@ -239,7 +239,9 @@ final class FollowerRole extends ReplicaRole {
     return true;
   }
 
-  /** Whether the records from this offset on may go. Nobody misses those below a log start. */
+  /**
+   * Whether the records from this offset on may be truncated. Records below a log start always may.
+   */
   private boolean mayTruncate(long offset, FollowerState.Answer answer) throws IOException {
     PartitionLog open = log.get();
     long from = Math.max(offset, Math.max(open.logStartOffset(), answer.logStart()));
@@ -266,7 +268,7 @@ final class FollowerRole extends ReplicaRole {
     boolean started = false;
     handle.counter().one(ReplicaCount.BEHIND_TIER);
     try {
-      // With older settings than the leader's, this log would take tiering for switched off.
+      // With older settings than the leader's, this log would assume that tiering is off.
       boolean isCurrent = host.settings().confirmedMs(host.nowMs()) >= 0;
       if (isCurrent && open.config().tiering().enabled() && history.localStart() > end) {
         if (hasGapToFill()) {

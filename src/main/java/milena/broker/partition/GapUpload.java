@@ -14,12 +14,14 @@ import milena.tier.TierResult;
 /**
  * Uploads a follower's segments that hold records which both remote storage and the leader lack.
  * The leader's next listing finds them. They are committed and agree with the leader's log, so they
- * are as good as its own uploads. Part of the {@link FollowerRole}.
+ * are as good as its own uploads. This class is part of the {@link FollowerRole}.
  */
 final class GapUpload {
   private static final long RETRY_MS = 30_000;
 
-  /** A gap that outlasts its uploads for so long has lost them again. Listings lag for less. */
+  /**
+   * A gap that remains this long after its uploads is uploaded again. Listings lag less than this.
+   */
   private static final long REPEAT_MS = 900_000;
 
   private final FollowerRole role;

@@ -8,9 +8,9 @@ import milena.broker.partition.PartitionReplica.Append;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Refuses appends that reach a replica after its end, when its topic was deleted or the replica has
- * moved to another node. Otherwise their senders would wait for ever, and their buffers would never
- * be released.
+ * Rejects appends that reach a replica after it has stopped, when its topic was deleted or the
+ * replica has moved to another node. Otherwise their senders would wait forever, and their buffers
+ * would never be released.
  */
 public final class LateAppends {
   private LateAppends() {}

@@ -13,14 +13,14 @@ import milena.replication.InSyncProposal;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * An ISR change that a leader on this node proposes to the controller. It is sent once; the replica
- * receives the result as {@link PartitionReplica.InSyncAnswered}.
+ * Carries an ISR change that a leader on this node proposes to the controller. It is sent once; the
+ * replica receives the result as {@link PartitionReplica.InSyncAnswered}.
  */
 public record LeaderProposal(
     TopicIdPartition id, InSyncProposal proposal, ActorRef<PartitionReplica.Command> replica)
     implements PartitionReports.Report {
 
-  /** The actor that sends them; one per node. */
+  /** Creates the node's actor that sends the proposals. */
   public static Behavior<LeaderProposal> sender(
       int brokerId, LongSupplier brokerEpoch, ActorRef<Controller.Command> controller) {
     return PartitionReports.create(

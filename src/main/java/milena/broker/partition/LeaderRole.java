@@ -31,19 +31,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A replica's work as the leader in one leader epoch. Appends take three steps, each for all
- * appends that have reached it:
+ * Implements the leader role of a replica for one leader epoch. Appends take three steps, each for
+ * all appends that have reached it:
  *
  * <ol>
  *   <li>{@link #append} validates, encrypts and stages them;
  *   <li>{@link #write} writes the staged ones; where {@code flush.messages} asks for a flush, they
  *       count as written only after it;
- *   <li>{@link #publish} shows them to readers, and then answers: acks=1 when they are written,
+ *   <li>{@link #publish} shows them to readers, and then responds: acks=1 when they are written,
  *       acks=all when the high watermark has passed them, or at the deadline.
  * </ol>
  *
- * <p>Owned by the replica's actor. After an {@link IOException} the log's state is unknown: {@link
- * #resign} and close it.
+ * <p>The replica's actor owns this object. After an {@link IOException} the log's state is unknown:
+ * {@link #resign} and close it.
  */
 final class LeaderRole extends ReplicaRole {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderRole.class);
@@ -96,7 +96,7 @@ final class LeaderRole extends ReplicaRole {
   /** Does nothing unless the node has remote storage, and the topic has or had records there. */
   private Tier tier = Tier.NONE;
 
-  /** The end of the records that are flushed as far as the topic's settings ask. */
+  /** The end of the records that are flushed as far as the topic's settings require. */
   private long safeEnd;
 
   /**
@@ -153,7 +153,7 @@ final class LeaderRole extends ReplicaRole {
     return tier.hasFoundLoss();
   }
 
-  /** False while the leader finds out whether remote storage has more than its log. */
+  /** Returns false while the leader finds out whether remote storage has more than its log. */
   private boolean serves() {
     return !tier.holdsPartition();
   }
@@ -270,7 +270,7 @@ final class LeaderRole extends ReplicaRole {
     };
   }
 
-  /** Null after an unexpected error, which must fail only this append. */
+  /** Returns null after an unexpected error, which must fail only this append. */
   private BatchValidator.Outcome validate(Append append, long nowMs) {
     BatchValidator validator = host.validators().get();
     try {
@@ -281,7 +281,7 @@ final class LeaderRole extends ReplicaRole {
     }
   }
 
-  /** Encrypts the records if the topic names a key; null if the append had to be refused. */
+  /** Encrypts the records if the topic names a key; null if the append had to be rejected. */
   private ByteBuffer toStored(Append append, ByteBuffer records) {
     try {
       return log.get().toStored(records);
@@ -341,7 +341,7 @@ final class LeaderRole extends ReplicaRole {
     return unforced > 0 && unforced >= log.get().config().flush().messages();
   }
 
-  /** Publishes first and answers then, so that a client can read what it was answered. */
+  /** Publishes first and responds then, so that a client can read what it was answered. */
   @Override
   void publish() {
     boolean awaited = unanswered.awaitFollowers() || !deletions.isEmpty() || handle.isAwaited();

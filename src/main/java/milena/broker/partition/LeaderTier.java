@@ -27,9 +27,10 @@ import milena.tier.UploadStall;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Carries out what a leader's {@link TierState} decides. Its calls to the store run on the threads
- * of {@link TierWork} and only read the log, so nothing waits for them: not a deletion, a move or a
- * stop. Part of the {@link LeaderRole}, and owned by the replica's actor.
+ * Executes the uploads, deletions and listings that a leader's {@link TierState} decides on. The
+ * calls to remote storage run on the threads of {@link TierWork} and only read the log, so they
+ * never delay a deletion, a move or a shutdown. The replica's actor owns this part of the {@link
+ * LeaderRole}.
  */
 final class LeaderTier implements LeaderRole.Tier {
   private final LeaderRole role;
@@ -50,7 +51,7 @@ final class LeaderTier implements LeaderRole.Tier {
   private PartitionLog taskLog;
   private LogConfig.Tiering taskSettings;
 
-  /** The task whose failure stands on the board of problems; null for none. */
+  /** The task whose failure is reported as a problem; null for none. */
   private TierTask failed;
 
   private long wakeAtMs = Long.MAX_VALUE;
@@ -87,7 +88,7 @@ final class LeaderTier implements LeaderRole.Tier {
     return endCheck.hasFoundLoss();
   }
 
-  /** Ends a call that the new settings no longer want, and looks what they want. */
+  /** Cancels a call that the new settings no longer allow, and schedules the next step. */
   @Override
   public void onReconfigured() {
     LogConfig.Tiering now = role.log.get().config().tiering();
@@ -102,7 +103,7 @@ final class LeaderTier implements LeaderRole.Tier {
     role.handle.replica().tell(Tick.TIER);
   }
 
-  /** Rolls an old active segment, so that the records of an idle partition are copied, too. */
+  /** Rolls an old active segment, so that the records of an idle partition are uploaded, too. */
   @Override
   public void onTick() throws IOException {
     role.write();
@@ -166,7 +167,7 @@ final class LeaderTier implements LeaderRole.Tier {
       return;
     }
     if (answered.call() != call) {
-      step(); // an earlier role's, for which this one may have waited
+      step(); // the call of an earlier role, for which this role may have waited
       return;
     }
     if (answered.result() instanceof TierResult.Failed failure) {
@@ -174,7 +175,7 @@ final class LeaderTier implements LeaderRole.Tier {
         role.handle.suspectDamage();
       }
       long nextOffset = task instanceof TierTask.Copy copy ? copy.segment().nextOffset() : -1;
-      // After a move to another directory, the files that a copy reads are gone.
+      // After a move to another directory, the files that an upload reads are gone.
       if (taskLog == role.log.get() && troubles.failed(call, nextOffset)) {
         failed = task;
       }
@@ -296,7 +297,7 @@ final class LeaderTier implements LeaderRole.Tier {
     troubles.noFailure();
   }
 
-  /** The leader epoch ends. What the running call still does, the next leader's list shows. */
+  /** Ends the leader epoch. The next leader's listing shows any late effect of the running call. */
   @Override
   public void resign() {
     if (call != null) {

@@ -18,8 +18,8 @@ import milena.replication.FollowerState.TruncateTo;
 
 /**
  * Copies a log that keeps changing. The copy behaves like a follower of the source: it includes
- * uncommitted records and is truncated where the source was. Not thread-safe; the source is only
- * read.
+ * uncommitted records and is truncated where the source was. This class only reads the source, and
+ * is not thread-safe.
  */
 final class LogCopy {
   static final int STEP_BYTES = 1 << 20;
@@ -41,7 +41,7 @@ final class LogCopy {
   }
 
   /**
-   * Copies the next piece.
+   * Copies the next batches.
    *
    * @return whether the copy has everything in this view
    * @throws IOException when a disk fails or the source is damaged
@@ -79,7 +79,7 @@ final class LogCopy {
     boolean agrees = there == null || (there.leaderEpoch() == epoch && there.offset() >= end);
     boolean isUnknown = !agrees && there.leaderEpoch() < 0;
     long localStart = source.localStartOffset();
-    // A source that was restarted may hold records that the store no longer has.
+    // A source that was restarted may hold records that remote storage no longer has.
     boolean lacksOld = copy.localStartOffset() > Math.max(copy.logStartOffset(), localStart);
     boolean isOutside =
         agrees && (end < source.logStartOffset() || end > source.logEndOffset() || lacksOld);

@@ -11,14 +11,15 @@ import milena.replication.SettingsLease;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The topics' settings in the node's newest image. The reconciler sends them to the replicas a
- * moment later, which is too late for two things: a topic that names a key must get no record in
- * clear, and no record may be deleted by an outdated setting. Thread-safe.
+ * Provides the topic settings of the node's newest metadata image. The reconciler sends them to the
+ * replicas a moment later, which is too late for two things: a topic that names a key must get no
+ * record in plaintext, and no record may be deleted by an outdated setting. This class is
+ * thread-safe.
  */
 public final class NewestSettings {
   /** The settings of one image, computed once for all partitions of a topic. */
   record Version(ClusterImage image, EffectiveSettings settings, Map<Uuid, LogConfig> known) {
-    /** Null if the image lacks the topic. */
+    /** Returns null if the image lacks the topic. */
     LogConfig of(Uuid topicId) {
       TopicImage topic = image.topic(topicId);
       return topic == null

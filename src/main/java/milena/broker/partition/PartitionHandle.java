@@ -7,7 +7,7 @@ import milena.common.TopicIdPartition;
 import milena.metrics.ReplicaCounter;
 
 /**
- * Another thread's access to a replica on this node: its actor, its published view, and
+ * Gives other threads access to a replica on this node: its actor, its published view, and change
  * notifications.
  */
 public interface PartitionHandle {
@@ -26,8 +26,8 @@ public interface PartitionHandle {
   ReplicaDirectory directory();
 
   /**
-   * Whether the replica or its directory has failed: answer KAFKA_STORAGE_ERROR, whatever else the
-   * view says.
+   * Whether the replica or its directory has failed: respond with KAFKA_STORAGE_ERROR, whatever
+   * else the view says.
    */
   default boolean isOffline() {
     return view().offline();
@@ -46,7 +46,7 @@ public interface PartitionHandle {
     return false;
   }
 
-  /** A read of the log has met damage, so the log is scanned out of turn. */
+  /** Requests an early scan of the log, because a read has found damage. */
   default void suspectDamage() {}
 
   /** Returns true at most once a minute, so that clients' retries don't flood the log. */
@@ -54,7 +54,7 @@ public interface PartitionHandle {
     return true;
   }
 
-  /** Whether to scan the log out of turn. A suspicion counts for one call. */
+  /** Whether an early scan of the log is requested. A request counts for one call. */
   default boolean takeScanRequest() {
     return false;
   }
@@ -72,10 +72,10 @@ public interface PartitionHandle {
     return false;
   }
 
-  /** The node's cache of stored records; empty if the node has no store. */
+  /** The node's cache of remote records; empty if the node has no remote storage. */
   Optional<TierCache> cache();
 
-  /** Tells the watchers that records have arrived from the store; any thread. */
+  /** Tells the watchers that records have arrived from remote storage; any thread. */
   void loaded();
 
   /**
@@ -91,7 +91,7 @@ public interface PartitionHandle {
   interface Watcher {
     void published(PartitionView view);
 
-    /** Some of the partition's records have arrived from the store; called on any thread. */
+    /** Some of the partition's records have arrived from remote storage; called on any thread. */
     default void loaded() {}
 
     /** Whether this watcher waits for records to be committed; called on any thread. */

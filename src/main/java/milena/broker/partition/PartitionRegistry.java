@@ -8,7 +8,9 @@ import java.util.function.Consumer;
 import milena.broker.tier.cache.TierCache;
 import milena.common.TopicIdPartition;
 
-/** The replicas on this node. Replicas register themselves; any thread reads. */
+/**
+ * Lists the replicas on this node. Replicas register themselves, and any thread may look them up.
+ */
 public final class PartitionRegistry {
   private final ConcurrentHashMap<TopicIdPartition, PartitionHandle> handles =
       new ConcurrentHashMap<>();
@@ -17,7 +19,10 @@ public final class PartitionRegistry {
       new CopyOnWriteArrayList<>();
   private volatile Optional<TierCache> cache = Optional.empty();
 
-  /** Gives the replicas' readers the way to the store. Call it before the first replica opens. */
+  /**
+   * Sets the cache through which readers reach remote storage. Call it before the first replica
+   * opens.
+   */
   public void readThrough(TierCache ofNode) {
     cache = Optional.of(ofNode);
   }

@@ -29,12 +29,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The actor that owns one replica and alone writes its log and replication state. This class has
- * its messages; {@link ReplicaBehavior} handles them.
+ * Defines the actor that owns one replica and is the only writer of its log and replication state.
+ * This class has its messages; {@link ReplicaBehavior} handles them.
  *
  * <p>Each replica is a sharded entity, pinned to the broker that has its data; the entity id is
  * {@code <broker>/<topic id>-<partition>}. It does nothing until the first {@link BecomeReplica},
- * and stops for good after {@link Delete} or {@link Stop}.
+ * and stops permanently after {@link Delete} or {@link Stop}.
  */
 public final class PartitionReplica {
   public static final EntityTypeKey<Command> ENTITY_TYPE_KEY =
@@ -84,7 +84,7 @@ public final class PartitionReplica {
    *     the sender must not touch it until {@link AppendListener#released}
    * @param acks 0, 1 or -1 (all), as in Produce
    * @param origin the writer: a client, a coordinator, or a transaction marker
-   * @param requiredLeaderEpoch refused with FENCED_LEADER_EPOCH/UNKNOWN_LEADER_EPOCH unless it is
+   * @param requiredLeaderEpoch rejected with FENCED_LEADER_EPOCH/UNKNOWN_LEADER_EPOCH unless it is
    *     the replica's; -1 for any
    * @param deadlineNanos by {@code System.nanoTime()}: when an acks=all append fails with
    *     REQUEST_TIMED_OUT (the records may still be committed)
@@ -97,7 +97,7 @@ public final class PartitionReplica {
       long deadlineNanos,
       AppendListener listener)
       implements LocalCommand {
-    /** Refuses the append without a look at a log. */
+    /** Rejects the append without consulting a log. */
     public void refuse(Errors error) {
       refuse(AppendResult.refused(error, null, -1));
     }
@@ -135,7 +135,7 @@ public final class PartitionReplica {
    */
   @FunctionalInterface
   public interface AppendListener {
-    /** The records were written or refused, so the sender may reuse the buffer. Called once. */
+    /** The records were written or rejected, so the sender may reuse the buffer. Called once. */
     default void released() {}
 
     /**
@@ -180,13 +180,13 @@ public final class PartitionReplica {
       implements LocalCommand {}
 
   /**
-   * Gives up the records of a gap in remote storage. The answer is OFFSET_OUT_OF_RANGE unless
+   * Gives up the records of a gap in remote storage. The response is OFFSET_OUT_OF_RANGE unless
    * exactly these offsets are a gap, and POLICY_VIOLATION with a plugin.
    */
   public record SkipGap(OffsetRange gap, CompletableFuture<Errors> answer)
       implements LocalCommand {}
 
-  /** The low watermark after {@link DeleteRecords}, or why it was refused. */
+  /** The low watermark after {@link DeleteRecords}, or why it was rejected. */
   public record RecordsDeleted(short errorCode, long lowWatermark) {}
 
   /**
@@ -252,7 +252,7 @@ public final class PartitionReplica {
       ActorRef<FetcherCommand> fetcher)
       implements LocalCommand {}
 
-  /** Asks the leader how far its followers are; other replicas answer with an empty list. */
+  /** Asks the leader how far its followers are; other replicas respond with an empty list. */
   public record DescribeFollowers(CompletableFuture<List<FollowerPosition>> answer)
       implements LocalCommand {}
 
@@ -264,7 +264,7 @@ public final class PartitionReplica {
    */
   public record Scanned(int partitionEpoch, long damagedFrom) implements LocalCommand {}
 
-  /** The controller's answer to an ISR proposal; after NONE the next image has the change. */
+  /** The controller's response to an ISR proposal; after NONE the next image has the change. */
   record InSyncAnswered(int leaderEpoch, int partitionEpoch, Errors error)
       implements LocalCommand {}
 
@@ -277,7 +277,7 @@ public final class PartitionReplica {
   record TakeOver(
       LogCopy copy, ReplicaDirectory directory, AtomicBoolean claimed, ActorRef<Result> replyTo)
       implements LocalCommand {
-    /** The replica's answer. */
+    /** The replica's response. */
     enum Result {
       /** The replica uses the copy now. */
       TAKEN,
@@ -296,7 +296,7 @@ public final class PartitionReplica {
     FLUSH,
     /** Delete expired segments. */
     RETENTION,
-    /** Look what to copy to the tiered store, and what to delete there. */
+    /** Check which segments to upload to remote storage, and which to delete there. */
     TIER,
     /** The replica's turn to compact its log. */
     COMPACT,
@@ -312,13 +312,13 @@ public final class PartitionReplica {
     REOPEN
   }
 
-  /** Answer the requests past their deadline; the earliest deadline was this time. */
+  /** Fail the requests past their deadline; the earliest deadline was this time. */
   record Expire(long atNanos) implements LocalCommand {}
 
   /** A compaction has ended; {@code failure} is null on success. */
   record Compacted(Compaction compaction, Throwable failure) implements LocalCommand {}
 
-  /** A call to the tiered store has ended. */
+  /** A call to remote storage has ended. */
   record StoreAnswered(StoreCall call, TierResult result) implements LocalCommand {}
 
   /** The attempt to save the log start on disk has ended. */

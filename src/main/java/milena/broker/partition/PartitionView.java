@@ -6,15 +6,15 @@ import milena.tier.SegmentChain;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A replica's published state: immutable, replaced after each change, read by any thread without a
- * message.
+ * Holds a replica's published state. The replica replaces this immutable value after each change,
+ * and any thread reads it without sending a message.
  *
  * @param leading whether this replica leads the partition in {@code leaderEpoch}
  * @param leaderId the leader that this replica knows; -1 for none
  * @param highWatermark records below it are committed and visible to consumers
  * @param lastStableOffset records below it belong to no open transaction and are visible to
  *     read_committed consumers
- * @param stored the segments in the store, which only a leader knows
+ * @param stored the segments in remote storage, which only a leader knows
  * @param awaited whether a client waits for the followers: an acks=all producer, or a consumer that
  *     has all committed records
  * @param offline whether the replica or its directory has failed: requests get KAFKA_STORAGE_ERROR

@@ -10,9 +10,9 @@ import milena.replication.DeferredUntil;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The appends of one leader epoch that are in the log but not answered: first staged, then written,
- * then waiting as their {@code acks} ask. Appends with the same {@code acks} are answered in offset
- * order. Owned by the replica's actor.
+ * Tracks the appends of one leader epoch that are in the log but not yet acknowledged. An append is
+ * first staged, then written, and then waits as its {@code acks} requires. Appends with the same
+ * {@code acks} are answered in offset order. The replica's actor owns this object.
  */
 final class PendingAppends {
   private record Unanswered(Append append, long baseOffset, long endOffset, long appendTimeMs) {}
@@ -25,7 +25,7 @@ final class PendingAppends {
   private final DeferredUntil<Unanswered> untilCommitted = new DeferredUntil<>();
 
   /**
-   * @param logStart the log start offset for the answers
+   * @param logStart the log start offset for the responses
    * @param hasEnoughInSync whether the ISR has {@code min.insync.replicas} members
    */
   PendingAppends(LongSupplier logStart, BooleanSupplier hasEnoughInSync) {
@@ -57,9 +57,9 @@ final class PendingAppends {
   }
 
   /**
-   * Answers the appends that are complete.
+   * Completes the appends that are complete.
    *
-   * @param safeEnd the end of the records that are flushed as far as the topic's settings ask
+   * @param safeEnd the end of the records that are flushed as far as the topic's settings require
    */
   void acknowledge(long safeEnd, long highWatermark) {
     for (Unanswered each : written) {
@@ -100,13 +100,13 @@ final class PendingAppends {
     return Math.min(untilSafe.earliestDeadline(), untilCommitted.earliestDeadline());
   }
 
-  /** Answers the appends past their deadline; their records may still be committed. */
+  /** Completes the appends past their deadline; their records may still be committed. */
   void expire(long nowNanos) {
     untilSafe.expire(nowNanos, each -> fail(each, Errors.REQUEST_TIMED_OUT));
     untilCommitted.expire(nowNanos, each -> fail(each, Errors.REQUEST_TIMED_OUT));
   }
 
-  /** Ends the leader epoch: answers all appends with this error. */
+  /** Ends the leader epoch: completes all appends with this error. */
   void resign(Errors error) {
     for (Unanswered each : staged) {
       each.append().refuse(AppendResult.refused(error, null, logStart.getAsLong()));

@@ -10,10 +10,13 @@ import milena.common.TopicIdPartition;
 import milena.metadata.LogReport;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A {@link LogReport} on its way. It is sent once; the replica repeats it while it is due. */
+/**
+ * Carries a {@link LogReport} to the controller. It is sent once; the replica repeats it while it
+ * is due.
+ */
 public record PendingLogReport(LogReport report) implements PartitionReports.Report {
 
-  /** The actor that sends them; one per node. */
+  /** Creates the node's actor that sends the reports. */
   public static Behavior<PendingLogReport> sender(
       int brokerId, LongSupplier brokerEpoch, ActorRef<Controller.Command> controller) {
     return PartitionReports.create(

@@ -7,11 +7,11 @@ import milena.replication.LeaderState;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The DeleteRecords requests of one leader epoch. A request is answered when all live replicas have
- * raised their log start to its offset and this replica has saved its own on disk, or at its
- * deadline.
+ * Tracks the pending DeleteRecords requests of one leader epoch. A request is answered when all
+ * live replicas have raised their log start to its offset and this replica has saved its own on
+ * disk, or at its deadline.
  *
- * <p>Owned by the replica's actor.
+ * <p>The replica's actor owns this object.
  */
 final class RecordDeletions {
   /** The offset that stands for the high watermark. */
@@ -26,7 +26,7 @@ final class RecordDeletions {
     this.state = state;
   }
 
-  /** Raises the log start, or refuses the request; {@link #answer} answers the accepted ones. */
+  /** Raises the log start, or rejects the request; {@link #answer} completes the accepted ones. */
   void begin(DeleteRecords delete) {
     long highWatermark = state.highWatermark();
     long offset =
@@ -49,7 +49,7 @@ final class RecordDeletions {
     return state.lowWatermark(log.get().logStartOffset());
   }
 
-  /** Answers the requests whose offset all live replicas have reached. */
+  /** Completes the requests whose offset all live replicas have reached. */
   void answer() {
     if (!untilDeleted.isEmpty()) {
       long low = Math.min(log.savedStart(), lowWatermark());
@@ -66,7 +66,7 @@ final class RecordDeletions {
     untilDeleted.expire(nowNanos, each -> answer(each, Errors.REQUEST_TIMED_OUT, lowWatermark()));
   }
 
-  /** Ends the leader epoch: answers all requests with this error. */
+  /** Ends the leader epoch: completes all requests with this error. */
   void resign(Errors error) {
     untilDeleted.abandon(each -> answer(each, error, -1));
   }

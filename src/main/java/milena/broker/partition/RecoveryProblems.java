@@ -8,8 +8,9 @@ import milena.common.Problems;
 import milena.common.TopicIdPartition;
 
 /**
- * The partitions whose replicas on this node have lost records or wait for a decision. Each of the
- * two kinds is one problem, since one disk may concern thousands of partitions. Thread-safe.
+ * Reports the partitions whose replicas on this node have lost records or wait for a recovery
+ * decision. Each of the two kinds is one problem, since one disk may concern thousands of
+ * partitions. This class is thread-safe.
  */
 final class RecoveryProblems {
   private static final Duration LOSS_SHOWN = Duration.ofHours(1);

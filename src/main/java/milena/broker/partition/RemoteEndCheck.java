@@ -16,10 +16,11 @@ import milena.tier.TierResult;
 
 /**
  * Compares a new leader's log with its first listing, and restarts the log after the remote data if
- * those reach further ({@link Resumption}). If the loss is news, the replica resigns instead, since
- * another one may have the records that were never uploaded. The leader serves nothing meanwhile. A
- * log that may have lost records ({@link UncheckedEnd}) also waits for that listing; no other log
- * ever waits for remote storage. Part of the {@link LeaderTier}.
+ * those reach further ({@link Resumption}). If the loss was unknown so far, the replica resigns
+ * instead, since another one may have the records that were never uploaded. The leader serves
+ * nothing meanwhile. A log that may have lost records ({@link UncheckedEnd}) also waits for that
+ * listing; no other log ever waits for remote storage. This class is part of the {@link
+ * LeaderTier}.
  */
 final class RemoteEndCheck {
   private final LeaderRole role;

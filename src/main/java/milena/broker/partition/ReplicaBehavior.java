@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * <p>This is a node's busiest actor, so it dispatches by hand.
  */
 final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
-  /** An actor's own logger costs a walk of the stack, and memory for each replica. */
+  /** An actor's own logger would cost a stack walk and memory for each replica. */
   private static final Logger LOG = LoggerFactory.getLogger(PartitionReplica.class);
 
   private final ReplicaHost host;

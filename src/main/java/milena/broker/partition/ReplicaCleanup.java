@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Removes a replica's old records, as {@code cleanup.policy} asks. Compactions run on blocking
  * threads while appends continue. Retention waits for a running one, so that neither starves the
- * other. Part of the {@link ReplicaLog}.
+ * other. This class is part of the {@link ReplicaLog}.
  */
 final class ReplicaCleanup {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionReplica.class);
@@ -33,7 +33,9 @@ final class ReplicaCleanup {
   /** The open log; null while it is closed. */
   private PartitionLog log;
 
-  /** Whether a compaction runs in the log's folder, for this opening or for an earlier one. */
+  /**
+   * Whether a compaction runs in the log's directory, even one from before the log was reopened.
+   */
   private boolean compacting;
 
   /** The compaction of the open log; null for none. */
@@ -48,7 +50,7 @@ final class ReplicaCleanup {
     this.handle = handle;
   }
 
-  /** Goes on with this log, or with none for null, and ignores compactions of earlier ones. */
+  /** Switches to this log, which may be null, and ignores compactions of earlier logs. */
   void use(PartitionLog opened) {
     log = opened;
     compaction = null;
@@ -72,7 +74,7 @@ final class ReplicaCleanup {
   /**
    * Deletes expired segments; false when there are none, or a compaction or a flush must end first.
    *
-   * @param tieredEnd the store surely has the records below it
+   * @param tieredEnd remote storage is known to have the records below it
    * @param asOfMs when the settings were last known to be current
    */
   boolean applyRetention(long highWatermark, long tieredEnd, long asOfMs) throws IOException {
@@ -140,7 +142,7 @@ final class ReplicaCleanup {
     }
   }
 
-  /** A compaction of any opening has left the folder. */
+  /** Notes that a compaction no longer uses the directory. */
   void compactionEnded() {
     compacting = false;
   }
@@ -164,10 +166,12 @@ final class ReplicaCleanup {
     return true;
   }
 
-  /** A compaction that fails has changed nothing, so the replica goes on unless its disk failed. */
+  /**
+   * A compaction that fails has changed nothing, so the replica continues unless its disk failed.
+   */
   private void onCompactionFailed(Throwable failure) throws IOException {
     if (failure instanceof MissingKeyException) {
-      return; // the keys' source reports it, and the next turn tries again
+      return; // the keys' source reports it, and the next turn retries
     }
     if (!(failure instanceof IOException error)) {
       handle.uncompactable = true;

@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A log directory: its checkpoints, whether the last run stopped cleanly, and whether it works.
- * Thread-safe.
+ * Represents a log directory at run time: its checkpoints, whether the last shutdown was clean, and
+ * whether it is online. This class is thread-safe.
  *
  * <p>A failure of its disk takes it offline until the node restarts. Nothing more is written to it,
  * since its state is unknown.
@@ -49,8 +49,8 @@ public final class ReplicaDirectory {
   private final Map<Checkpoint, Map<TopicPartition, Long>> checkpoints = new HashMap<>();
 
   /**
-   * What the files hold. These are hash maps, since {@code Map.copyOf} takes quadratic time for the
-   * crowded hash codes of partitions with similar names.
+   * The contents of the checkpoint files. These are hash maps, since {@code Map.copyOf} takes
+   * quadratic time for the crowded hash codes of partitions with similar names.
    */
   private final Map<Checkpoint, Map<TopicPartition, Long>> written = new ConcurrentHashMap<>();
 
@@ -163,8 +163,8 @@ public final class ReplicaDirectory {
   }
 
   /**
-   * The options for a replica's first opening of its log. Sets aside what has the partition's name
-   * but not its topic's id.
+   * The options for a replica's first opening of its log. Sets aside a directory that has the
+   * partition's name but another topic id.
    */
   PartitionLog.OpenOptions firstOpening(
       TopicPartition name, Uuid topicId, int producerIdExpirationMs) throws IOException {
@@ -186,7 +186,7 @@ public final class ReplicaDirectory {
     forgetNamesake(name);
   }
 
-  /** Renames a folder that no replica may use. It is kept, since it may be the only copy. */
+  /** Renames a directory that no replica may use. It is kept, since it may be the only copy. */
   public void setAside(TopicPartition name, String why) throws IOException {
     forget(name);
     setAside(partitionPath(name), name, why);
@@ -386,7 +386,7 @@ public final class ReplicaDirectory {
   /**
    * Marks a partition as deleted.
    *
-   * @return the path to {@link #erase}; empty if the folder is gone or isn't this topic's
+   * @return the path to {@link #erase}; empty if the directory is gone or isn't this topic's
    */
   Optional<Path> markDeleted(TopicPartition name, Uuid topicId) throws IOException {
     forget(name);

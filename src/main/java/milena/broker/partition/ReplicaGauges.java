@@ -14,7 +14,10 @@ import milena.metrics.Metrics;
 import milena.metrics.Samples;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Shows a broker's replicas, from their published views and the cluster's image. */
+/**
+ * Exposes the replica metrics of a broker, computed from the published views and the metadata
+ * image.
+ */
 public final class ReplicaGauges implements Metrics.Source {
   private static final String MANAGER = "ReplicaManager";
   private static final String[] PARTITION = {"topic", "partition"};
@@ -25,11 +28,17 @@ public final class ReplicaGauges implements Metrics.Source {
   private static final Family OFFLINE =
       manager("OfflineReplicaCount", "Replicas on failed disks of this broker.");
   private static final Family UNDER_REPLICATED =
-      manager("UnderReplicatedPartitions", "Partitions led by this broker that have replicas outside the ISR.");
+      manager(
+          "UnderReplicatedPartitions",
+          "Partitions led by this broker that have replicas outside the ISR.");
   private static final Family UNDER_MIN_ISR =
-      manager("UnderMinIsrPartitionCount", "Partitions led by this broker whose ISR is below min.insync.replicas.");
+      manager(
+          "UnderMinIsrPartitionCount",
+          "Partitions led by this broker whose ISR is below min.insync.replicas.");
   private static final Family AT_MIN_ISR =
-      manager("AtMinIsrPartitionCount", "Partitions led by this broker whose ISR is exactly at min.insync.replicas.");
+      manager(
+          "AtMinIsrPartitionCount",
+          "Partitions led by this broker whose ISR is exactly at min.insync.replicas.");
   private static final Family REASSIGNING =
       manager("ReassigningPartitions", "Partitions led by this broker that are being reassigned.");
   private static final Family PRODUCER_IDS =

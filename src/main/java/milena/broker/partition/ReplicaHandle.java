@@ -24,7 +24,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A replica's published state: written only by its actor, read by any thread. */
+/** Publishes a replica's state. Only the replica's actor writes it, and any thread reads it. */
 final class ReplicaHandle implements PartitionHandle {
   private static final long READ_ERROR_LOG_NANOS = 60_000_000_000L;
 
@@ -65,16 +65,17 @@ final class ReplicaHandle implements PartitionHandle {
 
   private volatile boolean suspectsDamage;
 
-  /** What the next views show of the tiered store; only for the replica's actor. */
+  /** The remote segments that the next views show; only for the replica's actor. */
   SegmentChain stored = SegmentChain.UNLISTED;
 
   /**
-   * A deletion in the store that has outlasted its role, or null; only for the replica's actor. The
-   * next role waits for it: within one leader epoch, a new copy has the name of the old one.
+   * A deletion in remote storage that has outlasted its role, or null; only for the replica's
+   * actor. The next role waits for it: within one leader epoch, a new upload has the name of the
+   * old one.
    */
   StoreCall lateDeletion;
 
-  /** Null unless the replica leads, and has something to do with the tiered store. */
+  /** Null unless the replica leads and uses remote storage. */
   volatile TierSizes tierSizes;
 
   /** Null unless the replica leads and may use remote storage. */

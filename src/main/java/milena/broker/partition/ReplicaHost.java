@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the replicas of one node share.
+ * Holds the services that all replicas of one node share.
  *
  * @param brokerId this node's broker id
  * @param registry the replicas on this node
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * @param retention counts deleted segments for the log line
  * @param replication connects replicas to the fetchers and the controller
  * @param keys for encrypted topics
- * @param tier empty on a node without a tiered store
+ * @param tier empty on a node without remote storage
  * @param settings says at once when a topic names a key
  * @param nonces gives each encryption its own random bytes
  * @param counters what the replicas count
@@ -136,7 +136,8 @@ public record ReplicaHost(
   }
 
   /**
-   * Deletes the partition's folder if it is this topic's: frees its name now, and erases it later.
+   * Deletes the partition's directory if it is this topic's: frees its name now, and erases it
+   * later.
    *
    * @return false after an I/O error, which is logged
    */

@@ -24,11 +24,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A replica's log, and what keeps its records safe: it opens, flushes, moves, closes and deletes
- * the log, and notes its checkpoints. Its {@link ReplicaCleanup} removes old records. The replica's
- * actor owns this object, and passes on the results of work on blocking threads.
+ * Manages the lifecycle of a replica's log: it opens, flushes, moves, closes and deletes the log,
+ * and updates its checkpoints. Its {@link ReplicaCleanup} removes old records. The replica's actor
+ * owns this object, and passes on the results of work on blocking threads.
  *
- * <p>The log's folder must not be deleted or moved while such a thread works in it.
+ * <p>The log's directory must not be deleted or moved while such a thread works in it.
  */
 final class ReplicaLog {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionReplica.class);
@@ -47,7 +47,7 @@ final class ReplicaLog {
 
   private long committedEnd;
 
-  /** The flushes that run in the folder, for this opening or for an earlier one. */
+  /** The number of running flushes, including those from before the log was reopened. */
   private int flushes;
 
   /** The flush of the open log; null for none. */
@@ -76,7 +76,7 @@ final class ReplicaLog {
     return log;
   }
 
-  /** Whether other threads are working in the folder. */
+  /** Whether other threads are working in the directory. */
   boolean isBusy() {
     return flushes > 0 || cleanup.isCompacting();
   }
@@ -142,7 +142,7 @@ final class ReplicaLog {
     return !image.hasLeader() || image.isr().contains(self) || image.elr().contains(self);
   }
 
-  /** Goes on with this log, and ignores the results of work on earlier ones. */
+  /** Switches to this log, and ignores the results of work on earlier logs. */
   private void use(PartitionLog opened) {
     log = opened;
     log.useKeys(host.keys(), host.nonces()::nextBytes);
@@ -160,7 +160,7 @@ final class ReplicaLog {
 
   /**
    * Switches to the log's copy in another directory if the copy is complete. No other thread may be
-   * working in the folder.
+   * working in the directory.
    *
    * @param publish shows the copy to readers, before the old log is erased
    * @return the result; empty when the move was cancelled meanwhile
@@ -171,7 +171,7 @@ final class ReplicaLog {
         return Optional.of(TakeOver.Result.NOT_YET);
       }
     } catch (IOException e) {
-      return refuse(offer, e); // either disk may be the cause, so neither is judged
+      return refuse(offer, e); // either disk may be the cause, so neither goes offline
     }
     if (!offer.claimed().compareAndSet(false, true)) {
       return Optional.empty();
@@ -235,7 +235,7 @@ final class ReplicaLog {
   }
 
   /**
-   * Deletes the closed log. What stays after an error is a stray at the next start.
+   * Deletes the closed log. Files that remain after an error are strays at the next start.
    *
    * @return false after an error
    */
@@ -295,7 +295,7 @@ final class ReplicaLog {
     if (saved.succeeded()) {
       savedStart = saved.start();
     } else {
-      savingStart = savedStart; // the next call tries again
+      savingStart = savedStart; // the next call retries
     }
     return saved.succeeded();
   }
@@ -337,7 +337,7 @@ final class ReplicaLog {
     }
   }
 
-  /** A flush of any opening has left the folder. */
+  /** Notes that a flush no longer uses the directory. */
   void flushEnded() {
     flushes--;
   }

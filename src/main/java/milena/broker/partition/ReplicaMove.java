@@ -25,7 +25,7 @@ import milena.log.segment.OffsetOutOfLogException;
  * keeps working, then has the replica switch to the copy. A cancelled move deletes the copy. If the
  * node stops, the copy stays and the next run continues it.
  *
- * <p>Blocks on disk I/O; run it on a blocking dispatcher.
+ * <p>This actor blocks on disk I/O, so run it on a blocking dispatcher.
  */
 public final class ReplicaMove extends AbstractBehavior<ReplicaMove.Command> {
   private static final Duration PAUSE = Duration.ofMillis(20);
@@ -187,7 +187,7 @@ public final class ReplicaMove extends AbstractBehavior<ReplicaMove.Command> {
     plan.host().registry().dropCopy(plan.source().id(), plan.target());
     if (!claimed.compareAndSet(false, true)) {
       if (!reported) {
-        report(true); // cancelled too late: the replica has switched, and its answer is lost
+        report(true); // cancelled too late: the replica has switched, and its response is lost
       }
     } else {
       if (copy != null) {

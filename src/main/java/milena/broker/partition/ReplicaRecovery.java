@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out what {@link ReplicaEvidence} decides for one replica: it keeps an incomplete log from
- * leading, keeps or sets aside records that a leader lacks, and reports to the controller and the
- * operator. Owned by the replica's actor.
+ * Executes the decisions of {@link ReplicaEvidence} for one replica: it keeps an incomplete log
+ * from leading, keeps or sets aside records that a leader lacks, and reports to the controller and
+ * the operator. The replica's actor owns this object.
  */
 final class ReplicaRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionReplica.class);
@@ -56,7 +56,7 @@ final class ReplicaRecovery {
   /** Null unless the present role has found the log newer than the metadata. */
   private LogReport outdatedMetadata;
 
-  /** What the operator is told while the partition waits; null if it doesn't. */
+  /** The problem that is reported while the partition waits; null if it doesn't wait. */
   private String problem;
 
   ReplicaRecovery(ReplicaHost host, ReplicaHandle handle, ReplicaLog log) {
@@ -144,7 +144,8 @@ final class ReplicaRecovery {
     fitsMetadata = outdatedMetadata == null;
     if (!fitsMetadata) {
       LOG.warn(
-          "{} has a leader epoch or a producer id that the controller has not assigned, so" + " the metadata may be an older copy. Waiting for the controller to skip past it.",
+          "{} has a leader epoch or a producer id that the controller has not assigned, so"
+              + " the metadata may be an older copy. Waiting for the controller to skip past it.",
           handle);
     }
   }
@@ -208,7 +209,8 @@ final class ReplicaRecovery {
   void truncateDamage(PartitionImage image) throws IOException {
     PartitionLog open = log.get();
     if (scannedDamage >= 0 && evidence(image).mayRefetch()) {
-      // The whole segment goes: it may be unreadable, and no checksum covers a batch's offset.
+      // The whole segment is removed: it may be unreadable, and no checksum covers a batch's
+      // offset.
       long before = SegmentGaps.before(open.view(), scannedDamage);
       truncateAt(before < open.logStartOffset() ? WHOLE_LOG : before, image);
       scannedDamage = -1;

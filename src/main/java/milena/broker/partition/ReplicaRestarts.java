@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Counts and logs a replica's unexpected errors. A restart fixes most of them within milliseconds.
- * After several in a row the replica counts as offline, and tries again only after a pause.
+ * After several in a row the replica counts as offline, and retries only after a backoff.
  */
 final class ReplicaRestarts {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionReplica.class);
@@ -29,25 +29,26 @@ final class ReplicaRestarts {
     inRow = again ? inRow + 1 : 1;
     lastNanos = nowNanos;
     keepClosed = inRow > TRIES_AT_ONCE;
-    // Only a mistake in the code needs a stack trace.
+    // Only a bug needs a stack trace.
     Throwable trace = error instanceof IOException ? null : error;
     String why = error instanceof IOException io ? FileErrors.describe(io) : "an unexpected error";
     if (!keepClosed) {
       LOG.error("Restarting " + replica + ": " + why + ".", trace);
     } else if (inRow == TRIES_AT_ONCE + 1) {
-      String line = "Replica %s is offline: it fails after each restart: %s. The broker keeps retrying.";
+      String line =
+          "Replica %s is offline: it fails after each restart: %s. The broker keeps retrying.";
       LOG.error(line.formatted(replica, why), trace);
     }
   }
 
-  /** Whether the replica is offline, and its log stays closed until the pause has ended. */
+  /** Whether the replica is offline, and its log stays closed until the backoff has ended. */
   boolean keepClosed() {
     return keepClosed;
   }
 
   /**
-   * How long to wait after this error; empty if a pause is under way. Trouble with files, such as
-   * too many open ones, often passes within seconds; a mistake in the code doesn't.
+   * Returns the backoff after this error; empty if a backoff is running. File errors, such as too
+   * many open files, often clear within seconds. Bugs don't.
    */
   Optional<Duration> beginPause(Throwable error) {
     if (pausing) {

@@ -16,9 +16,9 @@ import milena.replication.LeaderState;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A replica's role in one leader epoch. This class by itself is the lack of a role, as while the
- * log is closed: it refuses requests, and ignores what only a {@link LeaderRole} or a {@link
- * FollowerRole} can use. Owned by the replica's actor.
+ * Represents a replica's role in one leader epoch. An instance of this base class stands for no
+ * role, for example while the log is closed: it rejects requests, and ignores what only a {@link
+ * LeaderRole} or a {@link FollowerRole} can use. The replica's actor owns this object.
  *
  * <pre>
  *                      the image names this broker as the leader
@@ -61,7 +61,9 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
     return log.committedEnd();
   }
 
-  /** The store surely has this log's records below this offset; -1 if that is unknown. */
+  /**
+   * Remote storage is known to have this log's records below this offset; -1 if that is unknown.
+   */
   long tieredEnd() {
     return handle.view().stored().verifiedEnd();
   }
@@ -81,7 +83,7 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
     return false;
   }
 
-  /** Answers the pending requests with this error, and returns the lack of a role. */
+  /** Fails the pending requests with this error, and returns the empty role. */
   ReplicaRole resign(Errors error) {
     log.committedEnd(highWatermark());
     log.recovery().resumed();
@@ -93,14 +95,14 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
     handle.publish(image, log.get(), highWatermark(), false, false);
   }
 
-  // What a leader does.
+  // Leader operations.
 
-  /** Validates and stages an append; a refusal is answered at once. */
+  /** Validates and stages an append; a rejection is answered at once. */
   void append(Append append) throws IOException {
     append.refuse(whyNotLeading());
   }
 
-  /** Raises the log start; answers once it is saved here and all live replicas have reached it. */
+  /** Raises the log start; responds once it is saved here and all live replicas have reached it. */
   void deleteRecords(DeleteRecords delete) throws IOException {
     delete.replyTo().tell(new RecordsDeleted(whyNotLeading().code(), -1));
   }
@@ -121,7 +123,7 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
     handle.needsChecks = false;
   }
 
-  /** Answers the requests past their deadline; their records may still be committed. */
+  /** Completes the requests past their deadline; their records may still be committed. */
   void expire() {}
 
   List<FollowerPosition> followers() {
@@ -145,7 +147,7 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
   /** The log has new settings. */
   void onReconfigured() throws IOException {}
 
-  // What a follower does.
+  // Follower operations.
 
   /** Reports the follower's position to the fetchers. */
   void tellFetchers() {}

@@ -9,7 +9,7 @@ import milena.broker.partition.PartitionReplica.Tick;
 
 /**
  * Schedules the messages that a replica sends to itself: write, flush, expire. At most one of each
- * is pending. Owned by the replica's actor, which reports their arrival.
+ * is pending. The replica's actor, which reports their arrival owns this object.
  */
 final class ReplicaTimers {
   private static final long NEVER = Long.MAX_VALUE;
@@ -58,7 +58,9 @@ final class ReplicaTimers {
     awaitsFlush = false;
   }
 
-  /** Schedules {@link Tick#TIER} for the end of a pause. The caller does so once for each pause. */
+  /**
+   * Schedules {@link Tick#TIER} for the end of a backoff. The caller does so once for each backoff.
+   */
   void tier(long inMs) {
     later.accept(delay(inMs + 1), Tick.TIER);
   }

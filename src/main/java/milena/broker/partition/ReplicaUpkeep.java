@@ -24,7 +24,7 @@ import org.apache.kafka.common.TopicPartition;
  * from their published state, without a message. It has one timer of each kind for all replicas, so
  * an idle replica costs nothing.
  *
- * <p>Blocks; run it on the blocking dispatcher.
+ * <p>This actor blocks, so run it on the blocking dispatcher.
  */
 public final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command> {
   /** Each tick visits all replicas. Settings allow intervals that would flood the mailbox. */
@@ -33,7 +33,7 @@ public final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command>
   public sealed interface Command {}
 
   /**
-   * Writes all checkpoints and, at a clean stop, marks the directories as cleanly shut down.
+   * Writes all checkpoints and, at a clean shutdown, marks the directories as cleanly shut down.
    *
    * @param unclean directories that don't get the mark
    */

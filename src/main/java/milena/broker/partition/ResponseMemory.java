@@ -3,9 +3,9 @@ package milena.broker.partition;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The memory that holds a fetch response's records until the logs have written them. It counts its
- * users, on any thread; the last release makes it available for the next response. If a stopped
- * replica never releases it, the garbage collector frees it.
+ * Counts references to the buffer that holds a fetch response's records until the logs have written
+ * them. Any thread may release a reference, and the last release makes the buffer available for the
+ * next response. If a stopped replica never releases it, the garbage collector frees it.
  */
 public final class ResponseMemory {
   private final AtomicInteger users = new AtomicInteger(1);

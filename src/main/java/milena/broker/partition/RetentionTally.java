@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /**
  * Counts the segments that retention deletes. One log line covers a whole round, since a node with
- * thousands of partitions deletes segments all the time. Thread-safe.
+ * thousands of partitions deletes segments all the time. This class is thread-safe.
  */
 final class RetentionTally {
   private int partitions;

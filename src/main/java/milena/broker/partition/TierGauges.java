@@ -8,9 +8,11 @@ import milena.metrics.Metrics;
 import milena.metrics.Samples;
 import milena.tier.TierSizes;
 
-/** Shows what the partitions that a broker leads have in the store, as of their last ticks. */
+/**
+ * Exposes the remote storage metrics of the partitions that a broker leads, as of their last ticks.
+ */
 public final class TierGauges implements Metrics.Source {
-  /** What is summed up by topic, and over all topics. */
+  /** The metrics that are summed by topic and over all topics. */
   private enum Sum {
     COPY_BYTES(
         "CopyLagBytes",
@@ -29,9 +31,9 @@ public final class TierGauges implements Metrics.Source {
         "Segments in remote storage that are waiting to be deleted.",
         sizes -> sizes.toDelete().segments()),
     BYTES("LogSizeBytes", "Bytes of records in remote storage.", sizes -> sizes.stored().bytes()),
-    SEGMENTS(
-        "LogMetadataCount", "Segments in remote storage.", sizes -> sizes.stored().segments()),
-    COMPUTATION("LogSizeComputationTime", "Always 0: leaders keep the sizes in memory.", sizes -> 0);
+    SEGMENTS("LogMetadataCount", "Segments in remote storage.", sizes -> sizes.stored().segments()),
+    COMPUTATION(
+        "LogSizeComputationTime", "Always 0: leaders keep the sizes in memory.", sizes -> 0);
 
     private final Family family;
     private final ToLongFunction<TierSizes> value;

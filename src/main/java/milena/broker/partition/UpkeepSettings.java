@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import milena.common.config.BrokerConfig.Upkeep;
 
-/** The current log maintenance settings, which may change while the node runs. Thread-safe. */
+/**
+ * Holds the current log maintenance settings, which may change while the node runs. This class is
+ * thread-safe.
+ */
 public final class UpkeepSettings {
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile Upkeep current;

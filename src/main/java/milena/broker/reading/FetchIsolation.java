@@ -2,7 +2,7 @@ package milena.broker.reading;
 
 import milena.broker.partition.PartitionView;
 
-/** The isolation level of a read, which decides how far into the log the read may go. */
+/** Lists the isolation levels of a read, which decide how far into the log the read may go. */
 public enum FetchIsolation {
   /**
    * A follower reads to the log end, and is the only reader that gets batches as they are stored.

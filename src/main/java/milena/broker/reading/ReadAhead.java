@@ -27,7 +27,7 @@ import milena.log.LogSlice;
  * <p>Loading is wasted on records that are in the page cache already. Fast reads reveal that: after
  * {@link #SURE_BYTES} of them, the next {@link #TRUSTED_MAX} ranges count as loaded.
  *
- * <p>Thread-safe.
+ * <p>This class is thread-safe.
  */
 public final class ReadAhead {
   /** Maximum of a partition's old records in one response. */
@@ -39,7 +39,7 @@ public final class ReadAhead {
   /** After this time, a loaded range may have left the page cache again. */
   static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** More than the kernel's own read-ahead, which is some MiB. */
+  /** This exceeds the kernel's own read-ahead, which is a few MiB. */
   static final int SURE_BYTES = 32 << 20;
 
   /** Ranges in a row that count as loaded before one is read again. */
@@ -167,7 +167,7 @@ public final class ReadAhead {
     }
   }
 
-  /** The range is being sent, so its client will soon request the next one: loads that. */
+  /** Notes that the range is being sent, and loads the range that its client will request next. */
   void sent(Range range, Range next, long nowNanos) {
     Place place = Place.of(next);
     synchronized (this) {

@@ -8,9 +8,9 @@ import milena.log.LogView.AbortedTransaction;
 import milena.log.segment.BatchHeaders;
 
 /**
- * Whole batches that a read has found, possibly none. They stay in their file until {@link #take},
- * so a fetch that decides to wait has copied and decrypted nothing. The caller must take or close
- * them.
+ * Holds the whole batches that a read has found, possibly none. They stay in their file until
+ * {@link #take}, so a fetch that decides to wait has copied and decrypted nothing. The caller must
+ * take or close them.
  */
 public final class ReadRecords implements ReadResult, AutoCloseable {
   private final LogSlice stored;

@@ -4,7 +4,9 @@ import java.io.IOException;
 import milena.broker.tier.cache.NotLoadedException;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The result of a read by {@link PartitionReader}: records, "loading" or an error code. */
+/**
+ * Describes the result of a read by {@link PartitionReader}: records, "loading" or an error code.
+ */
 public sealed interface ReadResult permits ReadRecords, ReadResult.Loading, ReadResult.Failed {
 
   /** Returns the records, for callers that retry "loading" and failures alike. */

@@ -13,9 +13,9 @@ import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartit
 import org.apache.kafka.common.protocol.Message;
 
 /**
- * The offsets below a leader's local start that have no records. They travel in tagged fields,
- * which other clients and brokers ignore: the response to ListOffsets for the latest tiered offset
- * lists the gaps, and a DeleteRecords request that deletes nothing gives one up.
+ * Describes the offsets below a leader's local log start that have no records. They travel in
+ * tagged fields, which other clients and brokers ignore: the response to ListOffsets for the latest
+ * tiered offset lists the gaps, and a DeleteRecords request that deletes nothing gives one up.
  *
  * @param withoutRecords the number of offsets in gaps and bridges
  * @param gaps the first few

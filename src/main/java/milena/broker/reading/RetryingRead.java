@@ -10,19 +10,19 @@ import milena.broker.tier.cache.NotLoadedException;
 import milena.log.segment.LogClosedException;
 
 /**
- * Repeats a read at a partition's leader until the store has delivered what it needs. No thread
- * waits meanwhile.
+ * Retries a read at a partition's leader until the remote data that it needs are downloaded. No
+ * thread waits meanwhile.
  *
- * @param <T> what is read
+ * @param <T> the result of the read
  */
 public final class RetryingRead<T> implements PartitionHandle.Watcher {
   /** Nothing wakes a read whose load has failed, or could not begin. */
   private static final long RETRY_MS = 500;
 
-  /** Clients choose the time, and may be gone long before its end. */
+  /** Caps the timeout, which clients choose: they may disconnect long before it expires. */
   private static final long TIMEOUT_MS_MAX = 300_000;
 
-  /** One try, with the newest view. */
+  /** Makes one attempt with the newest view. */
   @FunctionalInterface
   public interface Attempt<T> {
     T read(UnifiedLog log) throws IOException;
@@ -64,7 +64,7 @@ public final class RetryingRead<T> implements PartitionHandle.Watcher {
 
   private void attempt() {
     CompletableFuture<Void> next = new CompletableFuture<>();
-    due = next; // before the view is taken, so that no news is missed
+    due = next; // before the view is taken, so that no wake-up is missed
     PartitionView view = replica.view();
     tried = view;
     try {

@@ -12,9 +12,10 @@ import milena.tier.SegmentTrailer.Mark;
 import milena.tier.StoredSegment;
 
 /**
- * Finds the first record with at least a timestamp: in the store, then on the disk. The segments'
- * names and their trailers lead to a single MiB. An attempt goes on where the last one had to wait,
- * so no piece is needed twice. Attempts block, and must not overlap.
+ * Finds the first record at or after a timestamp, first in remote storage and then on the local
+ * disk. Segment names and trailers narrow the search to a single MiB. An attempt continues where
+ * the previous attempt had to wait, so no chunk is needed twice. Attempts block, and must not
+ * overlap.
  */
 public final class TimeSearch implements RetryingRead.Attempt<Optional<TimestampAndOffset>> {
   private final long timestampMs;
@@ -22,7 +23,7 @@ public final class TimeSearch implements RetryingRead.Attempt<Optional<Timestamp
   /** No record before this offset is the wanted one. */
   private long from;
 
-  /** Nor is any in this segment before this mark. */
+  /** The wanted record is not in this segment before this mark. */
   private StoredSegment segment;
 
   private int mark;
@@ -33,8 +34,8 @@ public final class TimeSearch implements RetryingRead.Attempt<Optional<Timestamp
   }
 
   /**
-   * As {@link LogView#offsetOfMaxTimestamp}. It asks the store only if a segment there is known to
-   * be as new as the disk's records, as after a long pause of the producers.
+   * As {@link LogView#offsetOfMaxTimestamp}. It asks remote storage only if a segment there is
+   * known to be as new as the disk's records, as after a long pause of the producers.
    */
   public static Optional<TimestampAndOffset> newest(UnifiedLog log) throws IOException {
     LogView local = log.view().log();

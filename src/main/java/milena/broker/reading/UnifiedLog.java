@@ -19,13 +19,14 @@ import milena.tier.SegmentTrailer;
 import milena.tier.TieredPartition;
 
 /**
- * A partition's records in both tiers, as one view of its leader shows them. The methods are those
- * of {@link LogView}. Each may throw {@link NotLoadedException} below the local start: while a
- * piece is on its way, and while the store is unlisted, fails or has a gap there.
+ * Joins a partition's local and remote segments, as one view of its leader shows them. The methods
+ * mirror {@link LogView}. Below the local log start they throw {@link NotLoadedException} while a
+ * chunk is being downloaded, and while remote storage is not yet listed, fails or has a gap.
+ * Clients read through {@link PartitionReader}.
  */
 public record UnifiedLog(PartitionHandle replica, PartitionView view) {
 
-  /** Whether the record at this offset has left the replica's disk for the store. */
+  /** Whether only remote storage has the record at this offset. */
   static boolean isStored(PartitionView view, long offset) {
     return offset < view.log().localStartOffset() && offset >= view.log().logStartOffset();
   }
@@ -61,7 +62,9 @@ public record UnifiedLog(PartitionHandle replica, PartitionView view) {
         : LogSlice.emptyBatchAt(upTo - 1, view.log().epochOfOffset(upTo - 1));
   }
 
-  /** Local retention may have removed a segment since the view. The next view has it stored. */
+  /**
+   * Local retention may have removed a segment since the view. The next view shows it as remote.
+   */
   IOException unlessMoved(OffsetOutOfLogException gone, long offset) {
     boolean isMoved =
         isStored(replica.view(), offset)
@@ -98,8 +101,8 @@ public record UnifiedLog(PartitionHandle replica, PartitionView view) {
 
   /**
    * The timestamp of the first record at or past an offset, as {@link LogView#firstFrom} finds it.
-   * For the store it is an estimate, which costs no request: monitoring asks often, and must not
-   * wait.
+   * For remote storage it is an estimate, which costs no request: monitoring asks often, and must
+   * not wait.
    */
   Optional<TimestampAndOffset> estimateFirstFrom(long offset) throws IOException {
     long from = Math.max(offset, view.log().logStartOffset());
@@ -122,20 +125,22 @@ public record UnifiedLog(PartitionHandle replica, PartitionView view) {
   }
 
   Link holding(long offset) throws IOException {
-    cache(); // nobody should wait for a store that this broker lacks
+    cache(); // fails at once if this broker has no remote storage
     return view.stored().holding(offset).orElseThrow(NotLoadedException::new);
   }
 
   /**
    * The node's cache, which is there after any {@link NotLoadedException}.
    *
-   * @throws IOException if the node has no store
+   * @throws IOException if the node has no remote storage
    */
   TierCache cache() throws IOException {
     return replica
         .cache()
         .orElseThrow(
-            () -> new IOException("its old records are tiered, and this broker has no remote storage configured"));
+            () ->
+                new IOException(
+                    "its old records are tiered, and this broker has no remote storage configured"));
   }
 
   CachedLog stored() {

@@ -1,6 +1,23 @@
 /**
- * Reads a partition from its log start on, whether the records lie on this disk or in the store.
- * {@link milena.broker.reading.UnifiedLog} tries once and never waits for the store; {@link
- * milena.broker.reading.RetryingRead} repeats a read until the store has delivered.
+ * Reads partitions for Fetch, share groups, dead-letter records, streams, the console and the test
+ * kit. {@link milena.broker.reading.PartitionReader} is the entry point. Its result is records with
+ * their aborted transactions, "loading", or an error code.
+ *
+ * <p><b>Local records:</b> {@code PartitionReader} → {@code UnifiedLog} → {@code LogSnapshot} →
+ * {@code SegmentSlice}. A read sends no message, because the snapshot is part of the replica's
+ * published view. Old records may have left the page cache, so {@link
+ * milena.broker.reading.ReadAhead} first loads them on a thread that may block.
+ *
+ * <p><b>Remote records:</b> {@code PartitionReader} → {@code UnifiedLog} → {@code TierCache} →
+ * {@code SegmentStore}. A downloaded chunk is a file, which is sent like a segment. No thread waits
+ * for a download: the result is "loading", and the replica wakes its watchers when the chunk has
+ * arrived. Searches by timestamp take the same path from {@code UnifiedLog} on, and {@code
+ * RetryingRead} repeats them.
+ *
+ * <p><b>Encrypted records:</b> {@code ReadRecords} → {@code EncryptedSlice} → {@code LogCipher} →
+ * {@code DecryptedSlice}. Records are decrypted when a client takes them: a fetch when its response
+ * is certain to be sent, and a share group before it acquires them. Only followers get the stored
+ * bytes. A batch whose key is erased has no records, and a missing key fails only the read that
+ * needs it.
  */
 package milena.broker.reading;

@@ -18,7 +18,7 @@ import org.apache.kafka.common.protocol.Errors;
 public record DirectoryAssignment(TopicIdPartition id, Uuid directory)
     implements PartitionReports.Report {
 
-  /** The actor that sends them; one per node. */
+  /** Creates the node's actor that sends the assignments. */
   public static Behavior<DirectoryAssignment> sender(
       int brokerId, LongSupplier brokerEpoch, ActorRef<Controller.Command> controller) {
     return PartitionReports.create(

@@ -28,11 +28,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The partitions found in the log directories when the node started, and the unfinished copies of
- * moves between directories. A folder belongs to a replica only if it has its topic's id. The
- * others are strays. A stray is deleted only if the image's {@link Removals} prove that the cluster
- * has deleted its topic or moved its partition away. Otherwise it may be the only copy of its
- * records, and is set aside.
+ * Matches the partition directories found at startup, and the unfinished copies of moves, to this
+ * node's replicas. A directory belongs to a replica only if it has its topic's id. The others are
+ * strays. A stray is deleted only if the image's {@link Removals} prove that the cluster has
+ * deleted its topic or moved its partition away. Otherwise it may be the only copy of its records,
+ * and is set aside.
  */
 final class PartitionsOnDisk {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionsOnDisk.class);
@@ -49,7 +49,7 @@ final class PartitionsOnDisk {
   private final ReplicaHost host;
   private final List<ReplicaDirectory> directories;
 
-  /** The directory of each replica's folder, until the replica takes it. */
+  /** The directory of each replica's directory, until the replica takes it. */
   private final Map<TopicIdPartition, ReplicaDirectory> untaken = new HashMap<>();
 
   private final Map<TopicPartition, Found> copies = new HashMap<>();
@@ -81,7 +81,7 @@ final class PartitionsOnDisk {
     return Optional.empty();
   }
 
-  /** The directory that has the replica's folder, if any. Returned once. */
+  /** The directory that has the replica's directory, if any. Returned once. */
   Optional<ReplicaDirectory> take(TopicIdPartition id) {
     return Optional.ofNullable(untaken.remove(id));
   }
@@ -141,9 +141,9 @@ final class PartitionsOnDisk {
   }
 
   /**
-   * A directory without an id goes by its name, unless its replica has another. A power loss can
-   * tear the file with the id. If the file is missing, the directory may be of an earlier topic
-   * with that name, so an in-sync replica on another broker is the better source.
+   * A directory without an id is matched by name, unless its replica has another directory. A power
+   * loss can tear the file with the id. If the file is missing, the directory may be of an earlier
+   * topic with that name, so an in-sync replica on another broker is the better source.
    */
   private void repairOrSetAside(
       ClusterImage image, ReplicaDirectory directory, PartitionDirectory folder)

@@ -8,7 +8,7 @@ import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 
 /**
- * The differences between two cluster images that concern a broker's replicas.
+ * Lists the differences between two metadata images that affect a broker's replicas.
  *
  * @param ours new or changed partitions that have a replica on the broker
  * @param othersNow changed partitions that have no replica on the broker

@@ -9,7 +9,10 @@ import milena.broker.partition.ReplicaDirectory;
 import milena.broker.partition.ReplicaMove;
 import milena.common.TopicIdPartition;
 
-/** A node's running moves between log directories. Owned by the {@link ReplicaReconciler}. */
+/**
+ * Tracks a node's running moves between log directories. The {@link ReplicaReconciler} owns this
+ * object.
+ */
 final class ReplicaMoves {
   private record Move(ReplicaMove.Plan plan, ActorRef<ReplicaMove.Command> mover) {
     ReplicaDirectory target() {

@@ -24,7 +24,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Keeps a node's replicas in line with the cluster image: starts, updates and deletes them, and
- * stops all at the end. One per node.
+ * stops all at shutdown. Each node has one reconciler.
  *
  * <p>It waits for {@link Begin} and an image that has the broker's new epoch. Older images may
  * predate what this node did before its restart: acting on them could make a wrong replica lead or

@@ -9,7 +9,7 @@ import milena.metadata.TopicImage;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** The effective settings of the topics that a node has replicas of. */
+/** Caches the effective settings of the topics that have replicas on this node. */
 final class TopicConfigs {
   private final BiFunction<ClusterImage, String, LogConfig> effective;
   private final ConfigResource ofBroker;

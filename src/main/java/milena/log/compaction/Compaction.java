@@ -57,7 +57,7 @@ public final class Compaction {
 
   private LongConsumer pace;
 
-  /** Bytes read and written that the pace has not been told of. */
+  /** The bytes read and written that the throttle has not counted yet. */
   private long unpacedBytes;
 
   /**
@@ -116,7 +116,7 @@ public final class Compaction {
 
   /**
    * Writes the new segments beside the old ones. Blocks; call it once. On an exception all new
-   * files are deleted. So they are if it is cancelled meanwhile, which is no error.
+   * files are deleted. They are also deleted after a cancellation, which is not an error.
    *
    * @throws DamagedLogException when a source is damaged, which then stays unchanged
    * @throws MissingKeyException when the node lacks a key; a later compaction may have it
@@ -294,7 +294,7 @@ public final class Compaction {
     target.write();
   }
 
-  /** What stays of a batch, as it is to be stored; null for nothing. */
+  /** Returns the compacted batch in its stored form; null if nothing remains. */
   private ByteBuffer compact(RecordBatch stored, BatchCompactor compactor) throws IOException {
     RecordBatch plain = decrypt(stored);
     // The compactor must see every batch, or it would drop the markers of their transactions.
@@ -340,7 +340,7 @@ public final class Compaction {
       return Optional.empty();
     }
     // A follower that is cut off from the controller may not know yet that the topic names a key.
-    // So nothing is decrypted for good until the leader, too, has written in clear.
+    // So nothing is decrypted permanently until the leader, too, has written in plaintext.
     if (config.encryptionKey().isEmpty() && endsEncrypted(all)) {
       return Optional.empty();
     }

@@ -3,7 +3,7 @@ package milena.log.compaction;
 import java.util.function.LongConsumer;
 
 /**
- * Limits of a compaction.
+ * Holds the memory and I/O limits of a compaction.
  *
  * @param maxKeys maximum number of keys in memory, at 24 bytes each; later records wait for the
  *     next compaction

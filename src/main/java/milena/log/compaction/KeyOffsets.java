@@ -5,9 +5,9 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * Maps each key's MD5 hash to its last offset, in 24 bytes a key. A bounded hash table with open
- * addressing in one array of longs: two for the hash, one for the offset plus one, 0 for a free
- * slot.
+ * Maps each key's MD5 hash to its last offset, in 24 bytes a key. It is a bounded hash table with
+ * open addressing in one array of longs: two for the hash, one for the offset plus one, 0 for a
+ * free slot.
  */
 final class KeyOffsets {
   private static final int LONGS = 3;

@@ -8,15 +8,15 @@ import java.util.Map;
 import milena.common.Platform;
 
 /**
- * Tells a crash of the process from one of the operating system: a log directory stores the id of
+ * Distinguishes a process crash from an operating system crash: a log directory stores the id of
  * the boot that last used it. After a mere process crash, all written data is still in the page
- * cache, flushed or not, except for what the disk refused.
+ * cache, flushed or not, except for what the disk rejected.
  *
  * <p>A copy that was taken while the broker ran has the same boot id, but may lack records. So a
  * second file records the inode and ctime of the first, which no copy of the files preserves.
  */
 public final class BootMark {
-  /** What the mark showed at a start. */
+  /** The state of the mark at startup. */
   public enum Found {
     /** These very files were last used in this boot. */
     SAME_BOOT,
@@ -86,7 +86,7 @@ public final class BootMark {
     try {
       Files.deleteIfExists(directory.resolve(FILE));
     } catch (IOException e) {
-      // A failed disk may refuse this, too.
+      // A failed disk may reject this, too.
     }
   }
 }

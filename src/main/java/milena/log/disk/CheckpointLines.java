@@ -3,7 +3,9 @@ package milena.log.disk;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Kafka's checkpoint format: a line with the version, one with the count, and a line per entry. */
+/**
+ * Reads and writes Kafka's checkpoint format: a version line, a count line, and one line per entry.
+ */
 public final class CheckpointLines {
   private static final String VERSION = "0";
 

@@ -6,11 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Tells a failed disk from other causes of an {@link IOException}. It reads no messages, since the
- * operating system translates them.
+ * Distinguishes a failed disk from other causes of an {@link IOException}. It reads no messages,
+ * since the operating system translates them.
  *
  * <ul>
- *   <li>A plain {@code IOException} is the kernel's refusal to read, write or force an open file:
+ *   <li>A plain {@code IOException} is the kernel's rejection to read, write or fsync an open file:
  *       the disk is broken or full. So the log's own errors are all subclasses.
  *   <li>A {@link FileSystemException} is about one name: the file is gone or was there already, its
  *       name is too long, or the process has too many open files. The disk has failed only if the

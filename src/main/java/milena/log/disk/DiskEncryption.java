@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Whether the disk below a directory is encrypted, as far as Linux shows it. */
+/** Detects whether the disk below a directory is encrypted, as far as Linux shows it. */
 public enum DiskEncryption {
   /** All that is written there passes dm-crypt. */
   YES(1, "encrypted"),
 
-  /** Also a cloud's volume that is encrypted underneath, since nothing shows that. */
+  /** No encryption is visible. This includes cloud volumes that the provider encrypts. */
   NO(0, "not encrypted"),
 
   /** No block device is named: overlays, network file systems, Btrfs, ZFS, other systems. */
@@ -85,7 +85,7 @@ public enum DiskEncryption {
     return number;
   }
 
-  /** What follows "its disk is". */
+  /** Returns the words that follow "its disk is" in messages. */
   @Override
   public String toString() {
     return words;

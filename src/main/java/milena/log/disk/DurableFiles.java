@@ -17,7 +17,7 @@ public final class DurableFiles {
   /**
    * Writes a temporary file and renames it.
    *
-   * @param sync whether to force the new content to disk
+   * @param sync whether to flush the new content to disk
    */
   public static void replace(Path file, byte[] content, boolean sync) throws IOException {
     replace(file, ByteBuffer.wrap(content), sync);
@@ -50,7 +50,7 @@ public final class DurableFiles {
     return file.resolveSibling(file.getFileName() + ".tmp");
   }
 
-  /** Creates a directory and its missing parents, and forces their names to disk. */
+  /** Creates a directory and its missing parents, and flushes their names to disk. */
   static void createDirectories(Path directory) throws IOException {
     Path created = directory.toAbsolutePath();
     Path existing = created;
@@ -63,7 +63,7 @@ public final class DurableFiles {
     }
   }
 
-  /** Forces a directory's entries to disk, where the operating system can. */
+  /** Flushes a directory's entries to disk, where the operating system can. */
   public static void forceDirectory(Path directory) throws IOException {
     if (!Platform.current().canSyncDirectories()) {
       return;
@@ -73,7 +73,7 @@ public final class DurableFiles {
     }
   }
 
-  /** Forces the file to disk, unless it was deleted meanwhile. */
+  /** Flushes the file to disk, unless it was deleted meanwhile. */
   public static void forceFile(Path file) throws IOException {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       channel.force(true);

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One of a node's {@code log.dirs}: the partitions' directories, and at the top its identity, lock
- * and checkpoints. Thread-safe.
+ * Manages the files of one of a node's {@code log.dirs}: the partition directories, and the
+ * identity, lock and checkpoint files. This class is thread-safe.
  *
  * <pre>
  *   .lock                              held while a node uses the directory
@@ -150,8 +150,8 @@ public final class LogDirectory implements Closeable {
   }
 
   /**
-   * Reads and deletes the mark of a clean stop. Empty after a crash; otherwise the broker epoch in
-   * the mark, -1 if it has none.
+   * Reads and deletes the mark of a clean shutdown. Empty after a crash; otherwise the broker epoch
+   * in the mark, -1 if it has none.
    */
   public OptionalLong takeCleanShutdownMark() throws IOException {
     Path mark = path.resolve(CLEAN_SHUTDOWN);
@@ -167,12 +167,12 @@ public final class LogDirectory implements Closeable {
     return OptionalLong.of(epoch.find() ? Long.parseLong(epoch.group(1)) : -1);
   }
 
-  /** Whether the mark of a clean stop is there. */
+  /** Whether the mark of a clean shutdown is there. */
   public boolean wasStoppedCleanly() {
     return Files.exists(path.resolve(CLEAN_SHUTDOWN));
   }
 
-  /** Writes the mark of a clean stop. Call it after all logs are closed. */
+  /** Writes the mark of a clean shutdown. Call it after all logs are closed. */
   public void markCleanShutdown(long brokerEpoch) throws IOException {
     String text = "{\"version\":0,\"brokerEpoch\":" + brokerEpoch + "}";
     DurableFiles.replace(path.resolve(CLEAN_SHUTDOWN), text.getBytes(StandardCharsets.UTF_8), true);
@@ -224,8 +224,8 @@ public final class LogDirectory implements Closeable {
   }
 
   /**
-   * Null if the name is not a partition's. Kafka's format tool may have created a directory for
-   * Kafka's metadata log, which is none.
+   * Returns null if the name is not a partition's. Kafka's format tool may have created a directory
+   * for Kafka's metadata log, which is none.
    */
   private static TopicPartition partitionOf(String name) {
     int dash = name.lastIndexOf('-');
@@ -334,7 +334,7 @@ public final class LogDirectory implements Closeable {
       List<String> lines =
           Files.readAllLines(path.resolve(checkpoint.fileName), StandardCharsets.UTF_8);
       if (lines.isEmpty()) {
-        return offsets; // Kafka creates some of them so
+        return offsets; // Kafka creates some checkpoints as empty files
       }
       for (String[] fields : CheckpointLines.entries(lines)) {
         offsets.put(

@@ -12,8 +12,8 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The files in a partition's directory: their names, mostly a segment's base offset and a suffix,
- * and the one with the topic's id.
+ * Names the files in a partition's directory, mostly by a segment's base offset and a suffix. It
+ * also reads and writes the topic id file.
  */
 public final class LogFiles {
   public static final String LOG = ".log";
@@ -22,7 +22,7 @@ public final class LogFiles {
   public static final String TRANSACTION_INDEX = ".txnindex";
   public static final String PRODUCER_SNAPSHOT = ".snapshot";
 
-  /** An empty file beside a compacted log's segment, from its roll until it is forced. */
+  /** An empty file beside a compacted log's segment, from its roll until it is fsynced. */
   public static final String UNFORCED = ".unforced";
 
   /** Suffix of files that wait for deletion. */
@@ -37,7 +37,7 @@ public final class LogFiles {
   public static final String LEADER_EPOCHS = "leader-epoch-checkpoint";
   public static final String PARTITION_METADATA = "partition.metadata";
 
-  /** Says that the log begins in the store, below its first segment. */
+  /** Says that the log begins in remote storage, below its first segment. */
   public static final String TIER_MARK = "tier-mark";
 
   /** Says that a tiered log may end before its remote data. */
@@ -121,7 +121,7 @@ public final class LogFiles {
     }
   }
 
-  /** Writes the topic's id, which is not forced to disk. */
+  /** Writes the topic's id, which is not flushed to disk. */
   public static void writeTopicId(Path directory, Uuid topicId) throws IOException {
     Files.write(
         directory.resolve(PARTITION_METADATA),

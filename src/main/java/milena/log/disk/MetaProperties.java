@@ -16,7 +16,7 @@ final class MetaProperties {
 
   private MetaProperties() {}
 
-  /** Null if the file doesn't exist. */
+  /** Returns null if the file doesn't exist. */
   static LogDirectory.Identity read(Path directory) throws IOException {
     Path file = directory.resolve(FILE);
     Properties properties = new Properties();

@@ -9,8 +9,8 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.Set;
 
 /**
- * Directories with secrets, such as the keys and passwords in the metadata. Other users of the
- * machine can't read them; the owner and the group can.
+ * Creates directories for secrets, such as the keys and passwords in the metadata. Other users of
+ * the machine can't read them; the owner and the group can.
  */
 public final class PrivateDirectory {
   private static final Set<PosixFilePermission> OF_OTHERS =
@@ -21,7 +21,7 @@ public final class PrivateDirectory {
 
   private PrivateDirectory() {}
 
-  /** Creates a directory, or takes the rights of others from an existing one. */
+  /** Creates a directory, or removes other users' permissions from an existing one. */
   public static void create(Path directory) throws IOException {
     DurableFiles.createDirectories(directory);
     PosixFileAttributeView view =

@@ -10,9 +10,9 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Says which incarnations of a broker last used a log directory, so that the controller can tell a
- * restored snapshot however the broker stopped. The file has a line with the broker epoch, then a
- * line for each incarnation. It needs no fsync: an outdated mark only makes the controller
+ * Records which incarnations of a broker last used a log directory, so that the controller can
+ * detect a restored snapshot however the broker stopped. The file has a line with the broker epoch,
+ * then a line for each incarnation. It needs no fsync: an outdated mark only makes the controller
  * cautious.
  *
  * @param brokerEpoch the last one that was registered; -1 if it is unknown

@@ -1,5 +1,6 @@
 /**
- * A log directory with its identity, its lock and its checkpoints ({@link
- * milena.log.disk.LogDirectory}), the names of a log's files, and small files that outlast a crash.
+ * Manages a log directory with its identity, lock and checkpoints ({@link
+ * milena.log.disk.LogDirectory}). It also names a log's files, and writes small files so that they
+ * survive a crash.
  */
 package milena.log.disk;

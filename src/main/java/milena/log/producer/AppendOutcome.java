@@ -2,7 +2,7 @@ package milena.log.producer;
 
 import org.apache.kafka.common.protocol.Errors;
 
-/** What became of the batches that a log was asked to append. */
+/** Describes the result of an append to a log. */
 public sealed interface AppendOutcome {
 
   /**
@@ -16,6 +16,6 @@ public sealed interface AppendOutcome {
    */
   record Duplicate(long baseOffset, long lastOffset, long timestampMs) implements AppendOutcome {}
 
-  /** All batches are refused; the log is unchanged. */
+  /** All batches are rejected; the log is unchanged. */
   record Refused(Errors error, String message) implements AppendOutcome {}
 }

@@ -5,14 +5,17 @@ import milena.record.ControlRecord;
 import milena.record.RecordBatch;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A leader's checks of idempotent and transactional producers (KIP-98, KIP-890). */
+/**
+ * Checks the epochs and sequence numbers of idempotent and transactional producers at the leader
+ * (KIP-98, KIP-890).
+ */
 final class ProducerCheck {
   /** From this transaction version on, each transaction has an epoch of its own. */
   private static final int EPOCH_PER_TRANSACTION = 2;
 
   private ProducerCheck() {}
 
-  /** The reason to refuse a producer's batch of records; null if there is none. */
+  /** The reason to reject a producer's batch of records; null if there is none. */
   static AppendOutcome.Refused refusal(
       ProducerStates producers, RecordBatch batch, AppendOrigin origin) {
     ProducerState known = producers.get(batch.producerId());
@@ -78,7 +81,7 @@ final class ProducerCheck {
   }
 
   /**
-   * The reason to refuse a transaction's marker; null if there is none. A coordinator repeats
+   * The reason to reject a transaction's marker; null if there is none. A coordinator repeats
    * markers when it doesn't know whether they were written.
    */
   static AppendOutcome.Refused refusal(

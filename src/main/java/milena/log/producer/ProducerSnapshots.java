@@ -16,8 +16,8 @@ import milena.log.disk.LogFiles;
 import milena.log.segment.SparseIndex;
 
 /**
- * The files that hold the producers' states as of an offset, which is their name. One is written
- * when a segment is rolled and when the log is closed. In Kafka's format:
+ * Reads and writes producer snapshots. Each file holds the producer states as of the offset in its
+ * name, and is written when a segment is rolled or the log is closed. The format is Kafka's:
  *
  * <pre>
  *   0 | version 1 (2) | CRC-32C of all from 6 on (4) | number of producers (4)
@@ -25,9 +25,9 @@ import milena.log.segment.SparseIndex;
  *       | timestamp (8) | coordinator epoch (4) | first offset of the open transaction (8) } ...
  * </pre>
  *
- * Behind it, where Kafka does not look, stand the batches before each producer's last one. Without
- * them a log that was closed with several of a producer's batches unacknowledged would take those
- * for new when the producer repeats them:
+ * Each producer's earlier batches follow in a part that Kafka ignores. Without them a log that was
+ * closed with several of a producer's batches unacknowledged would take those for new when the
+ * producer repeats them:
  *
  * <pre>
  *     { number of batches (1)
@@ -122,7 +122,7 @@ public final class ProducerSnapshots {
     }
   }
 
-  /** Null if the snapshot is invalid. */
+  /** Returns null if the snapshot is invalid. */
   public static List<ProducerState> parse(ByteBuffer bytes) {
     if (bytes.remaining() < HEADER_SIZE
         || bytes.getShort(0) != VERSION
@@ -185,7 +185,7 @@ public final class ProducerSnapshots {
     offsets.remove(offset);
   }
 
-  /** Deletes them for good: after a loss of power they would describe other records. */
+  /** Deletes them permanently: after a power loss they would describe other records. */
   public void deleteAbove(long offset) throws IOException {
     List<Long> stale = List.copyOf(offsets.tailSet(offset, false));
     for (Long above : stale) {

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import milena.record.RecordBatch;
 
 /**
- * A log's state of one producer (KIP-98): its epoch, its last batches and its open transaction.
- * Immutable.
+ * Holds a log's immutable state of one producer (KIP-98): its epoch, its last batches and its open
+ * transaction.
  *
  * @param coordinatorEpoch of the last transaction marker, -1 if there was none
  * @param lastTimestampMs of its last batch or marker
@@ -57,7 +57,7 @@ public record ProducerState(
     return hasOpenTransaction() && producerEpoch == epoch;
   }
 
-  /** Null if the epoch has no batch yet. */
+  /** Returns null if the epoch has no batch yet. */
   Batch lastBatch() {
     return batches.length == 0 ? null : batches[batches.length - 1];
   }

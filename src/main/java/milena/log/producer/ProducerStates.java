@@ -15,11 +15,11 @@ import milena.record.RecordBatch;
 import milena.record.VerificationGuard;
 
 /**
- * The states of a log's recent producers, and its transactions. One thread writes; any thread may
- * use {@link #live} and {@link #guard}.
+ * Tracks the states of a log's recent producers and their transactions. One thread writes; any
+ * thread may use {@link #live} and {@link #guard}.
  *
  * <p>An append of several batches is checked one by one: each is {@link #prepare}d, so that the
- * next check sees it. Then all are {@link #abandon}ed, and {@link #apply}ed if none was refused.
+ * next check sees it. Then all are {@link #abandon}ed, and {@link #apply}ed if none was rejected.
  */
 public final class ProducerStates {
   private static final int REFUSED_STARTS_MAX = 1_000;
@@ -38,7 +38,7 @@ public final class ProducerStates {
 
   private final Map<Long, ProducerState> pending = new HashMap<>(4);
 
-  /** The earliest sequence number that was refused, of each unknown producer. */
+  /** The earliest sequence number that was rejected, of each unknown producer. */
   private final Map<Long, Integer> refusedStarts =
       new LinkedHashMap<>(0) {
         @Override
@@ -82,12 +82,12 @@ public final class ProducerStates {
 
   /**
    * Whether an unknown producer's first batch may have overtaken an earlier one. That happens when
-   * this node refused the earlier one before it knew that it leads the partition, or when the last
+   * this node rejected the earlier one before it knew that it leads the partition, or when the last
    * leader did. If this batch were accepted, the earlier one could never follow.
    *
-   * <p>Clients repeat refused batches in order. So the earliest batch, when it comes a second time,
-   * is the producer's first here: its older records were deleted, or written to a topic of the same
-   * name.
+   * <p>Clients repeat rejected batches in order. So the earliest batch, when it comes a second
+   * time, is the producer's first here: its older records were deleted, or written to a topic of
+   * the same name.
    */
   boolean isEarly(RecordBatch batch, ProducerState known) {
     if (!known.isUnknown() || batch.baseSequence() == 0) {

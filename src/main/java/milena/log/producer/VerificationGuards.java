@@ -5,7 +5,9 @@ import java.util.Map;
 import milena.record.RecordBatch;
 import milena.record.VerificationGuard;
 
-/** The guards that a log has handed out, by producer id. Thread-safe. */
+/**
+ * Tracks the verification guards that a log has issued, by producer id. This class is thread-safe.
+ */
 final class VerificationGuards {
   /** At this number the oldest guard ends, and its producer has to abort. */
   private static final int GUARDS_MAX = 10_000;

@@ -9,15 +9,15 @@ import milena.record.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Reads the headers of a segment file's batches with as few reads as possible. Doesn't verify
- * checksums.
+ * Reads the headers of a segment file's batches with as few reads as possible. It verifies
+ * checksums only on request.
  */
 public final class BatchHeaders {
   private static final int FIRST_READ = 1024;
   private static final int LATER_READS = 16 * 1024;
   private static final int SCAN_READS = 512 * 1024;
 
-  /** Buffer for look-ups, which never overlap on a thread. */
+  /** Buffer for lookups, which never overlap on a thread. */
   private static final ThreadLocal<ByteBuffer> LOOKUP =
       ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(LATER_READS));
 
@@ -45,7 +45,7 @@ public final class BatchHeaders {
     this.chunk = chunk.clear().limit(0);
   }
 
-  /** Reads into the thread's shared buffer: finish before this thread's next look-up. */
+  /** Reads into the thread's shared buffer: finish before this thread's next lookup. */
   public static BatchHeaders forLookup(FileChannel file, int position, int limit) {
     return new BatchHeaders(file, position, limit, LATER_READS, LOOKUP.get());
   }

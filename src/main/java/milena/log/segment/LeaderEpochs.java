@@ -14,10 +14,10 @@ import milena.log.disk.CheckpointLines;
 import milena.log.disk.DurableFiles;
 
 /**
- * The start offset of each leader epoch (KIP-101). Epochs and offsets both ascend.
+ * Holds the start offset of each leader epoch (KIP-101). Epochs and offsets both ascend.
  *
- * <p>On disk, in Kafka's {@code leader-epoch-checkpoint}: a line with the version 0, one with the
- * number of entries, then a line "epoch offset" for each.
+ * <p>The file is Kafka's {@code leader-epoch-checkpoint}. It has a line with the version 0, one
+ * with the number of entries, then a line "epoch offset" for each.
  */
 public record LeaderEpochs(List<Start> starts) {
   public static final LeaderEpochs EMPTY = new LeaderEpochs(List.of());

@@ -13,15 +13,15 @@ import milena.record.RecordBatches;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Encrypts and decrypts a topic's batches with the keys that the node has at that moment, and tells
- * their source when it lacks that of a stored batch. Thread-safe.
+ * Encrypts and decrypts a topic's batches with the keys that the node has at that moment, and
+ * notifies the key source when the key of a stored batch is missing. This class is thread-safe.
  *
  * @param nonces fills an array with fresh random bytes, on any thread. A nonce made of an offset or
  *     a counter would repeat after a truncation or a restore, and give the records away
  */
 public record LogCipher(String topic, Uuid topicId, KeySource keys, Consumer<byte[]> nonces) {
 
-  /** A cipher that refuses all work that needs a key. */
+  /** A cipher that rejects all work that needs a key. */
   public static LogCipher withoutKeys(String topic, Uuid topicId) {
     return new LogCipher(topic, topicId, KeySource.NONE, null);
   }

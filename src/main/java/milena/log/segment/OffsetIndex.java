@@ -5,7 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * Positions of some of a segment's batches, in Kafka's {@code .index} format:
+ * Maps the offsets of some of a segment's batches to file positions, in Kafka's {@code .index}
+ * format:
  *
  * <pre>
  *   0 | last offset of the batch, less the segment's base (4) | position of the batch (4)

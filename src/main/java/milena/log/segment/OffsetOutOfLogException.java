@@ -2,7 +2,7 @@ package milena.log.segment;
 
 import java.io.IOException;
 
-/** A read outside the log's offsets. Clients get OFFSET_OUT_OF_RANGE. */
+/** Signals a read outside the log's offsets. Clients get OFFSET_OUT_OF_RANGE. */
 public final class OffsetOutOfLogException extends IOException {
   public OffsetOutOfLogException(String message) {
     super(message);

@@ -7,16 +7,17 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * The segment files that are open. At the bound, those that were opened first are closed, unless
- * they are in use. Their next use opens them again.
+ * Limits the number of open segment files. At the limit, the files that were opened first are
+ * closed unless they are in use, and their next use opens them again.
  *
- * <p>Thread-safe. A file calls it while it holds its own lock, so it calls no file under its own.
+ * <p>This class is thread-safe. A file calls it while holding the file's lock, so it never calls a
+ * file while holding its own lock.
  */
 final class OpenSegments {
   /** Half of the process's descriptors; connections and other files need the rest. */
   static final OpenSegments OF_PROCESS = new OpenSegments(() -> descriptorsMax() / 2);
 
-  /** So many are always allowed, which saves a start the time to ask for the bound. */
+  /** This many files are always allowed, so a small node never looks up the limit. */
   static final int FEW = 128;
 
   /** Bounds the time that one opening spends on files that turn out to be in use. */
@@ -53,7 +54,9 @@ final class OpenSegments {
     }
   }
 
-  /** Null if there is room. The file goes to the back, since it stays open if it is in use. */
+  /**
+   * Returns null if there is room. The file goes to the back, since it stays open if it is in use.
+   */
   private synchronized SegmentFile nextToClose() {
     if (open.size() < FEW) {
       return null;

@@ -10,9 +10,9 @@ import milena.log.disk.LogFiles;
 import milena.record.RecordBatch;
 
 /**
- * A file of batches with its indexes. Only a log's last segment is active: the log's writer stages
- * and writes to it, and {@link #seal}s it in the end. Any thread may look things up, within the
- * size in its view.
+ * Represents a log segment: a file of batches with its indexes. Only a log's last segment is
+ * active: the log's writer stages and writes to it, and {@link #seal}s it in the end. Any thread
+ * may look things up, within the size in its view.
  */
 public final class Segment implements SegmentFacts {
   private static final ByteBuffer[] NONE = new ByteBuffer[0];
@@ -20,7 +20,9 @@ public final class Segment implements SegmentFacts {
   /** Room for more staged batches than this is given up after a write. */
   private static final int KEPT_ROOM = 1024;
 
-  /** What the batches with data are. A segment never has both kinds, so the first one tells. */
+  /**
+   * Whether the data batches are encrypted. A segment never mixes both, so the first batch decides.
+   */
   private enum Kind {
     NO_DATA,
     PLAIN,
@@ -81,7 +83,7 @@ public final class Segment implements SegmentFacts {
     cutUnforced = true;
   }
 
-  /** Whether a loss of power may bring back batches that were truncated. */
+  /** Whether a power loss may bring back batches that were truncated. */
   public boolean isCutUnforced() {
     return cutUnforced;
   }
@@ -263,7 +265,7 @@ public final class Segment implements SegmentFacts {
     sealed = true;
   }
 
-  /** Forces the files to disk. For the writer, and any thread that has retained the segment. */
+  /** Flushes the files to disk. For the writer, and any thread that has retained the segment. */
   public void force() throws IOException {
     boolean isWhole = sealed;
     try {
@@ -280,7 +282,7 @@ public final class Segment implements SegmentFacts {
   }
 
   /**
-   * Notes that a loss of power may take this segment's end. In a compacted log, recovery can't tell
+   * Notes that a power loss may take this segment's end. In a compacted log, recovery can't tell
    * that from the gap alone.
    */
   public void markUnforced() throws IOException {

@@ -2,11 +2,11 @@ package milena.log.segment;
 
 import java.io.IOException;
 
-/** What retention must know of a segment. */
+/** Describes the size and age of a segment, for retention. */
 public interface SegmentFacts {
   long baseOffset();
 
-  /** In bytes. */
+  /** Returns the size in bytes. */
   int size();
 
   /** The segment's age for retention: its largest timestamp, or its file's time. */

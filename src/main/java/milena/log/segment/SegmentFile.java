@@ -8,12 +8,11 @@ import milena.common.Platform;
 import milena.log.disk.DurableFiles;
 
 /**
- * A segment's file with a reference count: one for the log, until the segment is deleted, and one
- * for each use, also by the log's writer. The last release closes it. The file is opened on first
- * use, so that idle segments need no descriptor, and {@link OpenSegments} may close it between
- * uses.
+ * Counts the references to a segment's file: one for the log until the segment is deleted, and one
+ * for each read or write. The last release closes it. The file is opened on first use, so that idle
+ * segments need no descriptor, and {@link OpenSegments} may close it between uses.
  *
- * <p>Thread-safe.
+ * <p>This class is thread-safe.
  */
 public final class SegmentFile implements AutoCloseable {
   private final OpenSegments openFiles;
@@ -138,7 +137,7 @@ public final class SegmentFile implements AutoCloseable {
     return open;
   }
 
-  /** Forces the file to disk. Throws as {@link #retain} does. */
+  /** Flushes the file to disk. Throws as {@link #retain} does. */
   void force() throws IOException {
     try (SegmentFile used = retain()) {
       used.channel().force(true);
@@ -164,7 +163,7 @@ public final class SegmentFile implements AutoCloseable {
       try {
         open.close();
       } catch (IOException nothingLeftToLose) {
-        // All data has reached the kernel. A later force covers it, through any descriptor.
+        // All data has reached the kernel. A later fsync covers it, through any descriptor.
       }
     }
   }

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import milena.log.disk.DurableFiles;
 
 /**
- * A segment's offset and time indexes, and its largest timestamp. They grow with an active segment.
- * A sealed segment's are loaded on first use and rebuilt from the batches if invalid. Only the
- * log's writer changes them; any thread may read.
+ * Holds a segment's offset and time indexes, and its largest timestamp. They grow with an active
+ * segment. A sealed segment's are loaded on first use and rebuilt from the batches if invalid. Only
+ * the log's writer changes them; any thread may read.
  */
 public final class SegmentIndexes {
   /** Interval of index entries where {@code index.interval.bytes} is unknown. */
@@ -30,7 +30,7 @@ public final class SegmentIndexes {
   private volatile Largest largest = Largest.NONE;
 
   /**
-   * @param file the batches that they are of
+   * @param file the segment file that is indexed
    */
   SegmentIndexes(long baseOffset, SegmentFile file, Path offsets, Path times) {
 
@@ -95,7 +95,7 @@ public final class SegmentIndexes {
     largest = null;
   }
 
-  /** Forces the index files to disk. */
+  /** Flushes the index files to disk. */
   public void force() throws IOException {
     DurableFiles.forceFile(offsets.path());
     DurableFiles.forceFile(times.path());

@@ -152,7 +152,7 @@ public final class SegmentRecovery {
         indexes.indexer().skip(size);
         indexed = false;
       } else {
-        // Adds an index entry right after damage, so that look-ups can start behind it.
+        // Adds an index entry right after damage, so that lookups can start behind it.
         indexes
             .indexer()
             .add(

@@ -9,7 +9,7 @@ import java.nio.file.StandardOpenOption;
 import milena.log.disk.DurableFiles;
 
 /**
- * A sparse index: ascending entries of a fixed size, with the same bytes in memory and on disk. The
+ * Stores ascending index entries of a fixed size, with the same bytes in memory and on disk. The
  * log's writer appends while any number of readers search without a lock.
  *
  * <p>An active segment's entries are kept in memory. They are saved before the recovery point moves
@@ -19,7 +19,7 @@ import milena.log.disk.DurableFiles;
 public abstract class SparseIndex {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-  /** The segment's; entries have their offsets relative to it. */
+  /** The segment's base offset, to which the entries' offsets are relative. */
   final long baseOffset;
 
   private final int entrySize;

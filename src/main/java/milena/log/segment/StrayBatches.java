@@ -15,10 +15,10 @@ import milena.log.disk.DurableFiles;
 import milena.log.disk.LogFiles;
 
 /**
- * Valid batches that recovery has cut off a log, because damage or a hole precedes them. A power
- * loss leaves such batches, but so does damage to records that were acknowledged, and recovery
- * can't tell the two apart. So they stay in the partition's directory, in segment format, as {@code
- * <first offset>.<last offset>.<leader epoch>.log-stray}.
+ * Preserves valid batches that recovery has cut off a log, because damage or a hole precedes them.
+ * A power loss leaves such batches, but so does damage to records that were acknowledged, and
+ * recovery can't tell the two apart. So they stay in the partition's directory, in segment format,
+ * as {@code <first offset>.<last offset>.<leader epoch>.log-stray}.
  *
  * @param leaderEpoch of the last batch
  */

@@ -5,8 +5,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * The largest timestamps of a segment so far, in Kafka's {@code .timeindex} format: every record at
- * or before the offset has at most that timestamp, and the batch that ends at the offset has it.
+ * Indexes the running maximum of a segment's timestamps, in Kafka's {@code .timeindex} format:
+ * every record at or before the offset has at most that timestamp, and the batch that ends at the
+ * offset has it.
  *
  * <pre>
  *   0 | timestamp (8) | last offset of the batch, less the segment's base (4)

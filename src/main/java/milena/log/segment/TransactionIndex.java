@@ -14,15 +14,15 @@ import java.util.List;
 import milena.log.disk.DurableFiles;
 
 /**
- * The transactions that were aborted by a marker in a segment, in Kafka's {@code .txnindex} format,
- * in the order of their markers. Most segments have none, and then no file.
+ * Lists the transactions that were aborted by a marker in a segment, in Kafka's {@code .txnindex}
+ * format, in the order of their markers. Most segments have none, and then no file.
  *
  * <pre>
  *    0 | version (2) | producer id (8) | first offset (8) | offset of the marker (8)
  *   26 | last stable offset once the marker counts (8)
  * </pre>
  *
- * Written by the log's one writer; any thread reads.
+ * Only the log's writer changes the index, and any thread may read it.
  */
 public final class TransactionIndex {
   static final int ENTRY_SIZE = 34;

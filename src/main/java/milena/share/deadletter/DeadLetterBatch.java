@@ -19,23 +19,25 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.DefaultRecord;
 
 /**
- * Makes one batch of letters from the first records of a {@link DeadLetterWrite}. Until it {@link
- * #isComplete}, the caller tells it what the log has at {@link #nextOffset}.
+ * Builds one batch of dead-letter records from the first offsets of a {@link DeadLetterWrite}.
+ * Until it {@link #isComplete}, the caller tells it what the log has at {@link #nextOffset}.
  */
 public final class DeadLetterBatch {
-  /** On a copy whose transaction was "aborted", or "undecided" when the copy was made. */
+  /**
+   * This header marks a copy whose transaction was "aborted", or "undecided" when it was copied.
+   */
   public static final String UNCOMMITTED_HEADER = "__milena.dlq.transaction";
 
-  /** Only a batch with a single letter is larger. */
+  /** Only a batch with a single dead-letter record is larger. */
   private static final int BYTES_MAX = 1 << 20;
 
   private static final Header[] NO_HEADERS = new Header[0];
 
   /**
-   * How a group's letters are written.
+   * How a group's dead-letter records are written.
    *
    * @param source the partition that has the records
-   * @param copies whether letters have the keys, values and headers of their records
+   * @param copies whether dead-letter records have the keys, values and headers of their records
    * @param encrypts whether the dead-letter topic is encrypted
    * @param bytesMax the largest batch that the dead-letter topic takes
    */
@@ -52,11 +54,11 @@ public final class DeadLetterBatch {
   private int withoutContent;
   private boolean hasWithheldCopies;
 
-  /** What the copies of the current source batch get in addition. */
+  /** The extra headers for copies from the current source batch. */
   private Header[] marks = NO_HEADERS;
 
   /**
-   * @param nowMs the letters' time, in milliseconds since 1970
+   * @param nowMs the dead-letter records' time, in milliseconds since 1970
    */
   public DeadLetterBatch(DeadLetterWrite parcel, Format format, long nowMs) {
     this.parcel = parcel;
@@ -66,12 +68,12 @@ public final class DeadLetterBatch {
     skipTo(0);
   }
 
-  /** Whether the batch is full, or has all letters of the parcel. */
+  /** Whether the batch is full, or has all dead-letter records of the write. */
   public boolean isComplete() {
     return isFull || left.isEmpty();
   }
 
-  /** The offset of the next letter. */
+  /** The offset of the next dead-letter record. */
   public long nextOffset() {
     return nextOffset;
   }
@@ -88,7 +90,7 @@ public final class DeadLetterBatch {
     nextOffset = Math.max(nextOffset, first);
   }
 
-  /** Adds letters without content for all offsets before this one. */
+  /** Adds dead-letter records without content for all offsets before this one. */
   public void addBareUntil(long offset) {
     while (!isComplete() && nextOffset < offset) {
       add(null, null, headers(NO_HEADERS, NO_HEADERS));
@@ -97,7 +99,7 @@ public final class DeadLetterBatch {
   }
 
   /**
-   * Adds the letters for the records of the log's next batch.
+   * Adds the dead-letter records for the records of the log's next batch.
    *
    * @param wasEncrypted whether it is stored so; its content then goes only to an encrypted topic
    */
@@ -115,7 +117,7 @@ public final class DeadLetterBatch {
         addRecords(records, copies);
         skipTo(source.nextOffset());
       } catch (InvalidRecordException e) {
-        // The other letters of the batch come without content.
+        // The other dead-letter records of the batch come without content.
       }
     }
     addBareUntil(source.nextOffset());
@@ -154,7 +156,7 @@ public final class DeadLetterBatch {
     return bytes <= format.bytesMax() - RecordBatch.HEADER_SIZE;
   }
 
-  /** Adds the letter for the next offset, unless it must wait for the next batch. */
+  /** Adds the dead-letter record for the next offset, unless it must wait for the next batch. */
   private void add(ByteBuffer key, ByteBuffer value, Header[] headers) {
     int room = Math.min(BYTES_MAX, format.bytesMax()) - batch.plainSizeInBytes();
     isFull =
@@ -167,7 +169,10 @@ public final class DeadLetterBatch {
     }
   }
 
-  /** The record's own headers come first: it may be a letter itself, and the last header counts. */
+  /**
+   * The record's own headers come first: it may be a dead-letter record itself, and the last header
+   * counts.
+   */
   private Header[] headers(Header[] original, Header[] added) {
     DeadRecords dead = left.element();
     String cause =
@@ -191,7 +196,7 @@ public final class DeadLetterBatch {
         "__dlq.errors." + name, value.toString().getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The number of letters; 0 if none of the offsets has a record. */
+  /** The number of dead-letter records; 0 if none of the offsets has a record. */
   public int letters() {
     return batch.recordCount();
   }
@@ -211,7 +216,7 @@ public final class DeadLetterBatch {
     return batch.producer(parcel.producerId(), parcel.producerEpoch(), parcel.sequence()).build();
   }
 
-  /** The receipt for the complete batch. */
+  /** The result for the complete batch. */
   public DeadLetterResult receipt(Errors error, String reason) {
     return new DeadLetterResult(error, reason, nextOffset - 1, letters(), parcel.producerId());
   }

@@ -12,23 +12,26 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Works off the dead letters of one {@link SharePartition}, one {@link DeadLetterWrite} at a time,
- * and archives their records.
+ * Sends the dead-letter records of one {@link SharePartition}, one {@link DeadLetterWrite} at a
+ * time, and archives their records.
  *
- * <p>After an error that passes, the same offsets are sent again under the same sequence numbers,
- * so that the topic drops a batch that it already has. Those numbers never stand for other letters:
- * when a batch is abandoned, the producer's epoch rises.
+ * <p>After a retriable error, the same offsets are sent again under the same sequence numbers, so
+ * that the topic drops a batch that it already has. Those numbers never stand for other dead-letter
+ * records: when a batch is abandoned, the producer's epoch rises.
  */
 public final class DeadLetterOutbox {
-  /** Letters are given up after this time of errors, and only if they crowd the partition. */
+  /**
+   * Dead-letter records are given up after this time of errors, and only if they crowd the
+   * partition.
+   */
   static final long PATIENCE_MS = 5 * 60_000;
 
-  /** Errors that last so long are reported once. */
+  /** Errors that last this long are reported once. */
   static final long LATE_MS = 10_000;
 
   private static final Backoff BACKOFF_MS = new Backoff(50, 2_000);
 
-  /** Sequence numbers begin anew long before they overflow. */
+  /** Sequence numbers restart long before they overflow. */
   private static final int SEQUENCE_MAX = 1 << 30;
 
   private static final Set<Errors> OF_SEQUENCES =
@@ -41,11 +44,11 @@ public final class DeadLetterOutbox {
       EnumSet.of(Errors.MESSAGE_TOO_LARGE, Errors.RECORD_LIST_TOO_LARGE, Errors.INVALID_RECORD);
 
   /**
-   * What follows from a receipt.
+   * The consequences of a write's result.
    *
-   * @param lost the records that were archived without a letter
-   * @param pauseMs how long to wait before the next parcel
-   * @param isLate whether an operator should hear now that letters wait
+   * @param lost the records that were archived without a dead-letter record
+   * @param pauseMs how long to wait before the next write
+   * @param isLate whether to warn now that the writes are delayed
    */
   public record Outcome(List<DeadRecords> lost, long pauseMs, boolean isLate) {
     private static final Outcome GO_ON = new Outcome(List.of(), 0, false);
@@ -53,7 +56,7 @@ public final class DeadLetterOutbox {
 
   private final SharePartition partition;
 
-  /** What is sent before the partition is asked for more. */
+  /** The records to send before the partition is asked for more. */
   private List<DeadRecords> pending = List.of();
 
   private Form form = Form.MANY;
@@ -62,7 +65,7 @@ public final class DeadLetterOutbox {
   private short producerEpoch;
   private int sequence;
 
-  /** The last pause; 0 unless the last try met an error that passes. */
+  /** The last backoff; 0 unless the last attempt failed with a retriable error. */
   private long pauseMs;
 
   private long failingSinceMs;
@@ -72,7 +75,7 @@ public final class DeadLetterOutbox {
     this.partition = partition;
   }
 
-  /** What to send now; null for nothing, or while the last parcel has no receipt. */
+  /** Returns the next write; null if there is none, or while a write is in flight. */
   public DeadLetterWrite next() {
     if (isSending) {
       return null;
@@ -88,7 +91,7 @@ public final class DeadLetterOutbox {
   }
 
   /**
-   * Takes the receipt of the last parcel.
+   * Takes the result of the last write.
    *
    * @param nowMs of a monotonic clock
    */

@@ -3,11 +3,11 @@ package milena.share.deadletter;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What became of a {@link Parcel}.
+ * Describes the result of a {@link DeadLetterWrite}.
  *
  * @param reason the error in words for the log
- * @param lastOffset the receipt is about the parcel's offsets up to and with this one
- * @param letters how many letters the batch had
+ * @param lastOffset the result covers the offsets up to and including this one
+ * @param letters how many dead-letter records the batch had
  * @param producerId under which it was sent; negative if there was none to get
  */
 public record DeadLetterResult(

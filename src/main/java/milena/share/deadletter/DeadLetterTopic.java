@@ -3,9 +3,9 @@ package milena.share.deadletter;
 import java.util.Optional;
 
 /**
- * The topic that a group names for its dead letters. Brokers write there with their own
- * permissions, and whoever may alter the group chooses the name. So the topic and the cluster must
- * both agree.
+ * Decides whether a group may use a topic as its dead-letter topic. Brokers write there with their
+ * own permissions, and any user who may alter the group chooses the name. So both the topic's and
+ * the cluster's settings must allow it.
  *
  * @param name empty if the group has none
  * @param isEnabled the topic's {@code errors.deadletterqueue.group.enable}
@@ -15,7 +15,9 @@ import java.util.Optional;
 public record DeadLetterTopic(
     String name, boolean exists, boolean isEnabled, boolean mayCreate, String prefix) {
 
-  /** Why the topic gets no letters about records of this source topic; empty if it does. */
+  /**
+   * Why the topic gets no dead-letter records about records of this source topic; empty if it does.
+   */
   public Optional<String> refusal(String source) {
     if (name.isEmpty()) {
       return Optional.of("the dead-letter queue was turned off before they were written");

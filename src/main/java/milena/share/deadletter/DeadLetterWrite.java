@@ -5,23 +5,24 @@ import milena.share.delivery.DeadRecords;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One try to send the letters of a partition. It has only offsets: letters are made from the log
- * when they are sent, so those that wait take no memory. The first ones that fit a batch are sent.
+ * Describes one attempt to write the dead-letter records of a partition. It holds only offsets: the
+ * records are built from the log when they are sent, so waiting records take no memory. An attempt
+ * sends as many as fit into one batch.
  *
  * @param records in the order of their offsets; not empty
  * @param producerId negative if the sender must get a new one
- * @param sequence of the first letter
+ * @param sequence of the first dead-letter record
  */
 public record DeadLetterWrite(
     List<DeadRecords> records, Form form, long producerId, short producerEpoch, int sequence) {
 
-  /** How much is sent. A batch that the topic refuses is tried again in the next form. */
+  /** How much is sent. A batch that the topic rejects is retried in the next form. */
   public enum Form {
-    /** As many letters as fit. */
+    /** As many dead-letter records as fit. */
     MANY,
-    /** One letter, so that a bad one doesn't take the others with it. */
+    /** One dead-letter record, so that a bad one doesn't take the others with it. */
     ONE,
-    /** One letter without its record's content. */
+    /** One dead-letter record without its record's content. */
     BARE
   }
 
@@ -33,7 +34,7 @@ public record DeadLetterWrite(
     return new DeadLetterWrite(records, form, id, producerEpoch, sequence);
   }
 
-  /** The receipt if no batch was sent. */
+  /** The result if no batch was sent. */
   public DeadLetterResult unsent(Errors error, String reason) {
     return new DeadLetterResult(error, reason, lastOffset(), 0, producerId);
   }

@@ -3,14 +3,14 @@ package milena.share.delivery;
 import java.util.List;
 
 /**
- * A consumer's word on records that it has acquired.
+ * Holds a consumer's acknowledgement of a range of acquired records.
  *
  * @param last the last offset, inclusive
  * @param types one for all records, or one for each; see {@link Type}
  */
 public record Acknowledgement(long first, long last, List<Byte> types) {
 
-  /** The numbers of the protocol. */
+  /** The acknowledgement types of the protocol. */
   public static final class Type {
     /** There is no record at this offset. */
     public static final byte GAP = 0;

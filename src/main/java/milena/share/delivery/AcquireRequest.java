@@ -1,7 +1,7 @@
 package milena.share.delivery;
 
 /**
- * What a consumer wants to acquire.
+ * Describes the records that a consumer wants to acquire.
  *
  * @param recordsMax the number of records; more if {@code wholeBatches} is set and the last batch
  *     has more

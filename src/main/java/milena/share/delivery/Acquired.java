@@ -1,7 +1,7 @@
 package milena.share.delivery;
 
 /**
- * Records that a consumer has acquired.
+ * Describes a range of records that a consumer has acquired.
  *
  * @param last the last offset, inclusive
  * @param deliveries how often they have been delivered, this time included

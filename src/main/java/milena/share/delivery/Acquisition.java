@@ -121,7 +121,7 @@ final class Acquisition {
     return isLastAttempt ? 1 : Math.max(1, run.batchSize >> halvings);
   }
 
-  /** Acquires a range, in pieces of about the preferred size that end where batches do. */
+  /** Acquires a range, in parts of about the preferred size that end where batches do. */
   private void acquire(long first, long last) {
     long from = first;
     if (demand.wholeBatches() && last - first >= demand.batchSize()) {

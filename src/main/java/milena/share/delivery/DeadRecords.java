@@ -1,7 +1,8 @@
 package milena.share.delivery;
 
 /**
- * Neighbouring offsets whose dead letters are due. Compaction may have left some without a record.
+ * Describes consecutive offsets whose dead-letter records are due. Compaction may have left some
+ * without a record.
  *
  * @param last the last offset, inclusive
  * @param deliveries how often each was delivered
@@ -14,7 +15,7 @@ public record DeadRecords(long first, long last, int deliveries, boolean isRejec
     return last - first + 1;
   }
 
-  /** Those within a range, which has at least one of them. */
+  /** Returns the intersection with a range, which must not be empty. */
   public DeadRecords within(long from, long to) {
     return new DeadRecords(Math.max(first, from), Math.min(last, to), deliveries, isRejected);
   }

@@ -2,7 +2,7 @@ package milena.share.delivery;
 
 import milena.share.state.DeliveryState;
 
-/** Neighbouring offsets with the same state. */
+/** Holds the delivery state of a run of consecutive offsets. */
 final class InFlightBatch {
   final long first;
   long last;
@@ -29,10 +29,12 @@ final class InFlightBatch {
   /** Whether an unfinished write has the state from before {@link #changed}. */
   boolean writing;
 
-  /** Whether the consumer's last word was to reject the records. */
+  /** Whether the consumer's last acknowledgement rejected the records. */
   boolean isRejected;
 
-  /** Whether archiving records have had their write, so that their dead letters may be sent. */
+  /**
+   * Whether archiving records have had their write, so that their dead-letter records may be sent.
+   */
   boolean isLetterDue;
 
   InFlightBatch(long first, long last) {
@@ -88,7 +90,7 @@ final class InFlightBatch {
     return state == DeliveryState.ACQUIRED;
   }
 
-  /** Whether the records have a dead letter to come, or will once their state is stored. */
+  /** Whether the records have a dead-letter record to come, or will once their state is stored. */
   boolean isArchiving() {
     return state == DeliveryState.ARCHIVING || next == DeliveryState.ARCHIVING;
   }

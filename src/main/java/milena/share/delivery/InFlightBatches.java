@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** All offsets from a start to an end, as runs without gaps between them. */
+/** Covers all in-flight offsets of a share partition with runs that have no gaps between them. */
 final class InFlightBatches {
   private final TreeMap<Long, InFlightBatch> runs = new TreeMap<>();
   private long start;
@@ -35,7 +35,7 @@ final class InFlightBatches {
     return runs.values();
   }
 
-  /** Adds available offsets up to and with this one. */
+  /** Adds available offsets up to and including this one. */
   InFlightBatch add(long last) {
     InFlightBatch run = new InFlightBatch(end, last);
     runs.put(end, run);

@@ -1,7 +1,7 @@
 package milena.share.delivery;
 
 /**
- * A record batch in the partition's log.
+ * Describes the offsets of a record batch in the partition's log.
  *
  * @param last the last offset, inclusive
  * @param hidden whether consumers never see its records: a transaction's marker, or records of an

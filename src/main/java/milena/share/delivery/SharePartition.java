@@ -12,8 +12,8 @@ import milena.share.state.StateBatch;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One share group's use of one partition, at the partition's leader: the state of each record from
- * the start offset to the last that was delivered.
+ * Tracks one share group's delivery state in one partition, at the partition's leader. It covers
+ * each record from the start offset to the last delivered record.
  *
  * <pre>
  *   available --> acquired --> acknowledged
@@ -27,8 +27,9 @@ import org.apache.kafka.common.protocol.Errors;
  * lock counts at once. Changes gather until the caller takes them with {@link #write}, and reports
  * the outcome with {@link #written}. There is one write at a time.
  *
- * <p>In a group with dead letters, records are archiving until their letters are written. That
- * state is stored first, so that the next leader sends the letters if this one doesn't.
+ * <p>In a group with dead-letter records, records are archiving until their dead-letter records are
+ * written. That state is stored first, so that the next leader sends the dead-letter records if
+ * this one doesn't.
  */
 public final class SharePartition {
   private final int stateEpoch;
@@ -46,12 +47,12 @@ public final class SharePartition {
   /** Where the log began when it was last looked at. */
   private long logStart;
 
-  /** The number of offsets whose dead letters are due. */
+  /** The number of offsets whose dead-letter records are due. */
   private long lettersDue;
 
   /**
-   * Begins with what earlier leaders have stored. What they had delivered without an answer is
-   * available again.
+   * Begins with what earlier leaders have stored. Records that they delivered without an
+   * acknowledgement are available again.
    *
    * @param firstOffset where to start if the group has never used the partition
    */
@@ -129,7 +130,10 @@ public final class SharePartition {
     return runs.all().size();
   }
 
-  /** The log begins here now: earlier records are gone, but letters that are owed for them stay. */
+  /**
+   * The log begins here now: earlier records are gone, but dead-letter records that are owed for
+   * them stay.
+   */
   public void logStartsAt(long offset) {
     logStart = offset;
     if (offset <= runs.start()) {
@@ -288,7 +292,7 @@ public final class SharePartition {
     }
   }
 
-  /** The records that wait for their dead letters, in order, until they are archived. */
+  /** The records that wait for their dead-letter records, in order, until they are archived. */
   public List<DeadRecords> lettersDue() {
     return lettersDue == 0
         ? List.of()
@@ -302,12 +306,12 @@ public final class SharePartition {
     return lettersDue > 0;
   }
 
-  /** Whether letters that are due take half of the partition's locks. */
+  /** Whether dead-letter records that are due take half of the partition's locks. */
   public boolean isCrowdedByLetters() {
     return 2 * lettersDue >= settings.locksMax();
   }
 
-  /** Archives records whose letters were due, and are now written or given up. */
+  /** Archives records whose dead-letter records were due, and are now written or given up. */
   public void archive(DeadRecords records) {
     for (InFlightBatch run : runs.exactly(records.first(), records.last())) {
       run.state = DeliveryState.ARCHIVED;
@@ -331,7 +335,7 @@ public final class SharePartition {
             && storedStart != ShareStateRequest.NO_START_OFFSET;
   }
 
-  /** What must be stored now; null for nothing, or while another write is unfinished. */
+  /** Returns the changes to store; null if there are none, or while a write is in flight. */
   public ShareStateRequest.Write write() {
     if (writing) {
       return null;

@@ -3,7 +3,7 @@ package milena.share.delivery;
 import milena.common.FirstOffset;
 
 /**
- * The settings of a share group that a partition's leader follows.
+ * Holds the settings of a share group that a partition's leader applies.
  *
  * @param lockMs how long a record stays acquired without an acknowledgement
  * @param deliveriesMax how often a record is delivered at most
@@ -11,7 +11,8 @@ import milena.common.FirstOffset;
  *     delivered
  * @param committedOnly whether open and aborted transactions are hidden ({@code read_committed})
  * @param mayRenew whether consumers may renew locks
- * @param hasDeadLetters whether a record that is rejected or delivered too often gets a dead letter
+ * @param hasDeadLetters whether a record that is rejected or delivered too often gets a dead-letter
+ *     record
  */
 public record ShareSettings(
     int lockMs,

@@ -1,6 +1,6 @@
 package milena.share.state;
 
-/** What became of a record in a share group. */
+/** Lists the states of a record in a share group. */
 public enum DeliveryState {
   /** A consumer can get it. */
   AVAILABLE(0),
@@ -8,7 +8,10 @@ public enum DeliveryState {
   ACQUIRED(1),
   /** A consumer has accepted it. */
   ACKNOWLEDGED(2),
-  /** It is archived once its dead letter is written. Stored only with {@code share.version} 2. */
+  /**
+   * The record is archived once its dead-letter record is written. Stored only with {@code
+   * share.version} 2.
+   */
   ARCHIVING(3),
   /** Nobody gets it any more, since it was rejected or delivered too often. */
   ARCHIVED(4);

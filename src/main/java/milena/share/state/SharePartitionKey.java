@@ -4,7 +4,7 @@ import java.util.Objects;
 import milena.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
-/** A share group's use of one partition. */
+/** Identifies a share partition: one share group and one topic partition. */
 public record SharePartitionKey(String groupId, TopicIdPartition partition) {
 
   public SharePartitionKey {

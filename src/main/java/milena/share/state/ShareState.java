@@ -5,7 +5,7 @@ import milena.share.state.ShareStateEvent.Snapshot;
 import milena.share.state.ShareStateEvent.Update;
 
 /**
- * What the share coordinator stores about a group's use of a partition.
+ * Holds the state that the share coordinator stores for a share partition.
  *
  * @param snapshotEpoch how many snapshots were stored before the last one
  * @param updates how many updates were stored since

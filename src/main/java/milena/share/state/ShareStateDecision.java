@@ -1,7 +1,7 @@
 package milena.share.state;
 
 /**
- * The result of a request.
+ * Holds the share coordinator's decision on a request.
  *
  * @param event what must be stored before the response leaves; null for nothing
  */

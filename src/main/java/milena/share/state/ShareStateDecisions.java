@@ -17,7 +17,7 @@ import milena.share.state.ShareStateResponse.State;
 import milena.share.state.ShareStateResponse.Summary;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Decides on the requests about one group's use of one partition. */
+/** Decides on the share coordinator's requests for one share partition. */
 public final class ShareStateDecisions {
   private static final int NO_EPOCH = -1;
 
@@ -35,7 +35,7 @@ public final class ShareStateDecisions {
    * Decides on a request.
    *
    * @param state null if nothing is stored
-   * @param updatesPerSnapshot after so many updates, a snapshot follows
+   * @param updatesPerSnapshot after this many updates, a snapshot follows
    * @param nowMs milliseconds since 1970
    */
   public static ShareStateDecision decide(
@@ -43,7 +43,7 @@ public final class ShareStateDecisions {
     return new ShareStateDecisions(state, updatesPerSnapshot, nowMs).decide(request);
   }
 
-  /** The answer to a request other than {@link Initialize} while no state exists at all. */
+  /** The response to a request other than {@link Initialize} while no state exists at all. */
   public static ShareStateResponse ofNothing(ShareStateRequest request) {
     return decide(null, request, 0, 0).response();
   }

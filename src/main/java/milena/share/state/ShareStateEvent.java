@@ -2,7 +2,7 @@ package milena.share.state;
 
 import java.util.List;
 
-/** A change of a {@link ShareState}, stored as one record. */
+/** Describes a change of a {@link ShareState}, which is stored as one record. */
 public sealed interface ShareStateEvent {
 
   /**

@@ -19,9 +19,9 @@ import milena.share.state.ShareStateEvent.Snapshot;
 import milena.share.state.ShareStateEvent.Update;
 
 /**
- * States of share groups as records of {@code __share_group_state}, in Apache Kafka's formats, so
- * that Kafka's tools can read the topic. A snapshot's key without a value means that the state is
- * deleted.
+ * Encodes share partition states as records of {@code __share_group_state}, in Apache Kafka's
+ * formats, so that Kafka's tools can read the topic. A snapshot's key without a value means that
+ * the state is deleted.
  */
 public final class ShareStateRecords {
   private static final short SNAPSHOT_KEY = 0;

@@ -3,10 +3,10 @@ package milena.share.state;
 import java.util.List;
 
 /**
- * A request about a share group's state in one partition.
+ * Defines the requests to the share coordinator about one share partition.
  *
- * <p>The state epoch grows when the group's start offset is set anew, and the leader epoch with
- * each leader of the partition. A request with an older one is refused with FENCED_STATE_EPOCH or
+ * <p>The state epoch grows when the group's start offset is reset, and the leader epoch with each
+ * leader of the partition. A request with an older one is rejected with FENCED_STATE_EPOCH or
  * FENCED_LEADER_EPOCH. An epoch of -1 is not checked.
  */
 public sealed interface ShareStateRequest {
@@ -22,12 +22,12 @@ public sealed interface ShareStateRequest {
 
   /**
    * Reads the state for a new leader, and fences earlier leaders. Answered with {@link
-   * ShareStateResponse.State}; refused with INVALID_REQUEST if there is no state.
+   * ShareStateResponse.State}; rejected with INVALID_REQUEST if there is no state.
    */
   record Read(int leaderEpoch) implements ShareStateRequest {}
 
   /**
-   * Stores changes. Answered with {@link ShareStateResponse.Done}; refused with INVALID_REQUEST if
+   * Stores changes. Answered with {@link ShareStateResponse.Done}; rejected with INVALID_REQUEST if
    * there is no state. Writes may be repeated, and may take effect in any order: where batches
    * overlap, the larger delivery count wins, then the later {@link DeliveryState}.
    *

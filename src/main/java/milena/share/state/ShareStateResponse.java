@@ -3,10 +3,10 @@ package milena.share.state;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The answer to a {@link ShareStateRequest}; any may be answered with {@link Refused}. */
+/** Defines the responses to a {@link ShareStateRequest}. Any request may get {@link Refused}. */
 public sealed interface ShareStateResponse {
 
-  /** NONE unless the request was refused. */
+  /** NONE unless the request was rejected. */
   default Errors error() {
     return Errors.NONE;
   }
@@ -20,7 +20,7 @@ public sealed interface ShareStateResponse {
    *
    * @param startOffset {@link ShareStateRequest#NO_START_OFFSET} if it isn't chosen yet
    * @param batches in the order of their offsets, without overlaps. Records between them were never
-   *     delivered, or were acquired and never answered
+   *     delivered, or were acquired and never acknowledged
    */
   record State(int stateEpoch, long startOffset, List<StateBatch> batches)
       implements ShareStateResponse {

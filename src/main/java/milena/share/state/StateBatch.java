@@ -1,7 +1,7 @@
 package milena.share.state;
 
 /**
- * Records that follow each other and share a state.
+ * Describes consecutive records that have the same delivery state.
  *
  * @param lastOffset inclusive
  * @param deliveryCount how often they were delivered

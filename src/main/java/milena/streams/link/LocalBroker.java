@@ -42,7 +42,7 @@ public record LocalBroker(
   /** Additional time for a replica after its deadline, before it counts as failed. */
   private static final int GRACE_MS = 2_000;
 
-  /** How long a read waits for the store: less than its sender waits for the network. */
+  /** How long a read waits for remote storage: less than its sender waits for the network. */
   private static final int STORE_WAIT_MS = 4_000;
 
   /** The first version with topic ids; since version 12, the broker adds the partition. */
@@ -177,7 +177,7 @@ public record LocalBroker(
     return CompletableFuture.completedFuture(answer);
   }
 
-  /** A read that waits for records, a change of the leader, or its time-out. */
+  /** A read that waits for records, a change of the leader, or its timeout. */
   private final class ParkedRead implements PartitionHandle.Watcher {
     private final PartitionHandle handle;
     private final ReadRequest request;

@@ -25,8 +25,8 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * The records of a partition as its leader has published them. They go to the end of its log, so
- * that a write with acks=1 counts as soon as it is answered.
+ * Reads the records of a partition as its leader has published them. It reads to the log end, so
+ * that a write with acks=1 counts as soon as it is acknowledged.
  *
  * @param start the first offset that counts
  */
@@ -39,7 +39,7 @@ record PartitionRecords(PartitionHandle replica, PartitionView leader, long star
     return leader.lastStableOffset() < leader.log().logEndOffset();
   }
 
-  /** The offset after the last record of no aborted or open transaction; 0 without one. */
+  /** The offset after the last record outside aborted and open transactions; 0 if there is none. */
   long committedEnd() {
     TreeSet<Long> ends = committedBatches();
     return ends.isEmpty() ? 0 : ends.last();

@@ -7,19 +7,25 @@ import milena.share.deadletter.DeadLetterWrite;
 import milena.share.delivery.DeadRecords;
 import org.apache.kafka.common.TopicPartition;
 
-/** Takes the dead letters of share groups to their topics. Thread-safe; no call blocks. */
+/**
+ * Writes the dead-letter records of share groups to their topics. Implementations are thread-safe
+ * and never block.
+ */
 public interface DeadLetters {
 
   /**
-   * Tries once to send letters. Completes on any thread, never exceptionally.
+   * Tries once to send dead-letter records. Completes on any thread, never exceptionally.
    *
    * @param source has their records
    */
   CompletionStage<DeadLetterResult> send(String group, ShareLog source, DeadLetterWrite parcel);
 
-  /** Tells the operator that a partition's letters have been failing for a while. */
+  /** Tells the operator that a partition's dead-letter records have been failing for a while. */
   void late(String group, TopicPartition source, String reason);
 
-  /** Tells the operator of records that were archived without their letters, and counts them. */
+  /**
+   * Tells the operator of records that were archived without their dead-letter records, and counts
+   * them.
+   */
   void lost(String group, TopicPartition source, List<DeadRecords> records, String reason);
 }

@@ -6,7 +6,7 @@ import milena.share.delivery.Acquired;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Records for a consumer.
+ * Holds the records that a share consumer has acquired from one partition.
  *
  * @param records whole batches that have the acquired records, and maybe others; null for none
  * @param error the reason why the log could not be read, or NONE

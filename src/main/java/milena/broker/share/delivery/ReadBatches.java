@@ -10,7 +10,7 @@ import milena.log.LogView.AbortedTransaction;
 import milena.record.RecordBatch;
 import milena.share.delivery.LogBatch;
 
-/** The headers of the batches in a range of a log, which are all that acquiring needs. */
+/** Reads the batch headers of a log slice, which is all that acquiring records needs. */
 final class ReadBatches {
   private static final int CHUNK_BYTES = 8 << 10;
 

@@ -8,7 +8,7 @@ import milena.metrics.Family;
 import milena.metrics.Metrics;
 import milena.metrics.Samples;
 
-/** Shows how many records each share group has in work. */
+/** Exposes the number of in-flight records of each share group. */
 public record ShareGauges(ShareLeaders leaders) implements Metrics.Source {
   private static final String GROUP = "kafka.server";
   private static final String TYPE = "SharePartitionMetrics";
@@ -23,7 +23,11 @@ public record ShareGauges(ShareLeaders leaders) implements Metrics.Source {
           LABELS);
   private static final Family BATCHES =
       Family.gauge(
-          GROUP, TYPE, "InFlightBatchCount", "Ranges of in-flight records that share one state.", LABELS);
+          GROUP,
+          TYPE,
+          "InFlightBatchCount",
+          "Ranges of in-flight records that share one state.",
+          LABELS);
   private static final Family ENDED_LOCKS =
       Family.counter(
           GROUP,

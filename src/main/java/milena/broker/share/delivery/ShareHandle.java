@@ -13,8 +13,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Thread-safe access to a {@link ShareLeader}. It keeps the unanswered requests, and fails all of
- * them when the actor ends.
+ * Gives other threads access to a {@link ShareLeader}. It tracks the pending requests, and fails
+ * them all when the actor stops.
  */
 public final class ShareHandle {
   private final Set<CompletableFuture<?>> unanswered = ConcurrentHashMap.newKeySet();
@@ -65,7 +65,7 @@ public final class ShareHandle {
     return ask(reply -> new ShareLeader.Fetch(demand, maxBytes, decryptedMax, reply));
   }
 
-  /** Takes acknowledgements, and answers when they are stored. */
+  /** Takes acknowledgements, and responds when they are stored. */
   public CompletableFuture<Errors> acknowledge(String member, List<Acknowledgement> all) {
     return ask(reply -> new ShareLeader.Acknowledge(member, all, reply));
   }

@@ -36,23 +36,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One share group's use of one partition, on the node that leads the partition. {@link
- * SharePartition} decides; this actor reads the log, stores changes, hands on dead letters, and
- * answers.
+ * Serves one share partition on the broker that leads the partition. {@link SharePartition} makes
+ * the decisions. This actor reads the log, persists state changes, sends dead-letter records and
+ * responds to consumers.
  *
  * <pre>
  *   reading the stored state --> serving --> ended
  * </pre>
  *
- * It ends with the replica's leadership, when the share coordinator has heard of a newer leader or
- * state, and when the group's last consumer has gone and no letter is due. The next fetch starts
- * another one.
+ * The actor stops when the replica loses leadership, when the share coordinator knows a newer
+ * leader or state, and when the group's last consumer has left and no dead-letter record is due.
+ * The next fetch starts another one.
  */
 final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   private static final Logger LOG = LoggerFactory.getLogger(ShareLeader.class);
   private static final Duration RETRY = Duration.ofSeconds(1);
 
-  /** The answers to a write after the group's offsets were reset or deleted. */
+  /** The errors of a write after the group's offsets were reset or deleted. */
   private static final Set<Errors> STATE_IS_GONE =
       Set.of(Errors.FENCED_STATE_EPOCH, Errors.INVALID_REQUEST);
 
@@ -80,7 +80,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
 
   private record Sent(DeadLetterResult receipt) implements Command {}
 
-  /** The coordinator's answer to the question whether the stored state is still this leader's. */
+  /** The coordinator's summary, which shows whether the stored state is still this leader's. */
   private record Checked(ShareStateResponse summary) implements Command {}
 
   /** Old records of a fetch are in the page cache. */
@@ -89,7 +89,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   private enum Signal implements Command {
     LOAD,
     LOCK_ENDS,
-    /** The pause after letters that failed is over. */
+    /** The backoff after a failed dead-letter write is over. */
     RESEND,
     /** The replica leads no longer, or in another epoch. */
     DEPOSED
@@ -192,7 +192,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
     return setup.settings().apply(key.groupId());
   }
 
-  /** Settings and the log's start count as they are when a record is given up. */
+  /** Applies the current settings and log start, which decide whether a record is dead-lettered. */
   private void catchUp() {
     ShareSettings settings = settings();
     state.follow(settings);
@@ -248,7 +248,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
     return this;
   }
 
-  /** What consumers hear when the coordinator refuses a request. */
+  /** Maps a share coordinator's error to the error that consumers get. */
   private static Errors error(ShareStateResponse answer) {
     return switch (answer.error()) {
       case NONE, COORDINATOR_NOT_AVAILABLE -> answer.error();
@@ -281,7 +281,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
       loseLetters();
     }
     List<CompletableFuture<Errors>> replies = inWrite;
-    // First, so that a client that hears of an end doesn't find this leader again.
+    // Stops first, so that a client that gets the error doesn't find this leader again.
     Behavior<Command> next = goesOn ? next() : end(error);
     replies.forEach(reply -> reply.complete(error));
     return next;
@@ -391,8 +391,8 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   }
 
   /**
-   * Waiting letters keep this leader alive without consumers and without writes. So it has to ask
-   * whether the group's offsets were reset or deleted.
+   * Waiting dead-letter records keep this leader alive without consumers and without writes. So it
+   * has to ask whether the group's offsets were reset or deleted.
    */
   private Behavior<Command> onResend() {
     setup
@@ -411,7 +411,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
     return next();
   }
 
-  /** No later leader will find the letters that are due. */
+  /** No later leader will find the dead-letter records that are due. */
   private void loseLetters() {
     if (state.hasLettersDue()) {
       String reason = "its offsets were reset or deleted while they waited";
@@ -421,7 +421,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
 
   // After each change -----------------------------------------------------------------------
 
-  /** Does what follows from a change of the state. */
+  /** Persists and publishes a state change, and updates the timers. */
   private Behavior<Command> next() {
     write();
     sendLetters();

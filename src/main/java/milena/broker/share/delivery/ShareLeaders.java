@@ -13,7 +13,7 @@ import milena.share.delivery.ShareSettings;
 import milena.share.state.SharePartitionKey;
 import org.apache.kafka.common.utils.Time;
 
-/** The share groups' leaders on this node. Thread-safe. */
+/** Starts and tracks the {@link ShareLeader} actors of this node. This class is thread-safe. */
 public final class ShareLeaders {
   private static final DispatcherSelector DISPATCHER =
       DispatcherSelector.fromConfig("milena.coordinator-dispatcher");
@@ -25,8 +25,8 @@ public final class ShareLeaders {
    * The dependencies of leaders.
    *
    * @param states stores what must outlive the leader
-   * @param settings the settings in force of a group
-   * @param letters takes the dead letters
+   * @param settings the effective settings of a group
+   * @param letters takes the dead-letter records
    * @param readAhead loads old records, and runs other blocking reads
    * @param time locks use its monotonic clock
    */
@@ -89,7 +89,7 @@ public final class ShareLeaders {
         != handle;
   }
 
-  /** The settings in force of a group. */
+  /** The effective settings of a group. */
   public ShareSettings settings(String groupId) {
     return setup.settings().apply(groupId);
   }

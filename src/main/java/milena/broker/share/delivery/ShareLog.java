@@ -31,15 +31,18 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Time;
 
-/** The partition's log, as a share group reads it. */
+/**
+ * Reads a partition's log for a share group: for deliveries, for dead-letter records, and to find
+ * the group's first offset.
+ */
 public record ShareLog(PartitionHandle replica, Time time) {
-  /** Records for dead letters are read this many bytes at a time, or one batch. */
+  /** Records for dead-letter records are read this many bytes at a time, or one batch. */
   private static final int LETTER_READ_BYTES = 64 << 10;
 
   /** A consumer takes only a part of a read, and the cache drops what has been read to its end. */
   private static final int REMOTE_READ_BYTES = 1 << 20;
 
-  /** After this time, the node's log says that a group waits for the store. */
+  /** After this time, the node's log says that a group waits for remote storage. */
   private static final long SEARCH_MS = 30_000;
 
   public TopicPartition partition() {
@@ -47,9 +50,9 @@ public record ShareLog(PartitionHandle replica, Time time) {
   }
 
   /**
-   * Where a group begins that has never used the partition; blocks.
+   * Finds the start offset of a group that has never used the partition; blocks.
    *
-   * @param disk goes on with a search that has waited for the store
+   * @param disk continues with a search that has waited for remote storage
    */
   CompletionStage<Long> firstOffset(
       ShareStateResponse read, ShareSettings settings, Executor disk) {
@@ -124,11 +127,11 @@ public record ShareLog(PartitionHandle replica, Time time) {
   }
 
   /**
-   * Makes a batch of the parcel's first letters; blocks. Records that can't be read any more get
-   * letters without content.
+   * Makes a batch of the write's first dead-letter records; blocks. Records that can't be read any
+   * more get dead-letter records without content.
    *
-   * @throws IOException if the records can't be read now, as without their key or before the store
-   *     has delivered them
+   * @throws IOException if the records can't be read now, as without their key or before remote
+   *     storage has delivered them
    */
   public DeadLetterBatch letters(DeadLetterWrite parcel, DeadLetterBatch.Format format)
       throws IOException {
@@ -169,7 +172,7 @@ public record ShareLog(PartitionHandle replica, Time time) {
           letters.take(batch, records.needsDecryption());
         }
       }
-      letters.addBareUntil(from + 1); // if the bytes are no batch
+      letters.addBareUntil(from + 1); // in case the bytes are not a valid batch
     } catch (DamagedLogException e) {
       letters.addBareUntil(from + 1);
     }

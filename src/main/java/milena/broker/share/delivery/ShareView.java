@@ -1,7 +1,7 @@
 package milena.broker.share.delivery;
 
 /**
- * What other threads see of a group's use of a partition.
+ * Holds the published state of a share partition, which any thread may read.
  *
  * @param nextOffset the first offset that can be acquired, if the log has it
  * @param isFull whether nothing can be acquired before something else is stored
@@ -11,6 +11,6 @@ package milena.broker.share.delivery;
  */
 public record ShareView(
     long nextOffset, boolean isFull, long records, int batches, long endedLocks) {
-  /** While the stored state is being read. */
+  /** The view while the stored state is being read. */
   static final ShareView LOADING = new ShareView(Long.MAX_VALUE, true, 0, 0, 0);
 }

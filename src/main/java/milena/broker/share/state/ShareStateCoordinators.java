@@ -17,9 +17,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Time;
 
 /**
- * The states of share groups that this node coordinates, stored in {@code __share_group_state} in
- * Kafka's formats. A state is its last snapshot with all updates since, so the log is read in order
- * and never compacted. {@link ShareStateUpkeep} deletes the states of deleted topics.
+ * Coordinates this node's share partition states, which are stored in {@code __share_group_state}
+ * in Kafka's formats. A state is its last snapshot with all updates since, so the log is read in
+ * order and never compacted. {@link ShareStateUpkeep} deletes the states of deleted topics.
  */
 public final class ShareStateCoordinators
     extends Coordinators<ShareStateRequest, ShareStateResponse, ShareStateView> {
@@ -27,7 +27,7 @@ public final class ShareStateCoordinators
   final int updatesPerSnapshot;
 
   /**
-   * @param updatesPerSnapshot after so many updates, a snapshot follows
+   * @param updatesPerSnapshot after this many updates, a snapshot follows
    */
   public ShareStateCoordinators(Time time, int updatesPerSnapshot) {
     this.time = time;

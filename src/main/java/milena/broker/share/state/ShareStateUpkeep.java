@@ -27,11 +27,11 @@ import org.apache.kafka.common.internals.Topic;
 /**
  * Keeps the partitions of {@code __share_group_state} on this node small. Compaction can't do that,
  * since a state is more than its newest record. So this actor deletes all records before the oldest
- * snapshot that is still needed, and has states stored again that hold back much of the log. It
- * also deletes the states of deleted topics.
+ * snapshot that is still needed, and requests new snapshots of states that hold back much of the
+ * log. It also deletes the states of deleted topics.
  */
 public final class ShareStateUpkeep extends AbstractBehavior<ShareStateUpkeep.Tick> {
-  /** Maximum states of a partition that are stored again at a time. */
+  /** The maximum number of new snapshots per partition and tick. */
   private static final int STORE_AGAIN_MAX = 1_000;
 
   private static final Duration DELETION_TIMEOUT = Duration.ofSeconds(30);

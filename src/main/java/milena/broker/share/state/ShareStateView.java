@@ -3,7 +3,7 @@ package milena.broker.share.state;
 import milena.share.state.SharePartitionKey;
 
 /**
- * A stored state, as other threads see it.
+ * Describes a stored share partition state to other threads.
  *
  * @param snapshotOffset where its last snapshot is in the log; older records aren't needed
  */

@@ -17,16 +17,19 @@ import milena.share.state.ShareStateRecords;
 import milena.share.state.ShareStateRequest;
 import milena.share.state.ShareStateResponse;
 
-/** The state of one group and partition, and where it is in {@code __share_group_state}. */
+/**
+ * Holds the state of one share partition, and the offset of its snapshot in {@code
+ * __share_group_state}.
+ */
 final class StoredShareState
     implements CoordinatorState<ShareStateRequest, ShareStateResponse, ShareStateView> {
   private final SharePartitionKey key;
   private final ShareStateCoordinators kind;
 
-  /** As last decided; null if there is none. */
+  /** The newest state, committed or not; null if there is none. */
   private ShareState state;
 
-  /** As committed; null if nothing is. */
+  /** The committed state; null if there is none. */
   private ShareStateView view;
 
   StoredShareState(SharePartitionKey key, ShareStateCoordinators kind) {

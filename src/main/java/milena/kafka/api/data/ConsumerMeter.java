@@ -5,8 +5,8 @@ import milena.metrics.RecentRate;
 import milena.quota.RequestQuota;
 
 /**
- * Measures how one consumer reads a partition. Times are milliseconds of a monotonic clock.
- * Thread-safe.
+ * Measures how one consumer reads a partition. Times are milliseconds of a monotonic clock. This
+ * class is thread-safe.
  */
 final class ConsumerMeter {
   private static final long NEVER = -1;
@@ -30,7 +30,7 @@ final class ConsumerMeter {
 
   private long pausedMs;
 
-  /** The quota of the last answer, which asks the client to pause. */
+  /** The quota of the last response, which asks the client to pause. */
   private RequestQuota quota = RequestQuota.NONE;
 
   private long answeredMs;
@@ -59,7 +59,7 @@ final class ConsumerMeter {
   }
 
   /**
-   * The client gets an answer.
+   * The client gets a response.
    *
    * @param bytes 0 if its quota holds the records back
    * @param next the offset after them
@@ -88,10 +88,10 @@ final class ConsumerMeter {
   }
 
   /**
-   * What was measured in the last half minute or so.
+   * Returns the statistics of about the last 30 seconds. See {@link ConsumerStats} for the
+   * parameters.
    *
-   * @param size of the log. What is deleted between two calls hides what is written
-   * @param recordMs see {@link ConsumerStats}, as for the leader and what is in hand
+   * @param size the log's size; deletions between two calls hide writes
    */
   synchronized ConsumerStats pace(
       int leader, long size, long recordMs, long inHandPercent, long nowMs) {

@@ -7,28 +7,30 @@ import milena.common.TopicIdPartition;
 import milena.kafka.api.RequestContext;
 
 /**
- * Measures the consumers about whom somebody asks: how fast each reads a partition, and what it
- * waits for. The fetches of others cost one look at an empty map. Thread-safe.
+ * Measures the consumers whose statistics were recently requested: how fast each reads a partition,
+ * and what it waits for. While there are none, a fetch only checks an empty map. This class is
+ * thread-safe.
  */
 public final class ConsumerMeters {
-  /** Nobody asks about more at a time; further consumers aren't measured. */
+  /** The maximum number of consumers that are measured at a time. */
   static final int MAX = 1_000;
 
-  /** Consumers with longer names aren't measured, since whoever asks chooses them. */
+  /** Consumers with longer names aren't measured, since the requester chooses the names. */
   static final int NAMES_MAX = 1_000;
 
-  /** A consumer is measured for so long after the last question. */
+  /** A consumer is measured for this long after the last request for its statistics. */
   static final long UNASKED_MS = 30_000;
 
   /**
-   * A consumer of a partition. Groups may use the same client id, and programs the same machine.
+   * A consumer of a partition. Groups may use the same client id, and applications the same
+   * machine.
    */
   record Reader(TopicIdPartition partition, String clientId, String host) {}
 
   private final Map<Reader, ConsumerMeter> meters = new ConcurrentHashMap<>();
   private volatile long lastAskedMs;
 
-  /** Begins to measure a consumer, or goes on; null at a bound. */
+  /** Starts or continues measuring a consumer; null at a limit. */
   ConsumerMeter ask(Reader reader, long nowMs) {
     if (reader.clientId().length() + reader.host().length() > NAMES_MAX) {
       return null;

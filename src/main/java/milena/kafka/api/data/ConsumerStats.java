@@ -6,19 +6,19 @@ import milena.common.TaggedField;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 
 /**
- * How a consumer reads a partition, as its leader sees it: the answer to a {@link ReaderQuestion}.
- * Travels as a tag in the response to ListOffsets.
+ * Describes how a consumer reads a partition, as measured by the leader. It is the response to a
+ * {@link ConsumerStatsRequest}, in a tagged field of ListOffsets.
  *
  * @param leader the broker that has measured it
  * @param recordMs the time of the next record that it will read; negative if there is none
  * @param measuredMs for how long it has been measured; 0 if it isn't
- * @param readPerSecond bytes that it gets
+ * @param readPerSecond bytes that the consumer receives
  * @param writtenPerSecond bytes that producers add to the partition
- * @param roundMs the time from one answer with records to the next; 0 if there was none
- * @param pausedPercent the share of time for which a quota lets it pause
+ * @param roundMs the time from one response with records to the next; 0 if there was none
+ * @param pausedPercent the share of time for which a quota throttles the consumer
  * @param diskPercent the share of time for which it waits for the leader's disk
  * @param inHandPercent the share of the records after its position that it has got already
- * @param storePercent the share of time for which it waits for the tiered store
+ * @param storePercent the share of time for which it waits for remote storage
  */
 public record ConsumerStats(
     long leader,
@@ -37,12 +37,12 @@ public record ConsumerStats(
   /** Leaders of earlier releases send only the first fields. */
   private static final int FIELDS_MIN = 9;
 
-  /** The answer if no consumer is measured. */
+  /** The response if no consumer is measured. */
   public static ConsumerStats unmeasured(int leader, long recordMs) {
     return new ConsumerStats(leader, recordMs, 0, 0, 0, 0, 0, 0, 0, 0);
   }
 
-  /** The answer to a question; empty if the leader doesn't know questions of this kind. */
+  /** Reads the statistics from a response; empty if the leader doesn't support them. */
   public static Optional<ConsumerStats> in(ListOffsetsPartitionResponse answer) {
     long[] sent = TaggedField.CONSUMER_STATS.getLongs(answer);
     if (sent.length < FIELDS_MIN) {
@@ -55,7 +55,7 @@ public record ConsumerStats(
             each[9]));
   }
 
-  /** Answers the question for this partition. */
+  /** Adds the statistics to a partition's response. */
   public void addTo(ListOffsetsPartitionResponse answer) {
     TaggedField.CONSUMER_STATS.putLongs(
         answer,

@@ -11,8 +11,8 @@ import milena.log.LogView.TimestampAndOffset;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 
 /**
- * Asks a partition's leader how a consumer reads it, and when its next record was written. Travels
- * as a tag in ListOffsets, which brokers that don't know it ignore.
+ * Requests from a partition's leader a consumer's statistics and the timestamp of its next record.
+ * It is a tagged field of ListOffsets, which other broker implementations ignore.
  *
  * @param position the next offset that the consumer will read
  * @param clientId as a group's description has it; null to ask only for the record's time
@@ -21,7 +21,7 @@ import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartiti
 public record ConsumerStatsRequest(long position, String clientId, String host) {
   private static final String SEPARATOR = "\n";
 
-  /** Asks this together with an offset of the partition. */
+  /** Adds this request to a partition of a ListOffsets request. */
   public ListOffsetsPartition addTo(ListOffsetsPartition wanted) {
     byte[] names =
         clientId == null
@@ -32,7 +32,7 @@ public record ConsumerStatsRequest(long position, String clientId, String host) 
     return TaggedField.CONSUMER_STATS.put(wanted, bytes);
   }
 
-  /** The question in a request; empty if there is none. */
+  /** Reads the tagged field; empty if there is none. */
   public static Optional<ConsumerStatsRequest> in(ListOffsetsPartition wanted) {
     return Optional.ofNullable(TaggedField.CONSUMER_STATS.get(wanted))
         .map(ByteBuffer::wrap)
@@ -72,7 +72,7 @@ public record ConsumerStatsRequest(long position, String clientId, String host) 
           .map(TimestampAndOffset::timestampMs)
           .orElse(ConsumerStats.NO_RECORD);
     } catch (IOException e) {
-      return ConsumerStats.NO_RECORD; // the consumer's fetches meet the same failure and report it
+      return ConsumerStats.NO_RECORD; // the consumer's fetches hit the same failure and report it
     }
   }
 }

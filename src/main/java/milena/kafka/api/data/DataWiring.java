@@ -13,7 +13,7 @@ import milena.kafka.api.wiring.ApiParts;
 import milena.kafka.transaction.TransactionVerifier;
 import org.apache.kafka.common.replica.ReplicaSelector;
 
-/** The APIs for the records of this broker's partitions. */
+/** Wires the APIs that read and write the records of this broker's partitions. */
 public final class DataWiring {
   private DataWiring() {}
 

@@ -3,7 +3,7 @@ package milena.kafka.api.data;
 import milena.kafka.api.RequestContext;
 
 /**
- * Bounds the decrypted records of a response. The kernel can't send them from their file, so they
+ * Limits the decrypted records of a response. The kernel can't send them from their file, so they
  * stay in memory until the client has read them.
  */
 public final class DecryptedBytes {

@@ -29,14 +29,14 @@ import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTo
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * DeleteRecords: raises the log start offset of partitions, and answers when all in-sync replicas
- * have.
+ * Handles DeleteRecords. It raises the log start offset of partitions, and responds when all live
+ * replicas have done the same.
  */
 record DeleteRecordsHandler(LocalPartitions partitions, Scheduler scheduler)
     implements ApiHandler<DeleteRecordsRequestData> {
   private static final long NO_LOW_WATERMARK = -1;
 
-  /** Added to the replica's timeout, so that its own answer comes first. */
+  /** Added to the replica's timeout, so that its own response comes first. */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
   @Override

@@ -18,7 +18,7 @@ import org.apache.kafka.common.message.DescribeProducersResponseData.ProducerSta
 import org.apache.kafka.common.message.DescribeProducersResponseData.TopicResponse;
 import org.apache.kafka.common.protocol.Errors;
 
-/** DescribeProducers: the active producers that any replica knows (KIP-664). */
+/** Handles DescribeProducers, which lists the active producers that a replica knows (KIP-664). */
 public record DescribeProducersHandler(LocalPartitions partitions)
     implements ApiHandler<DescribeProducersRequestData> {
 

@@ -13,12 +13,13 @@ import milena.broker.reading.ReadAhead;
 import milena.broker.tier.cache.TierCache;
 
 /**
- * A Fetch request in progress. It reads its positions; if that yields too little, it watches the
- * partitions and reads again when one of them changes or the request's time is up. Old records are
- * always waited for. A call that has nothing but waits for the store takes {@code
- * remote.fetch.max.wait.ms} instead of the request's time, so no client asks in a tight loop.
+ * Runs one Fetch request. If the first read yields too few bytes, the call watches its partitions,
+ * and reads again when one changes or the request's wait time expires. It always waits for records
+ * that are being loaded from disk. A call that waits only for remote storage uses {@code
+ * remote.fetch.max.wait.ms} instead of the request's wait time, so that clients don't poll in a
+ * tight loop.
  *
- * <p>Runs on the connection's event loop; partitions and the disk only wake it.
+ * <p>The call runs on the connection's event loop; partitions and the disk only wake it.
  */
 final class FetchCall extends CompletableFuture<FetchResult> implements ReadAhead.Waiter {
   /**
@@ -39,8 +40,8 @@ final class FetchCall extends CompletableFuture<FetchResult> implements ReadAhea
   private Future<?> hold;
   private boolean isHoldOver;
   private volatile boolean delayed;
-  private boolean due; // answer with whatever there is
-  private boolean answering; // another thread completes the answer
+  private boolean due; // respond with whatever there is
+  private boolean answering; // another thread completes the response
 
   /** A call whose response lists all positions. */
   static FetchCall full(FetchParams params, FetchSession session, List<FetchPosition> positions) {
@@ -83,7 +84,7 @@ final class FetchCall extends CompletableFuture<FetchResult> implements ReadAhea
   }
 
   /**
-   * Answers if there is enough, or if the time is up and no old records are being loaded.
+   * Responds if there is enough, or if the time is up and no old records are being loaded.
    *
    * @return whether the call is done
    */

@@ -13,8 +13,8 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.server.authorizer.Authorizer;
 
 /**
- * Fetch: the handler itself asks for each topic that it reads. A request in a session names only
- * what has changed, and rules may change while a request waits for records.
+ * Authorizes Fetch requests. The handler checks each topic whenever it reads it, because an
+ * incremental request names only changed partitions, and ACLs may change while a request waits.
  */
 record FetchCheck(Authorizer authorizer, FetchHandler handler)
     implements DelegatingHandler<FetchRequestData> {

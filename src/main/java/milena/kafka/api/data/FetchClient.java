@@ -7,11 +7,11 @@ import milena.common.OffsetRange;
 import milena.metadata.PartitionImage;
 
 /**
- * The client of a fetch, a consumer or a follower, and the records that it may read.
+ * Describes the sender of a fetch, a consumer or a follower, and the records that it may read.
  *
  * @param followerId the follower's broker id; -1 for a consumer
  * @param committedOnly whether open transactions are hidden ({@code read_committed})
- * @param anyReplica whether followers may answer as well (KIP-392)
+ * @param anyReplica whether followers may respond as well (KIP-392)
  * @param servesConsumers whether it is a follower with consumers of its own, which needs each new
  *     high watermark at once
  * @param rack the consumer's; empty if it has none, or this broker has no replica selector
@@ -71,7 +71,7 @@ record FetchClient(
     return partition != null && !partition.isr().contains(followerId);
   }
 
-  /** Counts bytes that it was sent of throttled partitions. */
+  /** Counts the bytes of throttled partitions that were sent to the client. */
   void sent(long throttledBytes) {
     if (throttledBytes > 0) {
       throttle.moved(throttledBytes);

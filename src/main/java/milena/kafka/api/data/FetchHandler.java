@@ -20,7 +20,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.replica.ReplicaSelector;
 import org.apache.kafka.common.requests.FetchMetadata;
 
-/** Fetch: finds the request's session and positions, and has a {@link FetchCall} read them. */
+/**
+ * Handles Fetch. It finds the request's session and fetch positions, and starts a {@link
+ * FetchCall}.
+ */
 public final class FetchHandler implements ApiHandler<FetchRequestData> {
   private static final short RACKS_SINCE_VERSION = 11;
   private static final short TOPIC_IDS_SINCE_VERSION = 13;
@@ -176,7 +179,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
       call.thenAccept(
           answer -> {
             if (answer.responses().isEmpty()) {
-              sessions.remove(id); // held back by a quota: the client begins anew
+              sessions.remove(id); // held back by a quota: the client starts a new session
             }
           });
     }

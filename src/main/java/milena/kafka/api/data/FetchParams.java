@@ -9,7 +9,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The parameters of a Fetch request, apart from its positions.
+ * Holds the parameters of a Fetch request, apart from its fetch positions.
  *
  * @param readAhead loads old records from the disk
  * @param mayRead whether the client may read the topic with this name

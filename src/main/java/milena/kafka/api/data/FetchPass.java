@@ -34,7 +34,7 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/** Reads the positions of a fetch once, from the partitions' published views, into an answer. */
+/** Builds a Fetch response by reading each requested partition once, from its published view. */
 final class FetchPass {
   private static final short STORAGE_ERRORS_SINCE_VERSION = 6;
   private static final short LEADER_HINTS_SINCE_VERSION = 12;
@@ -46,7 +46,7 @@ final class FetchPass {
   record Exhausted(FetchPosition position, PartitionHandle handle, PartitionView view) {}
 
   /**
-   * A partition in the answer.
+   * A partition in the response.
    *
    * @param reader null if this broker has no replica
    * @param records null for none; they enter the data only when the response is sent
@@ -66,13 +66,13 @@ final class FetchPass {
   private final Map<String, Boolean> readable = new HashMap<>();
   private final FetchedRecords records;
   private boolean mayBeDelayed;
-  private boolean urgent; // the client needs this answer without waiting
+  private boolean urgent; // the client needs this response without waiting
   private int existing; // positions whose partitions exist
 
   /**
    * @param changesOnly whether to leave out partitions of which the client knows everything
-   * @param awaitsStore whether an answer without records waits for those from the store
-   * @param waiter called when old records that the answer lacks have been loaded
+   * @param awaitsStore whether a response without records waits for those from remote storage
+   * @param waiter called when old records that the response lacks have been loaded
    */
   FetchPass(FetchParams params, boolean changesOnly, boolean awaitsStore, ReadAhead.Waiter waiter) {
     this.awaitsStore = awaitsStore;
@@ -84,7 +84,8 @@ final class FetchPass {
   /**
    * Reads the positions.
    *
-   * @param now whether to answer even with too little; records that are being loaded are waited for
+   * @param now whether to respond even with too little; records that are being loaded are waited
+   *     for
    * @return null when the fetch has to wait
    */
   FetchResult read(Iterable<FetchPosition> positions, boolean now) {
@@ -118,7 +119,7 @@ final class FetchPass {
     return null;
   }
 
-  /** Decrypts only now, when the answer is certain to leave: a fetch may read many times. */
+  /** Decrypts only now, when the response is certain to be sent: a fetch may read many times. */
   private void takeRecords() {
     try {
       if (records.encryptedBytes() > 0) {
@@ -175,7 +176,7 @@ final class FetchPass {
     existing += positions;
   }
 
-  /** The positions whose records are in the answer. */
+  /** The positions whose records are in the response. */
   List<FetchPosition> served() {
     List<FetchPosition> positions = new ArrayList<>(served.size());
     served.forEach(each -> positions.add(each.position));
@@ -229,7 +230,7 @@ final class FetchPass {
     return error;
   }
 
-  /** Asks once for each topic. A topic id that doesn't exist is no secret. */
+  /** Authorizes each topic once. A topic id that doesn't exist is no secret. */
   private boolean isForbidden(FetchPosition position) {
     TopicImage topic = topic(position);
     String name = topic == null ? position.key.topic() : topic.name();
@@ -358,7 +359,10 @@ final class FetchPass {
     add(position, data, null);
   }
 
-  /** Replaces all that a partition's data say by an error; returns it as the client knows it. */
+  /**
+   * Replaces a partition's data with an error, and returns the code that this client's version
+   * gets.
+   */
   private Errors setError(PartitionData data, Errors cause) {
     boolean isUnknownToClient =
         cause == Errors.KAFKA_STORAGE_ERROR
@@ -408,7 +412,7 @@ final class FetchPass {
     return partition;
   }
 
-  /** Remembers what the client knows from this answer. */
+  /** Remembers what the client knows from this response. */
   private void rememberSent() {
     for (Listed each : listed) {
       PartitionData data = each.data;

@@ -11,8 +11,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 
 /**
- * A partition that a client fetches, from which offset, and what the client knows of it. Belongs to
- * one request, or to a session and its lock.
+ * Holds a client's fetch position in one partition, and the offsets that the client was last sent.
+ * It belongs to one request, or to a session whose lock guards it.
  */
 final class FetchPosition {
   /** How a request identifies the partition: by topic name below version 13, then by topic id. */
@@ -59,7 +59,7 @@ final class FetchPosition {
     followerLogStart = wanted.logStartOffset();
     skipsCopied = followerLogStart >= 0 && lastFetchedEpoch < 0 && TierFields.skipsCopied(wanted);
     if (wasTiered) {
-      // The follower may have dropped the last answer, or forgotten it with its leader epoch.
+      // The follower may have dropped the last response, or forgotten it with its leader epoch.
       sentTieredEnd = Long.MIN_VALUE;
     }
   }
@@ -96,7 +96,7 @@ final class FetchPosition {
     return followerLogStart;
   }
 
-  /** Whether an empty follower wants to begin where the store ends. */
+  /** Whether an empty follower wants to begin where remote storage ends. */
   boolean skipsCopied() {
     return skipsCopied;
   }
@@ -130,7 +130,7 @@ final class FetchPosition {
     wasTiered |= tieredEnd >= 0 || gap != null;
   }
 
-  /** The client got an error, so the next answer lists the partition in any case. */
+  /** The client got an error, so the next response lists the partition in any case. */
   void sentError() {
     sentHighWatermark = UNSENT;
     sentLogStart = UNSENT;

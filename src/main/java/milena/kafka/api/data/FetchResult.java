@@ -5,7 +5,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.BaseRecords;
 
-/** A Fetch response. */
+/** Holds a Fetch response, and keeps the segment files of its records open. */
 public final class FetchResult extends FetchResponseData implements RecordsResponse {
   /** Null unless a follower needs histories. */
   private MovedPartitions moved;

@@ -18,8 +18,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
 
 /**
- * A client's fetch session (KIP-227): the server remembers the positions, so that requests name
- * only what changed and responses list only what is new.
+ * Implements an incremental fetch session (KIP-227). The broker remembers the fetch positions, so
+ * requests and responses list only what has changed.
  *
  * <p>A client may return on another connection while its earlier request still waits. So each use
  * holds the session's lock, and the session epoch, which grows with each request, identifies the
@@ -55,7 +55,7 @@ final class FetchSession {
     this.size = positions.size();
   }
 
-  /** Applies an incremental request's changes, unless it is out of turn. */
+  /** Applies an incremental request's changes, unless its session epoch is wrong. */
   synchronized Errors update(
       FetchRequestData request, boolean requestByTopicId, FetchClient requester, long nowNanos) {
     if (request.sessionEpoch() != epoch) {
@@ -92,7 +92,7 @@ final class FetchSession {
     return Errors.NONE;
   }
 
-  /** Reads idle positions as well if access rules have changed: the client may have lost some. */
+  /** Reads idle positions as well if ACLs have changed: the client may have lost access. */
   synchronized void check(AclImage rules) {
     if (rules != accessRules) {
       accessRules = rules;

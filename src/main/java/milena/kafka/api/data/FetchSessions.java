@@ -9,9 +9,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The fetch sessions of a node, bounded in number and in bytes. At a bound, sessions that were
- * unused for {@link #EVICTABLE_NANOS} make room. For a follower, its own earlier session and those
- * of consumers do so, too. A client that finds no room gets no session and sends full requests.
+ * Caches a node's fetch sessions, up to a limit in number and in bytes. At a limit, sessions that
+ * were unused for {@link #EVICTABLE_NANOS} are evicted. A follower may also evict its own earlier
+ * session and consumers' sessions. A client that gets no session sends full fetch requests.
  */
 final class FetchSessions {
   static final long EVICTABLE_NANOS = TimeUnit.MINUTES.toNanos(2);

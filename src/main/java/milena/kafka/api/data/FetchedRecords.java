@@ -13,13 +13,13 @@ import milena.common.MessageLimits;
 import milena.record.RecordBatch;
 
 /**
- * Reads records within the bounds of one fetch. Old records are read only after {@link ReadAhead}
- * has loaded them into the page cache, and those in the store when the node's cache has them.
+ * Applies the byte limits of one fetch to its reads from {@link PartitionReader}, and tracks the
+ * loads from disk and remote storage that the fetch waits for.
  */
 final class FetchedRecords {
   /**
-   * An answer lists the aborted transactions of a partition's records. Each takes more than a
-   * batch's header there, so that the list stays as short as clients need it.
+   * Limits the list of aborted transactions to a length that clients accept: each transaction takes
+   * more than a batch header in the log.
    */
   private static final int PARTITION_BYTES_MAX =
       MessageLimits.LIST_ENTRIES_MAX * RecordBatch.HEADER_SIZE;
@@ -33,12 +33,12 @@ final class FetchedRecords {
   private long bytes;
   private long throttledBytes;
   private long loadingBytes;
-  private long encryptedBytes; // of a consumer, who gets them decrypted
+  private long encryptedBytes; // to be decrypted for a consumer
   private boolean full;
   private boolean loading;
   private boolean awaited;
   private boolean remote;
-  private TierCache held; // of which this fetch lacks records; null if it lacks none
+  private TierCache held; // null unless this fetch waits for a download
   private ReadAhead.Range prefetched; // by the current read; null for recent records
 
   /**

@@ -11,7 +11,7 @@ import org.apache.kafka.common.message.ProduceResponseData.NodeEndpoint;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 
 /**
- * The current leader, for responses that redirect a client (KIP-951).
+ * Names the current leader in responses that redirect a client (KIP-951).
  *
  * @param endpoint the leader's address on the client's listener, if it has one
  */
@@ -39,7 +39,7 @@ public record LeaderHint(
         leader.rack());
   }
 
-  /** Names this leader in the answer to a write. */
+  /** Names this leader in the response to a write. */
   public void addTo(ProduceResponseData response, PartitionProduceResponse part) {
     part.currentLeader().setLeaderId(leaderId).setLeaderEpoch(leaderEpoch);
     if (endpoint.isPresent() && response.nodeEndpoints().find(leaderId) == null) {

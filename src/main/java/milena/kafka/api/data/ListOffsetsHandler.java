@@ -29,9 +29,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /**
- * ListOffsets: finds the first and last offsets of partitions, and offsets by timestamp. Only a
- * timestamp needs the disk, which another thread reads; none waits for the store. Milena's own
- * tools also ask how a consumer does ({@link ConsumerStatsRequest}).
+ * Handles ListOffsets. Only a search by timestamp reads the disk, on another thread, and no thread
+ * waits for remote storage. Milena's own tools also use this API to get consumer statistics ({@link
+ * ConsumerStatsRequest}).
  *
  * @param blocking runs blocking reads
  */

@@ -12,15 +12,16 @@ import milena.log.TieredHistory;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 
 /**
- * The partitions of one answer in which a follower lacks records that only the store has. It
- * doesn't copy those: it gets their {@link TieredHistory}, and begins behind them.
+ * Collects the partitions of one Fetch response in which a follower lacks records that only remote
+ * storage has. The follower doesn't replicate those records: it gets their {@link TieredHistory},
+ * and starts its log after them.
  *
- * <p>An answer has at most {@link #HISTORIES_MAX} histories, and no further one once they fill the
- * fetch's bytes. The other partitions get only the error, and the follower asks again soon. So does
- * a partition whose leader first lists remote storage again.
+ * <p>A response has at most {@link #HISTORIES_MAX} histories, and no further one once they fill the
+ * fetch's bytes. The other partitions get only the error, and the follower retries soon. So does a
+ * partition whose leader first lists remote storage again.
  */
 final class MovedPartitions {
-  /** The follower forces files for each, and fetches none of its partitions meanwhile. */
+  /** The follower fsyncs files for each history, and fetches nothing meanwhile. */
   static final int HISTORIES_MAX = 16;
 
   /**
@@ -41,14 +42,14 @@ final class MovedPartitions {
     data.setHighWatermark(view.highWatermark());
     boolean hasRecords = position.lastFetchedEpoch() >= 0;
     if (!(hasRecords && handle.listsFirstFor(follower)) && moved.size() < HISTORIES_MAX) {
-      // The follower may lead next. So it skips only what any leader will find in the store.
+      // The follower may lead next. So it skips only what any leader will find in remote storage.
       long copied = Math.min(view.stored().settledEnd(), view.lastStableOffset());
       OffsetRange gap = handle.view().stored().lastGapBelow(position.fetchOffset());
       moved.add(new Moved(reader, position.skipsCopied() ? copied : -1, gap, data));
     }
   }
 
-  /** Puts the histories into the answer. Blocks. */
+  /** Puts the histories into the response. Blocks. */
   void addHistories(FetchParams params) {
     long bytes = 0;
     for (int i = 0; i < moved.size() && bytes <= params.maxBytes(); i++) {

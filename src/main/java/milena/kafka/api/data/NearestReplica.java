@@ -53,8 +53,8 @@ final class NearestReplica {
   }
 
   /**
-   * Whether followers may have left this record to the store, from which only the leader reads.
-   * That can be any record while the leader doesn't know where the store's part ends.
+   * Whether followers may have left this record to remote storage, from which only the leader
+   * reads. That can be any record while the leader doesn't know where the remote part ends.
    */
   static boolean mayLack(PartitionView leader, long offset) {
     long tieredEnd = leader.stored().tieredEnd();

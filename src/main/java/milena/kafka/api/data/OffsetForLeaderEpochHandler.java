@@ -19,7 +19,7 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEnd
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
 import org.apache.kafka.common.protocol.Errors;
 
-/** OffsetForLeaderEpoch: finds the end of an epoch, so that clients detect truncation. */
+/** Handles OffsetForLeaderEpoch, with which clients detect log truncation. */
 public record OffsetForLeaderEpochHandler(LocalPartitions partitions)
     implements ApiHandler<OffsetForLeaderEpochRequestData> {
 

@@ -19,7 +19,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /**
- * One partition of a ListOffsets request.
+ * Looks up the offset for one partition of a ListOffsets request.
  *
  * @param timestamp a time, or one of Kafka's special values
  * @param endError the error for an offset at or beyond the end, or NONE
@@ -33,7 +33,7 @@ record OffsetLookup(
     ListOffsetsPartitionResponse answer) {
   private static final long NONE = -1;
 
-  /** Answers from the view; false if {@link #run} has to read the log. */
+  /** Responds from the view; false if {@link #run} has to read the log. */
   boolean fromView() {
     PartitionView view = reader.view();
     if (timestamp == ListOffsetsRequest.LATEST_TIMESTAMP) {
@@ -60,10 +60,10 @@ record OffsetLookup(
   }
 
   /**
-   * Answers from the log's files, which blocks, or later from the store.
+   * Responds from the log's files, which blocks, or later from remote storage.
    *
-   * @param timeoutMs how long the client waits for the store; 0 if it doesn't say
-   * @param blocking goes on when the store has delivered
+   * @param timeoutMs how long the client waits for remote storage; 0 if it doesn't say
+   * @param blocking continues when remote storage has delivered
    */
   CompletableFuture<Void> run(int timeoutMs, Executor blocking) {
     RetryingRead.Attempt<Optional<TimestampAndOffset>> search =

@@ -49,7 +49,7 @@ public final class OpeningReplicas {
   }
 
   /**
-   * Sends the append when the replica is open, after earlier ones, or refuses it on the executor.
+   * Sends the append when the replica is open, after earlier ones, or rejects it on the executor.
    */
   void append(TopicIdPartition id, Append append, ScheduledExecutorService executor) {
     Queued one = new Queued(append, new AtomicBoolean());

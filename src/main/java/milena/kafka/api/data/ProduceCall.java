@@ -19,13 +19,13 @@ import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A Produce request in progress. Each replica fills its part of the response on its own thread; the
- * last one completes it.
+ * Collects the results of one Produce request. Each replica fills its part of the response on its
+ * own thread; the last one completes it.
  */
 final class ProduceCall extends CompletableFuture<ProduceResponseData> {
   private static final short LEADER_HINTS_SINCE_VERSION = 10;
 
-  /** Errors that come again until somebody changes the producer or the topic. */
+  /** The errors that persist until the producer or the topic is reconfigured. */
   private static final Set<Errors> CLIENTS_FAULTS =
       Set.of(
           Errors.MESSAGE_TOO_LARGE,
@@ -39,7 +39,7 @@ final class ProduceCall extends CompletableFuture<ProduceResponseData> {
   private final ProduceResponseData response = new ProduceResponseData();
   private final ClusterImage image;
 
-  /** The parts without an answer, and one more until {@link #allSent}. */
+  /** The parts without a response, and one more until {@link #allSent}. */
   private final AtomicInteger missing = new AtomicInteger(1);
 
   private volatile Errors anyError = Errors.NONE;

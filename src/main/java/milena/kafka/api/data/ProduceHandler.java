@@ -26,8 +26,8 @@ import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
- * Produce: sends each partition's records to its replica, without a copy, and answers when all
- * replicas have.
+ * Handles Produce. It passes each partition's records to the replica without copying them, and
+ * responds when all partitions have a result.
  */
 public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
   /** The client id of Kafka's own tools, which may write to internal topics. */

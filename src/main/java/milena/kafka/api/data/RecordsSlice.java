@@ -5,8 +5,8 @@ import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.RecordsSend;
 
 /**
- * Records of a Fetch response in their segment file, from which the kernel sends them, or decrypted
- * in memory.
+ * Holds the records of a Fetch response, as a file region for {@code sendfile} or as a decrypted
+ * copy in memory.
  */
 public final class RecordsSlice implements BaseRecords, AutoCloseable {
   private final int sizeInBytes;

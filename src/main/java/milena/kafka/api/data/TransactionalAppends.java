@@ -24,8 +24,8 @@ import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The batches of one Produce request that belong to a transaction. A batch in whose log the
- * transaction is not yet open waits for the consent of the transaction's coordinator.
+ * Verifies the transactional batches of one Produce request (KIP-890). A transaction's first batch
+ * in a partition waits until the transaction coordinator has confirmed the transaction.
  */
 final class TransactionalAppends {
   /** From this version on, clients leave it to the broker to add partitions to a transaction. */
@@ -105,7 +105,7 @@ final class TransactionalAppends {
     return appends;
   }
 
-  /** Why the whole request is refused; NONE if it isn't. */
+  /** Why the whole request is rejected; NONE if it isn't. */
   Errors refusal() {
     if (transactionalId == null) {
       return Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
@@ -134,14 +134,14 @@ final class TransactionalAppends {
   }
 
   /**
-   * Sends the batches that need no consent, and asks for the others.
+   * Sends the batches that need no verification, and requests verification for the others.
    *
    * @param lastDelayMs the previous backoff, or 0. The request is retried while the coordinator is
    *     still ending the producer's last transaction, which mostly takes a few milliseconds
    * @return whether nothing waits for the coordinator
    */
   private boolean verify(long lastDelayMs, long deadlineNanos) {
-    // Guards come first: the coordinator's answer counts only for the time after them.
+    // Guards come first: the coordinator's response counts only for the time after them.
     Map<TopicPartition, VerificationGuard> guards = new HashMap<>();
     waiting.removeIf(
         each -> {
@@ -194,7 +194,7 @@ final class TransactionalAppends {
     }
   }
 
-  /** Errors of coordinators in the words that producers of this version understand. */
+  /** Maps a coordinator's error to one that producers of this version understand. */
   private Errors toProducer(Errors error) {
     return switch (error) {
       case NETWORK_EXCEPTION,

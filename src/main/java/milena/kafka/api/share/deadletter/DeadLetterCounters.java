@@ -10,14 +10,17 @@ import milena.metrics.Samples;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts each group's dead letters since this node started, and warns of floods. Thread-safe. */
+/**
+ * Counts each group's dead-letter records since this node started, and warns of floods. This class
+ * is thread-safe.
+ */
 public final class DeadLetterCounters implements Metrics.Source {
   private static final Logger LOG = LoggerFactory.getLogger(DeadLetterCounters.class);
 
-  /** Beyond, the group whose last letter is the oldest is forgotten. */
+  /** Beyond this number, the least recently used group is evicted. */
   static final int GROUPS_MAX = 10_000;
 
-  /** So many letters of a group within a minute are a flood. */
+  /** This many dead-letter records of a group within a minute cause a warning. */
   static final int FLOOD_LETTERS = 1_000;
 
   private static final long MINUTE_MS = 60_000;
@@ -32,7 +35,9 @@ public final class DeadLetterCounters implements Metrics.Source {
   private static final Family REQUESTS =
       family("TotalProduceRequestsPerSec", "Attempts to write a batch of dead-letter records.");
   private static final Family FAILURES =
-      family("FailedProduceRequestsPerSec", "Failed attempts to write a batch of dead-letter records.");
+      family(
+          "FailedProduceRequestsPerSec",
+          "Failed attempts to write a batch of dead-letter records.");
 
   private static final class Counts {
     private long written;
@@ -46,7 +51,7 @@ public final class DeadLetterCounters implements Metrics.Source {
 
   private final LongSupplier nowMs;
 
-  /** In the order of their last letters. */
+  /** The counters in least-recently-used order. */
   private final Map<String, Counts> groups = new LinkedHashMap<>();
 
   /**
@@ -74,13 +79,14 @@ public final class DeadLetterCounters implements Metrics.Source {
     counts.writtenInMinute += letters;
     if (!wasFlood && counts.writtenInMinute >= FLOOD_LETTERS) {
       LOG.warn(
-          "Share group {} has written {} dead-letter records within a minute. Check whether" + " its consumers, or a service that they call, fail on every record.",
+          "Share group {} has written {} dead-letter records within a minute. Check whether"
+              + " its consumers, or a service that they call, fail on every record.",
           ClientText.escaped(group),
           counts.writtenInMinute);
     }
   }
 
-  /** Counts a batch that was sent in vain. */
+  /** Counts a failed write. */
   synchronized void failed(String group) {
     Counts counts = of(group);
     counts.requests++;
@@ -95,7 +101,7 @@ public final class DeadLetterCounters implements Metrics.Source {
     of(group).withoutContent += letters;
   }
 
-  /** How many letters of a group this node has given up. */
+  /** How many dead-letter records of a group this node has given up. */
   public synchronized long lostOf(String group) {
     Counts counts = groups.get(group);
     return counts == null ? 0 : counts.lost;

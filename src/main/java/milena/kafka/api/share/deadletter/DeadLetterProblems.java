@@ -15,11 +15,11 @@ import milena.metadata.ClusterImage;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Reports share groups whose dead-letter topic can't do its job: by their settings, before any
- * record is affected, and by what has recently happened to their records. Thread-safe.
+ * Reports share groups whose dead-letter topic is misconfigured, before any record is affected, and
+ * groups that have recently lost dead-letter records. This class is thread-safe.
  */
 public final class DeadLetterProblems {
-  /** For each of the two causes, so that other problems keep their room. */
+  /** Limits the reports for each of the two causes, so that they don't crowd out other problems. */
   private static final int GROUPS_MAX = 10;
 
   private static final Duration LOSS_SHOWN = Duration.ofMinutes(10);

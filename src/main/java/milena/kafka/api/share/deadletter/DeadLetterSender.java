@@ -36,12 +36,13 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the dead letters of this node's share partitions. Each broker gets one request at a time,
- * with a batch for each partition that has letters waiting. A request's letters are made from the
- * log just before it leaves, so a node holds at most one request for each broker in memory.
+ * Writes the dead-letter records of this node's share partitions. Each broker gets one request at a
+ * time, with a batch for each partition that has dead-letter records waiting. A request's
+ * dead-letter records are made from the log just before it is sent, so a node holds at most one
+ * request for each broker in memory.
  */
 public final class DeadLetterSender implements DeadLetters {
-  /** The first version that names topics by id: a topic that was created anew hasn't agreed. */
+  /** The first version that names topics by id: a recreated topic may not be a DLQ. */
   private static final short VERSION = 13;
 
   private static final int TIMEOUT_MS = 30_000;
@@ -70,7 +71,7 @@ public final class DeadLetterSender implements DeadLetters {
   private final DeadLetterCounters counters;
   private final DeadLetterProblems problems;
 
-  /** What waits for each broker that has a request under way. Guarded by this object. */
+  /** The queued jobs of each broker that has a request in flight. Guarded by this object. */
   private final Map<Integer, Queue<Job>> waiting = new HashMap<>();
 
   /**
@@ -110,7 +111,8 @@ public final class DeadLetterSender implements DeadLetters {
   @Override
   public void late(String group, TopicPartition source, String reason) {
     log.warn(
-        "Dead-letter records of share group {} for {} are delayed: {}. Delivery from this" + " partition stops when the group's record locks are used up.",
+        "Dead-letter records of share group {} for {} are delayed: {}. Delivery from this"
+            + " partition stops when the group's record locks are used up.",
         ClientText.escaped(group),
         source,
         ClientText.escaped(reason));
@@ -197,7 +199,10 @@ public final class DeadLetterSender implements DeadLetters {
     return null;
   }
 
-  /** Makes a job's letters; null if there is nothing to send, and the job has its receipt. */
+  /**
+   * Makes a job's dead-letter records; null if there is nothing to send, and the job has its
+   * result.
+   */
   private DeadLetterBatch write(Job job) {
     try {
       if (!topics.find(job.group(), job.source().partition()).equals(job.target())) {
@@ -229,7 +234,7 @@ public final class DeadLetterSender implements DeadLetters {
   }
 
   /**
-   * @param response null if the broker didn't answer
+   * @param response null if the broker didn't respond
    */
   private void answer(Sent sent, ProduceResponseData response) {
     Job job = sent.job();

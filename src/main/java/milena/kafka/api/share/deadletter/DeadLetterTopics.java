@@ -30,13 +30,18 @@ import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Finds where a group's dead letters go, and creates their topic. Thread-safe. */
+/**
+ * Finds where a group's dead-letter records go, and creates their topic. This class is thread-safe.
+ */
 public final class DeadLetterTopics {
   private static final String ENABLED = "errors.deadletterqueue.group.enable";
   private static final short CREATE_VERSION = 7;
   private static final int CREATE_TIMEOUT_MS = 10_000;
 
-  /** The partition for the letters of one source partition, and how they are written there. */
+  /**
+   * The partition for the dead-letter records of one source partition, and how they are written
+   * there.
+   */
   record Target(
       TopicIdPartition partition, String topic, int leader, DeadLetterBatch.Format format) {}
 
@@ -76,7 +81,7 @@ public final class DeadLetterTopics {
   /**
    * Creates the group's topic if it is missing and may be created.
    *
-   * @return fails with an {@link ApiException} if the topic is refused
+   * @return fails with an {@link ApiException} if the topic is rejected
    */
   CompletionStage<?> ensure(String group, TopicPartition source) {
     if (check(images.current(), group, source).exists()) {
@@ -92,9 +97,9 @@ public final class DeadLetterTopics {
   }
 
   /**
-   * Where letters go now.
+   * Returns the current destination of a group's dead-letter records.
    *
-   * @throws ApiException if they can go nowhere, for now or for good
+   * @throws ApiException if there is none, temporarily or permanently
    */
   Target find(String group, TopicPartition source) {
     ClusterImage image = images.current();
@@ -173,7 +178,8 @@ public final class DeadLetterTopics {
         .send(nodeId, request, CREATE_VERSION)
         .exceptionally(
             failure -> {
-              // A refused login passes, too, though its own error says otherwise.
+              // An authentication failure may be transient too, although its error is not
+              // retriable.
               throw new NetworkException(topic.name() + " can't be created yet", failure);
             })
         .thenAccept(answer -> ((CreateTopicsResponseData) answer).topics().forEach(this::require));

@@ -1,6 +1,6 @@
 /**
- * The way of share groups' dead letters to their topics (KIP-1191). The {@link
- * milena.kafka.api.share.deadletter.DeadLetterSender} of a node writes them with Produce requests,
- * as {@link milena.share.letters} decides.
+ * Writes the dead-letter records of share groups to their topics (KIP-1191). A node's {@link
+ * milena.kafka.api.share.deadletter.DeadLetterSender} sends the Produce requests that {@link
+ * milena.share.deadletter} decides on.
  */
 package milena.kafka.api.share.deadletter;

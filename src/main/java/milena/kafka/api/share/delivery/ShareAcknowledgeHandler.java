@@ -31,8 +31,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ShareRequestMetadata;
 
 /**
- * ShareAcknowledge: hands a consumer's acknowledgements to the leaders of their partitions, and may
- * end the session. It also takes those that come with a fetch.
+ * Handles ShareAcknowledge. It passes a consumer's acknowledgements to the share leaders, and may
+ * close the session. It also handles the acknowledgements in a ShareFetch.
  */
 record ShareAcknowledgeHandler(
     GroupProtocols protocols,
@@ -139,7 +139,7 @@ record ShareAcknowledgeHandler(
   }
 
   /**
-   * Answers for each partition when its acknowledgements are stored.
+   * Responds for each partition when its acknowledgements are stored.
    *
    * @param mayRenew whether the request announces renewals
    */

@@ -7,8 +7,8 @@ import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * An API of share consumers. It asks by itself for each topic that it reads, since a request in a
- * session names only what has changed.
+ * Handles an API of share consumers. The handler authorizes each topic whenever it reads it,
+ * because a request in a session names only changed partitions.
  */
 interface ShareApi<Q extends ApiMessage> extends ApiHandler<Q> {
   /** The group that the request names; fails if it names none. */

@@ -9,9 +9,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.server.authorizer.Authorizer;
 
-/**
- * The APIs of share consumers, which need READ on their group, and on each topic that they read.
- */
+/** Authorizes the APIs of share consumers, which need READ on the group and on each topic. */
 record ShareCheck<Q extends ApiMessage>(Authorizer authorizer, ShareApi<Q> handler)
     implements ApiHandler<Q> {
   @Override

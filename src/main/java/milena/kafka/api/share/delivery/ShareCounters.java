@@ -7,7 +7,7 @@ import milena.metrics.Metrics;
 import milena.metrics.Samples;
 import milena.share.delivery.Acknowledgement;
 
-/** Shows how many share sessions there are, and counts acknowledged records. */
+/** Exposes the number of share sessions and of acknowledged records. */
 final class ShareCounters implements Metrics.Source {
   private static final Family SESSIONS =
       Family.gauge(
@@ -17,7 +17,10 @@ final class ShareCounters implements Metrics.Source {
           "Sessions of share consumers.");
   private static final Family PARTITIONS =
       Family.gauge(
-          "kafka.server", "ShareSessionCache", "SharePartitionsCount", "Partitions in all share sessions.");
+          "kafka.server",
+          "ShareSessionCache",
+          "SharePartitionsCount",
+          "Partitions in all share sessions.");
   private static final Family ACKNOWLEDGED =
       Family.counter(
           "kafka.server",
@@ -26,7 +29,7 @@ final class ShareCounters implements Metrics.Source {
           "Records that share consumers have acknowledged.",
           "ackType");
 
-  /** By their numbers; gaps are no records. */
+  /** The labels by acknowledgement type. Type 0 is a gap, which is not counted. */
   private static final List<String> TYPES = List.of("", "Accept", "Release", "Reject", "Renew");
 
   private final ShareSessions sessions;

@@ -18,15 +18,15 @@ import milena.share.delivery.AcquireRequest;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The records of a ShareFetch request. It asks the leaders of its partitions in turn. If they have
- * too little, it waits until one of them changes or its partition has new records, or until the
- * request's time is up.
+ * Acquires the records for one ShareFetch request. It asks the leaders of its partitions in turn.
+ * If they have too little, it waits until one of them changes or its partition has new records, or
+ * until the request's time is up.
  *
- * <p>Runs on the connection's event loop; partitions and leaders only wake it.
+ * <p>The call runs on the connection's event loop; partitions and leaders only wake it.
  */
 final class ShareFetchCall extends CompletableFuture<Map<TopicIdPartition, ShareFetchCall.Result>> {
   /**
-   * What the request gets from one partition.
+   * The result for one partition.
    *
    * @param delivery null for an error
    */
@@ -52,10 +52,10 @@ final class ShareFetchCall extends CompletableFuture<Map<TopicIdPartition, Share
   private int records;
   private boolean isAsking;
   private boolean hasChanged; // while it was asking
-  private boolean isDue; // answer with whatever there is
+  private boolean isDue; // respond with whatever there is
 
   /**
-   * @param acknowledged the answer waits for this, too
+   * @param acknowledged the response waits for this, too
    */
   ShareFetchCall(
       ShareFetchSources sources,
@@ -174,7 +174,7 @@ final class ShareFetchCall extends CompletableFuture<Map<TopicIdPartition, Share
    * Grants a leader its part of the bytes that may be decrypted. They count as unsent at once, so
    * that other requests see them while this one still waits.
    *
-   * @param freed completes with this request's answer, or earlier if the leader delivers nothing
+   * @param freed completes with this request's response, or earlier if the leader delivers nothing
    */
   private IntUnaryOperator decryptedMax(int leadersLeft, CompletionStage<?> freed) {
     int before = decryptedBytes;
@@ -186,7 +186,7 @@ final class ShareFetchCall extends CompletableFuture<Map<TopicIdPartition, Share
     };
   }
 
-  /** False if the server has stopped, and this call with it. */
+  /** Returns false if the server has stopped, and this call with it. */
   private boolean runOnEventLoop(Runnable task) {
     try {
       eventLoop.execute(task);

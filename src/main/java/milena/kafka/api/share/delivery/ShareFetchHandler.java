@@ -22,7 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ShareRequestMetadata;
 
 /**
- * ShareFetch: takes a consumer's acknowledgements, and acquires records for it with a {@link
+ * Handles ShareFetch. It applies a consumer's acknowledgements, and acquires records with a {@link
  * ShareFetchCall}.
  *
  * @param maxBytes the largest response
@@ -37,7 +37,7 @@ record ShareFetchHandler(
     implements ShareApi<ShareFetchRequestData> {
   private static final byte RECORD_LIMIT = 1;
 
-  /** A refusal waits no longer, whatever the client says: the client may be gone by then. */
+  /** The maximum delay of a rejection, since the client may have disconnected by then. */
   private static final int REFUSAL_MS_MAX = 10_000;
 
   @Override
@@ -70,7 +70,7 @@ record ShareFetchHandler(
         closes ? List.of() : sessions.update(session, named, forgotten(request));
     CompletableFuture<Map<TopicIdPartition, Errors>> errors =
         acknowledgements.take(consumer, acknowledged, request.isRenewAck(), mayRead);
-    // Records are fetched meanwhile, but not after a renewal: its answer must not wait for them.
+    // Records are fetched meanwhile, but not after a renewal: its response must not wait for them.
     ShareFetchCall call =
         new ShareFetchCall(
                 new ShareFetchSources(leaders, partitions, context, consumer.groupId(), mayRead),
@@ -137,7 +137,9 @@ record ShareFetchHandler(
         request.batchSize());
   }
 
-  /** The client tries again at once, so it gets the answer only after the time that it can wait. */
+  /**
+   * Delays the rejection by the request's wait time, because the client retries without backoff.
+   */
   private static CompletionStage<ShareFetchResponseData> refuseLater(
       RequestContext context, int waitMs) {
     CompletableFuture<ShareFetchResponseData> refusal = new CompletableFuture<>();
@@ -155,7 +157,7 @@ record ShareFetchHandler(
   }
 
   /**
-   * @param closing the session that ends with this answer; null for none
+   * @param closing the session that ends with this response; null for none
    */
   private CompletionStage<ShareFetchResult> answer(
       RequestContext context,

@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/** A ShareFetch response. */
+/** Holds a ShareFetch response, and keeps the segment files of its records open. */
 final class ShareFetchResult extends ShareFetchResponseData implements RecordsResponse {
   private final ClusterImage image;
   private final String listenerName;
@@ -52,7 +52,7 @@ final class ShareFetchResult extends ShareFetchResponseData implements RecordsRe
     }
   }
 
-  /** The partition's data, with its leader if the client must turn to that. */
+  /** Returns the partition's data, with the current leader if the client must switch brokers. */
   private PartitionData partition(TopicIdPartition id, Errors error) {
     PartitionData data = partitions.computeIfAbsent(id, this::newPartition);
     if (error == Errors.NOT_LEADER_OR_FOLLOWER) {

@@ -23,7 +23,7 @@ import milena.metrics.ReplicaCount;
 import milena.share.state.SharePartitionKey;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The partitions of one ShareFetch request, as far as this broker leads them. */
+/** Finds and watches the partitions of one ShareFetch request that this broker leads. */
 final class ShareFetchSources implements AutoCloseable {
   private static final Set<Errors> NOT_URGENT =
       Set.of(
@@ -96,7 +96,7 @@ final class ShareFetchSources implements AutoCloseable {
     return errors;
   }
 
-  /** Whether the client needs to hear of an error now. It repeats others without a pause. */
+  /** Whether an error must be sent at once. Clients retry the other errors without backoff. */
   boolean hasUrgentError() {
     return !NOT_URGENT.containsAll(errors.values());
   }
@@ -150,14 +150,14 @@ final class ShareFetchSources implements AutoCloseable {
       return !state.isFull() && state.nextOffset() < isolation.end(view);
     }
 
-    /** How many bytes it has for the group, up to a limit; a guess. */
+    /** Estimates the bytes that are available to the group, up to a limit. */
     long bytes(int max) {
       PartitionView view = replica.view();
       try (LogSlice slice =
           view.log().read(leader.view().nextOffset(), isolation.end(view), max, true)) {
         return slice.sizeInBytes();
       } catch (IOException e) {
-        return max; // they are in the store, or the leader meets the same failure and reports it
+        return max; // the records are remote, or the leader reports the same failure
       }
     }
 

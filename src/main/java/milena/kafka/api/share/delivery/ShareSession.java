@@ -11,8 +11,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ShareRequestMetadata;
 
 /**
- * A share consumer's session with this broker: the partitions that it fetches. Requests name only
- * changes. The session ends with its connection. Thread-safe.
+ * Holds the partitions that a share consumer fetches from this broker. Requests name only changes.
+ * The session ends with its connection. This class is thread-safe.
  */
 final class ShareSession {
   /** A member of a group; it has one session with each broker. */
@@ -44,7 +44,7 @@ final class ShareSession {
     this.connectionId = connectionId;
   }
 
-  /** Takes the next request, unless it is out of turn. */
+  /** Accepts the next request, unless its session epoch is wrong. */
   synchronized void advance(int requestEpoch) {
     if (requestEpoch != epoch) {
       throw Errors.INVALID_SHARE_SESSION_EPOCH.exception();
@@ -52,7 +52,7 @@ final class ShareSession {
     epoch = ShareRequestMetadata.nextEpoch(epoch);
   }
 
-  /** Changes the partitions, and returns all of them, each time another one first. */
+  /** Changes the partitions, and returns them in a rotating order, so that none starves. */
   synchronized List<TopicIdPartition> update(
       Collection<TopicIdPartition> added, Collection<TopicIdPartition> forgotten) {
     partitions.addAll(added);

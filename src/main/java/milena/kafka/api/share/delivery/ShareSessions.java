@@ -11,9 +11,12 @@ import milena.common.TopicIdPartition;
 import milena.kafka.api.Connection;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The share sessions of a node. What a consumer has acquired is released with its session. */
+/**
+ * Tracks the share sessions of a node. A consumer's acquired records are released when its session
+ * closes.
+ */
 final class ShareSessions {
-  /** Maximum partitions of a session, on average of all that there is room for. */
+  /** The node's limit of partitions in share sessions is this number times the session limit. */
   static final int PARTITIONS_MAX = 500;
 
   private final int max;
@@ -30,8 +33,8 @@ final class ShareSessions {
   }
 
   /**
-   * Opens a session; null when there is no room. A member that goes on in a new session keeps what
-   * it has acquired.
+   * Opens a session; null when there is no room. A member that continues in a new session keeps
+   * what it has acquired.
    */
   synchronized ShareSession open(ShareSession.Key key, Connection connection) {
     ShareSession former = sessions.get(key);
@@ -91,7 +94,7 @@ final class ShareSessions {
     }
   }
 
-  /** Releases what an ended session has acquired, unless its member goes on in a new one. */
+  /** Releases what an ended session has acquired, unless its member continues in a new one. */
   synchronized void release(ShareSession ended) {
     if (!sessions.containsKey(ended.key)) {
       String group = ended.key.groupId();

@@ -22,15 +22,15 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.utils.Time;
 
-/** The APIs of share consumers, at the leaders of partitions. */
+/** Wires the APIs that share consumers send to partition leaders. */
 public final class ShareWiring {
   private ShareWiring() {}
 
   /**
-   * @param states what of the groups is stored
-   * @param letters takes their dead letters
+   * @param states persists the share partition states
+   * @param letters takes their dead-letter records
    * @param readAhead loads old records into the page cache
-   * @param metrics gets what is counted of the consumers
+   * @param metrics registers the consumers' metrics
    */
   public static List<Api<?>> apis(
       ApiParts parts,

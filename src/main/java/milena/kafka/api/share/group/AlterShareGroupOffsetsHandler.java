@@ -25,7 +25,7 @@ import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterS
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AlterShareGroupOffsetsRequest;
 
-/** AlterShareGroupOffsets: sets the start offsets of a share group without members. */
+/** Handles AlterShareGroupOffsets, which sets the start offsets of an empty share group. */
 record AlterShareGroupOffsetsHandler(
     GroupCoordinators groups, GroupProtocols protocols, GroupStates states, ImageSource images)
     implements ApiHandler<AlterShareGroupOffsetsRequestData> {

@@ -23,7 +23,9 @@ import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData.Delet
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DeleteShareGroupOffsetsRequest;
 
-/** DeleteShareGroupOffsets: has a share group without members forget topics. */
+/**
+ * Handles DeleteShareGroupOffsets, which deletes an empty share group's offsets for some topics.
+ */
 record DeleteShareGroupOffsetsHandler(
     GroupCoordinators groups, GroupProtocols protocols, GroupStates states, ImageSource images)
     implements ApiHandler<DeleteShareGroupOffsetsRequestData> {

@@ -35,8 +35,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeShareGroupOffsetsRequest;
 
 /**
- * DescribeShareGroupOffsets: the start offsets of share groups, and how many records they have yet
- * to read.
+ * Handles DescribeShareGroupOffsets, which returns the start offsets and the lag of share groups.
  */
 record DescribeShareGroupOffsetsHandler(
     GroupCoordinators groups,
@@ -66,7 +65,7 @@ record DescribeShareGroupOffsetsHandler(
             group -> describe(request, group.initialized()),
             error ->
                 error == Errors.GROUP_ID_NOT_FOUND
-                    ? describe(request, Set.of()) // as for OffsetFetch, no offsets are no error
+                    ? describe(request, Set.of()) // not an error, as in OffsetFetch
                     : CompletableFuture.completedStage(
                         DescribeShareGroupOffsetsRequest.getErrorDescribedGroup(groupId, error)))
         .thenCompose(answer -> answer);
@@ -102,7 +101,7 @@ record DescribeShareGroupOffsetsHandler(
         }
       }
     }
-    // The ends come last, so that no group seems to be ahead.
+    // The end offsets are read last, so that no group seems to be ahead of them.
     return states
         .read(groupId, names.keySet())
         .thenCompose(

@@ -29,8 +29,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Has the share coordinator create and delete states for share groups, and tells the groups what
- * was done.
+ * Creates and deletes share partition states at the share coordinator, and reports the results to
+ * the groups.
  */
 public record GroupStates(GroupCoordinators groups, ShareStates states) {
 
@@ -59,7 +59,7 @@ public record GroupStates(GroupCoordinators groups, ShareStates states) {
                       .thenApply(
                           noted -> {
                             if (noted instanceof GroupResponse.Refused refused) {
-                              // The group will have these states created anew.
+                              // The group will have these states created again.
                               created.forEach(each -> errors.put(each, refused.error()));
                             }
                             return errors;

@@ -17,9 +17,9 @@ import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.Des
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Asks brokers how many dead letters of a share group they have given up since they started. The
- * question is a tag in DescribeShareGroupOffsets, so it takes the permission to describe the group,
- * and brokers that don't know it ignore it.
+ * Requests and serves the number of a share group's dead-letter records that brokers have dropped
+ * since they started. The request is a tagged field of DescribeShareGroupOffsets, so it needs
+ * DESCRIBE on the group. Brokers that don't know the field ignore it.
  *
  * @param offsets serves the requests without the tag
  * @param lost this broker's number for a group
@@ -30,7 +30,7 @@ public record LostDeadLetters(
 
   private static final short VERSION = 1;
 
-  /** The sum of those brokers that tell. */
+  /** Returns the sum over the brokers that respond. */
   public static CompletionStage<Long> of(
       String group, Collection<Integer> brokers, RequestSender sender) {
     return Answers.all(brokers.stream().map(broker -> ask(group, broker, sender)).toList())

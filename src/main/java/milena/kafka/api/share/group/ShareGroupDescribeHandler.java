@@ -26,7 +26,7 @@ import org.apache.kafka.common.message.ShareGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData.TopicPartitions;
 import org.apache.kafka.common.protocol.Errors;
 
-/** ShareGroupDescribe: the members of share groups. */
+/** Handles ShareGroupDescribe, which lists the members of share groups. */
 record ShareGroupDescribeHandler(
     GroupCoordinators groups, GroupProtocols protocols, ImageSource images)
     implements ApiHandler<ShareGroupDescribeRequestData> {

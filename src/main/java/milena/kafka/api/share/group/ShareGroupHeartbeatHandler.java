@@ -25,15 +25,18 @@ import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData.Assignmen
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData.TopicPartitions;
 
 /**
- * ShareGroupHeartbeat: a member joins, shows that it lives, or leaves. The answer of the group
- * names the states that it still lacks, and this handler has them created.
+ * Handles ShareGroupHeartbeat, with which a member joins, stays in or leaves a group. The group's
+ * response names the share partition states that are still missing, and this handler creates them.
  */
 record ShareGroupHeartbeatHandler(
     GroupCoordinators groups, GroupProtocols protocols, GroupStates states)
     implements ApiHandler<ShareGroupHeartbeatRequestData> {
   private static final int MAX_MEMBER_ID = 36;
 
-  /** A member that joins waits no longer for states; a later heartbeat brings their partitions. */
+  /**
+   * A joining member waits at most this long for states; a later heartbeat assigns their
+   * partitions.
+   */
   private static final int STATES_WAIT_MS = 2_000;
 
   @Override
@@ -71,9 +74,8 @@ record ShareGroupHeartbeatHandler(
   }
 
   /**
-   * Has the missing states created. A member that joins waits for them, and the group is asked
-   * again on its behalf. Other members don't wait: after a lost answer, they would be two epochs
-   * behind.
+   * Creates the missing states. A member that joins waits for them, and the group is asked again on
+   * its behalf. Other members don't wait: after a lost response, they would be two epochs behind.
    */
   private CompletionStage<GroupResponse> withStates(
       String groupId, ShareRequest.Heartbeat heartbeat, GroupResponse response) {
@@ -105,7 +107,7 @@ record ShareGroupHeartbeatHandler(
 
   /**
    * Added partitions begin at their first record, since all their records are new to the group. The
-   * group asks again after a while for what can't be created now.
+   * group retries after a while for what can't be created now.
    */
   private CompletionStage<?> create(String groupId, Initialization wanted) {
     return states.create(

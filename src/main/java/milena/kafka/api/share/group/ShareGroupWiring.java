@@ -16,13 +16,13 @@ import milena.kafka.api.wiring.ApiParts;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.TopicPartition;
 
-/** The APIs for the members of share groups and for their offsets. */
+/** Wires the APIs for the membership and the offsets of share groups. */
 public final class ShareGroupWiring {
   private ShareGroupWiring() {}
 
   /**
    * @param ends requests the end offsets of partitions from their leaders
-   * @param lostLetters how many dead letters of a group this node has given up
+   * @param lostLetters how many dead-letter records of a group this node has given up
    */
   public static List<Api<?>> apis(
       ApiParts parts,

@@ -1,5 +1,5 @@
 /**
- * The APIs of share groups as such: their members, and their offsets as administrators see them.
+ * Handles the APIs for share group membership and for the administration of share group offsets.
  * Records are fetched and acknowledged elsewhere, from the partitions' leaders.
  */
 package milena.kafka.api.share.group;

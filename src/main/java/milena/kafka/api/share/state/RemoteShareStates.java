@@ -18,14 +18,15 @@ import milena.share.state.ShareStateResponse.Refused;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Asks share coordinators on other brokers. A connection carries one request at a time; the next
- * one has all questions of the same kind about the same group that have gathered meanwhile. Groups
- * are spread over several connections, so that they don't wait for each other.
+ * Sends requests to share coordinators on other brokers. A connection carries one request at a
+ * time; the next one batches all operations of the same kind about the same group that have
+ * gathered meanwhile. Groups are spread over several connections, so that they don't wait for each
+ * other.
  */
 final class RemoteShareStates {
   private final List<RequestSender> senders;
 
-  /** What waits for each connection that is in use. Guarded by this object. */
+  /** The queued requests of each connection that is in use. Guarded by this object. */
   private final Map<Line, Queue<Asked>> waiting = new HashMap<>();
 
   private record Line(int broker, int sender) {}
@@ -44,7 +45,7 @@ final class RemoteShareStates {
     this.senders = List.copyOf(senders);
   }
 
-  /** Completes with NETWORK_EXCEPTION if the broker doesn't answer. */
+  /** Completes with NETWORK_EXCEPTION if the broker doesn't respond. */
   CompletionStage<ShareStateResponse> ask(
       int broker, SharePartitionKey key, ShareStateRequest request) {
     Line line = new Line(broker, Math.floorMod(key.groupId().hashCode(), senders.size()));
@@ -82,7 +83,7 @@ final class RemoteShareStates {
             });
   }
 
-  /** What waits for a broker that has not answered; each of them asks again. */
+  /** Removes the requests that are queued for an unresponsive broker; their senders retry. */
   private synchronized List<Asked> giveUp(Line line) {
     return List.copyOf(waiting.remove(line));
   }

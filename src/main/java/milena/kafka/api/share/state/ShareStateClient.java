@@ -27,8 +27,8 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Finds the coordinator of a state, on this node or another, and asks again while it can't be
- * reached: its node may have died a moment ago.
+ * Sends requests to the share coordinator of a state, on this node or another. It retries while the
+ * coordinator is unreachable, as during a failover.
  */
 public final class ShareStateClient implements ShareStates {
   /** Gives up before consumers do. */
@@ -97,7 +97,7 @@ public final class ShareStateClient implements ShareStates {
     return broker == nodeId ? askHere(key, request) : remote.ask(broker, key, request);
   }
 
-  /** Asks a coordinator on this node, once. Refuses requests about partitions that don't exist. */
+  /** Asks a coordinator on this node, once. Rejects requests about partitions that don't exist. */
   CompletionStage<ShareStateResponse> askHere(SharePartitionKey key, ShareStateRequest request) {
     return exists(key.partition())
         ? local.ask(key.coordinatorKey(), request)

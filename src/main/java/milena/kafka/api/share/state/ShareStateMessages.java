@@ -34,8 +34,8 @@ import org.apache.kafka.common.protocol.types.Struct;
 /**
  * Translates between the share coordinator's own requests and its five APIs, for both sides. Their
  * messages have one shape and call the same things by the same names, so they are handled as
- * structures of Kafka's schemas. Each question gets a topic entry of its own, and the answers come
- * in the order of the questions.
+ * structures of Kafka's schemas. Each operation gets its own topic entry, and the results come in
+ * the same order.
  */
 final class ShareStateMessages {
   static final Map<Class<? extends ShareStateRequest>, ApiKeys> APIS =
@@ -186,7 +186,7 @@ final class ShareStateMessages {
     };
   }
 
-  // What both have --------------------------------------------------------------------------
+  // Shared by both --------------------------------------------------------------------------
 
   /**
    * @param content fills in the partition's entry for the question with this index

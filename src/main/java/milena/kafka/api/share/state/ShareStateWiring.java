@@ -5,7 +5,7 @@ import milena.kafka.api.ApiSpec;
 import milena.kafka.api.wiring.Api;
 import org.apache.kafka.common.acl.AclOperation;
 
-/** The share coordinator's APIs. Only brokers use them. */
+/** Wires the share coordinator's APIs. Only brokers use them. */
 public final class ShareStateWiring {
   private ShareStateWiring() {}
 
