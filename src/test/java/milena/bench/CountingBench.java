@@ -18,8 +18,8 @@ import org.openjdk.jmh.annotations.Threads;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * What it costs to time and count a Produce request for the metrics. The request itself takes some
- * 40 µs of a processor.
+ * This benchmark records the metrics of one Produce request. The request itself takes some 40 µs of
+ * a processor.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)

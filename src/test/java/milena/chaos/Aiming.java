@@ -9,7 +9,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 
-/** Finds out by asking who leads. */
+/** This class looks up the current leaders, so that faults can target them. */
 final class Aiming implements Faults.Aim {
   private final Admin admin;
   private final List<TopicPartition> partitions;

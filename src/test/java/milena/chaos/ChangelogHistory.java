@@ -5,8 +5,8 @@ import java.util.Map;
 import milena.chaos.Finding.Kind;
 
 /**
- * What clients were told of one partition that is compacted and expires. Any record may be gone,
- * except the last of its key while it is younger than the retention time. Thread-safe.
+ * This history checks what clients saw of a partition with compaction and retention. Any record may
+ * be gone, except the last of its key while it is younger than the retention time. Thread-safe.
  */
 final class ChangelogHistory {
   static final long RETENTION_MS = 15_000;

@@ -18,8 +18,9 @@ import milena.chaos.process.Shell;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * What the {@link Operator} does to the disk of a stopped node. All replicas are in sync before and
- * after, and {@code min.insync.replicas} is 2, so another node always has each acknowledged record.
+ * The {@link Operator} makes these mistakes on the disk of a stopped node. All replicas are in sync
+ * before and after, and {@code min.insync.replicas} is 2, so another node always has each
+ * acknowledged record.
  */
 final class DiskMistakes {
   private static final String METADATA_LOG = RaftSettings.DIRECTORY;

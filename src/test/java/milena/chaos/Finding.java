@@ -1,6 +1,6 @@
 package milena.chaos;
 
-/** What must not happen, and did. */
+/** A finding describes a violated guarantee. */
 record Finding(Kind kind, String what) {
   enum Kind {
     /** A record was acknowledged and is not there. */

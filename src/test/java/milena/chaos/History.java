@@ -13,10 +13,9 @@ import milena.chaos.Finding.Kind;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What clients were told, and whether it fits together, in the manner of Jepsen's workload for
- * Kafka. Records are numbers that are sent once each ({@link #value}). All that contradicts is
- * noted at once where that can be, the rest by {@link #finish} after all partitions were read in
- * the end.
+ * This history checks the clients' results for consistency, like Jepsen's Kafka workload. Records
+ * are numbers that are sent once each ({@link #value}). All that contradicts is noted at once where
+ * that can be, the rest by {@link #finish} after all partitions were read in the end.
  *
  * <p>May be told by any thread. What it keeps is a few words for each record.
  */

@@ -9,8 +9,9 @@ import java.util.Set;
 import milena.chaos.Finding.Kind;
 
 /**
- * What the streams did with one input partition. Records are processed again after a kill or a
- * rebalance, so only the first start, end and emission of each record count. Thread-safe.
+ * This history records how the streams processed one input partition. Records are processed again
+ * after a kill or a rebalance, so only the first start, end and emission of each record count.
+ * Thread-safe.
  */
 final class StreamHistory {
   /** A record of the input. */

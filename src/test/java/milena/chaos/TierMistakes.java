@@ -22,7 +22,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** What the {@link Operator} does to remote objects, and to the retention of a tiered topic. */
+/** The {@link Operator} makes these mistakes with remote objects and tiered retention. */
 final class TierMistakes {
   private static final String TOPIC = TieredTopics.WHOLE;
 

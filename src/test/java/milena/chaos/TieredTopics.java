@@ -10,8 +10,8 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /**
- * Has some topics keep their records on the nodes' disks for seconds only, and takes the store away
- * now and then. The nodes reach the store's folder by a link, which is removed meanwhile.
+ * This workload gives some topics a local retention of seconds, and causes remote storage outages.
+ * The nodes reach the store's folder by a link, which is removed meanwhile.
  */
 final class TieredTopics extends Changes {
   /** It is encrypted, and nobody deletes its records: readers always begin at offset 0. */

@@ -9,8 +9,8 @@ import java.util.Set;
 import milena.chaos.Finding.Kind;
 
 /**
- * What became of transactions by what their producers were told, compared with what readers of
- * committed records see in the end. Records are numbers that are sent once each.
+ * This history compares the outcomes that transactional producers saw with what {@code
+ * read_committed} consumers finally read. Records are numbers that are sent once each.
  */
 final class TransactionHistory {
   /** What a producer knows of its transaction. */

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import milena.node.MilenaNode;
 import milena.testkit.Standstill;
 
-/** Where the three nodes are: each broker and controller, and told to all JVMs by the launcher. */
+/** The launcher passes these addresses of the three combined nodes to all JVMs. */
 final class Places {
   /** The system property with the client's and the controller's port of each node. */
   static final String PORTS = "milena.multinode.ports";

@@ -39,9 +39,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * What the client's JVM runs: a member of the actor cluster with the role {@code client} that
- * writes numbers to a partition by a stream, while another stream reads them, and a third one in a
- * group.
+ * The client's JVM joins the actor cluster with the role {@code client}. One stream writes numbers
+ * to a partition, a second reads them, and a third reads them in a group.
  */
 final class Program implements AutoCloseable {
   static final TopicPartition PARTITION = new TopicPartition("kept", 0);

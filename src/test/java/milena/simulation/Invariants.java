@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import milena.log.MemoryLog.Entry;
 import milena.metadata.PartitionImage;
 
-/** What must always be true of a partition, checked as things happen and after each of them. */
+/** These invariants of a partition are checked during and after each event. */
 final class Invariants {
   /** A committed entry, and who of those in sync at the time still has what it had. */
   private record Committed(Entry entry, Set<Integer> keepers) {}

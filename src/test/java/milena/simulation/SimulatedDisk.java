@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Random;
 import milena.log.MemoryLog;
 
-/** What a replica leaves behind when its broker stops, and what an operator can do to it. */
+/** This disk holds the state that survives a broker's restart, and that an operator can damage. */
 final class SimulatedDisk {
   record Snapshot(long start, ByteBuffer batches, long checkpoint) {}
 

@@ -12,9 +12,9 @@ import milena.metadata.PartitionImage;
 import milena.metadata.decision.RiskyElection;
 
 /**
- * What Raft promises, without Raft: one log, whose leader changes, and who was leader may not know
- * yet that it is none. What a leader had under way when it lost its place is committed or not, and
- * nobody tells it.
+ * This model gives Raft's guarantees without Raft: there is one log, its leader changes, and a
+ * deposed leader may not know it yet. What a leader had under way when it lost its place is
+ * committed or not, and nobody tells it.
  */
 final class SimulatedQuorum {
   static final int VOTERS = 3;

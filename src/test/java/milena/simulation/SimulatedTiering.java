@@ -14,7 +14,7 @@ import milena.metadata.PartitionImage;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * What a tiered world has more than another: the topic's settings, the store, and their faults. Its
+ * This class adds tiering to a world: the topic's settings, remote storage, and their faults. Its
  * topic has one partition. Each record counts as one byte.
  */
 final class SimulatedTiering {

@@ -19,8 +19,8 @@ import milena.tier.SegmentChain.Link;
 import milena.tier.StoredSegment;
 
 /**
- * What must always be true of a tiered partition. A record is <i>owed</i> to readers from its
- * commit on, until retention or an operator lets it go, or an unclean election gives it up.
+ * These invariants hold for a tiered partition. A record is <i>owed</i> to readers from its commit
+ * on, until retention or an operator lets it go, or an unclean election gives it up.
  */
 final class TierInvariants {
   private final ReplicationWorld world;

@@ -14,8 +14,8 @@ import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
- * Tiered storage under the faults of replication and those of a store: no record that is owed to
- * readers is ever out of reach, and the mistakes that are put in are found.
+ * Retained records stay readable under replication and remote storage faults, and the simulation
+ * finds every seeded bug.
  */
 public class TierSimulationTest extends JUnitSuite {
   private static final int WORLDS = 200;

@@ -10,7 +10,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** What brokers say of a partition. */
+/** This class reads a partition's description from the brokers. */
 public final class Described {
   private static final Duration KNOWN_WITHIN = Duration.ofMinutes(3);
   private static final long PAUSE_NANOS = Duration.ofMillis(5).toNanos();

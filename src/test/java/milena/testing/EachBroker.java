@@ -17,7 +17,7 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePart
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What each broker knows by itself: a client that is given them all asks whichever it likes. */
+/** This class queries each broker separately, since a normal client picks any broker. */
 public final class EachBroker {
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final long PAUSE_NANOS = Duration.ofMillis(5).toNanos();

@@ -13,7 +13,7 @@ import org.apache.kafka.server.telemetry.ClientTelemetryExporter;
 import org.apache.kafka.server.telemetry.ClientTelemetryExporterProvider;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.MetricsData;
 
-/** A plug-in for Apache Kafka that takes the metrics of clients, for {@code metric.reporters}. */
+/** This plugin for {@code metric.reporters} receives the metrics that clients push. */
 public final class PushedMetrics implements MetricsReporter, ClientTelemetryExporterProvider {
   /** What came, each with the client's id before it. */
   public static final BlockingQueue<String> RECEIVED = new LinkedBlockingQueue<>();

@@ -13,7 +13,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** The topic {@code orders}, whose records leave the disks for a folder at once. */
+/** This fixture is the tiered topic {@code orders}, whose records leave the local disks at once. */
 public final class TieredOrders {
   public static final List<String> VALUES =
       IntStream.range(0, 30).mapToObj(i -> "order " + i + ".").toList();

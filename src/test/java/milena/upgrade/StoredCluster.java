@@ -33,7 +33,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * A cluster with something of everything that Milena stores, and the words that tell what is in it.
+ * This program fills a cluster with each kind of stored data, and describes the contents as text.
  * It uses nothing but public classes, so that a released version can run it: compiled against that
  * version, {@link #main} leaves the directories that {@link ReleasedDataIT} opens.
  */

@@ -42,9 +42,9 @@ import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.kstream.Consumed;
 
 /**
- * What releases after 0.1 store besides {@link StoredCluster}: transactions, the newer groups,
- * access rules, users and quotas. The members of the groups are still in them when the cluster
- * ends, and one transaction is open.
+ * This class adds the data that release 0.2 introduced to {@link StoredCluster}: transactions, the
+ * newer groups, ACLs, users and quotas. The members of the groups are still in them when the
+ * cluster ends, and one transaction is open.
  */
 final class StoredFeatures {
   /** What the cluster held of these when it ended, one fact a line. */

@@ -21,9 +21,9 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
- * What releases after 0.2 store besides {@link StoredFeatures}: topics that are encrypted with two
- * keys, tiered, both, or compacted. The key file, the remote storage and a backup lie beside the
- * nodes' directories.
+ * This class adds the data that release 0.3 introduced to {@link StoredFeatures}: topics that are
+ * encrypted with two keys, tiered, both, or compacted. The key file, the remote storage and a
+ * backup lie beside the nodes' directories.
  */
 final class StoredTiers {
   static final String KEY_FILE = "keys";

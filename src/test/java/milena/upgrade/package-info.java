@@ -1,2 +1,2 @@
-/** What earlier releases stored opens whole in this one. */
+/** These tests check compatibility with the data, messages and public API of earlier releases. */
 package milena.upgrade;

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * What Linux says of a broker's process, or of several together.
+ * This record reads the resource usage of one or more broker processes from Linux.
  *
  * @param pids with blanks between them
  */

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 /**
- * What a record costs the broker as one thing grows and all else stays the same.
+ * This program measures the broker's cost per record as one parameter grows.
  *
  * <pre>CostSweep SYSTEM SERVERS PIDS KIND WARM-SECONDS SECONDS VALUE...</pre>
  *

@@ -31,10 +31,11 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * What a fault of one of three brokers costs a producer: {@code FailoverTime SERVERS PIDS BRIDGE
- * FAULT} prints fields of JSON, with the victim's id as the last. A stock producer writes 200
- * records a second to a partition of three replicas; after three seconds the fault strikes its
- * leader, or a follower. The victim is the controller only where the fault says so.
+ * This program measures how long the failure of one of three brokers interrupts a producer. {@code
+ * FailoverTime SERVERS PIDS BRIDGE FAULT} prints JSON fields; the last is the failed broker's id. A
+ * stock producer writes 200 records a second to a partition of three replicas; after three seconds
+ * the fault strikes its leader, or a follower. The victim is the controller only where the fault
+ * says so.
  *
  * <pre>
  *   kill-leader term-leader     the process gets the signal, and stays away

@@ -2,7 +2,7 @@ package milena.bench.load;
 
 import java.util.concurrent.locks.LockSupport;
 
-/** A fixed rate, from now on; who falls behind catches up. */
+/** This class paces a loop at a fixed rate. A loop that falls behind catches up. */
 final class FixedRate {
   private final long start = System.nanoTime();
   private final double nanosEach;

@@ -28,8 +28,8 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
 
 /**
- * What a producer can reach on this machine at all: takes its records from the socket, forgets them
- * and says at once that they are written. No broker can do less, so no broker can be faster.
+ * This broker discards records and acknowledges them at once, which shows a producer's maximum
+ * throughput on this machine. No broker can do less, so no broker can be faster.
  *
  * <p>Knows what a producer asks, and nothing else. Every topic is there, with six partitions.
  */

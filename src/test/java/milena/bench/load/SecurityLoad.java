@@ -37,7 +37,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.scram.internals.ScramSaslClient.ScramSaslClientFactory;
 
-/** What secure.sh needs beside the stock tools: a user, rules, and many connections. */
+/** This program creates a user, ACLs and many connections for secure.sh. */
 public final class SecurityLoad {
   private static final String USER = "ann";
   private static final String PASSWORD = "secret";

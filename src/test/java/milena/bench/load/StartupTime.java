@@ -9,7 +9,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * How long it takes until a port answers, and until a new topic has acknowledged a record
+ * This program measures the time until a port responds, and until a new topic acknowledges a record
  * (acks=all). It answers each line {@code SERVERS BEGAN PID} of its input, with the nodes' start in
  * milliseconds since 1970 and the first node's process.
  */

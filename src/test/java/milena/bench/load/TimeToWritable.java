@@ -8,8 +8,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.PartitionInfo;
 
 /**
- * How long it takes until each partition of a topic has acknowledged a record (acks=all): {@code
- * TimeToWritable SERVERS TOPIC BEGAN}, with the nodes' start in milliseconds since 1970.
+ * This program measures the time until each partition of a topic acknowledges a record (acks=all):
+ * {@code TimeToWritable SERVERS TOPIC BEGAN}, with the nodes' start in epoch milliseconds.
  */
 public final class TimeToWritable {
   private TimeToWritable() {}

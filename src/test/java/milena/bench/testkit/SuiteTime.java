@@ -11,7 +11,10 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** What a suite of tests does with its brokers. Prints the milliseconds of each part, in a line. */
+/**
+ * This program uses brokers as a typical test suite does. Prints the milliseconds of each part, in
+ * a line.
+ */
 public final class SuiteTime {
   private static long sinceNanos;
 

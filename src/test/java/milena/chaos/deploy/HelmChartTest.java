@@ -32,7 +32,7 @@ import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** What {@code helm install} would send to Kubernetes, and what its pods would start. */
+/** These tests check the manifests that the Helm chart renders, and its pods' settings. */
 @Category(Slow.class)
 public class HelmChartTest extends JUnitSuite {
   private static final String[] EVERYTHING = {

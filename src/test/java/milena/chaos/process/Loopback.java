@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** All on this machine, with nothing between the nodes that could break. */
+/** All nodes run on the loopback interface, without network faults. */
 public class Loopback implements Place {
   private final Path home;
 

@@ -3,7 +3,7 @@ package milena.chaos.process;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Where the nodes of a cluster live: their addresses, their disks, and what is between them. */
+/** A place provides the addresses, disks and network of a cluster's nodes. */
 public interface Place extends AutoCloseable {
   /** The address that the node binds, and by which all others know it. */
   String host(int node);

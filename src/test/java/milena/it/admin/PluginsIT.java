@@ -36,7 +36,7 @@ import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** Plug-ins that count on the libraries and the classes of Apache Kafka's broker. */
+/** Milena loads plugins that depend on the libraries and classes of Kafka's broker. */
 @Category(Slow.class)
 public class PluginsIT extends JUnitSuite {
   /** Kafka's authorizer is not on the class path of tests, so the test compiles this. */

@@ -25,7 +25,7 @@ import org.junit.ClassRule;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** Where a consumer reads: by offset, by time, from the ends, paused, by pattern. */
+/** Consumers seek by offset, by timestamp and to either end, pause, and subscribe by pattern. */
 public class ConsumeIT extends JUnitSuite {
   @ClassRule public static final BrokerRule kafka = BrokerRule.shared();
 

@@ -35,7 +35,7 @@ import org.junit.ClassRule;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** What is written by the stock Java producer is what the stock Java consumer reads. */
+/** The Java consumer reads exactly what the Java producer wrote. */
 public class ProduceIT extends JUnitSuite {
   @ClassRule public static final BrokerRule kafka = BrokerRule.shared();
 

@@ -33,7 +33,7 @@ import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** Who keeps and who reads the metadata log, as kafka-metadata-quorum shows them. */
+/** The tool kafka-metadata-quorum shows the voters and observers of the metadata log. */
 @Category(Slow.class)
 public class MetadataQuorumIT extends JUnitSuite {
   private static final String TOOL = "org.apache.kafka.tools.MetadataQuorumCommand";

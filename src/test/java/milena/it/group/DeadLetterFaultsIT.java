@@ -57,7 +57,7 @@ import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** Dead letters in a cluster with access rules, while their topic fails and leaders move. */
+/** Brokers with ACLs write dead-letter records while the topic fails and leaders move. */
 @Category(Slow.class)
 public class DeadLetterFaultsIT extends JUnitSuite {
   @ClassRule public static final TemporaryFolder FILES = new TemporaryFolder();

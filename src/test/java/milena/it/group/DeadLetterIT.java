@@ -31,7 +31,7 @@ import org.junit.ClassRule;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** The dead letters of a share group (KIP-1191), as Kafka's own clients see them. */
+/** Kafka's clients read the dead-letter records of a share group (KIP-1191). */
 public class DeadLetterIT extends JUnitSuite {
   @ClassRule public static final BrokerRule kafka = BrokerRule.shared();
 

@@ -23,7 +23,7 @@ import org.apache.kafka.coordinator.group.api.streams.assignor.MemberAssignment;
 import org.apache.kafka.coordinator.group.api.streams.assignor.TaskAssignor;
 import org.apache.kafka.coordinator.group.api.streams.assignor.TopologyDescriber;
 
-/** Plug-ins for groups that know only Kafka's interfaces. */
+/** These group plugins use only Kafka's interfaces. */
 public final class OwnGroupPlugins {
   private OwnGroupPlugins() {}
 

@@ -45,7 +45,7 @@ import org.junit.Test;
 import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** {@code milena groups redrive}, mostly with letters that the test writes as brokers do. */
+/** These tests run {@code milena groups redrive}, mostly on synthetic dead-letter records. */
 @Category(Slow.class)
 public class RedriveIT extends JUnitSuite {
   @ClassRule

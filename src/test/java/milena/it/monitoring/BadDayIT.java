@@ -30,7 +30,7 @@ import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** What the logs and {@code milena cluster health} tell an operator when things go wrong. */
+/** The logs and {@code milena cluster health} explain failures to an operator. */
 @Category(Slow.class)
 public class BadDayIT extends JUnitSuite {
   private static final String JAAS = "listener.name.plaintext.plain.sasl.jaas.config";

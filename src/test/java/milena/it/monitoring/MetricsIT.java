@@ -55,7 +55,7 @@ import org.junit.Test;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** What a node says of itself is what its clients did. */
+/** A node's metrics match what its clients did. */
 public class MetricsIT extends JUnitSuite {
   private static final int RECORDS = 500;
   private static final int RECORD_BYTES = 1000;

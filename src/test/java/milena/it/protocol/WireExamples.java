@@ -25,7 +25,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/** For each API, what it is there for: a request that must succeed in every version of it. */
+/** Each API has a typical request here, which must succeed in every version. */
 final class WireExamples {
   /** Tries one version on a fresh connection; gives the response that must hold no error. */
   interface Example {

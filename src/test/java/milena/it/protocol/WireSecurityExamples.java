@@ -10,9 +10,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The part of {@link WireExamples} that is about access rules, users, quotas and delegation tokens.
- * The broker has no authorizer and no logins, so it has neither rules nor tokens; {@link AccessIT}
- * and {@link TokensIT} are about them.
+ * These {@link WireExamples} cover ACLs, users, quotas and delegation tokens. The broker has no
+ * authorizer and no logins, so it has neither rules nor tokens; {@link AccessIT} and {@link
+ * TokensIT} are about them.
  */
 final class WireSecurityExamples {
   private static final byte SCRAM_SHA_256 = 1;

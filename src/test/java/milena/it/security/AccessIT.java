@@ -34,7 +34,7 @@ import org.junit.ClassRule;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** Clients of a broker with an authorizer, which refuses them what access rules deny. */
+/** A broker with an authorizer rejects the requests that its ACLs deny. */
 public class AccessIT extends JUnitSuite {
   @ClassRule
   public static final BrokerRule kafka =

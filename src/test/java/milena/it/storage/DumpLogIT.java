@@ -35,7 +35,7 @@ import org.junit.Test;
 import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** What a broker leaves on disk is read by Kafka's own DumpLogSegments without a complaint. */
+/** Kafka's DumpLogSegments reads a broker's files without errors. */
 @Category(Slow.class)
 public class DumpLogIT extends JUnitSuite {
   private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");

@@ -22,7 +22,7 @@ import org.junit.Test;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** What a node does with the folders that it finds on its disks, and where it makes new ones. */
+/** A node loads the partition directories on its disks, and chooses a disk for new ones. */
 public class PartitionFoldersIT extends JUnitSuite {
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 

@@ -37,7 +37,7 @@ import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** Milena goes on with the tiered topics of Apache Kafka, by the same plug-ins and settings. */
+/** Milena takes over Apache Kafka's tiered topics, with the same plugins and settings. */
 @Category(Slow.class)
 public class MoveInTieredIT extends JUnitSuite {
   private static final TopicPartition WHOLE = new TopicPartition("tiered", 0);

@@ -33,7 +33,10 @@ import org.junit.After;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
 
-/** Records lie only in a store that fails. Their consumers wait, and are never reset. */
+/**
+ * Remote storage fails while it holds the only copy of some records. Their consumers wait, and are
+ * never reset.
+ */
 @Category(Slow.class)
 public class ReadFaultsIT extends BehindFaultProxy {
   private final List<KafkaConsumer<String, String>> consumers = new ArrayList<>();

@@ -12,7 +12,8 @@ import milena.it.fixture.TestBroker;
 import milena.testing.S3Server;
 
 /**
- * A store for a test's cluster. Each kind keeps its objects as files, so tests can look into it.
+ * This fixture provides a test cluster's remote storage. Each kind keeps its objects as files, so
+ * tests can look into it.
  *
  * @param settings what makes a node use it
  * @param server ends what serves it

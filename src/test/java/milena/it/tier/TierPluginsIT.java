@@ -35,8 +35,8 @@ import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
- * Kafka's plug-ins in a broker of Milena: with a store that is slow or away, and as Kafka's own
- * tools see them. {@link OnEachStore} runs the tests of all stores with them, too.
+ * Kafka's tiered storage plugins work with slow or unavailable storage, and with Kafka's tools.
+ * {@link OnEachStore} runs the tests of all stores with them, too.
  */
 @Category(Slow.class)
 public class TierPluginsIT extends JUnitSuite {

@@ -22,8 +22,9 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Brokers with a store that copy and delete without delay: Milena in this JVM, or with {@code
- * -Dbroker=kafka} Apache Kafka in processes. Node 1 is the controller, too, and must stay up.
+ * These brokers upload and delete segments without delay. They are Milena nodes in this JVM, or
+ * Apache Kafka processes with {@code -Dbroker=kafka}. Node 1 is the controller, too, and must stay
+ * up.
  */
 final class TieredCluster {
   private static final Map<String, String> QUICK =

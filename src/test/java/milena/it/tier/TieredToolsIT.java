@@ -23,7 +23,7 @@ import org.junit.Test;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** Milena's own readers find the records that lie only in the store. */
+/** Milena's own readers find records that exist only in remote storage. */
 public class TieredToolsIT extends JUnitSuite {
   @ClassRule public static final TemporaryFolder FOLDER = new TemporaryFolder();
 

@@ -38,7 +38,7 @@ import org.junit.Assume;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
 
-/** What clients see of a tiered topic, and what becomes of its segments in the store. */
+/** These tests check how clients see a tiered topic, and the life cycle of its remote segments. */
 @Category(Slow.class)
 public class TieredTopicsIT extends OnEachStore {
   private static final List<Integer> NODE = List.of(1);

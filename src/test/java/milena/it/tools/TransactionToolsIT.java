@@ -31,10 +31,7 @@ import org.junit.Test;
 import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
-/**
- * What describes and mends transactions: Kafka's {@code kafka-transactions} and {@code bin/milena
- * transactions}.
- */
+/** {@code kafka-transactions} and {@code milena transactions} describe and abort transactions. */
 @Category(Slow.class)
 public class TransactionToolsIT extends JUnitSuite {
   /** Without verification, a producer can leave a transaction that no coordinator knows. */
