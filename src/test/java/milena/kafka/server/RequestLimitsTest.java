@@ -1,6 +1,6 @@
 package milena.kafka.server;
 
-import static milena.kafka.server.ClientConnectionTest.answerOf;
+import static milena.kafka.server.ConnectionFixture.answerOf;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertNull;
@@ -33,7 +33,7 @@ import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.ApiSpec;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.ResponseLimit;
-import milena.kafka.server.ClientConnectionTest.Slice;
+import milena.kafka.server.ConnectionFixture.Slice;
 import milena.kafka.server.limits.Logins;
 import milena.kafka.server.limits.LongLists;
 import milena.kafka.server.wire.ChunkedFileWriter;
@@ -73,14 +73,8 @@ import org.junit.Assert;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** The limits for what clients choose, before any handler. */
-public class RequestLimitsTest extends JUnitSuite {
-  /** A request may take 2 MiB of it, which is 4,096 entries, and all together twice that. */
-  private static final int HEAP_BYTES = 12 << 20;
-
-  private static final String LONGEST = "n".repeat(ClientText.NAME_CHARS_MAX);
-  private static final String TOO_LONG = "n".repeat(30_000);
-
+/** Tests the limits on names and lists, which apply before any handler. */
+public class RequestLimitsTest extends SmallHeapFixture {
   private static final String VALUES = ".*(value|committedMetadata|reason|Regex|Pattern)";
 
   /** Earlier releases have stored longer names, but not of topics. */
@@ -90,28 +84,6 @@ public class RequestLimitsTest extends JUnitSuite {
   /** Changes count among these as long as they have nothing to set. */
   private static final String DELETES =
       "(?!.*[tT]opic)(.*[dD]elet|LeaveGroup|EndTxn|AlterClientQuotas.*entity|.*AlterConfigs.*resourceName).*";
-
-  private final AtomicLong nowNanos = new AtomicLong();
-  private final List<ApiMessage> served = new ArrayList<>();
-  private final List<CompletableFuture<ApiMessage>> answers = new ArrayList<>();
-  private final List<EmbeddedChannel> channels = new ArrayList<>();
-  private Error thrown;
-
-  private final ServerContext server =
-      ServerContext.of(
-          ServerConfigs.of(List.of()),
-          new ApiRegistry(
-              ApiKeys.apisForListener(ListenerType.BROKER).stream()
-                  .collect(Collectors.toMap(api -> api, api -> new Waiting()))),
-          nowNanos::get,
-          Logins.withThreads(),
-          HEAP_BYTES);
-
-  @After
-  public void everythingIsGivenBack() {
-    closeAll();
-    assertEquals(0, server.heap().takenBytes());
-  }
 
   @Test
   public void everyNameOfEveryApiHasTheSameLimit() {
@@ -289,132 +261,6 @@ public class RequestLimitsTest extends JUnitSuite {
   }
 
   @Test
-  public void aLargeRequestWaitsForRoomWhileSmallOnesAreServed() {
-    send(describe(3000));
-    EmbeddedChannel waiting = send(describe(3000));
-    assertEquals(1, served.size());
-    send(describe(100));
-    assertEquals(2, served.size());
-
-    answers.get(0).complete(new DescribeGroupsResponseData());
-    pass(100);
-    assertEquals(3, served.size());
-    assertTrue(waiting.isOpen());
-  }
-
-  @Test
-  public void followersAreServedWhileTheRequestsThatWaitForThemFillTheHeap() {
-    while (!server.heap().isFull()) {
-      send(describe(100));
-    }
-    served.clear();
-    send(fetch(-1, 1000));
-    assertEquals(0, served.size());
-    send(fetch(2, 1000));
-    assertEquals(1, served.size());
-
-    send(fetch(3, 1000));
-    send(fetch(4, 1000));
-    assertEquals("their room has an end, too", 2, served.size());
-    answers.get(answers.size() - 1).complete(new FetchResponseData());
-    pass(100);
-    assertEquals(3, served.size());
-  }
-
-  @Test
-  public void followersAreReadWhileTheRequestsThatWaitForThemFillTheBudget() {
-    EmbeddedChannel consumer = send(fetch(-1, 1));
-    EmbeddedChannel follower = send(fetch(2, 1));
-    long all = server.config().requests().queuedMaxBytes();
-    server.budget().take(all);
-    answers.forEach(answer -> answer.complete(new FetchResponseData()));
-    pass(0);
-    assertFalse(consumer.config().isAutoRead());
-    assertTrue(follower.config().isAutoRead());
-
-    follower.writeInbound(Frames.request(ApiKeys.FETCH, 17, 2, fetch(2, 1)));
-    assertFalse("one request at a time", follower.config().isAutoRead());
-    server.budget().give(all);
-  }
-
-  @Test
-  public void fetchesThatWaitForRecordsLeaveRoomForOthers() {
-    for (int i = 0; i < 50; i++) {
-      send(fetch(-1, 200));
-    }
-    served.clear();
-    send(describe(1000));
-    assertEquals(1, served.size());
-  }
-
-  @Test
-  public void joinsWithTheLongestNamesDontWaitForEachOther() {
-    var join =
-        new JoinGroupRequestData()
-            .setGroupId(LONGEST)
-            .setMemberId(LONGEST)
-            .setGroupInstanceId(LONGEST);
-    for (String assignor : List.of("range", "sticky")) {
-      var protocol = new JoinGroupRequestData.JoinGroupRequestProtocol().setName(assignor);
-      join.protocols().add(protocol.setMetadata(new byte[5000]));
-    }
-    for (int i = 0; i < 100; i++) {
-      sendAs(LONGEST, join);
-    }
-    assertEquals(100, served.size());
-  }
-
-  @Test
-  public void aRequestThatFindsNoRoomForLongClosesItsConnection() {
-    EmbeddedChannel first = send(describe(3000));
-    EmbeddedChannel waiting = send(describe(3000));
-    pass(PendingRequest.HEAP_WAIT_MS - 100);
-    assertTrue(waiting.isOpen());
-    pass(100);
-    assertFalse(waiting.isOpen());
-    assertTrue(first.isOpen());
-  }
-
-  @Test
-  public void theClientThatLeftItsResponseUnreadForLongestMakesRoom() {
-    List<EmbeddedChannel> deaf = List.of(deafClient(), deafClient(), deafClient());
-    for (EmbeddedChannel each : deaf) {
-      each.writeInbound(Frames.request(ApiKeys.SYNC_GROUP, 4, 1, new SyncGroupRequestData()));
-      answerLast(HEAP_BYTES / 5);
-    }
-    assertEquals(List.of(false, true, true), deaf.stream().map(EmbeddedChannel::isOpen).toList());
-  }
-
-  @Test
-  public void recordsThatWaitForClientsOverTlsCountAsUnread() throws IOException {
-    Path path = Files.write(Files.createTempFile("records", null), new byte[1 << 20]);
-    try (FileChannel file = FileChannel.open(path, StandardOpenOption.DELETE_ON_CLOSE)) {
-      for (int i = 0; i <= server.unread().maxBytes() / ChunkedFileWriter.PIECE_BYTES; i++) {
-        EmbeddedChannel client = deafChannel();
-        client
-            .pipeline()
-            .addLast(new ClientConnection(new ClientIdentity(server, "SSL", client), true))
-            .fireChannelActive();
-        channels.add(client);
-        client.writeInbound(Frames.request(ApiKeys.FETCH, 17, 1, new FetchRequestData()));
-        answers.get(i).complete(answerOf(new Slice(file, 1 << 20)));
-        pass(0);
-      }
-      pass(0);
-      assertFalse(channels.get(0).isOpen());
-      assertTrue(channels.get(channels.size() - 1).isOpen());
-    }
-  }
-
-  @Test
-  public void aResponseThatIsTooLargeClosesOnlyItsConnection() {
-    EmbeddedChannel client = send(new SyncGroupRequestData());
-    answerLast(HEAP_BYTES / 2);
-    assertFalse(client.isOpen());
-    assertNull(client.readOutbound());
-  }
-
-  @Test
   public void anErrorFailsOnlyItsRequest() {
     for (Error error : List.of(new StackOverflowError(), new NoClassDefFoundError("plugin"))) {
       error.setStackTrace(new StackTraceElement[0]);
@@ -429,35 +275,6 @@ public class RequestLimitsTest extends JUnitSuite {
     return ApiKeys.apisForListener(ListenerType.BROKER).stream()
         .flatMap(api -> FilledRequests.places(api).stream())
         .toList();
-  }
-
-  private static DescribeGroupsRequestData describe(int groups) {
-    return new DescribeGroupsRequestData()
-        .setGroups(IntStream.range(0, groups).mapToObj(Integer::toString).toList());
-  }
-
-  private static FetchRequestData fetch(int replicaId, int partitions) {
-    var topic = new FetchRequestData.FetchTopic();
-    topic.setPartitions(Collections.nCopies(partitions, new FetchRequestData.FetchPartition()));
-    return new FetchRequestData()
-        .setReplicaState(new FetchRequestData.ReplicaState().setReplicaId(replicaId))
-        .setTopics(List.of(topic));
-  }
-
-  private void answerLast(int bytes) {
-    answers
-        .get(answers.size() - 1)
-        .complete(new SyncGroupResponseData().setAssignment(new byte[bytes]));
-    pass(0);
-    pass(0);
-  }
-
-  private void pass(long ms) {
-    nowNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(ms));
-    for (EmbeddedChannel channel : channels) {
-      channel.advanceTimeBy(ms, TimeUnit.MILLISECONDS);
-      channel.runPendingTasks();
-    }
   }
 
   private boolean isServed(Filled filled) {
@@ -475,55 +292,5 @@ public class RequestLimitsTest extends JUnitSuite {
     Frames.answer(out, api, api.latestVersion(false), response);
     out.release();
     return response;
-  }
-
-  private EmbeddedChannel send(ApiMessage request) {
-    return sendAs("client", request);
-  }
-
-  private EmbeddedChannel sendAs(String clientId, ApiMessage request) {
-    ApiKeys api = ApiKeys.forId(request.apiKey());
-    EmbeddedChannel channel = connect(new EmbeddedChannel());
-    channel.writeInbound(Frames.request(api, api.latestVersion(false), 1, clientId, request));
-    return channel;
-  }
-
-  private EmbeddedChannel deafClient() {
-    return connect(deafChannel());
-  }
-
-  private static EmbeddedChannel deafChannel() {
-    return new EmbeddedChannel() {
-      @Override
-      protected void doWrite(ChannelOutboundBuffer unsent) {}
-    };
-  }
-
-  private EmbeddedChannel connect(EmbeddedChannel channel) {
-    channel.freezeTime();
-    ClientConnection.on(channel, "PLAINTEXT", server);
-    channel.pipeline().fireChannelActive();
-    channels.add(channel);
-    return channel;
-  }
-
-  private void closeAll() {
-    server.connections().end(every -> true);
-    channels.forEach(EmbeddedChannel::runPendingTasks);
-    channels.forEach(EmbeddedChannel::finishAndReleaseAll);
-    channels.clear();
-  }
-
-  /** Answers when the test says so. */
-  private final class Waiting implements ApiHandler<ApiMessage> {
-    @Override
-    public CompletionStage<ApiMessage> handle(RequestContext context, ApiMessage request) {
-      if (thrown != null) {
-        throw thrown;
-      }
-      served.add(request);
-      answers.add(new CompletableFuture<>());
-      return answers.get(answers.size() - 1);
-    }
   }
 }

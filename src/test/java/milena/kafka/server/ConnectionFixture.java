@@ -1,0 +1,255 @@
+package milena.kafka.server;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertNotNull;
+import static org.junit.Assert.assertNull;
+import static org.junit.Assert.assertTrue;
+
+import io.netty.buffer.AbstractByteBufAllocator;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import milena.kafka.api.ApiHandler;
+import milena.kafka.api.ApiRegistry;
+import milena.kafka.api.ConnectionClosing;
+import milena.kafka.api.RequestContext;
+import milena.kafka.api.ServedFeatures;
+import milena.kafka.api.data.FetchResult;
+import milena.kafka.api.data.RecordsSlice;
+import milena.kafka.server.wire.FileCountingEstimator;
+import milena.kafka.server.wire.FrameReader;
+import milena.kafka.server.wire.ResponseEncoder;
+import milena.log.LogSlice;
+import milena.metadata.ClusterImage;
+import org.apache.kafka.common.errors.NotControllerException;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.After;
+import org.junit.Assert;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** Provides embedded connections whose handlers respond when the test says so. */
+public abstract class ConnectionFixture extends JUnitSuite {
+  static final int FRAME_BYTES_MAX = 1000;
+  static final int REQUESTS_MAX = 5;
+  static final long IDLE_MS = 1000;
+
+  final AtomicLong nowNanos = new AtomicLong();
+
+  /** Overlapping (heartbeats here) and not (list groups), answered when the test says so. */
+  final Asked<HeartbeatRequestData> heartbeats = new Asked<>(true);
+
+  final Asked<ListGroupsRequestData> lists = new Asked<>(false);
+  final Asked<FindCoordinatorRequestData> finds = new Asked<>(true);
+  final ServerContext server =
+      ServerContext.of(
+          new ServerConfigs(List.of())
+              .requests(FRAME_BYTES_MAX, 500, REQUESTS_MAX)
+              .idleMs(IDLE_MS)
+              .build(),
+          new ApiRegistry(
+                  Map.of(
+                      ApiKeys.HEARTBEAT,
+                      heartbeats,
+                      ApiKeys.LIST_GROUPS,
+                      lists,
+                      ApiKeys.FIND_COORDINATOR,
+                      finds))
+              .withApiVersions(() -> ServedFeatures.of(ClusterImage.EMPTY.withLastSequence(7))),
+          nowNanos::get);
+  private final List<EmbeddedChannel> channels = new ArrayList<>();
+  final EmbeddedChannel channel = connect();
+
+  @After
+  public void everyByteIsGivenBack() {
+    server.connections().end(every -> true);
+    channels.forEach(EmbeddedChannel::runPendingTasks);
+    channels.forEach(EmbeddedChannel::finishAndReleaseAll);
+    assertEquals(0, server.budget().takenBytes());
+  }
+
+  static FetchResult answerOf(LogSlice slice) {
+    FetchResult answer = new FetchResult();
+    answer
+        .responses()
+        .add(
+            new FetchableTopicResponse()
+                .setPartitions(List.of(new PartitionData().setRecords(new RecordsSlice(slice)))));
+    return answer;
+  }
+
+  EmbeddedChannel connect() {
+    return connect(new EmbeddedChannel(false, false));
+  }
+
+  EmbeddedChannel connect(EmbeddedChannel made) {
+    try {
+      made.register();
+      made.freezeTime();
+    } catch (Exception e) {
+      throw new AssertionError(e);
+    }
+    ClientConnection.on(made, "PLAINTEXT", server);
+    made.pipeline().fireChannelActive();
+    channels.add(made);
+    return made;
+  }
+
+  void heartbeat(int correlationId) {
+    channel.writeInbound(
+        Frames.request(ApiKeys.HEARTBEAT, 4, correlationId, new HeartbeatRequestData()));
+  }
+
+  void list(int correlationId) {
+    channel.writeInbound(
+        Frames.request(ApiKeys.LIST_GROUPS, 4, correlationId, new ListGroupsRequestData()));
+  }
+
+  List<Integer> heartbeatsAnswered() {
+    return heartbeatsAnswered(channel);
+  }
+
+  static List<Integer> heartbeatsAnswered(EmbeddedChannel on) {
+    List<Integer> ids = new ArrayList<>();
+    ByteBuf out;
+    while ((out = on.readOutbound()) != null) {
+      if (out.isReadable()) {
+        ids.add(
+            Frames.answer(out, ApiKeys.HEARTBEAT, 4, new HeartbeatResponseData()).correlationId());
+      }
+      out.release();
+    }
+    return ids;
+  }
+
+  /** Keeps what it is asked until the test answers. */
+  final class Asked<Q extends ApiMessage> implements ApiHandler<Q> {
+    final ArrayDeque<CompletableFuture<ApiMessage>> asked = new ArrayDeque<>();
+    final List<RequestContext> contexts = new ArrayList<>();
+    boolean answersFirst;
+    private final boolean overlaps;
+    RuntimeException throwing;
+    boolean cannotCancel;
+    boolean endsWithClient;
+
+    Asked(boolean overlaps) {
+      this.overlaps = overlaps;
+    }
+
+    void answer(int index, ApiMessage response) {
+      List.copyOf(asked).get(index).complete(response);
+      channel.runPendingTasks();
+    }
+
+    void fail(int index, Throwable failure) {
+      List.copyOf(asked).get(index).completeExceptionally(failure);
+      channel.runPendingTasks();
+    }
+
+    @Override
+    public boolean overlaps() {
+      return overlaps;
+    }
+
+    @Override
+    public boolean endsWithClient() {
+      return endsWithClient;
+    }
+
+    @Override
+    public CompletionStage<? extends ApiMessage> handle(RequestContext context, Q request) {
+      if (throwing != null) {
+        throw throwing;
+      }
+      CompletableFuture<ApiMessage> answer =
+          cannotCancel ? new Uncancellable() : new CompletableFuture<>();
+      asked.add(answer);
+      contexts.add(context);
+      if (answersFirst) {
+        context.body().answerFirst();
+      }
+      return answer;
+    }
+  }
+
+  /** As when its answer has come on another thread, and is about to be told. */
+  private static final class Uncancellable extends CompletableFuture<ApiMessage> {
+    @Override
+    public boolean cancel(boolean mayInterrupt) {
+      return false;
+    }
+  }
+
+  static final class Slice implements LogSlice {
+    private final FileChannel file;
+    private final int bytes;
+    int closed;
+
+    Slice() {
+      this(null, 1);
+    }
+
+    Slice(FileChannel file, int bytes) {
+      this.file = file;
+      this.bytes = bytes;
+    }
+
+    @Override
+    public FileChannel channel() {
+      assertNotNull("Nobody is to read it", file);
+      return file;
+    }
+
+    @Override
+    public long position() {
+      return 0;
+    }
+
+    @Override
+    public int sizeInBytes() {
+      return bytes;
+    }
+
+    @Override
+    public long nextOffset() {
+      return 1;
+    }
+
+    @Override
+    public void load() {}
+
+    @Override
+    public void close() {
+      closed++;
+    }
+  }
+}

@@ -1,0 +1,227 @@
+package milena.kafka.server;
+
+import static milena.kafka.server.ConnectionFixture.answerOf;
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertNull;
+import static org.junit.Assert.assertTrue;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import milena.common.ClientText;
+import milena.kafka.api.ApiHandler;
+import milena.kafka.api.ApiRegistry;
+import milena.kafka.api.ApiSpec;
+import milena.kafka.api.RequestContext;
+import milena.kafka.api.ResponseLimit;
+import milena.kafka.server.ConnectionFixture.Slice;
+import milena.kafka.server.limits.Logins;
+import milena.kafka.server.limits.LongLists;
+import milena.kafka.server.wire.ChunkedFileWriter;
+import milena.kafka.server.wire.RequestReader;
+import milena.testing.FilledRequests;
+import milena.testing.FilledRequests.Filled;
+import milena.testing.FilledRequests.Place;
+import org.apache.kafka.common.message.ApiMessageType.ListenerType;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.ElectLeadersRequestData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.SyncGroupResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.junit.After;
+import org.junit.Assert;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** Tests how requests and unread responses share the heap. */
+public class RequestHeapTest extends SmallHeapFixture {
+  @Test
+  public void aLargeRequestWaitsForRoomWhileSmallOnesAreServed() {
+    send(describe(3000));
+    EmbeddedChannel waiting = send(describe(3000));
+    assertEquals(1, served.size());
+    send(describe(100));
+    assertEquals(2, served.size());
+
+    answers.get(0).complete(new DescribeGroupsResponseData());
+    pass(100);
+    assertEquals(3, served.size());
+    assertTrue(waiting.isOpen());
+  }
+
+  @Test
+  public void followersAreServedWhileTheRequestsThatWaitForThemFillTheHeap() {
+    while (!server.heap().isFull()) {
+      send(describe(100));
+    }
+    served.clear();
+    send(fetch(-1, 1000));
+    assertEquals(0, served.size());
+    send(fetch(2, 1000));
+    assertEquals(1, served.size());
+
+    send(fetch(3, 1000));
+    send(fetch(4, 1000));
+    assertEquals("their room has an end, too", 2, served.size());
+    answers.get(answers.size() - 1).complete(new FetchResponseData());
+    pass(100);
+    assertEquals(3, served.size());
+  }
+
+  @Test
+  public void followersAreReadWhileTheRequestsThatWaitForThemFillTheBudget() {
+    EmbeddedChannel consumer = send(fetch(-1, 1));
+    EmbeddedChannel follower = send(fetch(2, 1));
+    long all = server.config().requests().queuedMaxBytes();
+    server.budget().take(all);
+    answers.forEach(answer -> answer.complete(new FetchResponseData()));
+    pass(0);
+    assertFalse(consumer.config().isAutoRead());
+    assertTrue(follower.config().isAutoRead());
+
+    follower.writeInbound(Frames.request(ApiKeys.FETCH, 17, 2, fetch(2, 1)));
+    assertFalse("one request at a time", follower.config().isAutoRead());
+    server.budget().give(all);
+  }
+
+  @Test
+  public void fetchesThatWaitForRecordsLeaveRoomForOthers() {
+    for (int i = 0; i < 50; i++) {
+      send(fetch(-1, 200));
+    }
+    served.clear();
+    send(describe(1000));
+    assertEquals(1, served.size());
+  }
+
+  @Test
+  public void joinsWithTheLongestNamesDontWaitForEachOther() {
+    var join =
+        new JoinGroupRequestData()
+            .setGroupId(LONGEST)
+            .setMemberId(LONGEST)
+            .setGroupInstanceId(LONGEST);
+    for (String assignor : List.of("range", "sticky")) {
+      var protocol = new JoinGroupRequestData.JoinGroupRequestProtocol().setName(assignor);
+      join.protocols().add(protocol.setMetadata(new byte[5000]));
+    }
+    for (int i = 0; i < 100; i++) {
+      sendAs(LONGEST, join);
+    }
+    assertEquals(100, served.size());
+  }
+
+  @Test
+  public void aRequestThatFindsNoRoomForLongClosesItsConnection() {
+    EmbeddedChannel first = send(describe(3000));
+    EmbeddedChannel waiting = send(describe(3000));
+    pass(PendingRequest.HEAP_WAIT_MS - 100);
+    assertTrue(waiting.isOpen());
+    pass(100);
+    assertFalse(waiting.isOpen());
+    assertTrue(first.isOpen());
+  }
+
+  @Test
+  public void theClientThatLeftItsResponseUnreadForLongestMakesRoom() {
+    List<EmbeddedChannel> deaf = List.of(deafClient(), deafClient(), deafClient());
+    for (EmbeddedChannel each : deaf) {
+      each.writeInbound(Frames.request(ApiKeys.SYNC_GROUP, 4, 1, new SyncGroupRequestData()));
+      answerLast(HEAP_BYTES / 5);
+    }
+    assertEquals(List.of(false, true, true), deaf.stream().map(EmbeddedChannel::isOpen).toList());
+  }
+
+  @Test
+  public void recordsThatWaitForClientsOverTlsCountAsUnread() throws IOException {
+    Path path = Files.write(Files.createTempFile("records", null), new byte[1 << 20]);
+    try (FileChannel file = FileChannel.open(path, StandardOpenOption.DELETE_ON_CLOSE)) {
+      for (int i = 0; i <= server.unread().maxBytes() / ChunkedFileWriter.PIECE_BYTES; i++) {
+        EmbeddedChannel client = deafChannel();
+        client
+            .pipeline()
+            .addLast(new ClientConnection(new ClientIdentity(server, "SSL", client), true))
+            .fireChannelActive();
+        channels.add(client);
+        client.writeInbound(Frames.request(ApiKeys.FETCH, 17, 1, new FetchRequestData()));
+        answers.get(i).complete(answerOf(new Slice(file, 1 << 20)));
+        pass(0);
+      }
+      pass(0);
+      assertFalse(channels.get(0).isOpen());
+      assertTrue(channels.get(channels.size() - 1).isOpen());
+    }
+  }
+
+  @Test
+  public void aResponseThatIsTooLargeClosesOnlyItsConnection() {
+    EmbeddedChannel client = send(new SyncGroupRequestData());
+    answerLast(HEAP_BYTES / 2);
+    assertFalse(client.isOpen());
+    assertNull(client.readOutbound());
+  }
+
+  private static DescribeGroupsRequestData describe(int groups) {
+    return new DescribeGroupsRequestData()
+        .setGroups(IntStream.range(0, groups).mapToObj(Integer::toString).toList());
+  }
+
+  private void answerLast(int bytes) {
+    answers
+        .get(answers.size() - 1)
+        .complete(new SyncGroupResponseData().setAssignment(new byte[bytes]));
+    pass(0);
+    pass(0);
+  }
+
+  private EmbeddedChannel deafClient() {
+    return connect(deafChannel());
+  }
+
+  private static EmbeddedChannel deafChannel() {
+    return new EmbeddedChannel() {
+      @Override
+      protected void doWrite(ChannelOutboundBuffer unsent) {}
+    };
+  }
+}
