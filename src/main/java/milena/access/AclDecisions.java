@@ -22,11 +22,11 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
- * Decides by the cluster's access rules as Kafka does: a matching deny-rule wins over all
- * allow-rules, and what no rule allows is denied.
+ * Evaluates ACLs as Kafka does: a matching DENY wins over every ALLOW, and an operation that no ACL
+ * allows is denied.
  *
  * @param superUsers may do everything ({@code super.users}), as {@code User:name}
- * @param allowsWithoutRules whether everybody may use a resource that no rule is about ({@code
+ * @param allowsWithoutRules whether everybody may use a resource that no ACL is about ({@code
  *     allow.everyone.if.no.acl.found})
  */
 public record AclDecisions(Set<String> superUsers, boolean allowsWithoutRules) {
@@ -100,7 +100,7 @@ public record AclDecisions(Set<String> superUsers, boolean allowsWithoutRules) {
             .anyMatch(pattern -> allowsSome(rules, pattern, new Search(user, hosts, operation)));
   }
 
-  /** Whether a pattern's rules allow what no rule on the same or a wider pattern denies. */
+  /** Whether a pattern's ACLs allow what no ACL on the same or a wider pattern denies. */
   private static boolean allowsSome(AclRules rules, ResourcePattern pattern, Search search) {
     if (search.visit(pattern, rules.byPattern().get(pattern)) && search.found != null) {
       rules.visitWider(pattern, search);
@@ -114,8 +114,8 @@ public record AclDecisions(Set<String> superUsers, boolean allowsWithoutRules) {
   }
 
   /**
-   * Looks for a deny-rule and keeps the first allow-rule. It looks up the few rules that could
-   * apply, since a principal may have thousands for other hosts.
+   * Looks for a DENY ACL and keeps the first ALLOW ACL. It looks up the few ACLs that could apply,
+   * since a principal may have thousands for other hosts.
    */
   private static final class Search implements AclRules.Visitor {
     private final String user;
@@ -156,7 +156,7 @@ public record AclDecisions(Set<String> superUsers, boolean allowsWithoutRules) {
       return true;
     }
 
-    /** The rule about one of the client's hosts and one of these operations; null for none. */
+    /** The ACL about one of the client's hosts and one of these operations; null for none. */
     private AccessControlEntry find(
         Set<AccessControlEntry> rules,
         String principal,

@@ -14,13 +14,13 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * The cluster's access rules, indexed so that a decision depends neither on their number nor on the
- * length of a name.
+ * Indexes the cluster's ACLs, so that the time for a decision depends neither on their number nor
+ * on the length of a name.
  *
- * @param byPattern the rules on each resource pattern, by the principal that they are about
- * @param byPrincipal the patterns that a principal's rules name, by {@code User:name}
- * @param prefixLengths the lengths of the rules' prefixes, the longest first
- * @param ranges the rules' address ranges, each with the ways in which rules write it
+ * @param byPattern the ACLs on each resource pattern, by the principal that they are about
+ * @param byPrincipal the patterns that a principal's ACLs name, by {@code User:name}
+ * @param prefixLengths the lengths of the ACLs' prefixes, the longest first
+ * @param ranges the ACLs' address ranges, each with the ways in which ACLs write it
  */
 public record AclRules(
     Map<ResourcePattern, ? extends Map<String, ? extends Set<AccessControlEntry>>> byPattern,
@@ -29,7 +29,7 @@ public record AclRules(
     Map<AddressRange, List<String>> ranges) {
   private static final String ANY_HOST = "*";
 
-  /** Takes time for each rule, so keep the result while the rules stay. */
+  /** Takes time linear in the number of ACLs, so cache the result until they change. */
   public AclRules(
       Map<ResourcePattern, ? extends Map<String, ? extends Set<AccessControlEntry>>> byPattern,
       Map<String, ? extends Set<ResourcePattern>> byPrincipal) {
@@ -62,7 +62,7 @@ public record AclRules(
     return ranges;
   }
 
-  /** The hosts by which rules can name a client with this address. */
+  /** The hosts by which ACLs can name a client with this address. */
   List<String> hostsOf(String address) {
     List<String> hosts = new ArrayList<>(List.of(address, ANY_HOST));
     if (!ranges.isEmpty()) {
@@ -72,14 +72,14 @@ public record AclRules(
     return hosts;
   }
 
-  /** Handles the rules on one pattern. */
+  /** Handles the ACLs on one pattern. */
   interface Visitor {
     /** Returns whether the search goes on. */
     boolean visit(
         ResourcePattern pattern, Map<String, ? extends Set<AccessControlEntry>> byPrincipal);
   }
 
-  /** Visits the rules that apply to a resource by its name, by a prefix of it, or to all names. */
+  /** Visits the ACLs that apply to a resource by its name, by a prefix of it, or to all names. */
   void visit(ResourceType type, String name, Visitor visitor) {
     ResourcePattern exact = new ResourcePattern(type, name, PatternType.LITERAL);
     if (visit(exact, visitor)) {
@@ -87,7 +87,7 @@ public record AclRules(
     }
   }
 
-  /** Visits the rules on all other patterns that cover everything that this pattern covers. */
+  /** Visits the ACLs on all other patterns that cover everything that this pattern covers. */
   void visitWider(ResourcePattern pattern, Visitor visitor) {
     ResourcePattern all = allNames(pattern.resourceType());
     boolean goesOn = !pattern.equals(all) && visit(all, visitor);

@@ -5,7 +5,7 @@ import java.security.GeneralSecurityException;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Derives bytes from texts that only the owner of a secret can derive. Thread-safe. */
+/** Computes the HMAC of a text with a secret key. Thread-safe. */
 public final class KeyedHash {
   private static final String ALGORITHM = "HmacSHA512";
 

@@ -5,10 +5,10 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
- * The sender of a connection's requests, as rules and quotas see it.
+ * Identifies the sender of a connection's requests for ACLs and quotas.
  *
- * @param principal {@link KafkaPrincipal#ANONYMOUS} until a login or a certificate names another.
- *     {@code tokenAuthenticated} is set after a login with a delegation token.
+ * @param principal {@link KafkaPrincipal#ANONYMOUS} until an authentication or a certificate names
+ *     another. {@code tokenAuthenticated} is set after an authentication with a delegation token.
  * @param protocol how the listener authenticates clients
  */
 public record Requester(KafkaPrincipal principal, InetAddress address, SecurityProtocol protocol) {

@@ -4,16 +4,16 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.resource.ResourcePattern;
 
 /**
- * Whether a request is allowed, and why.
+ * States whether a request is allowed, and why.
  *
- * @param rule its text is what the audit log names as the rule
+ * @param rule its text is what the audit log names as the ACL
  */
 public record Verdict(boolean isAllowed, Object rule) {
   static final Verdict SUPER_USER = new Verdict(true, "SuperUser");
   static final Verdict DEFAULT_ALLOW = new Verdict(true, "DefaultAllow");
   static final Verdict DEFAULT_DENY = new Verdict(false, "DefaultDeny");
 
-  /** One of the cluster's rules. */
+  /** One of the cluster's ACLs. */
   record MatchingRule(ResourcePattern pattern, AccessControlEntry entry) {
 
     /** In the words of Kafka's audit log, which people parse. */

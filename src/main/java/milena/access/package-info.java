@@ -1,5 +1,5 @@
 /**
- * Decides by the access rules what the sender of a request may do, and derives the passwords of
- * delegation tokens. Deterministic.
+ * This package evaluates ACLs, and derives the HMACs of delegation tokens. Its classes are
+ * deterministic.
  */
 package milena.access;

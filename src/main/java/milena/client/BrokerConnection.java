@@ -35,10 +35,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.requests.ResponseHeader;
 
-/**
- * A connection to a broker that carries one request at a time. Its owner opens another when this
- * one fails.
- */
+/** Sends one request at a time to a broker. After a failure, the owner opens a new connection. */
 final class BrokerConnection implements FetcherConnection {
   /** The first version with the follower's broker epoch and directory; every Milena serves it. */
   private static final short FETCH_VERSION = 17;
@@ -48,18 +45,18 @@ final class BrokerConnection implements FetcherConnection {
   private final int timeoutMs;
   private int correlationId;
 
-  /** Null if the broker needs no login. */
+  /** Null if the broker needs no authentication. */
   private final ConnectionLogin login;
 
   /** The request that awaits its response, or null; used on the event loop. */
   private Call<?> pending;
 
-  /** Whether the broker has answered more than a login; used on the event loop. */
+  /** Whether the broker has responded to a request after authentication; used on the event loop. */
   private boolean wasAnswered;
 
   /**
    * @param security null for a connection without TLS and SASL
-   * @param blocking runs the steps of logins and of TLS handshakes
+   * @param blocking runs the steps of authentications and of TLS handshakes
    */
   BrokerConnection(
       Bootstrap bootstrap,

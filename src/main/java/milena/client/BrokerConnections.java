@@ -22,7 +22,10 @@ public final class BrokerConnections implements FetcherConnection.Dialer, AutoCl
   /** Followers' appends run on these loops as well. */
   private static final int LOOPS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
-  /** Threads that compute keys for TLS, or wait for login services such as a Kerberos server. */
+  /**
+   * Threads that compute keys for TLS, or wait for authentication services such as a Kerberos
+   * server.
+   */
   private static final int LOGIN_THREADS = 4;
 
   private final String clientId;
@@ -106,7 +109,7 @@ public final class BrokerConnections implements FetcherConnection.Dialer, AutoCl
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMs);
   }
 
-  /** Where connections have ended without an answer since the last call. */
+  /** Where connections have ended without a response since the last call. */
   Set<Endpoint> takeUnanswered() {
     Set<Endpoint> taken = Set.copyOf(unanswered);
     unanswered.removeAll(taken);

@@ -12,8 +12,8 @@ import milena.metadata.ImageSource;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Sends requests to other brokers over the inter-broker listener. Connections stay open, and end
- * when the controller fences their broker, so that nobody waits for a dead machine. Thread-safe.
+ * Sends requests to other brokers over the inter-broker listener. A connection stays open until the
+ * controller fences its broker, so that no request waits for a dead machine. Thread-safe.
  */
 public final class BrokerRequests implements RequestSender {
   private final BrokerConnections connections;

@@ -17,17 +17,17 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Logs a connection to another broker in with SASL, and again before the login expires. Used for
- * one request at a time. Its own steps run on threads that may block.
+ * Authenticates a connection to another broker with SASL, and re-authenticates before the session
+ * expires. It serves one request at a time, and runs the SASL steps on threads that may block.
  */
 final class ConnectionLogin {
   private static final short HANDSHAKE_VERSION = 1;
   private static final short AUTHENTICATE_VERSION = 2;
 
-  /** The share of a login's time after which it is renewed. */
+  /** The fraction of a SASL session's lifetime after which it is renewed. */
   private static final double RENEWAL = 0.85;
 
-  /** Sends one request of the login. */
+  /** Sends one request of the authentication. */
   interface Sender {
     CompletionStage<ApiMessage> send(ApiMessage request, short version);
   }
@@ -39,7 +39,7 @@ final class ConnectionLogin {
   private final LongSupplier nanos;
   private boolean isLoggedIn;
 
-  /** Negative if the login doesn't expire. */
+  /** Negative if the session doesn't expire. */
   private long lifetimeNanos;
 
   private long sinceNanos;
@@ -57,7 +57,7 @@ final class ConnectionLogin {
     this.nanos = nanos;
   }
 
-  /** Completes when other requests may be sent; fails if the broker refuses the login. */
+  /** Completes when other requests may be sent; fails if the broker rejects the authentication. */
   CompletionStage<Void> ready() {
     boolean isFresh =
         isLoggedIn && (lifetimeNanos < 0 || nanos.getAsLong() - sinceNanos < lifetimeNanos);

@@ -19,9 +19,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
- * Reports the brokers that run, but to which this one can't connect. It tries a connection of its
- * own when another has failed, and once to each new broker that asks for a login or TLS, so that a
- * wrong password shows before the first topic. One thread at a time.
+ * Reports live brokers to which this broker can't connect. The check opens a test connection after
+ * another connection has failed, and once to each new broker that requires SASL or TLS, so that
+ * wrong credentials show before the first topic exists. Not thread-safe.
  */
 public final class LinkCheck {
   /** A user that was just added may not be known to the other broker yet. */
@@ -30,7 +30,10 @@ public final class LinkCheck {
   /** Other failures must last: a broker that starts or dies refuses connections, too. */
   private static final int FAILURES = 10;
 
-  /** Between attempts once it is reported: failed logins slow down all from the same address. */
+  /**
+   * Between attempts once it is reported: failed authentications slow down all from the same
+   * address.
+   */
   private static final int PAUSE_LOOKS = 4;
 
   private static final short METADATA_VERSION = 12;

@@ -44,7 +44,7 @@ import org.apache.kafka.common.requests.ResponseHeader;
  * when one side doesn't trust the other.
  *
  * @param security null without TLS and SASL
- * @param blocking resolves names, computes keys and asks login services
+ * @param blocking resolves names, computes keys and asks authentication services
  */
 public record NodeDialer(
     EventLoop loop, InterBrokerSecurity security, Trust trust, Executor blocking) {
@@ -63,7 +63,7 @@ public record NodeDialer(
      */
     Optional<String> refusal(SSLSession session);
 
-    /** A node has turned out to know no login, as those of earlier releases. */
+    /** A node has turned out not to support authentication, like nodes of earlier releases. */
     void metEarlierRelease();
   }
 
@@ -113,14 +113,14 @@ public record NodeDialer(
             });
   }
 
-  /** Asks who listens at an address; the answer is {@code id@host:port}. */
+  /** Asks who listens at an address; the response is {@code id@host:port}. */
   public CompletionStage<String> identify(Address address) {
     return openToNode(address)
         .thenCompose(
             channel -> greet(channel, address).whenComplete((name, failure) -> channel.close()));
   }
 
-  /** Without a login, only its certificate shows that the peer is a node. */
+  /** Without an authentication, only its certificate shows that the peer is a node. */
   private CompletionStage<Channel> openToNode(Address address) {
     return security != null && security.usesSasl()
         ? open(address)
@@ -246,7 +246,7 @@ public record NodeDialer(
   }
 
   /**
-   * Reads the answers before remoting begins. Later it passes on only the end of the connection.
+   * Reads the responses before remoting begins. Later it passes on only the end of the connection.
    */
   private static final class Answers extends LengthFieldBasedFrameDecoder {
     private CompletableFuture<ByteBuffer> next = new CompletableFuture<>();

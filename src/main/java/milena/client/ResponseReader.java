@@ -78,7 +78,7 @@ final class ResponseReader {
         new ResponseMemory(() -> spare.set(whole)));
   }
 
-  /** Doubles the room. The announced length alone is no reason to allocate more. */
+  /** Doubles the buffer. The announced length alone is no reason to allocate more. */
   private void grow(int wholeBytes) {
     ByteBuf before = partial;
     place(ByteBuffer.allocateDirect((int) Math.min(wholeBytes, 2L * before.capacity())));

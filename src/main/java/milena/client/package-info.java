@@ -1,6 +1,6 @@
 /**
- * Connections to other brokers over the inter-broker listener. {@link
- * milena.client.BrokerConnections} carries the fetches of this node's followers, {@link
- * milena.client.BrokerRequests} requests of other APIs.
+ * This package connects a node to other nodes. {@link milena.client.BrokerConnections} carries the
+ * fetches of this node's followers over the inter-broker listener, and {@link
+ * milena.client.BrokerRequests} the requests of other APIs.
  */
 package milena.client;

@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The names by which browsers may reach the port. A foreign page can let its own name point to this
- * machine, and then use the port through its visitor's browser, which sends that name as the host.
- * It can't do so with an IP address or localhost. Immutable.
+ * Checks the Host header against DNS rebinding. Another site can resolve its own name to this
+ * machine and reach the port through a visitor's browser, which then sends that name. IP addresses
+ * and localhost can't be abused that way. Immutable.
  */
 public final class HostNames {
   /** The setting that lists further names. */
@@ -25,7 +25,7 @@ public final class HostNames {
     this.names = names.stream().map(HostNames::name).collect(Collectors.toUnmodifiableSet());
   }
 
-  /** The answer to a request with a foreign name. */
+  /** The response to a request with a foreign name. */
   public static HttpAnswer refusal() {
     return HttpAnswer.text(
         421,

@@ -8,11 +8,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
 
-/** An answer to a request. */
+/** Represents an HTTP response. */
 public record HttpAnswer(int status, Map<String, String> headers, Body body) {
   private static final String CONTENT_TYPE = "Content-Type";
 
-  /** What follows the headers. */
+  /** The body of a response. */
   public sealed interface Body {}
 
   /** A body that is complete; the server releases it. */

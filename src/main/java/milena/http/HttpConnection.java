@@ -32,7 +32,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One client's connection. Its requests are answered one after another. */
+/** Serves the requests of one HTTP connection, one at a time. */
 final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final Logger LOG = LoggerFactory.getLogger("milena.http");
 
@@ -41,7 +41,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
   private static final int EVENT_COMMENT_S = 15;
 
-  /** A client that takes longer for an answer is cut off, so that the answer's memory is freed. */
+  /**
+   * A client that takes longer for a response is cut off, so that the response's memory is freed.
+   */
   private static final int ANSWER_S = 20;
 
   private final Routes routes;
@@ -175,7 +177,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
   }
 
-  /** Reads the next request when the answer is sent. */
+  /** Reads the next request when the response is sent. */
   private static void readOn(ChannelHandlerContext ctx, ChannelFuture answer) {
     var deadline = ctx.executor().schedule(() -> ctx.close(), ANSWER_S, TimeUnit.SECONDS);
     answer
@@ -184,7 +186,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         .addListener(sent -> ctx.channel().config().setAutoRead(true));
   }
 
-  /** The headers of an answer whose length isn't known yet. */
+  /** The headers of a response whose length isn't known yet. */
   private HttpResponse beginning(HttpAnswer answer) {
     HttpResponse head =
         new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()));

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A whole request.
+ * Represents a complete HTTP request.
  *
  * @param method such as GET; a HEAD request arrives as GET
  * @param path decoded, without the query

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The server's connections. Beyond the limit, the one that has been unused for longest is closed,
- * so that health checks always get in. Used on the server's event loop only.
+ * Tracks the server's connections. Beyond the limit, the one that has been unused for longest is
+ * closed, so that health checks always get in. Used on the server's event loop only.
  */
 final class OpenConnections {
   static final int LIMIT = 256;

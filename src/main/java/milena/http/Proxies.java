@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The proxies in front of the port. Access rules and the delay after wrong passwords need the
- * client's own address, which a proxy appends to X-Forwarded-For. Anybody can send that header, so
- * only the listed proxies are believed. Thread-safe.
+ * Finds a client's address behind trusted proxies. ACLs and the delay after wrong passwords need
+ * that address, which a proxy appends to X-Forwarded-For. Any client can send the header, so only
+ * the configured proxies are trusted. Thread-safe.
  */
 public final class Proxies {
   /** The setting that lists them. */

@@ -1,8 +1,8 @@
 /**
- * The node's HTTP port, for health checks, metrics and the console. It is off unless {@code
- * milena.http.listener} is set.
+ * This package serves the node's HTTP port, for health checks, metrics and the console. The port is
+ * off unless {@code milena.http.listener} is set.
  *
- * <p>{@link milena.http.HttpServer} serves {@link milena.http.HttpHandler}s by the beginning of
- * their paths.
+ * <p>{@link milena.http.HttpServer} routes requests to {@link milena.http.HttpHandler}s by path
+ * prefix.
  */
 package milena.http;

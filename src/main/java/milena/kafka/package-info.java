@@ -1,5 +1,6 @@
 /**
- * The front door: Kafka's protocol over TCP. {@link milena.kafka.server} turns bytes into requests
- * and answers into bytes; {@link milena.kafka.api} holds one class per API.
+ * This package implements Kafka's protocol. {@link milena.kafka.server} parses requests and writes
+ * responses, and {@link milena.kafka.api} has one handler per API. The other subpackages
+ * authenticate and authorize clients, and carry transactions between brokers.
  */
 package milena.kafka;

@@ -40,15 +40,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks brokers for the offsets of groups and partitions, each with one request. What a broker
- * doesn't answer is missing from the result.
+ * Fetches the offsets of groups and partitions, with one request per broker. The result omits the
+ * offsets of brokers that don't respond.
  */
 public final class ClusterOffsets {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterOffsets.class);
   private static final short OFFSET_FETCH_VERSION = 9;
   private static final short LIST_OFFSETS_VERSION = 8;
 
-  /** The first that tells the last offset in the store. */
+  /** The first version that returns the last offset in remote storage. */
   private static final short TIERED_OFFSETS_VERSION = 9;
 
   private static final short SHARE_OFFSETS_VERSION = 1;
@@ -201,7 +201,7 @@ public final class ClusterOffsets {
         answer -> Optional.of(answer.offset()));
   }
 
-  /** How consumers read partitions. Leaders of earlier releases don't tell. */
+  /** Fetches the leaders' measurements of consumers. Earlier releases return none. */
   public CompletionStage<Map<TopicPartition, ConsumerStats>> paces(
       Map<TopicPartition, ConsumerStatsRequest> readers) {
     return ask(
@@ -272,7 +272,7 @@ public final class ClusterOffsets {
     return found;
   }
 
-  /** Sends all questions at once, each to its addressee, and merges the answers. */
+  /** Sends all requests at once, each to its broker, and merges the responses. */
   static <A, Q, K, V> CompletionStage<Map<K, V>> askEach(
       Map<A, Q> questions, BiFunction<A, Q, CompletionStage<Map<K, V>>> ask) {
     List<CompletionStage<Map<K, V>>> answers = new ArrayList<>();

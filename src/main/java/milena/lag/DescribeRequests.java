@@ -35,7 +35,7 @@ import org.apache.kafka.common.requests.ApiError;
 /** Asks one coordinator to describe groups. Each type of group has an API of its own for that. */
 record DescribeRequests(RequestSender brokers, int coordinator) {
 
-  /** Groups that don't exist have a description, too. Fails if the broker doesn't answer. */
+  /** Groups that don't exist have a description, too. Fails if the broker doesn't respond. */
   CompletionStage<List<GroupDescription>> describe(GroupType type, List<String> names) {
     return switch (type) {
       case CLASSIC ->

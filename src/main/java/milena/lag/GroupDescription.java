@@ -7,7 +7,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
 /**
- * A group of any type as its coordinator describes it.
+ * Represents a group of any type as its coordinator describes it.
  *
  * @param error why there is no description, or NONE
  * @param protocol what the members of a classic group speak, such as {@code connect}; may be empty

@@ -19,11 +19,11 @@ import milena.lag.GroupDescription.Member;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * How a group is doing: how far it is behind in each partition, who reads there, and what holds
- * them up. The console, the command line and the metrics all show this value.
+ * Holds a group's lag and consumer for each partition, and the cause of the lag. The console, the
+ * command line and the metrics all show this value.
  *
- * <p>It begins with offsets alone. The partitions' leaders answer its {@link #questions}, and
- * {@link #with} adds their answers, which tell times and causes.
+ * <p>A new value has only offsets. The partition leaders respond to its {@link #questions}, and
+ * {@link #with} adds the timestamps and measurements that they return.
  */
 public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
 
@@ -31,10 +31,10 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
   private static final int MEASURED_MAX = 20;
 
   /**
-   * The lag in the partitions that have a reader or a position, sorted by name.
+   * The lag in the partitions that have a reader or a committed offset, sorted by name.
    *
    * @param members empty if it doesn't matter who reads
-   * @param ends asked after the positions, so that the group doesn't seem to be ahead
+   * @param ends fetched after the committed offsets, so that the group doesn't seem to be ahead
    */
   public static GroupLag of(
       GroupListing group,
@@ -92,13 +92,14 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
 
   /**
    * The member whose pace counts in a partition; null for none. The members of a share group have
-   * no position of their own. If an assignor gives a partition to several, the first counts.
+   * no committed offset of their own. If an assignor gives a partition to several, the first
+   * counts.
    */
   public Member reader(PartitionLag partition) {
     return group.isShared() || partition.readers().isEmpty() ? null : partition.readers().get(0);
   }
 
-  /** What to ask the leaders of the partitions with the largest lag. */
+  /** Returns the queries for the leaders of the partitions with the largest lag. */
   public Map<TopicPartition, ConsumerStatsRequest> questions() {
     return behind()
         .sorted(Comparator.comparing(PartitionLag::records).reversed())
@@ -113,7 +114,7 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
         : new ConsumerStatsRequest(partition.position(), reader.client(), reader.host());
   }
 
-  /** The same with the leaders' answers. */
+  /** The same with the leaders' responses. */
   public GroupLag with(Map<TopicPartition, ConsumerStats> paces) {
     List<PartitionLag> measured = new ArrayList<>();
     for (PartitionLag each : partitions) {

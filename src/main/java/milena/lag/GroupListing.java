@@ -4,7 +4,7 @@ import java.util.Locale;
 import org.apache.kafka.common.GroupType;
 
 /**
- * A group as a list of groups shows it.
+ * Represents one entry in a list of groups.
  *
  * @param state in Kafka's words, such as Stable or Empty
  * @param coordinator the id of the broker that knows the group

@@ -23,10 +23,12 @@ import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Asks brokers how groups are doing. Each coordinator is asked once for all of its groups of a
- * type, and each leader once for all ends, so that the time hardly grows with the number of groups.
+ * Queries the state and lag of groups. Each coordinator gets one request for all its groups of a
+ * type, and each leader one for all end offsets, so that latency hardly grows with the number of
+ * groups.
  *
- * @param brokers reaches the coordinators, with the permissions of whoever will see the answers
+ * @param brokers reaches the coordinators, with the permissions of the user who will see the
+ *     results
  */
 public record GroupSurvey(RequestSender brokers, ClusterOffsets offsets) {
 
@@ -39,7 +41,7 @@ public record GroupSurvey(RequestSender brokers, ClusterOffsets offsets) {
   /** Groups that one request can ask about. */
   private record Batch(int coordinator, GroupType type) {}
 
-  /** The groups of one coordinator. Fails if it doesn't answer. */
+  /** The groups of one coordinator. Fails if it doesn't respond. */
   public CompletionStage<List<GroupListing>> list(int coordinator) {
     return brokers
         .send(coordinator, new ListGroupsRequestData(), LIST_VERSION)
@@ -69,7 +71,7 @@ public record GroupSurvey(RequestSender brokers, ClusterOffsets offsets) {
 
   /**
    * Describes a group of any type; one that doesn't exist is a dead classic one, with the
-   * coordinator's words for that if it has any. Empty if the coordinator doesn't answer.
+   * coordinator's words for that if it has any. Empty if the coordinator doesn't respond.
    */
   public CompletionStage<Optional<GroupDescription>> find(int coordinator, String name) {
     CompletionStage<Optional<GroupDescription>> found =
@@ -118,7 +120,7 @@ public record GroupSurvey(RequestSender brokers, ClusterOffsets offsets) {
         .exceptionally(failure -> List.of());
   }
 
-  /** The lag of a group, with those who read. */
+  /** Returns the lag of a group, with its consumers. */
   public CompletionStage<GroupLag> lag(GroupDescription described) {
     GroupListing group = described.listing();
     List<Member> members = described.members();
@@ -131,7 +133,7 @@ public record GroupSurvey(RequestSender brokers, ClusterOffsets offsets) {
                     .thenApply(ends -> GroupLag.of(group, members, positions, ends)));
   }
 
-  /** The lags of the groups whose coordinators answer, by name. They don't say who reads. */
+  /** The lags of the groups whose coordinators respond, by name. They don't say who reads. */
   public CompletionStage<Map<String, GroupLag>> lags(Collection<GroupListing> groups) {
     return positions(groups)
         .thenCompose(

@@ -5,7 +5,7 @@ import milena.common.Amounts;
 import milena.kafka.api.data.ConsumerStats;
 
 /**
- * Where a consumer stands that hasn't read all, and whose fault it is.
+ * Explains a consumer's lag: the cause is the client, a quota, a disk or remote storage.
  *
  * @param behindMs the age of the next record that it will read; negative if unknown
  * @param pace of all partitions in which it is behind
@@ -19,16 +19,16 @@ public record LagDiagnosis(long behindMs, ConsumerStats pace) {
   /** At least this much of the past is measured, if it was measured for as long. */
   private static final long RECENT_MS = 30_000;
 
-  /** Others never pause, so a small share of time is enough to blame a quota. */
+  /** Only quotas throttle, so a small fraction of time is enough to blame a quota. */
   private static final long PAUSED_PERCENT = 5;
 
-  /** Whoever reads old records waits for a disk or the store now and then. */
+  /** Any consumer of old records sometimes waits for a disk or remote storage. */
   private static final long DISK_PERCENT = 30;
 
   /** A consumer that has most of what it should read is busy with it. */
   private static final long IN_HAND_PERCENT = 50;
 
-  /** One that has nearly all, and comes back this soon for more, has done its work. */
+  /** A consumer that has fetched nearly everything, and soon fetches again, is keeping up. */
   private static final long LIVE_PERCENT = 90;
 
   private static final long LIVE_ROUND_MS = 2_000;
@@ -57,7 +57,7 @@ public record LagDiagnosis(long behindMs, ConsumerStats pace) {
         Math.max(one.storePercent(), other.storePercent()));
   }
 
-  /** Whether it is worth a word. Whoever reads live is always some records behind. */
+  /** Whether the lag is worth reporting. Even a consumer that keeps up is some records behind. */
   public boolean isSlow() {
     return pace.measuredMs() >= MEASURED_MS_MIN && behindMs >= SLOW_MS_MIN;
   }
@@ -69,7 +69,7 @@ public record LagDiagnosis(long behindMs, ConsumerStats pace) {
         && pace.roundMs() <= LIVE_ROUND_MS;
   }
 
-  /** Whether a quota, a disk or the store is to blame, so that the consumer can't help it. */
+  /** Whether the cause is a quota, a disk or remote storage, rather than the consumer. */
   public boolean isHeldBack() {
     return pace.pausedPercent() >= PAUSED_PERCENT || waitedPercent() >= DISK_PERCENT;
   }
@@ -79,8 +79,8 @@ public record LagDiagnosis(long behindMs, ConsumerStats pace) {
   }
 
   /**
-   * Tells of a slow consumer in half a sentence, such as "behind by 4 min; reads 2.0 MB/s while 5.1
-   * MB/s come in; its quota holds it back 60 % of the time".
+   * Describes a slow consumer, such as "behind by 4 min; reads 2.0 MB/s while 5.1 MB/s come in; its
+   * quota throttles it 60 % of the time".
    */
   public String text() {
     String behind = "behind by " + Amounts.time(behindMs);

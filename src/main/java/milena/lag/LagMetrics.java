@@ -16,9 +16,8 @@ import milena.metrics.Metrics;
 import milena.metrics.Samples;
 
 /**
- * Shows the lag of the groups that this node coordinates, under the names of Prometheus' Kafka
- * exporter. Surveys begin when somebody reads the metrics, and end when nobody does any more; so
- * the first page has none.
+ * Exposes the lag of the groups that this node coordinates, under the names of Prometheus' Kafka
+ * exporter. Lag is computed only while the metrics are being scraped, so the first scrape has none.
  */
 public final class LagMetrics implements Metrics.Source {
 
@@ -42,14 +41,14 @@ public final class LagMetrics implements Metrics.Source {
 
   private static final long INTERVAL_SECONDS = 15;
 
-  /** Who reads less often gets nothing. */
+  /** Scrapes that are further apart than this get no lag metrics. */
   private static final long UNREAD_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private final LagSurvey survey;
   private final int nodeId;
   private final ScheduledExecutorService timer;
 
-  /** Null while nobody reads. */
+  /** Null while the metrics are not being scraped. */
   private List<GroupLag> groups;
 
   private volatile Map<String, Integer> members = Map.of();

@@ -18,13 +18,13 @@ import milena.metadata.PartitionImage;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Finds out again and again how the groups of one coordinator are doing. It knows the times of
- * records from earlier surveys, so that only groups that are far behind cost further requests.
+ * Repeatedly computes the lag of one coordinator's groups. Record times are known from earlier
+ * rounds, so only groups that are far behind cost further requests.
  *
  * <p>One call at a time.
  */
 final class LagSurvey {
-  /** The times of further positions stay unknown until others are found. */
+  /** The times of further committed offsets stay unknown until others are found. */
   private static final int MOST_QUESTIONS = 1000;
 
   /** A survey that is older says too little about the records since. */
@@ -118,7 +118,7 @@ final class LagSurvey {
         PartitionImage.NO_LEADER, lastMs + (long) (share * (nowMs - lastMs)));
   }
 
-  /** Asks one question for each partition at a time, since a request can't have more. */
+  /** Sends one query per partition at a time, since a request can't have more. */
   private CompletionStage<Void> ask(
       Collection<Position> positions, Map<Position, ConsumerStats> found) {
     if (positions.isEmpty()) {

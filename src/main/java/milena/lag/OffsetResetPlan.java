@@ -8,7 +8,7 @@ import milena.common.PartitionOrder;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The plan for resetting a group's offsets, in the console and on the command line.
+ * Plans the reset of a group's offsets, for the console and the command line.
  *
  * @param moves one per partition
  */

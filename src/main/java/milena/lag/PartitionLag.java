@@ -6,12 +6,12 @@ import milena.lag.GroupDescription.Member;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * How far a group is behind in one partition.
+ * Holds a group's lag in one partition.
  *
- * @param position the offset from which the group goes on; null if it has none
- * @param end of the committed records; null if the leader hasn't answered
+ * @param position the committed offset; null if the group has none
+ * @param end of the committed records; null if the leader hasn't responded
  * @param readers the members that have the partition; usually one at most, but for share groups
- * @param pace what the leader says about the position; null if it wasn't asked or doesn't tell
+ * @param pace the leader's measurements; null if they were not requested or returned
  */
 public record PartitionLag(
     TopicPartition name, Long position, Long end, List<Member> readers, ConsumerStats pace) {

@@ -1,15 +1,16 @@
 package milena.lag;
 
 /**
- * Where the records of a tiered partition lie, as its leader tells.
+ * Holds the local and remote offset ranges of a tiered partition, as its leader reports them.
  *
  * @param start the log start
  * @param localStart the first offset on the leader's disk
- * @param lastStored the last offset in the store; -1 if there is none, or the leader doesn't know
+ * @param lastStored the last offset in remote storage; -1 if there is none, or the leader doesn't
+ *     know
  * @param end the end of the committed records
  */
 public record TieredOffsets(long start, long localStart, long lastStored, long end) {
-  /** The offsets that only the store has. */
+  /** The offsets that only remote storage has. */
   public long onlyStored() {
     return Math.max(0, localStart - start);
   }

@@ -13,8 +13,8 @@ import milena.metrics.Metrics;
 import milena.metrics.Samples;
 
 /**
- * Shows the partitions that this node leads, under the names of Prometheus' Kafka exporter. So the
- * pages of all nodes have each topic and partition once.
+ * Exposes the partitions that this node leads, under the names of Prometheus' Kafka exporter. So
+ * the pages of all nodes have each topic and partition once.
  *
  * @param registry this node's replicas
  */

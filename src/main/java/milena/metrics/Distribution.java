@@ -3,8 +3,12 @@ package milena.metrics;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Counts values in buckets that are wider for larger values, so that quantiles are right to 3 %.
- * Counting is a single atomic step: event loops do it for each request, several times.
+ * Records values in a histogram with logarithmic buckets, so that quantiles are accurate to 3 %.
+ *
+ * <p>Event loops record eight values per request, each with one atomic increment. HdrHistogram's
+ * {@code Recorder} took 14 ns of CPU time per value where this class took 4 ns (medians of eight
+ * alternating runs on one thread). HdrHistogram is also an optional dependency, which applications
+ * that embed Milena don't get.
  */
 public final class Distribution {
   /** Each power of two has 16 buckets. */

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A metric's names and meaning. Its series differ in their labels.
+ * Defines a metric's names and meaning. Its series differ in their labels.
  *
  * @param name for Prometheus; null if only JMX shows it
- * @param help a sentence for people
+ * @param help the help text
  * @param bean for JMX; null if Kafka has no such metric
  * @param labels the names of the labels
  */

@@ -7,11 +7,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The metrics of one run of a node. Its parts add their sources when they start; pages and MBeans
- * read them all whenever somebody asks.
+ * Registers the metrics of one run of a node. Components add their sources when they start, and
+ * scrapes and MBeans read the sources on demand.
  */
 public final class Metrics {
-  /** Knows some present values. */
+  /** Supplies the current values of some metrics. */
   @FunctionalInterface
   public interface Source {
     /** Adds the values. Runs on any thread, and must not wait for others. */
@@ -26,7 +26,7 @@ public final class Metrics {
     sources.add(source);
   }
 
-  /** Adds a single value, which is read when somebody asks. */
+  /** Adds a single value, which is read on demand. */
   public void gauge(Family family, DoubleSupplier value) {
     add(samples -> samples.add(family, value.getAsDouble()));
   }

@@ -3,8 +3,8 @@ package milena.metrics;
 import java.util.Arrays;
 
 /**
- * The quantiles of what one or more {@link Distribution}s have counted in the last minutes. It
- * remembers earlier counts when it is read, so counting needs no clock.
+ * Computes the quantiles of the last few minutes from one or more {@link Distribution}s. Earlier
+ * counts are saved on read, so recording needs no clock.
  */
 public final class RecentQuantiles {
   private static final long PERIOD_MS = 120_000;
@@ -49,7 +49,7 @@ public final class RecentQuantiles {
     return new Values(count, recent, Arrays.stream(recent).sum(), unit);
   }
 
-  /** What was counted until one moment. */
+  /** A snapshot of the counts. */
   public static final class Values {
     private final long count;
     private final long[] recent;

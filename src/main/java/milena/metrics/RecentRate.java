@@ -1,8 +1,8 @@
 package milena.metrics;
 
 /**
- * The growth of a sum over the last minute. It remembers earlier sums when it is read, so what is
- * summed up needs no clock.
+ * Computes the rate of a counter over the last minute. Earlier values are saved on read, so
+ * counting needs no clock.
  */
 public final class RecentRate {
   private static final long PERIOD_MS = 30_000;

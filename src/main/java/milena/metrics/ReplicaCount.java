@@ -1,6 +1,6 @@
 package milena.metrics;
 
-/** What the replicas of a broker count. */
+/** Lists the counters that a broker keeps for its replicas. */
 public enum ReplicaCount {
   MESSAGES_IN("MessagesInPerSec", "Records appended by producers.", true),
   BYTES_IN("BytesInPerSec", "Bytes appended by producers.", true),

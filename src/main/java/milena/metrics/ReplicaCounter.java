@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Counts for the replicas of one topic. */
+/** Holds the counters for the replicas of one topic. */
 public final class ReplicaCounter {
   private static final ReplicaCount[] COUNTS = ReplicaCount.values();
 
@@ -34,7 +34,7 @@ public final class ReplicaCounter {
     sums[what.ordinal()].increment();
   }
 
-  /** Counts an append that was refused. */
+  /** Counts an append that was rejected. */
   public void refused(Errors error, int bytes) {
     if (!EXPECTED.contains(error)) {
       one(ReplicaCount.PRODUCE_FAILED);

@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What the replicas of a broker have counted, by topic and in all. A topic's counter exists as long
- * as the broker has one of its replicas.
+ * Holds a broker's replica counters, per topic and in total. A topic's counter exists as long as
+ * the broker has one of its replicas.
  */
 public final class ReplicaCounters implements Metrics.Source {
   private static final class Topic {

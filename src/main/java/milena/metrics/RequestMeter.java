@@ -62,7 +62,7 @@ public final class RequestMeter {
     total.record((sentNanos - receivedNanos) / 1000);
   }
 
-  /** Counts the pause that a quota asks of the client; usually 0. */
+  /** Records the throttle time, which is usually 0. */
   public void throttled(int pauseMs) {
     throttled.record(pauseMs * 1000L);
   }

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The {@link RequestMeter} of each API. */
+/** Holds the {@link RequestMeter} of each API. */
 public final class RequestMeters implements Metrics.Source {
   private static final String GROUP = "kafka.network";
   private static final String TYPE = "RequestMetrics";

@@ -1,6 +1,6 @@
 package milena.metrics;
 
-/** Receives the present values of metrics. */
+/** Receives the current values of metrics. */
 public interface Samples {
   /** Whether series of this family are shown; ask before you begin to compute costly ones. */
   boolean shows(Family family);

@@ -5,7 +5,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Shows how many requests have waited at some stage, on average over the last minute. That is the
+ * Exposes how many requests have waited at some stage, on average over the last minute. That is the
  * time that they have waited in each second (Little's law), so requests pay nothing for it.
  */
 final class WaitingRequests implements Metrics.Source {

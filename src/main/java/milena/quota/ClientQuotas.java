@@ -9,8 +9,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.server.quota.ClientQuotaCallback;
 
 /**
- * The quotas of this broker's clients, and what they have used. While the cluster has no quotas,
- * nothing is counted. Thread-safe.
+ * Tracks the quotas and usage of this broker's clients. Nothing is counted while the cluster has no
+ * quotas. Thread-safe.
  */
 public final class ClientQuotas {
   private final Counters<String, UseCounter> counters;
@@ -20,7 +20,7 @@ public final class ClientQuotas {
     this.counters = new Counters<>("others", () -> new UseCounter(windows));
   }
 
-  /** Lets a plug-in choose the limits, instead of Kafka's precedence. */
+  /** Lets a plugin choose the limits, instead of Kafka's precedence. */
   public void letChoose(ClientQuotaCallback plugin) {
     limits = new PluginLimits(plugin);
   }
@@ -44,7 +44,7 @@ public final class ClientQuotas {
     return its.isEmpty() ? RequestQuota.NONE : new RequestQuota(its, counters);
   }
 
-  /** What the clients with limits have used lately, unless a plug-in has chosen the limits. */
+  /** Returns the recent usage of clients with quotas, unless a plugin has chosen the limits. */
   public List<ClientUse> use(long nowMs) {
     return counters.recent(nowMs).entrySet().stream()
         .map(each -> ClientUse.of(each.getKey(), each.getValue(), nowMs))

@@ -7,16 +7,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What the clients that share a limit have used lately.
+ * Holds the recent usage of the clients that share a quota.
  *
  * @param user empty if the limit is for all users together
  * @param clientId empty if the limit is for all client ids together
  * @param perSecond in the units of the type
- * @param pauseMs the average pause after the requests that exceeded the limit; 0 if none did
+ * @param pauseMs the average throttle time after the requests that exceeded the limit; 0 if none
+ *     did
  */
 public record ClientUse(
     QuotaType type, String user, String clientId, double perSecond, double pauseMs) {
-  /** As {@link QuotaPrecedence} names them. Plug-ins may group clients by something else. */
+  /** As {@link QuotaPrecedence} names them. Plugins may group clients by something else. */
   private static final Pattern SHARERS =
       Pattern.compile("(\\S+)(?: user=(\\S*))?(?: client-id=(\\S*))?");
 

@@ -8,8 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * A counter for each key. Those that nobody has asked for in an hour are dropped, within another
- * hour. When there are {@link #MAX}, all new keys share one. Thread-safe; finds without a lock.
+ * Keeps a counter for each key. A counter that is unused for an hour expires within another hour.
+ * Beyond {@link #MAX} counters, all new keys share one. Thread-safe; lookups take no lock.
  */
 final class Counters<K, C> {
   static final int MAX = 20_000;

@@ -5,10 +5,10 @@ import java.net.UnknownHostException;
 import java.util.Arrays;
 
 /**
- * Slows down who guesses passwords. An address with many failed logins must wait before its next
- * login is checked, so that right and wrong passwords take equally long. It never waits for more
- * than {@link #DELAY_MAX_MS}, since honest clients may share it. Times are milliseconds of a
- * monotonic clock. Thread-safe.
+ * Slows down password guessing. An address with many failed authentications must wait before its
+ * next attempt is checked, so that right and wrong passwords take equally long. The delay is at
+ * most {@link #DELAY_MAX_MS}, since legitimate clients may share the address. Times are
+ * milliseconds of a monotonic clock. Thread-safe.
  */
 public final class LoginFailures {
   public static final long DELAY_MAX_MS = 2_000;
@@ -22,17 +22,17 @@ public final class LoginFailures {
   /** One failure is forgotten in this time. */
   static final long FORGET_MS = 1_000;
 
-  /** Who has an IPv6 address usually has the whole network with the same first bytes. */
+  /** The owner of an IPv6 address usually controls the whole network with this prefix. */
   private static final int IPV6_NETWORK_BYTES = 8;
 
   private final Counters<InetAddress, Failures> byAddress = Counters.ofAddresses(Failures::new);
 
-  /** How long the next login from this address must wait. */
+  /** How long the next authentication from this address must wait. */
   public long delayMs(InetAddress address, long nowMs) {
     return byAddress.find(network(address), nowMs).delayMs(nowMs);
   }
 
-  /** Counts a failed login. */
+  /** Counts a failed authentication. */
   public void add(InetAddress address, long nowMs) {
     byAddress.find(network(address), nowMs).add(nowMs);
   }

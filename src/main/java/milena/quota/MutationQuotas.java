@@ -5,7 +5,7 @@ import milena.common.config.ThrottleConfig.Windows;
 
 /**
  * Limits how fast clients create and delete partitions. Each has a bucket of tokens, full at first,
- * that refills at the limit's rate. Belongs to one thread.
+ * that refills at the limit's rate. Not thread-safe.
  */
 public final class MutationQuotas {
   private static final double SECOND_MS = 1000;
@@ -17,7 +17,7 @@ public final class MutationQuotas {
    * How many of the wanted changes may be made.
    *
    * @param count the first ones are admitted
-   * @param pauseMs how long the client must pause
+   * @param pauseMs the throttle time
    */
   public record Admitted(int count, long pauseMs) {}
 
@@ -36,7 +36,7 @@ public final class MutationQuotas {
    *
    * @param limit the client's
    * @param partitions how many each change creates or deletes
-   * @param all whether to admit every change: for old clients, which only pause
+   * @param all whether to admit every change: for old clients, which are only throttled
    */
   public Admitted take(QuotaLimit limit, List<Integer> partitions, boolean all, long nowMs) {
     double perSecond = limit.perSecond();

@@ -14,7 +14,7 @@ import org.apache.kafka.server.quota.ClientQuotaType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lets a plug-in choose the limits; it is told those in the cluster's metadata. */
+/** Lets a quota plugin choose the limits, and passes it the quotas in the cluster's metadata. */
 final class PluginLimits implements ClientLimits {
   private static final Logger LOG = LoggerFactory.getLogger(PluginLimits.class);
   private static final Map<QuotaType, ClientQuotaType> TYPES =
@@ -25,7 +25,7 @@ final class PluginLimits implements ClientLimits {
               QuotaType.REQUEST_TIME, ClientQuotaType.REQUEST,
               QuotaType.MUTATIONS, ClientQuotaType.CONTROLLER_MUTATION));
 
-  /** Plug-ins say that there is no limit by this value or a larger one. */
+  /** Plugins say that there is no limit by this value or a larger one. */
   private static final double NO_LIMIT = Long.MAX_VALUE;
 
   private final ClientQuotaCallback plugin;
@@ -64,7 +64,7 @@ final class PluginLimits implements ClientLimits {
     TYPES.forEach(
         (type, its) -> {
           Map<String, String> sharers = plugin.quotaMetricTags(its, user, clientId);
-          plugin.quotaResetRequired(its); // Kafka asks this, and plug-ins update their limits then
+          plugin.quotaResetRequired(its); // Kafka asks this, and plugins update their limits then
           Double limit = plugin.quotaLimit(its, sharers);
           if (limit != null && limit < NO_LIMIT) {
             limits.put(
@@ -75,7 +75,7 @@ final class PluginLimits implements ClientLimits {
     return limits;
   }
 
-  /** Tells the plug-in what has changed since the last call. */
+  /** Tells the plugin what has changed since the last call. */
   synchronized void change(Map<ClientQuotaEntity, ? extends Map<String, Double>> quotas) {
     told.forEach((entity, limits) -> compare(entity, limits, quotas.get(entity)));
     quotas.forEach(

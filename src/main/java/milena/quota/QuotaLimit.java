@@ -8,7 +8,7 @@ import java.util.HexFormat;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * A limit that applies to a client.
+ * Represents a limit that applies to a client.
  *
  * @param perSecond in the units of its {@link QuotaType}
  * @param sharers names the clients whose use counts together

@@ -9,14 +9,14 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
- * Chooses among the cluster's limits for users and client ids as Kafka does: for each type, the
- * most special entity that has a limit decides.
+ * Applies Kafka's precedence to user and client-id quotas: for each type, the most specific entity
+ * with a quota wins.
  */
 final class QuotaPrecedence implements ClientLimits {
   /** Beyond this memory for known clients, the limits of new ones are looked up each time. */
   private static final long KNOWN_BYTES_MAX = 16 << 20;
 
-  /** What a known client takes without its names. */
+  /** The heap that a cached client uses, without its names. */
   private static final int CLIENT_BYTES = 500;
 
   private final Map<ClientQuotaEntity, ? extends Map<String, Double>> byEntity;

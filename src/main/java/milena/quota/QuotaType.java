@@ -3,7 +3,7 @@ package milena.quota;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The limits that users, client ids and addresses can have. */
+/** Lists the quotas that users, client ids and IP addresses can have. */
 public enum QuotaType {
   PRODUCER_BYTES("producer_byte_rate", Long.MAX_VALUE, false),
   CONSUMER_BYTES("consumer_byte_rate", Long.MAX_VALUE, false),

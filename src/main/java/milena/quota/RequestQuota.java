@@ -5,8 +5,8 @@ import java.util.Optional;
 import milena.common.RateCounter;
 
 /**
- * Counts what one request uses towards the quotas of its client, and how long the client must pause
- * after it. Times are milliseconds of a monotonic clock. Thread-safe.
+ * Charges one request to its client's quotas, and computes the throttle time. Times are
+ * milliseconds of a monotonic clock. Thread-safe.
  */
 public final class RequestQuota {
   /** For clients without limits. */
@@ -36,9 +36,7 @@ public final class RequestQuota {
     }
   }
 
-  /**
-   * Counts the time that threads spent on the request. One request pauses for one window at most.
-   */
+  /** Counts the time that threads spent on the request. The throttle time is one window at most. */
   public void worked(long nanos, long nowMs) {
     QuotaLimit limit = limits.get(QuotaType.REQUEST_TIME);
     if (limit != null) {
@@ -85,14 +83,14 @@ public final class RequestQuota {
     }
   }
 
-  /** Lets the client pause at least this long after the request. */
+  /** Throttles the client for at least this long after the request. */
   public void pause(long ms) {
     if (ms > pauseMs) {
       pauseMs = ms;
     }
   }
 
-  /** How long the client must pause after the request; 0 for no pause. */
+  /** Returns the throttle time; 0 for none. */
   public int pauseMs() {
     return (int) Math.min(Integer.MAX_VALUE, pauseMs);
   }

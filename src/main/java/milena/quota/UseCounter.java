@@ -4,8 +4,8 @@ import milena.common.RateCounter;
 import milena.common.config.ThrottleConfig.Windows;
 
 /**
- * Counts what the clients that share a limit use, and how long they must pause. Times are
- * milliseconds of a monotonic clock. Thread-safe.
+ * Counts the usage and throttle time of the clients that share a quota. Times are milliseconds of a
+ * monotonic clock. Thread-safe.
  */
 record UseCounter(RateCounter used, RateCounter pauses, RateCounter pausedMs) {
   /** The time of requests is counted in nanoseconds, and limited in percent of a thread. */
@@ -20,12 +20,12 @@ record UseCounter(RateCounter used, RateCounter pauses, RateCounter pausedMs) {
     pausedMs.add(ms, nowMs);
   }
 
-  /** What clients use in a second, in the units of the limit's type. */
+  /** Returns the usage per second, in the units of the quota type. */
   double perSecond(QuotaType type, long nowMs) {
     return used.perSecond(nowMs) / (type == QuotaType.REQUEST_TIME ? NANOS_PER_PERCENT : 1);
   }
 
-  /** The average pause after the requests that exceeded the limit; 0 if none did. */
+  /** The average throttle time after the requests that exceeded the limit; 0 if none did. */
   double pauseMs(long nowMs) {
     double requests = pauses.perSecond(nowMs);
     return requests == 0 ? 0 : pausedMs.perSecond(nowMs) / requests;

@@ -20,7 +20,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Users with a password, access rules and quotas. A part that the user may not see is null.
+ * Lists SCRAM users, ACLs and quotas. A part that the user may not see is null.
  *
  * @param secured whether the node asks for permission at all
  */
@@ -64,7 +64,7 @@ record AccessPage(boolean secured, List<User> users, List<Rule> rules, List<Quot
     }
   }
 
-  /** The filters begin as empty names, which match no rule. */
+  /** The filters begin as empty names, which match no ACL. */
   private static DescribeAclsRequestData allRules() {
     return new DescribeAclsRequestData()
         .setResourceTypeFilter(ResourceType.ANY.code())

@@ -23,7 +23,7 @@ import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * The brokers and their disks. Counts only topics that the user may see.
+ * Lists the brokers and their disks. Counts only topics that the user may see.
  *
  * @param controller the id of the active controller; null if there is none, or the user may not see
  *     it
@@ -38,7 +38,7 @@ record BrokerList(Integer controller, List<Voter> voters, List<Row> brokers) {
 
   /**
    * @param state up, stopping or down
-   * @param disks null if the broker doesn't answer or the user may not see them
+   * @param disks null if the broker doesn't respond or the user may not see them
    */
   record Row(
       int id,

@@ -28,7 +28,7 @@ import org.apache.kafka.common.message.DescribeQuorumRequestData.TopicData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Waits for brokers' answers, on the console's own threads. */
+/** Sends requests to brokers and waits for the responses, on the console's own threads. */
 final class BrokerQueries {
   /** A page with a gap is better than one that comes late. */
   private static final long PATIENCE_MS = 3_000;
@@ -57,7 +57,7 @@ final class BrokerQueries {
   }
 
   /**
-   * The log directories of the brokers that answer.
+   * The log directories of the brokers that respond.
    *
    * @param topics whose replicas are listed; null for all
    */
@@ -85,7 +85,7 @@ final class BrokerQueries {
     return request;
   }
 
-  /** What leaders know about their followers in some partitions of a topic. */
+  /** Fetches the followers' progress in some partitions of a topic from their leaders. */
   static Collection<DescribeQuorumResponseData> followers(
       ClusterAccess cluster, String topic, Map<Integer, List<Integer>> byLeader) {
     return each(
@@ -114,7 +114,7 @@ final class BrokerQueries {
     return new GroupSurvey(impatient(cluster), offsets(cluster));
   }
 
-  /** How many dead letters of a share group the brokers that answer have given up. */
+  /** How many dead-letter records of a share group the brokers that respond have given up. */
   static long lostLetters(ClusterAccess cluster, String group) {
     return one(LostDeadLetters.of(group, live(cluster.image()), impatient(cluster)));
   }
@@ -128,7 +128,7 @@ final class BrokerQueries {
             .orTimeout(PATIENCE_MS, TimeUnit.MILLISECONDS);
   }
 
-  /** Waits for one answer, and fails with Kafka's reason. */
+  /** Waits for one response, and fails with Kafka's reason. */
   @SuppressWarnings("unchecked")
   static <R> R one(CompletionStage<?> answer) {
     try {

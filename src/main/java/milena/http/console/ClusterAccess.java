@@ -14,18 +14,21 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** The cluster as one user may see it. Thread-safe; the node provides it. */
+/**
+ * Accesses the cluster with one user's permissions. The node implements this interface.
+ * Thread-safe.
+ */
 public interface ClusterAccess {
   /** Brokers that are down are fenced in it, even if the controllers can't decide that. */
   ClusterImage image();
 
-  /** The present problems of all nodes, whoever the user is; the same list until they change. */
+  /** The current problems of all nodes, whoever the user is; the same list until they change. */
   List<Problem> problems();
 
   /** The topic's effective settings. */
   LogConfig settingsOf(String topic);
 
-  /** Those of the named resources to which the user may do this. */
+  /** Returns the named resources on which the user may perform this operation. */
   Set<String> allowed(AclOperation operation, ResourceType type, Collection<String> names);
 
   /** Whether the user may do this to one resource. */
@@ -37,7 +40,7 @@ public interface ClusterAccess {
   String listener();
 
   /**
-   * Sends Kafka's own request to a broker. What the user may not do is refused as by Kafka.
+   * Sends Kafka's own request to a broker. What the user may not do is rejected as by Kafka.
    *
    * @param broker its id
    */

@@ -9,7 +9,8 @@ import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 
 /**
- * How the cluster does, for the line on top of each page. Counts only topics that the user may see.
+ * Summarizes the cluster's health for the header of each page. Only topics that the user may see
+ * are counted.
  *
  * @param down ids of registered brokers that are down
  * @param problems the gravest first

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The web console: its files, and what they ask below {@code /api/}. Shows and changes only what
- * the user may see and change with any Kafka client.
+ * Serves the web console's static files and its JSON API below {@code /api/}. The user has the same
+ * permissions as with any Kafka client.
  */
 public final class Console implements HttpHandler {
   private static final Logger LOG = LoggerFactory.getLogger(Console.class);
@@ -35,7 +35,7 @@ public final class Console implements HttpHandler {
   private static final String LIVE = "live/";
   private static final int THREADS = 8;
 
-  /** Questions that wait for a thread. Further ones are refused. */
+  /** The maximum number of requests that wait for a thread. Further requests are rejected. */
   private static final int WAITING_MAX = 500;
 
   private static final long PAGE_MS = 400;
@@ -181,7 +181,7 @@ public final class Console implements HttpHandler {
     return user == null ? null : user.principal().getName();
   }
 
-  /** Runs on the event loop, and refuses there whatever needs no hashing. */
+  /** Runs on the event loop, and rejects there whatever needs no hashing. */
   private CompletionStage<HttpAnswer> login(HttpRequest request) {
     if (login.isEmpty() || !request.method().equals("POST")) {
       throw HttpFailure.notFound("This login");

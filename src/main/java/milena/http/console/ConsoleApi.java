@@ -10,8 +10,8 @@ import milena.metadata.PartitionImage;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Answers the page's questions with values that become JSON. Waits for brokers, so it runs on the
- * console's own threads.
+ * Implements the console's JSON API. Calls block on brokers, so they run on the console's own
+ * threads.
  */
 final class ConsoleApi {
   static final String START = "start";

@@ -9,7 +9,9 @@ import java.util.regex.Pattern;
 import milena.http.HttpAnswer;
 import milena.http.HttpRequest;
 
-/** The console's page. Browsers may load nothing else, and run no script but the page's own. */
+/**
+ * Serves the console's static files, with a content security policy that forbids all other sources.
+ */
 final class ConsoleFiles {
   private static final String POLICY =
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self';"

@@ -7,8 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The size of every topic. Asks all brokers at most once in ten seconds, and only while somebody
- * looks.
+ * Caches the size of every topic. The brokers are queried on demand, at most once in ten seconds.
  */
 final class DiskUse {
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(10);

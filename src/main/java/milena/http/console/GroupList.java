@@ -10,7 +10,7 @@ import milena.lag.GroupLag;
 import milena.lag.GroupListing;
 import milena.lag.PartitionLag;
 
-/** The list of groups. */
+/** Builds the list of groups. */
 final class GroupList {
 
   /** Above, only the groups on the page get their lag, and the list can't be sorted by it. */
@@ -19,7 +19,7 @@ final class GroupList {
   /**
    * @param members null if unknown
    * @param lag records to read on all partitions; null if unknown
-   * @param topics that the group has positions in
+   * @param topics that the group has committed offsets in
    */
   record Row(
       String name,
@@ -39,7 +39,7 @@ final class GroupList {
 
   private GroupList() {}
 
-  /** The groups of all coordinators that answer. */
+  /** The groups of all coordinators that respond. */
   static List<GroupListing> all(ClusterAccess cluster) {
     Map<Integer, List<GroupListing>> answers =
         BrokerQueries.each(

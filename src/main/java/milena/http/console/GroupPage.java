@@ -23,11 +23,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * One group: its members, and its position in each partition.
+ * Describes one group: its members, and its committed offset in each partition.
  *
- * @param nowMs when this was so; a page compares answers to tell how fast members read
+ * @param nowMs when this was so; a page compares responses to tell how fast members read
  * @param lag records to read on all partitions
- * @param lostLetters the dead letters of a share group that the running brokers have given up
+ * @param lostLetters the dead-letter records of a share group that the running brokers have given
+ *     up
  * @param topology of a streams group; empty if it has no description
  */
 record GroupPage(
@@ -62,7 +63,7 @@ record GroupPage(
 
   /**
    * @param position null if the group has committed none
-   * @param start null if the leader doesn't answer
+   * @param start null if the leader doesn't respond
    * @param waitingSinceMs time of the next record to read; null if unknown or there is none
    * @param member the id of the member that reads the partition alone; null for none
    */
@@ -180,7 +181,9 @@ record GroupPage(
         reader == null ? null : reader.id());
   }
 
-  /** The broker that coordinates a group. Asks nobody, which might create the internal topic. */
+  /**
+   * Computes a group's coordinator locally, since FindCoordinator might create the internal topic.
+   */
   static int coordinator(ClusterImage image, String group) {
     TopicImage offsets = image.topic(Topic.GROUP_METADATA_TOPIC_NAME);
     if (offsets == null) {

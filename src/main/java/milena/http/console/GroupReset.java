@@ -18,7 +18,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * New positions for a group: first only shown, then committed exactly as shown.
+ * Resets a group's offsets in two steps: it previews them, then commits exactly the preview.
  *
  * @param executed whether they are committed
  */
@@ -26,7 +26,7 @@ record GroupReset(boolean executed, List<Move> moves) {
   private static final short VERSION = 8;
 
   /**
-   * @param from null if the group had no position
+   * @param from null if the group had no committed offset
    */
   record Move(String topic, int partition, Long from, long to) {
     Move(OffsetResetPlan.Move move) {
@@ -35,7 +35,7 @@ record GroupReset(boolean executed, List<Move> moves) {
   }
 
   /**
-   * Finds the new positions.
+   * Computes the new offsets.
    *
    * @param body {@code to}: earliest, latest, or time with a {@code time} in ms; {@code topic} for
    *     one of the group's topics or a new one, all of them without it

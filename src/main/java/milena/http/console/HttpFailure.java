@@ -2,7 +2,7 @@ package milena.http.console;
 
 import org.apache.kafka.common.protocol.Errors;
 
-/** A request of the console that can't be answered, with the line that its user reads. */
+/** Fails a console request with an error message for the user. */
 final class HttpFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -24,7 +24,7 @@ final class HttpFailure extends RuntimeException {
     return new HttpFailure(400, message);
   }
 
-  /** Fails if Kafka's answer is an error. */
+  /** Fails if Kafka's response is an error. */
   static void check(short errorCode, String message) {
     Errors error = Errors.forCode(errorCode);
     if (error != Errors.NONE) {

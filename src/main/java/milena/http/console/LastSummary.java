@@ -6,8 +6,8 @@ import milena.common.Problem;
 import milena.metadata.ClusterImage;
 
 /**
- * The summary for one live page. It is made anew only when the cluster has changed, since it looks
- * at every partition. Thread-safe.
+ * Caches the summary for one live page. The summary visits every partition, so it is recomputed
+ * only when the cluster has changed. Thread-safe.
  */
 final class LastSummary implements Supplier<Object> {
   private final Supplier<ClusterAccess> access;

@@ -12,13 +12,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the same question again and again while somebody looks, and sends each answer that
- * differs from the last. A failure is an answer, too.
+ * Repeats a query while its page is open, and pushes each result or error that differs from the
+ * last.
  */
 final class LiveUpdates {
   private static final Logger LOG = LoggerFactory.getLogger(LiveUpdates.class);
 
-  /** A page may wait for brokers that are gone. The banner that says so doesn't wait for it. */
+  /**
+   * A page may wait for unreachable brokers, so the banner that reports them updates separately.
+   */
   private static final long SUMMARY_MS = 1_000;
 
   private final long intervalMs;
@@ -28,7 +30,7 @@ final class LiveUpdates {
   private final Executor executor;
   private volatile boolean isStopped;
 
-  /** The last answer or its error; empty until the first has come. */
+  /** The last response or its error; empty until the first has come. */
   private Map<String, Object> answer = Map.of();
 
   private String sent;
@@ -37,7 +39,7 @@ final class LiveUpdates {
 
   /**
    * @param cluster the summary for the top of the page
-   * @param intervalMs the least time between two answers
+   * @param intervalMs the least time between two responses
    */
   LiveUpdates(
       Supplier<Object> page,
@@ -80,7 +82,7 @@ final class LiveUpdates {
             });
   }
 
-  /** Rests five times as long as the last answer took, unless the cluster's state has changed. */
+  /** Waits five times as long as the last query took, unless the cluster's state has changed. */
   private void answer() {
     long began = System.nanoTime();
     Map<String, Object> summary = read("cluster", cluster);
@@ -93,7 +95,7 @@ final class LiveUpdates {
   }
 
   /**
-   * @param next null to keep the last answer
+   * @param next null to keep the last response
    */
   private synchronized void publish(Map<String, Object> next) {
     answer = next == null ? answer : next;

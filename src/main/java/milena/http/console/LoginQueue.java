@@ -10,11 +10,11 @@ import milena.quota.LoginFailures;
 import milena.threads.Threads;
 
 /**
- * Checks one password at a time, on a thread of its own: hashing is costly, and strangers can ask
- * for it. After wrong passwords, an address waits before its next check. Thread-safe.
+ * Checks one password at a time on a separate thread, because hashing is expensive and needs no
+ * prior authentication. After wrong passwords, an address waits before its next check. Thread-safe.
  */
 final class LoginQueue {
-  /** Logins that wait for their delay or their turn. Beyond, they are refused. */
+  /** Logins that wait for their delay or their turn. Beyond, they are rejected. */
   static final int WAITING_MAX = 256;
 
   private final LoginFailures failures = new LoginFailures();

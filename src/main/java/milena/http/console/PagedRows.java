@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One page of a sorted list.
+ * Holds one page of a sorted list.
  *
  * @param total rows on all pages
  * @param page from 0

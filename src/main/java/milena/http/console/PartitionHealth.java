@@ -3,11 +3,11 @@ package milena.http.console;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 
-/** How a partition does, from the worst to the best. */
+/** Ranks the health of a partition, from worst to best. */
 enum PartitionHealth {
   /** Nobody can write or read. */
   NO_LEADER,
-  /** Producers with acks=all are refused. */
+  /** Producers with acks=all are rejected. */
   TOO_FEW_IN_SYNC,
   /** All works, but a copy is missing. */
   BEHIND,

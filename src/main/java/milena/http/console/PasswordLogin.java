@@ -48,12 +48,12 @@ public final class PasswordLogin {
     return MECHANISMS.stream().anyMatch(offered::contains);
   }
 
-  /** What now checks the user's password. It stays equal until that changes. */
+  /** Identifies the user's current credentials. The value changes when the password does. */
   Object passwords(String user) {
     return listener.passwords(user);
   }
 
-  /** Returns null if the password is wrong. Plug-ins may block here. */
+  /** Returns null if the password is wrong. Plugins may block here. */
   Login check(String user, String password, InetAddress from) {
     Map<String, Long> limitsMs = listener.limitsMs();
     for (String mechanism : MECHANISMS) {

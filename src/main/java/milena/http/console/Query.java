@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** The parameters of a request, checked when they are read. */
+/** Parses and validates the parameters of a request. */
 record Query(Map<String, String> values) {
   String text(String name, String otherwise) {
     String value = values.get(name);

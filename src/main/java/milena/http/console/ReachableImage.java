@@ -15,9 +15,8 @@ import milena.metadata.TopicEvent.PartitionChanged;
 import milena.metadata.TopicImage;
 
 /**
- * The metadata without the brokers that are down. While the controllers have no majority, the
- * metadata still has them as leaders, and pages would show that and wait for their answers.
- * Thread-safe.
+ * Removes unreachable brokers from the metadata image. Without a controller quorum, the metadata
+ * still lists them as leaders, and pages would show that and wait for their responses. Thread-safe.
  */
 public final class ReachableImage implements Supplier<ClusterImage> {
   private final Supplier<ClusterImage> images;

@@ -20,7 +20,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 
-/** Sends a record. */
+/** Produces a record from the console. */
 final class RecordActions {
   /** The first version with topic ids. */
   private static final short VERSION = 13;

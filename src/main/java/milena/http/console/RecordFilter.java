@@ -7,8 +7,8 @@ import milena.record.RecordCursor;
 import org.apache.kafka.common.header.Header;
 
 /**
- * Finds records by their key, or by text in their key, value or headers. Compares bytes, without
- * the case of the letters A to Z in a text.
+ * Matches records by key, or by text in their key, value or headers. The filter compares bytes, and
+ * a text search ignores ASCII case.
  */
 final class RecordFilter {
   private final byte[] key;

@@ -20,9 +20,9 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Reads records for the console: the newest first, or from an offset or a time on. A search reads
- * for less than a second, answers with what it found and where to go on, and keeps no state: the
- * page asks again for as long as somebody looks.
+ * Reads records for the console: newest first, or from an offset or a timestamp. A search reads for
+ * less than a second, returns its matches with a cursor, and keeps no state. The page continues
+ * with further requests.
  */
 final class RecordSearch {
   static final int RECORDS_MAX = 100;
@@ -43,7 +43,7 @@ final class RecordSearch {
 
   /**
    * @param next where to go on; null at the end
-   * @param scanned records read for this answer
+   * @param scanned records read for this response
    * @param upTo the time up to which all partitions are searched; null if unknown
    */
   record Found(List<ShownRecord> records, String next, long scanned, long bytes, Long upTo) {}

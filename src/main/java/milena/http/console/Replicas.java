@@ -17,7 +17,7 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The replicas of a partition, and why one isn't in sync. */
+/** Describes the replicas of a partition, and explains why a replica is not in the ISR. */
 final class Replicas {
 
   /** Followers fetch several times a second. */
@@ -33,7 +33,7 @@ final class Replicas {
   record Row(int broker, boolean leads, boolean inSync, String why, Long behind, Long size) {}
 
   /**
-   * What the leader knows of a follower.
+   * A follower's lag, as its leader sees it.
    *
    * @param behind records that it lacks; -1 if it has never fetched
    * @param silentMs the time since it last fetched
@@ -98,7 +98,7 @@ final class Replicas {
         || !isReserved && !broker.directories().contains(directory);
   }
 
-  /** The bytes of a topic's replicas by partition and broker, from the brokers that answer. */
+  /** The bytes of a topic's replicas by partition and broker, from the brokers that respond. */
   static Map<TopicPartition, Map<Integer, Long>> sizes(ClusterAccess cluster, TopicImage topic) {
     TreeSet<Integer> brokers = new TreeSet<>();
     topic.partitions().forEach(partition -> brokers.addAll(partition.replicas()));
@@ -106,7 +106,7 @@ final class Replicas {
     return sizes(BrokerQueries.directories(cluster, brokers, List.of(topic)));
   }
 
-  /** The same of all replicas in the brokers' answers. A copy to another disk doesn't count. */
+  /** The same of all replicas in the brokers' responses. A copy to another disk doesn't count. */
   static Map<TopicPartition, Map<Integer, Long>> sizes(
       Map<Integer, DescribeLogDirsResponseData> answers) {
     Map<TopicPartition, Map<Integer, Long>> sizes = new HashMap<>();
@@ -135,7 +135,7 @@ final class Replicas {
     return sums;
   }
 
-  /** The followers' distances by partition and broker, from the leaders that answer. */
+  /** The followers' distances by partition and broker, from the leaders that respond. */
   static Map<Integer, Map<Integer, Distance>> distances(
       ClusterAccess cluster, TopicImage topic, List<Integer> partitions) {
     Map<Integer, List<Integer>> byLeader = new HashMap<>();

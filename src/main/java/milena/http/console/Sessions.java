@@ -11,9 +11,12 @@ import java.util.function.Supplier;
 import milena.access.Requester;
 import milena.http.console.PasswordLogin.Login;
 
-/** The users who are logged in, in memory only: after a restart, they log in again. Thread-safe. */
+/**
+ * Tracks the users who are logged in, in memory only: after a restart, they log in again.
+ * Thread-safe.
+ */
 final class Sessions {
-  /** The oldest goes first. */
+  /** At this limit, the oldest session is dropped. */
   private static final int SESSIONS_MAX = 1_000;
 
   private static final long LIFETIME_NANOS = TimeUnit.HOURS.toNanos(12);

@@ -10,7 +10,7 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 
-/** The settings of a topic or a broker: first those that somebody has set. */
+/** Lists the settings of a topic or broker, with the overrides first. */
 record SettingsPage(List<Row> settings) {
   private static final short VERSION = 4;
 

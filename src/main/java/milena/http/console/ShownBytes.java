@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * A key, value or header as the console shows it: text if it is UTF-8 without control characters,
- * hexadecimal digits otherwise. The page never takes either for HTML.
+ * Represents a key, value or header as the console shows it: text if it is UTF-8 without control
+ * characters, hexadecimal digits otherwise. The page never takes either for HTML.
  *
  * @param text null if the bytes are no text
  * @param hex null if they are

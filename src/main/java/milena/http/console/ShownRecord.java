@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import milena.record.RecordCursor;
 
-/** A record as the console shows it. */
+/** Represents a record as the console shows it. */
 record ShownRecord(
     int partition,
     long offset,

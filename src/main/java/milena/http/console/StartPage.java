@@ -13,8 +13,8 @@ import milena.lag.GroupSurvey;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * The busiest topics, and the groups that are furthest behind. The browser keeps earlier answers
- * for its charts.
+ * Lists the busiest topics, and the groups that are furthest behind. The browser keeps earlier
+ * responses for its charts.
  *
  * @param recordsPerSecond written to all topics that the user may see; null if not known yet
  */

@@ -17,7 +17,7 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** The list of topics, straight from the image. */
+/** Builds the list of topics, straight from the image. */
 record TopicList(DiskUse disks) {
   /**
    * @param size bytes of one copy; null if unknown

@@ -21,11 +21,11 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * One topic: its partitions with their replicas, and why it can't be written.
+ * Describes one topic: its partitions with their replicas, and why it can't be written.
  *
  * @param cleanup null, like the next two, if the user may not see settings
  * @param encryptionKey the name of its key; null for none, or if the user may not see settings
- * @param records on all partitions whose leaders answer; compacted ones are counted, too
+ * @param records on all partitions whose leaders respond; compacted ones are counted, too
  * @param size bytes of one copy on disk; null if the user may not see disks
  * @param tiered null for a topic without tiering
  * @param unwritable the reasons; empty if every partition can be written
@@ -49,9 +49,9 @@ record TopicPage(
 
   /**
    * @param leader -1 for none
-   * @param start null if the leader doesn't answer
+   * @param start null if the leader doesn't respond
    * @param size bytes of the leader's copy; null if unknown
-   * @param tiered null without tiering, or if the leader doesn't answer
+   * @param tiered null without tiering, or if the leader doesn't respond
    */
   record Row(
       int partition,
@@ -64,7 +64,7 @@ record TopicPage(
       Tiered tiered,
       List<Replicas.Row> replicas) {}
 
-  /** How many records are only in the tiered store, and how many aren't there yet. */
+  /** How many records are only in remote storage, and how many aren't there yet. */
   record Tiered(long onlyStored, long uncopied) {
     static Tiered of(Collection<TieredOffsets> partitions) {
       return new Tiered(

@@ -10,7 +10,7 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopologyDescription;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopologyDescriptionNode;
 
-/** The topology of a streams group, as its members have described it. */
+/** Lists the topology of a streams group, as its members have described it. */
 @SinceKafka("4.4")
 final class TopologySteps {
   private static final short DESCRIBE_VERSION = 1;
@@ -20,7 +20,7 @@ final class TopologySteps {
 
   private TopologySteps() {}
 
-  /** The first steps; none if the coordinator has no description, or doesn't answer. */
+  /** The first steps; none if the coordinator has no description, or doesn't respond. */
   static List<Step> of(ClusterAccess cluster, int coordinator, String group) {
     var request =
         new StreamsGroupDescribeRequestData()

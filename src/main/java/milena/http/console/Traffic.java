@@ -9,8 +9,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * How fast topics grow. Compares the ends of all partitions, at most once a second and only while
- * somebody looks. Thread-safe.
+ * Measures the throughput of topics by comparing end offsets, on demand and at most once a second.
+ * Thread-safe.
  */
 final class Traffic {
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);

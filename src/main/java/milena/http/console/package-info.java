@@ -1,7 +1,7 @@
 /**
- * The web console. {@link milena.http.console.Console} answers the page's questions with what a
- * user may see of the cluster ({@link milena.http.console.ClusterAccess}): lists come from the
- * cluster's image, everything else from the brokers, by Kafka's own requests. The page itself is in
- * the resources.
+ * This package is the back end of the web console. {@link milena.http.console.Console} serves the
+ * page's requests with the user's permissions ({@link milena.http.console.ClusterAccess}). Lists
+ * come from the metadata image, and everything else from Kafka requests to the brokers. The page
+ * itself is in the resources.
  */
 package milena.http.console;

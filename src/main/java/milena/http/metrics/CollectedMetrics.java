@@ -10,9 +10,8 @@ import milena.metrics.RecentQuantiles;
 import milena.metrics.Samples;
 
 /**
- * Collects the present values of metrics. Series may come in any order; here they are by family, as
- * Prometheus' format demands. They take little memory: their text, which is ten times as long, is
- * written later and in pieces. One thread at a time.
+ * Collects current metric values and groups them by family, as Prometheus' format requires. The
+ * text is ten times as large as the values, so it is written later, in chunks. Not thread-safe.
  */
 final class CollectedMetrics implements Samples {
   private static final double[] QUANTILES = {0.5, 0.75, 0.95, 0.98, 0.99, 0.999};

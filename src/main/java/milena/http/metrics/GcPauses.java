@@ -14,7 +14,10 @@ import milena.metrics.Metrics;
 import milena.metrics.RecentQuantiles;
 import milena.metrics.Samples;
 
-/** Shows the pauses of the garbage collectors by Micrometer's names. */
+/**
+ * Exposes GC pauses under Micrometer's names. {@link ProcessGauges} explains why Micrometer is not
+ * used.
+ */
 final class GcPauses implements Metrics.Source {
   private static final Family COUNT = family(Kind.COUNTER, "count", "Number of GC pauses.");
   private static final Family SUM = family(Kind.COUNTER, "sum", "Total time of GC pauses.");

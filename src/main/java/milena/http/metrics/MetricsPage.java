@@ -18,14 +18,14 @@ import milena.metrics.Metrics;
 import milena.threads.Threads;
 
 /**
- * Answers Prometheus. Partitions have no series of their own, unless the query asks for them: with
- * {@code partitions=true} for all, with {@code topic=a,b} for those of some topics.
+ * Serves Prometheus scrapes. Per-partition series are included only on request: {@code
+ * partitions=true} selects all, and {@code topic=a,b} the partitions of some topics.
  */
 public final class MetricsPage implements HttpHandler {
-  /** Pages that are being sent. The oldest makes room, so slow readers keep nobody out. */
+  /** Limits concurrent scrapes. The oldest is dropped, so slow clients can't block others. */
   private static final int PAGES_MAX = 4;
 
-  /** Clients that wait for their page to be collected. Further ones are refused. */
+  /** Clients that wait for their page to be collected. Further ones are rejected. */
   private static final int WAITING_MAX = 16;
 
   private final Metrics metrics;
@@ -34,7 +34,7 @@ public final class MetricsPage implements HttpHandler {
   /** The oldest first. Only {@link #thread} uses it. */
   private final Deque<PageWriter> sending = new ArrayDeque<>();
 
-  /** Collects one page at a time, and ends when nobody asks. */
+  /** Collects one scrape at a time, and exits when idle. */
   private final Executor thread = Threads.pool(1, WAITING_MAX, Threads.numbered("milena-metrics"));
 
   public MetricsPage(Metrics metrics) {

@@ -11,11 +11,11 @@ import java.util.List;
 import milena.http.metrics.CollectedMetrics.Series;
 import milena.metrics.Family;
 
-/** Writes metrics in Prometheus' text format, one piece after another as the client takes them. */
+/** Writes metrics in Prometheus' text format, one chunk after another as the client takes them. */
 final class PageWriter implements ChunkedInput<ByteBuf> {
   static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
-  /** A piece ends after the line that exceeds this. */
+  /** A chunk ends after the line that exceeds this. */
   private static final int PIECE_BYTES = 64 << 10;
 
   private static final int LINE_BYTES = 1 << 10;
@@ -23,7 +23,7 @@ final class PageWriter implements ChunkedInput<ByteBuf> {
   /** Null when the page is closed. */
   private Iterator<Series> families;
 
-  /** What is being written; null before the first family. */
+  /** The series being written; null before the first family. */
   private Series series;
 
   /** The texts that each of its lines has: the name, and what comes before each label's value. */

@@ -19,8 +19,13 @@ import milena.metrics.Metrics;
 import milena.metrics.Samples;
 
 /**
- * Shows the JVM and its process by the names of Micrometer and of Prometheus' own Java library,
- * which most boards know. JMX has all this without help.
+ * Exposes JVM and process metrics under the names of Micrometer and of Prometheus' Java client,
+ * which most dashboards use. JMX has its own MBeans for them.
+ *
+ * <p>Micrometer's JVM binders could replace only a part of this class, since they don't use the
+ * Prometheus client's names, such as {@code process_open_fds}. They would also need an adapter to
+ * {@link Samples}, and would add a dependency to applications that embed Milena, which often have
+ * their own version of it.
  */
 final class ProcessGauges implements Metrics.Source {
   private static final Family MEMORY_USED =

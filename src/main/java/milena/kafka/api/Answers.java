@@ -11,17 +11,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Combines the answers to the parts of a request. */
+/** Combines the asynchronous results for the parts of a request. */
 public final class Answers {
-  /** Each open question takes heap, and a place in a coordinator's mailbox. */
+  /** Each pending call uses heap, and a slot in a coordinator's mailbox. */
   static final int OPEN_MAX = 1000;
 
   private Answers() {}
 
   /**
-   * Asks for the parts some at a time, and completes with all answers, in order.
+   * Runs the calls in batches, and completes with all results, in order.
    *
-   * @param questions asks when an element is taken, which may happen on any thread
+   * @param questions starts a call when an element is taken, which may happen on any thread
    */
   public static <T> CompletionStage<List<T>> inTurns(
       Stream<? extends CompletionStage<T>> questions) {
@@ -45,7 +45,7 @@ public final class Answers {
     }
   }
 
-  /** Asks about all parts at once, and completes with the answer for each. */
+  /** Starts the calls for all parts at once, and completes with the result for each. */
   public static <K, T> CompletableFuture<Map<K, T>> byKey(
       Collection<K> parts, Function<K, CompletionStage<T>> ask) {
     Map<K, CompletableFuture<T>> asked = new HashMap<>();
@@ -59,7 +59,7 @@ public final class Answers {
             });
   }
 
-  /** Completes with all answers, in order. */
+  /** Completes with all results, in order. */
   public static <T> CompletionStage<List<T>> all(Collection<? extends CompletionStage<T>> answers) {
     List<CompletableFuture<T>> futures =
         answers.stream().map(CompletionStage::toCompletableFuture).toList();

@@ -9,10 +9,7 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/**
- * The handlers that a listener serves, by key. Each serves the {@link ApiSpec} of its API.
- * Immutable.
- */
+/** Maps the APIs that a listener serves to their handlers and {@link ApiSpec}s. Immutable. */
 public final class ApiRegistry {
   private final Map<ApiKeys, ApiHandler<?>> handlers = new EnumMap<>(ApiKeys.class);
 
@@ -51,7 +48,7 @@ public final class ApiRegistry {
     return all;
   }
 
-  /** Lets ApiVersions refuse the clients that mean another node. */
+  /** Lets ApiVersions reject the clients that mean another node. */
   public ApiRegistry as(NodeIdentityCheck addressee) {
     ApiRegistry all = new ApiRegistry(handlers);
     all.handlers.put(ApiKeys.API_VERSIONS, versions().as(addressee));

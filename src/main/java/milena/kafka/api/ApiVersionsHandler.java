@@ -23,7 +23,7 @@ import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 
 /**
- * ApiVersions: lists the APIs and versions that this node serves.
+ * Handles ApiVersions, which lists the APIs and versions that this node serves.
  *
  * @param others the served APIs but this one
  * @param addressee checks the clients that say which node they mean

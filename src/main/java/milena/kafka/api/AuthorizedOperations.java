@@ -6,8 +6,8 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * The operations that a client may perform on a resource, as bit fields (KIP-430). Without an
- * authorizer, all are allowed.
+ * Encodes the operations that a client may perform on a resource, as bit fields (KIP-430). Without
+ * an authorizer, all are allowed.
  */
 public final class AuthorizedOperations {
   /** Not requested or not known. */
@@ -44,7 +44,7 @@ public final class AuthorizedOperations {
 
   private AuthorizedOperations() {}
 
-  /** What the description of a group says, before an authorizer narrows it. */
+  /** Returns the operations for a group's description, before an authorizer narrows them. */
   public static int ofGroup(boolean isWanted) {
     return isWanted ? GROUP : UNKNOWN;
   }

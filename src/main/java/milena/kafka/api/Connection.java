@@ -4,7 +4,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import milena.access.Requester;
 
-/** A client's connection. */
+/** Exposes a client's connection to the handlers. */
 public interface Connection {
   /** Unique while the node runs; used by fetch sessions and logs. */
   String id();
@@ -15,7 +15,7 @@ public interface Connection {
   /** The client's port; 0 for requests that came over no network. */
   int clientPort();
 
-  /** The sender of the next request; changes when the client logs in. */
+  /** The sender of the next request; changes when the client authenticates. */
   Requester requester();
 
   /** The name from the client's ApiVersions request (KIP-511); empty before it. */
@@ -39,7 +39,7 @@ public interface Connection {
   /**
    * Counts a response among those bytes until it is written. Any thread may call it.
    *
-   * @param answered completes when the handler answers, or drops these bytes
+   * @param answered completes when the handler responds, or drops these bytes
    */
   default void willSend(long bytes, CompletionStage<?> answered) {}
 

@@ -2,7 +2,7 @@ package milena.kafka.api;
 
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** A handler that stands in front of another, and serves the same API in the same way. */
+/** Wraps another handler of the same API, and inherits its ordering and cancellation. */
 public interface DelegatingHandler<Q extends ApiMessage> extends ApiHandler<Q> {
   /** The handler behind this one. */
   ApiHandler<Q> handler();

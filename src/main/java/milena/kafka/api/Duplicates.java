@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Finds what a request names more than once. */
+/** Finds the names that occur more than once in a request. */
 public final class Duplicates {
   private Duplicates() {}
 

@@ -8,7 +8,7 @@ import milena.common.config.BrokerConfig;
 import milena.metadata.NewTopic;
 import org.apache.kafka.common.internals.Topic;
 
-/** The internal topics and their settings. */
+/** Defines the internal topics and their settings. */
 public final class InternalTopics {
   private InternalTopics() {}
 

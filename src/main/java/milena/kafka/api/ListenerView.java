@@ -10,7 +10,9 @@ import milena.metadata.PartitionImage;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The cluster as clients of one listener see it: they reach only brokers that have it. */
+/**
+ * Presents the cluster to the clients of one listener, which reach only brokers with that listener.
+ */
 public record ListenerView(ClusterImage image, String listener) {
 
   /** A broker's endpoint; empty if the broker is unknown or lacks this listener. */
@@ -35,7 +37,7 @@ public record ListenerView(ClusterImage image, String listener) {
 
   /**
    * The broker that clients are told is the controller. Any live broker works, since all forward
-   * requests to the controller; the answering one saves clients a connection.
+   * requests to the controller; the responding one saves clients a connection.
    */
   public int controllerId(int self) {
     List<BrokerImage> live = liveBrokers();

@@ -4,10 +4,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.metadata.ImageSource;
 
-/** Tells whether a client has reached the node that it means (KIP-1242). */
+/** Checks that a client has reached the cluster and node that it intended (KIP-1242). */
 @FunctionalInterface
 public interface NodeIdentityCheck {
-  /** For controller listeners and for clients that haven't logged in, which Kafka doesn't check. */
+  /**
+   * For controller listeners and for clients that haven't authenticated, which Kafka doesn't check.
+   */
   NodeIdentityCheck ANY = (clusterId, nodeId) -> CompletableFuture.completedFuture(true);
 
   /** Completes on any thread. */

@@ -1,8 +1,9 @@
 package milena.kafka.api;
 
 /**
- * The buffer of a request, which its records and byte buffers still refer to. It stays valid until
- * the request is answered and each {@link #retain} is matched by a {@link #release}. Thread-safe.
+ * Holds the buffer of a request, which its records and byte buffers still refer to. It stays valid
+ * until the request is answered and each {@link #retain} is matched by a {@link #release}.
+ * Thread-safe.
  */
 public interface RequestBody {
   /** For in-process requests, which have no buffer. */

@@ -17,7 +17,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * A request without its message.
+ * Holds the header, connection and quota of a request.
  *
  * @param requester the connection's when the request started
  * @param clientId null if the client sent none
@@ -58,7 +58,7 @@ public record RequestContext(
         RequestQuota.NONE);
   }
 
-  /** The same in the class that Apache Kafka's broker hands to plug-ins, which cast to it. */
+  /** The same in the class that Apache Kafka's broker hands to plugins, which cast to it. */
   public AuthorizableRequestContext forPlugins() {
     return new org.apache.kafka.common.requests.RequestContext(
         new RequestHeader(api, apiVersion, clientId == null ? "" : clientId, correlationId),
@@ -72,7 +72,7 @@ public record RequestContext(
         false);
   }
 
-  /** How kafka-clients answers a request of this API and version that has failed as a whole. */
+  /** Builds kafka-clients' error response for a request that has failed as a whole. */
   public ApiMessage errorResponse(ApiMessage request, Errors error) {
     return AbstractRequest.parseRequest(
             api, apiVersion, MessageUtil.toByteBufferAccessor(request, apiVersion))

@@ -36,13 +36,15 @@ public enum ResponseLimit {
   PRODUCERS,
   NEW_TOPICS;
 
-  /** Kafka answers a name each time that it is repeated. Later repetitions get no answer here. */
+  /**
+   * Kafka responds to every repetition of a name. Milena ignores repetitions beyond this number.
+   */
   public static final int REPETITIONS_MAX = 16;
 
-  /** The settings of a topic or a group in an answer; a group needn't exist to have them. */
+  /** The heap for the settings of a topic or group in a response. Unknown groups have them, too. */
   private static final int SETTINGS_BYTES = 3 << 10;
 
-  /** The heap that the answer takes beyond what each entry of a request is counted with. */
+  /** Returns the heap that the response needs beyond the estimate for the request's entries. */
   public long heapBytes(ApiMessage request) {
     return switch (this) {
       case CONFIGS ->

@@ -10,14 +10,14 @@ import milena.common.Backoff;
 /**
  * Retries an asynchronous request with exponential backoff.
  *
- * @param giveUpMs after this time, the last answer counts
+ * @param giveUpMs after this time, the last result is returned
  */
 public record RetryPolicy(Backoff backoffMs, long giveUpMs) {
 
   /**
-   * Asks until the answer is final or time is up. Completes on any thread.
+   * Retries until the result is final or the time is up. Completes on any thread.
    *
-   * @param isPassing whether a later answer may be better than this one
+   * @param isPassing whether a result is retriable
    */
   public <T> CompletionStage<T> ask(Supplier<CompletionStage<T>> question, Predicate<T> isPassing) {
     long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(giveUpMs);

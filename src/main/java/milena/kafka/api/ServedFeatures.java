@@ -6,7 +6,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.decision.FeatureLevels;
 
 /**
- * The cluster-wide features in ApiVersions responses (KIP-584).
+ * Lists the cluster-wide features in ApiVersions responses (KIP-584).
  *
  * @param features the supported and finalized versions
  * @param finalizedEpoch grows with each change of the finalized versions, on all nodes alike:
@@ -58,7 +58,7 @@ public record ServedFeatures(List<Feature> features, long finalizedEpoch) {
   /**
    * A feature and its versions.
    *
-   * @param finalizedLevel the version in force, 0 for off
+   * @param finalizedLevel the current version, 0 for off
    */
   public record Feature(String name, short minVersion, short maxVersion, short finalizedLevel) {}
 }

@@ -10,9 +10,9 @@ import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 
 /**
- * Limits the topics of a request to describe them that don't exist or are repeated. Kafka's list of
- * topics in the answer takes the square of its length to fill if names have equal hashes, as the
- * missing names of unknown ids do.
+ * Limits the unknown or repeated topics in a request that describes topics. Kafka's collection of
+ * topics in the response takes quadratic time to fill if names have equal hashes, as the missing
+ * names of unknown ids do.
  */
 public final class UnknownTopics {
   public static final int MAX = 32_768;

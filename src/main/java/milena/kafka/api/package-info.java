@@ -1,6 +1,7 @@
 /**
- * The interfaces and classes that all API handlers share. The handlers are in the packages below,
- * by subject; each implements {@link milena.kafka.api.ApiHandler}, and has a row in the {@code
- * *Wiring} beside it.
+ * This package has the types that all API handlers share. {@link milena.kafka.api.ApiSpec} declares
+ * the versions, listeners and limits of each API. The handlers are in the subpackages, by subject.
+ * Each implements {@link milena.kafka.api.ApiHandler}, and is listed in the {@code *Wiring} class
+ * beside it.
  */
 package milena.kafka.api;

@@ -17,7 +17,7 @@ import org.apache.kafka.common.security.oauthbearer.OAuthBearerToken;
 import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerSaslClientCallbackHandler;
 
 /**
- * The account as which this broker logs in to the same listener of other brokers. Thread-safe.
+ * Holds the credentials with which this broker authenticates to other brokers. Thread-safe.
  *
  * @param user the account's name for the other brokers
  */
@@ -31,9 +31,9 @@ record BrokerAccount(
     implements AutoCloseable {
 
   /**
-   * Logs in; may wait for a login service.
+   * Logs in; may wait for an authentication service.
    *
-   * @throws SettingsException when the broker can't log in with its settings
+   * @throws SettingsException when the broker can't authenticate with its settings
    */
   static BrokerAccount of(ListenerSecurity settings) {
     String mechanism = settings.text("sasl.mechanism.inter.broker.protocol").orElseThrow();
@@ -81,7 +81,7 @@ record BrokerAccount(
     };
   }
 
-  /** Begins a login to the broker on this host. May block. */
+  /** Starts authenticating to the broker on this host. May block. */
   BrokerLogin begin(String host) throws SaslException {
     SaslClient client =
         login.call(

@@ -4,8 +4,8 @@ import javax.security.sasl.SaslClient;
 import javax.security.sasl.SaslException;
 
 /**
- * One login of this broker to another: the messages of its SASL mechanism. Each method may block,
- * since a Kerberos server may have to be asked.
+ * Runs the client side of one SASL authentication to another broker. Each method may block on a
+ * Kerberos server.
  */
 public final class BrokerLogin {
   private final JaasLogin account;
@@ -28,7 +28,7 @@ public final class BrokerLogin {
   /**
    * The next message.
    *
-   * @return null when the login is complete
+   * @return null when the authentication is complete
    */
   public byte[] answer(byte[] challenge) throws SaslException {
     byte[] message = client.isComplete() ? null : evaluate(challenge);

@@ -11,10 +11,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The hosts for which certificates are valid, as Java's clients judge them.
+ * Determines the hosts for which certificates are valid, as Java's clients judge them.
  *
- * @param names of hosts, perhaps with a wildcard
- * @param addresses of IP
+ * @param names host names, possibly with a wildcard
+ * @param addresses IP addresses
  */
 public record CertificateHosts(List<String> names, List<String> addresses) {
   private static final int NAME = 2;
@@ -59,7 +59,7 @@ public record CertificateHosts(List<String> names, List<String> addresses) {
         .anyMatch(host::matches);
   }
 
-  /** All of them, for a sentence. */
+  /** Lists all hosts, for an error message. */
   @Override
   public String toString() {
     List<String> all = new ArrayList<>(names);

@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads from the first token of a login who the client claims to be. */
+/** Extracts the unverified user name from a client's first SASL token. */
 public final class ClaimedUser {
   private static final Pattern PLAIN = Pattern.compile("[^\0]*\0([^\0]+)\0[^\0]*");
   private static final Pattern SCRAM = Pattern.compile("[ny],[^,]*,n=([^,]+),r=.*", Pattern.DOTALL);

@@ -20,13 +20,12 @@ import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuild
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 
 /**
- * Names a listener's clients by their login, their certificate or their address. Plug-ins may
- * block.
+ * Builds a client's principal from its SASL identity, certificate or address. Plugins may block.
  */
 record ClientNames(ListenerSecurity settings, KafkaPrincipalBuilder builder) {
 
   /**
-   * @throws SettingsException when the rules or the plug-in of the settings can't be used
+   * @throws SettingsException when the rules or the plugin of the settings can't be used
    */
   static ClientNames of(ListenerSecurity settings) {
     try {
@@ -51,7 +50,7 @@ record ClientNames(ListenerSecurity settings, KafkaPrincipalBuilder builder) {
   }
 
   /**
-   * The name of a client that has logged in.
+   * The name of a client that has authenticated.
    *
    * @param session of TLS, or null
    */
@@ -62,7 +61,7 @@ record ClientNames(ListenerSecurity settings, KafkaPrincipalBuilder builder) {
   }
 
   /**
-   * The name of a client of a listener without logins.
+   * The name of a client of a listener without authentication.
    *
    * @param session of TLS, or null
    */
@@ -79,7 +78,7 @@ record ClientNames(ListenerSecurity settings, KafkaPrincipalBuilder builder) {
   }
 
   /**
-   * This broker's name for the same listener of other brokers; empty if a plug-in gives names.
+   * This broker's name for the same listener of other brokers; empty if a plugin gives names.
    *
    * @throws SettingsException when no rule names the subject of its certificate
    */

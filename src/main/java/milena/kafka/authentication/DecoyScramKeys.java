@@ -14,9 +14,9 @@ import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
 /**
- * SCRAM keys for users who don't exist, so that strangers can't tell who does. A name always gets
- * the same keys, from every broker: they follow from random ones that the cluster stores for {@link
- * SecurityImage#NOBODY}.
+ * Derives SCRAM keys for unknown users, so that clients can't discover which users exist. A name
+ * gets the same keys from every broker, because they are derived from random keys that the cluster
+ * stores for {@link SecurityImage#NOBODY}.
  */
 public final class DecoyScramKeys {
   /** As {@code kafka-configs} makes them. */
@@ -39,7 +39,7 @@ public final class DecoyScramKeys {
   }
 
   static ScramCredential of(ClusterImage image, ScramMechanism mechanism, String user) {
-    // Clusters that have never changed a user have no such keys yet. Strangers don't know their id.
+    // Clusters that have never changed a user have no such keys yet. Outsiders don't know their id.
     ScramKeys stored = image.security().scramKeys(SecurityImage.NOBODY).get(STORED);
     String secret = stored == null ? image.clusterId().orElse("") : stored.text();
     KeyedHash hash = new KeyedHash(("made up " + secret).getBytes(StandardCharsets.UTF_8));

@@ -15,7 +15,7 @@ public final class InterBrokerSecurity implements AutoCloseable {
   private volatile BrokerAccount account;
 
   /**
-   * Logs in with SASL; may wait for a login service.
+   * Logs in with SASL; may wait for an authentication service.
    *
    * @throws SettingsException when the listener has no account or no certificates for it
    */
@@ -24,7 +24,7 @@ public final class InterBrokerSecurity implements AutoCloseable {
     this.account = settings.usesSasl() ? BrokerAccount.of(settings) : null;
   }
 
-  /** Uses these settings, and the present contents of their files, for new connections. */
+  /** Uses these settings, and the current contents of their files, for new connections. */
   boolean reload(ListenerSecurity settings) {
     BrokerAccount old = account;
     boolean isSame = old == null || old.settings().equals(settings);
@@ -45,7 +45,7 @@ public final class InterBrokerSecurity implements AutoCloseable {
     return Optional.ofNullable(tls).map(engines -> engines.createForChannel(host, port));
   }
 
-  /** The user as whom this broker logs in; empty without SASL. */
+  /** The user as whom this broker authenticates; empty without SASL. */
   Optional<String> user() {
     return Optional.ofNullable(account).map(BrokerAccount::user);
   }
@@ -59,7 +59,7 @@ public final class InterBrokerSecurity implements AutoCloseable {
     return account != null;
   }
 
-  /** Begins a login with SASL to the broker on this host. May block. */
+  /** Starts authenticating with SASL to the broker on this host. May block. */
   public BrokerLogin login(String host) throws SaslException {
     return account.begin(host);
   }

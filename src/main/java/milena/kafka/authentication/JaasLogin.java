@@ -19,8 +19,8 @@ import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerRefresh
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * The broker's own login by the JAAS entry of a listener: as a user with a password, with a token
- * or with a Kerberos ticket. Tokens and tickets are renewed in the background. Thread-safe.
+ * Performs the broker's own JAAS login for a listener, with a password, token or Kerberos ticket.
+ * Tokens and tickets are renewed in the background. Thread-safe.
  */
 final class JaasLogin implements AutoCloseable {
   private final Login login;

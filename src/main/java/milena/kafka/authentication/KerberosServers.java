@@ -14,8 +14,8 @@ import org.apache.kafka.common.security.kerberos.KerberosName;
 import org.apache.kafka.common.security.kerberos.KerberosShortNamer;
 
 /**
- * The servers of GSSAPI. They use the broker's own Kerberos login, which is renewed in the
- * background. Thread-safe.
+ * Creates the SASL servers for GSSAPI. They use the broker's own Kerberos login, which is renewed
+ * in the background. Thread-safe.
  */
 final class KerberosServers implements SaslServerFactory, AutoCloseable {
   private final JaasLogin login;

@@ -20,15 +20,16 @@ import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Lets the native TLS library take a long run of key updates (RFC 8446, 4.6.3).
+ * Lets the native TLS library accept a long run of key updates (RFC 8446, 4.6.3).
  *
- * <p>A Java client whose key is worn out asks for a new one at each record that it reads, until the
- * answer reaches it behind a whole response. The library ends a connection after 32 key updates
- * without data between them, and has no setting for that. So this class makes a record with one
- * byte of data, as the client would have made it. The library gets it before the next update, and
- * the caller drops the byte. These records never leave the process.
+ * <p>A Java client whose key has reached its usage limit requests a key update for each record that
+ * it reads, until the server's update arrives behind a whole response. The library closes a
+ * connection after 32 key updates without data between them, and has no setting for that. So this
+ * class encrypts a record with one byte of data, as the client would have. The library gets the
+ * record before the next update, and the caller drops the byte. These records never leave the
+ * process.
  *
- * <p>Used by one thread at a time.
+ * <p>Only one thread at a time may use an instance.
  */
 public final class KeyUpdateFiller implements AutoCloseable {
   /** A run of this length needs a filler before its next update. */
@@ -43,7 +44,7 @@ public final class KeyUpdateFiller implements AutoCloseable {
   private static final byte HANDSHAKE = 22;
   private static final byte DATA = 23;
 
-  /** By the address of their connection in the library, which is all that it tells. */
+  /** The key is the native address of the connection, which is all that the library reports. */
   private static final Map<Long, KeyUpdateFiller> OPEN = new ConcurrentHashMap<>();
 
   private final ReferenceCountedOpenSslEngine engine;
@@ -59,7 +60,7 @@ public final class KeyUpdateFiller implements AutoCloseable {
     OPEN.put(address, this);
   }
 
-  /** Makes the library tell the secrets of a listener's clients. */
+  /** Makes the library report the TLS secrets of a listener's clients. */
   static void watch(ReferenceCountedOpenSslContext listener) {
     SSLContext.setKeyLogCallback(
         address(listener),

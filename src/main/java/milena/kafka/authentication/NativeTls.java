@@ -21,7 +21,9 @@ import org.apache.kafka.common.security.auth.SslEngineFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** TLS by a native library, which costs less than Java's, where Netty has it for the machine. */
+/**
+ * Provides Netty's native TLS library where it is available, because it is cheaper than Java's TLS.
+ */
 final class NativeTls {
   private static final Logger LOG = LoggerFactory.getLogger(NativeTls.class);
 

@@ -10,9 +10,9 @@ import org.apache.kafka.common.security.plain.internals.PlainServerCallbackHandl
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Accepts the account with which this broker logs in to the controllers, besides the users of its
- * JAAS entry. Other nodes connect to a broker, too, but in Apache Kafka they don't, so its entry
- * may list no users.
+ * Accepts the account with which this broker authenticates to the controllers, besides the users of
+ * its JAAS entry. Other nodes connect to a broker, too, but in Apache Kafka they don't, so its
+ * entry may list no users.
  */
 public final class OwnAccountCallbacks extends PlainServerCallbackHandler {
   private String user;

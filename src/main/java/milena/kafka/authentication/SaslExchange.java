@@ -12,7 +12,7 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One client's exchange of tokens with a mechanism. Used by one thread at a time. */
+/** Runs one client's exchange of tokens with a mechanism. Not thread-safe. */
 public final class SaslExchange {
   private static final Logger LOG = LoggerFactory.getLogger(SaslExchange.class);
 
@@ -27,7 +27,7 @@ public final class SaslExchange {
     this.principals = principals;
   }
 
-  /** Judges the client's next token. Plug-ins may block here. */
+  /** Judges the client's next token. Plugins may block here. */
   public SaslOutcome evaluate(byte[] token) {
     try {
       byte[] answer = server.evaluateResponse(token);

@@ -15,9 +15,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
- * The broker's side of a SASL login: decides which request may come next and how it is answered.
- * The first login of a connection may begin with ApiVersions; later ones (KIP-368) begin with
- * SaslHandshake and must name the same user.
+ * Implements the broker's state machine for SASL authentication. The first authentication of a
+ * connection may start with ApiVersions. A re-authentication (KIP-368) starts with SaslHandshake
+ * and must name the same user.
  */
 public final class SaslLogin {
 
@@ -30,10 +30,10 @@ public final class SaslLogin {
   /** Ask the mechanism about the client's token, and pass its outcome to {@link #evaluated}. */
   public record Evaluate(byte[] token) implements Step {}
 
-  /** Send the response; the client is logged in. */
+  /** Send the response; the client is authenticated. */
   public record Finish(ApiMessage response, SaslSession session) implements Step {}
 
-  /** Send the response after the delay for failed logins, and close the connection. */
+  /** Send the response after the delay for failed authentications, and close the connection. */
   public record Refuse(ApiMessage response, String reason) implements Step {}
 
   private enum Stage {
@@ -49,9 +49,10 @@ public final class SaslLogin {
   private boolean bareTokens;
 
   /**
-   * @param mechanisms the enabled ones in order, each with the longest time between logins in ms; 0
-   *     for no limit
-   * @param renewed the session that this login prolongs; null for a connection's first login
+   * @param mechanisms the enabled ones in order, each with the longest time between authentications
+   *     in ms; 0 for no limit
+   * @param renewed the session that this authentication prolongs; null for a connection's first
+   *     authentication
    */
   SaslLogin(Map<String, Long> mechanisms, SaslSession renewed) {
     this.mechanisms = mechanisms;
@@ -142,7 +143,7 @@ public final class SaslLogin {
         new SaslSession(mechanism, principal, lifetimeMs));
   }
 
-  /** Clients that send tokens without headers expect no answer where the mechanism has none. */
+  /** Clients that send tokens without headers expect no response where the mechanism has none. */
   private SaslAuthenticateResponseData response(byte[] token) {
     return new SaslAuthenticateResponseData()
         .setAuthBytes(token == null && !bareTokens ? new byte[0] : token);

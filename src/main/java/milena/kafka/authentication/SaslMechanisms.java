@@ -27,7 +27,7 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.scram.internals.ScramSaslServer.ScramSaslServerFactory;
 import org.apache.kafka.common.utils.Utils;
 
-/** The SASL mechanisms of a listener, with their users. Thread-safe. */
+/** Holds the SASL mechanisms of a listener, with their users. Thread-safe. */
 final class SaslMechanisms implements AutoCloseable {
   private static final String JAAS = "sasl.jaas.config";
   private static final String CALLBACKS = "sasl.server.callback.handler.class";
@@ -47,7 +47,7 @@ final class SaslMechanisms implements AutoCloseable {
   private final Map<String, Object> values;
 
   /**
-   * @param images completed before the first login
+   * @param images completed before the first authentication
    * @throws SettingsException when the users of a mechanism can't be read
    */
   SaslMechanisms(ListenerSecurity settings, CompletableFuture<ImageSource> images) {
@@ -151,7 +151,7 @@ final class SaslMechanisms implements AutoCloseable {
     };
   }
 
-  /** The longest time between logins with each mechanism in ms; 0 for no limit. */
+  /** The longest time between authentications with each mechanism in ms; 0 for no limit. */
   Map<String, Long> limitsMs() {
     return limitsMs;
   }

@@ -3,7 +3,7 @@ package milena.kafka.authentication;
 import java.util.OptionalLong;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/** The answer of a SASL mechanism to a client's token. */
+/** Represents the response of a SASL mechanism to a client's token. */
 public sealed interface SaslOutcome {
   /**
    * The client must go on.
@@ -22,7 +22,7 @@ public sealed interface SaslOutcome {
       implements SaslOutcome {}
 
   /**
-   * The login has failed.
+   * The authentication has failed.
    *
    * @param message for the client; null for the general one, which tells nothing of the reason
    */

@@ -4,7 +4,7 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
- * The result of a SASL login.
+ * Holds the result of a SASL authentication.
  *
  * @param lifetimeMs how long it is good for; empty for as long as the connection lasts
  */

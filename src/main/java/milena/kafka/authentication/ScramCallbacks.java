@@ -23,9 +23,9 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.token.delegation.internals.DelegationTokenCredentialCallback;
 
 /**
- * Looks up SCRAM users. An unknown user gets {@link DecoyScramKeys}, so that a login fails as late
- * as with a wrong password. Delegation tokens log in by the same exchange, with their id as the
- * user.
+ * Looks up SCRAM credentials. An unknown user gets {@link DecoyScramKeys}, so that authentication
+ * fails at the same step as with a wrong password. Delegation tokens use the same exchange, with
+ * their id as the user.
  */
 final class ScramCallbacks implements AuthenticateCallbackHandler {
   private final CompletableFuture<ImageSource> images;
@@ -33,7 +33,7 @@ final class ScramCallbacks implements AuthenticateCallbackHandler {
   private Optional<TokenPasswords> tokens = Optional.empty();
 
   /**
-   * @param images complete before the first login
+   * @param images complete before the first authentication
    */
   ScramCallbacks(CompletableFuture<ImageSource> images) {
     this.images = images;

@@ -18,11 +18,11 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
 
 /**
- * Encrypts the connections of a listener and identifies their clients, by the settings in force.
+ * Encrypts the connections of a listener and identifies their clients, by the current settings.
  * Thread-safe.
  */
 public final class SecureListener implements AutoCloseable {
-  /** Enough for a login with a password; other mechanisms may send more. */
+  /** Enough for an authentication with a password; other mechanisms may send more. */
   private static final int PASSWORD_BYTES_MAX = 64 << 10;
 
   private static final Set<String> LARGE_TOKENS = Set.of("OAUTHBEARER", "GSSAPI");
@@ -55,7 +55,7 @@ public final class SecureListener implements AutoCloseable {
 
   /**
    * @param betweenBrokers whether brokers connect to this listener
-   * @param images completed when the metadata is known; logins wait for it
+   * @param images completed when the metadata is known; authentications wait for it
    * @throws SettingsException when the listener can't be served with these settings
    */
   public SecureListener(
@@ -93,7 +93,7 @@ public final class SecureListener implements AutoCloseable {
   }
 
   /**
-   * This broker's name on the same listener of other brokers; empty if a plug-in names clients.
+   * This broker's name on the same listener of other brokers; empty if a plugin names clients.
    *
    * @throws SettingsException when no rule names the subject of its certificate
    */
@@ -106,7 +106,7 @@ public final class SecureListener implements AutoCloseable {
   }
 
   /**
-   * Uses these settings, and the present contents of their files, for new connections. Reads files.
+   * Uses these settings, and the current contents of their files, for new connections. Reads files.
    *
    * @return whether anything has changed
    * @throws SettingsException when they can't be used; the old ones stay
@@ -170,7 +170,7 @@ public final class SecureListener implements AutoCloseable {
     return state.sasl() != null;
   }
 
-  /** The longest request or token of a client that has not logged in. */
+  /** The longest request or token of a client that has not authenticated. */
   public int requestMaxBytes() {
     ListenerSecurity settings = state.settings();
     int most = (int) settings.number("sasl.server.max.receive.size");
@@ -179,37 +179,37 @@ public final class SecureListener implements AutoCloseable {
         : most;
   }
 
-  /** How long a failed login is held back. */
+  /** How long a failed authentication is held back. */
   public long refusalDelayMs() {
     return state.settings().number("connection.failed.authentication.delay.ms");
   }
 
-  /** Completed when logins can be judged. */
+  /** Completed when authentications can be judged. */
   public CompletableFuture<?> ready() {
     return images;
   }
 
-  /** The first login of a connection. */
+  /** The first authentication of a connection. */
   public SaslLogin login() {
     return new SaslLogin(limitsMs(), null);
   }
 
-  /** A login that prolongs a session. */
+  /** An authentication that prolongs a session. */
   public SaslLogin renewal(SaslSession session) {
     return new SaslLogin(limitsMs(), session);
   }
 
   /**
-   * The enabled SASL mechanisms, each with the longest time between a client's logins in ms; 0 for
-   * no limit.
+   * The enabled SASL mechanisms, each with the longest time between a client's authentications in
+   * ms; 0 for no limit.
    */
   public Map<String, Long> limitsMs() {
     return state.sasl().limitsMs();
   }
 
   /**
-   * What now checks the passwords of a user. It stays equal until one of them changes, or the
-   * mechanisms do.
+   * Identifies a user's current credentials. The value changes when a password or the mechanisms
+   * do.
    */
   public Object passwords(String user) {
     SaslMechanisms sasl = state.sasl();
@@ -232,7 +232,7 @@ public final class SecureListener implements AutoCloseable {
   }
 
   /**
-   * The name of a client that doesn't log in. Plug-ins may block here.
+   * The name of a client that doesn't authenticate. Plugins may block here.
    *
    * @param session of TLS, or null
    */

@@ -170,7 +170,7 @@ public final class TlsEngines implements AutoCloseable {
   }
 
   /**
-   * Uses these settings and the present contents of their files for new connections. Reads files.
+   * Uses these settings and the current contents of their files for new connections. Reads files.
    *
    * @return whether anything has changed
    * @throws SettingsException when the new certificates can't replace the old ones, which stay
@@ -188,7 +188,7 @@ public final class TlsEngines implements AutoCloseable {
   }
 
   /**
-   * Tells whether these settings, with the present contents of their files, differ from those in
+   * Tells whether these settings, with the current contents of their files, differ from those in
    * use. Reads files.
    *
    * @throws SettingsException when they can't replace those in use

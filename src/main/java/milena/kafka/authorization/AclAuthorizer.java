@@ -46,7 +46,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Authorizes by the access rules in the cluster's metadata, as Kafka's StandardAuthorizer does.
+ * Authorizes by the ACLs in the cluster's metadata, as Kafka's StandardAuthorizer does.
  * Thread-safe.
  */
 public final class AclAuthorizer implements Authorizer {
@@ -69,11 +69,11 @@ public final class AclAuthorizer implements Authorizer {
     this.controller = controller;
   }
 
-  /** The verdicts under one state of the rules, and the questions that led to them. */
+  /** Caches the decisions for one version of the ACLs. */
   private record Verdicts(AclImage image, AclRules rules, Map<Question, Verdict> known) {
     private static final int MAX_KNOWN = 10_000;
 
-    /** Questions with longer names are decided anew each time. */
+    /** Decisions about longer names are not cached. */
     private static final int KNOWN_CHARS_MAX = 500;
 
     Verdicts(AclImage image) {
@@ -95,7 +95,7 @@ public final class AclAuthorizer implements Authorizer {
     }
   }
 
-  /** Names its user by texts, since a plug-in's principal may hold a whole token. */
+  /** Names its user by texts, since a plugin's principal may hold a whole token. */
   private record Question(
       String userType,
       String user,
@@ -126,7 +126,7 @@ public final class AclAuthorizer implements Authorizer {
     return results;
   }
 
-  /** The verdicts under the rules in force. */
+  /** The verdicts under the current ACLs. */
   private Verdicts verdicts() {
     Verdicts current = verdicts;
     AclImage image = images.current().security().acls();
@@ -276,7 +276,7 @@ public final class AclAuthorizer implements Authorizer {
         : new AclDeleteResult(exception(reply.outcome()));
   }
 
-  /** Waits until this node goes by a change, so that the client can rely on it here. */
+  /** Waits until this node has applied a change, so that the client can rely on it here. */
   private CompletableFuture<?> applied(Predicate<AclImage> change) {
     return waits.until(image -> change.test(image.security().acls()), APPLY_TIMEOUT_MS);
   }
@@ -285,7 +285,7 @@ public final class AclAuthorizer implements Authorizer {
     return outcome.toError().exception(outcome.message());
   }
 
-  /** The rules come with the metadata, which a node has before it serves clients. */
+  /** The ACLs come with the metadata, which a node has before it serves clients. */
   @Override
   public Map<Endpoint, ? extends CompletionStage<Void>> start(AuthorizerServerInfo serverInfo) {
     return Collections.emptyMap();

@@ -17,9 +17,9 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.server.authorizer.Authorizer;
 
 /**
- * Serves a plug-in that keeps its rules in the cluster's metadata, as subclasses of Kafka's
- * StandardAuthorizer do. It goes by reflection, since their interface is in a jar that only nodes
- * with plug-ins have on their class path. Thread-safe.
+ * Supplies ACLs to a plugin that keeps them in the cluster's metadata, as subclasses of Kafka's
+ * StandardAuthorizer do. This class uses reflection, because their interface is in a jar that only
+ * nodes with plugins have on their class path. Thread-safe.
  */
 final class PluginAcls {
   private static final String PACKAGE = "org.apache.kafka.metadata.authorizer.";
@@ -29,7 +29,7 @@ final class PluginAcls {
   private final Class<?> api;
   private final Class<?> ruleType;
 
-  /** The plug-in knows rules by ids, which needn't outlast it. */
+  /** The plugin knows ACLs by ids, which needn't outlast it. */
   private final Map<AclBinding, Uuid> ids = new HashMap<>();
 
   /** Null before the first update. */
@@ -42,7 +42,7 @@ final class PluginAcls {
     this.ruleType = type("StandardAcl");
   }
 
-  /** Lets the plug-in change rules through the store; empty for another kind of plug-in. */
+  /** Lets the plugin change ACLs through {@code store}; empty for another kind of plugin. */
   static Optional<PluginAcls> of(Authorizer plugin, ImageSource images, AclAuthorizer store) {
     try {
       PluginAcls rules = new PluginAcls(plugin, images);
@@ -75,7 +75,7 @@ final class PluginAcls {
         };
   }
 
-  /** Tells the plug-in how the rules have changed since the last call. */
+  /** Tells the plugin how the ACLs have changed since the last call. */
   void update() {
     if (images.current().security().acls() != told) {
       synchronized (this) {

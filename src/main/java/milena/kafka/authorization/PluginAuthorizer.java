@@ -19,15 +19,15 @@ import org.apache.kafka.server.authorizer.AuthorizationResult;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
 
-/** Asks a configured plug-in as Apache Kafka's broker does. Thread-safe. */
+/** Calls a configured authorizer plugin as Apache Kafka's broker does. Thread-safe. */
 public final class PluginAuthorizer implements Authorizer {
   private final Authorizer plugin;
 
-  /** Null if the plug-in keeps its rules elsewhere. */
+  /** Null if the plugin keeps its ACLs elsewhere. */
   private final PluginAcls rules;
 
   /**
-   * @param store changes the rules in the cluster's metadata, if the plug-in keeps them there
+   * @param store changes the ACLs in the cluster's metadata, if the plugin keeps them there
    */
   public PluginAuthorizer(Authorizer plugin, ImageSource images, AclAuthorizer store) {
     this.plugin = plugin;

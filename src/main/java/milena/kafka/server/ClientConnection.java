@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client's connection: reads requests and writes their responses, both in order.
+ * Reads a client's requests and writes their responses, both in order.
  *
- * <p>Each frame becomes a {@link PendingRequest} in the {@link RequestPipeline}. Handlers answer on
- * any thread. Only {@link #advance} starts requests and writes responses.
+ * <p>Each frame becomes a {@link PendingRequest} in the {@link RequestPipeline}. Handlers respond
+ * on any thread. Only {@link #advance} starts requests and writes responses.
  *
  * <p>Requests that have arrived are served even after their client has closed the connection: a
  * consumer commits, leaves its group and closes at once.
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 final class ClientConnection extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
 
-  /** How long requests are served after their client is gone. */
+  /** How long requests are served after their client has disconnected. */
   private static final long LAST_REQUESTS_MS = 30_000;
 
   private static final long HEAP_RETRY_MS = 10;

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
-/** A server's connections, including closed ones with requests in progress. Thread-safe. */
+/** Tracks a server's connections, including closed ones with requests in progress. Thread-safe. */
 final class ClientConnections {
   private final Set<ClientConnection> all = ConcurrentHashMap.newKeySet();
 

@@ -11,7 +11,7 @@ import milena.kafka.server.limits.FailingClients;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
-/** A connection's client, as handlers see it. Thread-safe. */
+/** Identifies a connection's client to the handlers. Thread-safe. */
 final class ClientIdentity implements Connection {
   private final ServerContext server;
   private final Channel channel;
@@ -21,13 +21,13 @@ final class ClientIdentity implements Connection {
 
   private volatile Requester requester;
 
-  /** Null unless the client has logged in with SASL. */
+  /** Null unless the client has authenticated with SASL. */
   private volatile SaslRenewal renewal;
 
   private volatile String softwareName = "";
   private volatile String softwareVersion = "";
 
-  /** The user in the first token of a login; null if unknown. */
+  /** The user in the first token of an authentication; null if unknown. */
   private volatile String claimed;
 
   ClientIdentity(ServerContext server, String listenerName, Channel channel) {
@@ -65,7 +65,7 @@ final class ClientIdentity implements Connection {
     claimed = user;
   }
 
-  /** Who the client is, or else claims to be; null if unknown. */
+  /** Returns the authenticated or else the claimed user name; null if unknown. */
   private String user() {
     KafkaPrincipal principal = requester.principal();
     return principal.equals(KafkaPrincipal.ANONYMOUS) ? claimed : principal.getName();

@@ -11,7 +11,7 @@ import milena.metrics.Family.Kind;
 import milena.metrics.Metrics;
 import milena.metrics.Samples;
 
-/** Shows a server's connections: by listener and event loop, and by the clients' libraries. */
+/** Exposes a server's connections: by listener and event loop, and by the clients' libraries. */
 record ConnectionGauges(ServerContext server, Iterable<EventExecutor> eventLoops)
     implements Metrics.Source {
   private static final String GROUP = "kafka.server";

@@ -19,8 +19,8 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.server.quota.ClientQuotaCallback;
 
 /**
- * The node's TCP server. It binds its ports at once, so that a node with a taken port fails early.
- * Clients wait in the listen queue until {@link #serve}. Thread-safe.
+ * Serves Kafka's protocol over TCP. The server binds its ports at once, so that a node fails early
+ * if a port is in use. Clients wait in the listen queue until {@link #serve}. Thread-safe.
  */
 public final class KafkaServer implements AutoCloseable {
   private final ServerContext context;
@@ -159,7 +159,7 @@ public final class KafkaServer implements AutoCloseable {
     context.rates().change(quotas);
   }
 
-  /** Lets a plug-in choose among the cluster's quotas; before any client is served. */
+  /** Lets a plugin choose among the cluster's quotas; before any client is served. */
   public void letChooseQuotas(ClientQuotaCallback plugin) {
     context.quotas().letChoose(plugin);
   }

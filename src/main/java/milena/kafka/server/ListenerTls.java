@@ -19,8 +19,8 @@ import milena.kafka.authentication.KeyUpdateFiller;
 import milena.kafka.server.wire.ChunkedFileWriter;
 
 /**
- * Encrypts the connections of clients. A client gets one handshake, since each takes long, and
- * can't go on asking for new keys.
+ * Adds TLS to client connections. Handshakes and key updates are expensive, so a client gets one
+ * handshake and a limited number of key updates.
  */
 final class ListenerTls {
   private static final long HANDSHAKE_MS = 10_000;
@@ -48,9 +48,9 @@ final class ListenerTls {
   }
 
   /**
-   * New keys are computed on the event loop whenever a client asks, and answers that it doesn't
-   * read are kept. Such requests come in records without data. A Java client may send one for each
-   * record that it has read, so traffic earns them.
+   * Limits key updates, which are computed on the event loop and whose unread replies use memory.
+   * They arrive in records without data. A Java client may send one for each record that it has
+   * read, so the limit grows with the traffic.
    */
   private static final class LimitedTls extends SslHandler {
     private static final int FIRST_UPDATES = 32;

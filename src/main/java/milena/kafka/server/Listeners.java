@@ -19,7 +19,7 @@ import milena.common.PortErrors;
 import milena.kafka.authentication.SecureListener;
 import milena.kafka.server.wire.FileCountingEstimator;
 
-/** The listening sockets of a server, by listener name. Thread-safe. */
+/** Holds the listening sockets of a server, by listener name. Thread-safe. */
 final class Listeners {
   private static final WriteBufferWaterMark UNSENT = new WriteBufferWaterMark(128 << 10, 512 << 10);
 
@@ -99,7 +99,7 @@ final class Listeners {
     addresses.values().forEach(this::reserve);
   }
 
-  /** Binds a socket that doesn't listen: clients are refused, and no process takes the port. */
+  /** Binds a socket that doesn't listen: connections are refused, and no process takes the port. */
   private void reserve(InetSocketAddress address) {
     try {
       Socket reservation = new Socket();

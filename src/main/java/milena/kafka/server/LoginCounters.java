@@ -9,9 +9,9 @@ import milena.metrics.Family.Kind;
 import milena.metrics.Metrics;
 import milena.metrics.Samples;
 
-/** Counts how logins end, by listener. Thread-safe. */
+/** Counts successful and failed authentications by listener. Thread-safe. */
 final class LoginCounters implements Metrics.Source {
-  /** An end of a login. */
+  /** The outcome of an authentication. */
   enum End {
     LOGGED_IN("successful-authentication-total", "Successful authentications."),
     REFUSED("failed-authentication-total", "Failed authentications."),

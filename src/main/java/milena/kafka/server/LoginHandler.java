@@ -23,7 +23,7 @@ import milena.kafka.server.wire.FrameReader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
- * Identifies the client of a new connection by TLS, SASL or a plug-in, then hands the connection
+ * Identifies the client of a new connection by TLS, SASL or a plugin, then hands the connection
  * over to a {@link ClientConnection}. Until then only small requests are read.
  *
  * <p>Runs on the connection's event loop.
@@ -32,8 +32,8 @@ final class LoginHandler extends ByteToMessageDecoder {
   static final long LOGIN_MS = 30_000;
 
   /**
-   * Bytes of a partial request that don't count in {@link Logins}, so that most logins have room
-   * even when others have filled it. The connection itself takes more.
+   * Bytes of a partial request that don't count in {@link Logins}, so that most authentications
+   * have room even when others have filled it. The connection itself takes more.
    */
   private static final int UNCOUNTED_BYTES = 2 << 10;
 
@@ -47,10 +47,10 @@ final class LoginHandler extends ByteToMessageDecoder {
   /** Null without SASL. */
   private SaslDialogue sasl;
 
-  /** Closes the connection of a client that doesn't log in. */
+  /** Closes the connection of a client that doesn't authenticate. */
   private Future<?> deadline;
 
-  /** Whether nothing is decoded, since a request or the end of the login is awaited. */
+  /** Whether nothing is decoded, since a request or the end of the authentication is awaited. */
   private boolean isPaused;
 
   private boolean isOver;
@@ -207,7 +207,7 @@ final class LoginHandler extends ByteToMessageDecoder {
   }
 
   /**
-   * The client has logged in.
+   * The client has authenticated.
    *
    * @param renewal null without SASL
    */

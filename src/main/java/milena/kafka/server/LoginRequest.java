@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * A request of a client that is logging in.
+ * Represents a request of a client that is authenticating.
  *
  * @param api null for a token without a header
  * @param clientId null if the client sent none

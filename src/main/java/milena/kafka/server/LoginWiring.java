@@ -4,7 +4,7 @@ import java.util.List;
 import milena.kafka.api.ApiSpec;
 import milena.kafka.api.wiring.Api;
 
-/** The APIs by which clients renew their logins. */
+/** Wires the APIs for SASL re-authentication. */
 public final class LoginWiring {
 
   private LoginWiring() {}

@@ -11,14 +11,17 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  * on event loops.
  *
  * <p>A node's connection begins with the bytes of Akka's remoting. Before these, and after its
- * login if there is one, the node may send {@link #GREETING}. The answer is a frame with a text:
- * {@link #name}, or {@link #REFUSED} and the reason.
+ * authentication if there is one, the node may send {@link #GREETING}. The response is a frame with
+ * a text: {@link #name}, or {@link #REFUSED} and the reason.
  */
 public interface NodeConnections {
   /** "NODE", which is too large for the length of a request. */
   int GREETING = 0x4E4F4445;
 
-  /** "NLOG", which a node sends before its login, so that a failure isn't taken for a tool's. */
+  /**
+   * "NLOG", which a node sends before its authentication, so that a failure isn't taken for a
+   * tool's.
+   */
   int LOGIN = 0x4E4C4F47;
 
   String REFUSED = "refused: ";
@@ -26,7 +29,7 @@ public interface NodeConnections {
   /**
    * Why a peer is no node; empty if it is one.
    *
-   * @param user as whom it has logged in with SASL; null if it hasn't
+   * @param user as whom it has authenticated with SASL; null if it hasn't
    * @param session of TLS, or null
    */
   Optional<String> refusal(KafkaPrincipal user, SSLSession session);

@@ -19,9 +19,9 @@ import milena.kafka.authentication.SecureListener;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
- * Tells a node from a client of Kafka's protocol by the next four bytes, and leaves the pipeline. A
- * connection passes up to three of these: at its first bytes, before a login over TLS, and after
- * its peer is identified. Each asks {@link NodeConnections#refusal} before it lets a node in.
+ * Distinguishes a node from a Kafka client by the next four bytes, then removes itself from the
+ * pipeline. A connection passes up to three switches: at its first bytes, before SASL over TLS, and
+ * after authentication. Each switch calls {@link NodeConnections#refusal} before it admits a node.
  *
  * <p>Runs on the connection's event loop.
  */
@@ -29,7 +29,7 @@ final class NodeSwitch extends ByteToMessageDecoder {
   /** "AKKA", with which Akka's remoting begins. */
   private static final int REMOTING = 0x414B4B41;
 
-  /** Set when a peer says that it is a node, and true when its login is over. */
+  /** Set when a peer says that it is a node, and true when its authentication is over. */
   private static final AttributeKey<Boolean> IS_JUDGED =
       AttributeKey.valueOf(NodeSwitch.class, "judged");
 
@@ -47,8 +47,8 @@ final class NodeSwitch extends ByteToMessageDecoder {
   }
 
   /**
-   * Serves whoever speaks on this channel. No time for a login runs before its first bytes, since
-   * nodes watch each other through silent connections.
+   * Serves a node or a client on this channel. The authentication timeout starts with the first
+   * bytes, since nodes watch each other through idle connections.
    *
    * @param security null if the listener is open to all
    */

@@ -26,8 +26,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.FetchRequest;
 
 /**
- * A request, from its frame to its response. Runs on the connection's event loop; only {@link
- * #retain}, {@link #release} and {@link #accept} may be called from other threads.
+ * Tracks a request, from its frame to its response. Runs on the connection's event loop; only
+ * {@link #retain}, {@link #release} and {@link #accept} may be called from other threads.
  */
 final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwable> {
 
@@ -109,7 +109,7 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
     answeredFirst = true;
   }
 
-  /** Whether the request is dropped when its client is gone. */
+  /** Whether the request is dropped when its client has disconnected. */
   boolean endsWithClient() {
     return handler == null || handler.endsWithClient();
   }
@@ -230,7 +230,7 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
    * Counts what the request has used.
    *
    * @param isAnswered false for Produce with acks=0, whose time doesn't count
-   * @return how long its client must pause, in ms
+   * @return the throttle time, in ms
    */
   int countUse(boolean isAnswered, long nowMs) {
     if (quota == RequestQuota.NONE) {
@@ -266,7 +266,7 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
     accept(null, thrown);
   }
 
-  /** The handler has answered; any thread. */
+  /** The handler has responded; any thread. */
   @Override
   public void accept(ApiMessage message, Throwable thrown) {
     response = message;

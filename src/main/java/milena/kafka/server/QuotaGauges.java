@@ -9,7 +9,7 @@ import milena.metrics.Samples;
 import milena.quota.ClientUse;
 import milena.quota.QuotaType;
 
-/** Shows what clients with quotas use, and how long they must pause. */
+/** Exposes the usage and throttle time of clients with quotas. */
 record QuotaGauges(ServerContext server) implements Metrics.Source {
   private static final Family BYTES =
       family("byte_rate", "Throughput of clients with a byte-rate quota, in bytes per second.");
@@ -25,7 +25,7 @@ record QuotaGauges(ServerContext server) implements Metrics.Source {
           QuotaType.CONSUMER_BYTES, "Fetch",
           QuotaType.REQUEST_TIME, "Request");
 
-  /** Further clients aren't shown. Those that pause come first. */
+  /** Further clients aren't shown. Throttled clients come first. */
   private static final int CLIENTS_MAX = 1_000;
 
   /** Clients with longer names aren't shown. */

@@ -17,7 +17,7 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 
 /**
- * The response to a request.
+ * Holds the response to a request.
  *
  * @param message null for none
  */
@@ -56,7 +56,7 @@ record Reply(short version, ApiMessage message) {
     return new Reply(request.version(), response);
   }
 
-  /** A client that can't parse an answer would only ask again, and never learn why. */
+  /** A client that can't parse a response would only ask again, and never learn why. */
   private static Reply tooLong(PendingRequest request, String connectionId, RateLimitedLog log) {
     String reason =
         ("The response has a list of more than %d entries, which clients can't"

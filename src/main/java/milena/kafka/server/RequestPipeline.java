@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.function.Predicate;
 
 /**
- * A connection's unanswered requests, in order. A request starts when all earlier ones are
- * answered, or at once if its API and theirs may overlap. Responses leave in request order.
+ * Queues a connection's in-flight requests. A request starts when all earlier requests have
+ * completed, or at once if their APIs may overlap. Responses are sent in request order.
  *
  * <p>Runs on the connection's event loop.
  */
@@ -48,7 +48,7 @@ final class RequestPipeline {
     return head != null && head.done() ? started.poll() : null;
   }
 
-  /** The client is gone: drops the requests that would only answer it. */
+  /** Drops the requests without side effects, after the client has disconnected. */
   void abandonAnswers() {
     abandon(started, request -> request.done() || request.endsWithClient());
     abandon(waiting, PendingRequest::endsWithClient);

@@ -12,7 +12,7 @@ final class RequestTiming {
 
   private long startedNanos;
 
-  /** When nobody needed the request's bytes any more; what follows is waiting. */
+  /** The time when the request's bytes were released; the request only waits after that. */
   private long localNanos;
 
   private long answeredNanos;

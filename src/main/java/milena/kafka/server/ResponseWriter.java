@@ -13,7 +13,7 @@ import milena.kafka.server.wire.ChunkedFileWriter;
 import milena.kafka.server.wire.ResponseEncoder;
 
 /**
- * Writes a connection's responses, and makes clients pause that exceed their quota.
+ * Writes a connection's responses, and throttles clients that exceed their quota.
  *
  * <p>Runs on the connection's event loop.
  */
@@ -147,7 +147,7 @@ final class ResponseWriter {
     }
   }
 
-  /** Stops counting the responses if the client has read most of them, or is gone. */
+  /** Stops counting the responses if the client has read most of them, or has disconnected. */
   void forgetRead() {
     if (context.channel().isWritable() || !context.channel().isActive()) {
       unreadBytes = 0;

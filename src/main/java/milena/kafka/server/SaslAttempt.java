@@ -18,7 +18,7 @@ import milena.kafka.authentication.SecureListener;
 import milena.kafka.authentication.SecurityValues;
 
 /**
- * A SASL login under way on a connection. The mechanism judges tokens on threads that may block.
+ * Runs one SASL authentication. The mechanism evaluates tokens on threads that may block.
  *
  * <p>Runs on the connection's event loop.
  */

@@ -24,7 +24,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Answers the requests of a new connection's client until it has logged in with SASL.
+ * Serves a new connection's requests until its client has authenticated with SASL.
  *
  * <p>Runs on the connection's event loop.
  */
@@ -87,7 +87,10 @@ final class SaslDialogue {
     }
   }
 
-  /** Strangers don't learn the cluster's id by trying. Clients ask again after their login. */
+  /**
+   * Skips the identity check, so that unauthenticated clients can't guess the cluster id. Clients
+   * repeat the request after authenticating.
+   */
   private ApiVersionsHandler versions() {
     return server.registry().versions().as(NodeIdentityCheck.ANY);
   }
@@ -155,7 +158,7 @@ final class SaslDialogue {
     }
   }
 
-  /** Holds the answer back, so that guessing passwords takes time. */
+  /** Holds the response back, so that guessing passwords takes time. */
   private void refuse(Refuse refuse, LoginRequest request) {
     client.countLogin(End.REFUSED);
     connection.pause();

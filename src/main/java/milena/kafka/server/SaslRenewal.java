@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * The SASL session of a connection, which its client renews by logging in again (KIP-368).
+ * Tracks a connection's SASL session, which the client renews by re-authenticating (KIP-368).
  *
  * <p>Runs on the connection's event loop.
  */
@@ -28,7 +28,7 @@ final class SaslRenewal {
   private SaslSession session;
   private long begunNanos;
 
-  /** The login under way, or null. */
+  /** The authentication under way, or null. */
   private SaslAttempt attempt;
 
   private boolean hasFailed;
@@ -61,12 +61,14 @@ final class SaslRenewal {
         || ageNanos() < TimeUnit.MILLISECONDS.toNanos(session.lifetimeMs().getAsLong());
   }
 
-  /** Whether a login has failed, so that the connection must be closed after its answer. */
+  /**
+   * Whether an authentication has failed, so that the connection must be closed after its response.
+   */
   boolean hasFailed() {
     return hasFailed;
   }
 
-  /** Whether there is a reason for another login, with a handshake of this version. */
+  /** Whether there is a reason for another authentication, with a handshake of this version. */
   boolean mayBegin(short version) {
     return session.lifetimeMs().isPresent() && ageNanos() >= PAUSE_NANOS && version > 0;
   }
@@ -75,13 +77,13 @@ final class SaslRenewal {
     return attempt != null;
   }
 
-  /** Begins another login. */
+  /** Begins another authentication. */
   CompletionStage<ApiMessage> handshake(SaslHandshakeRequestData request, short version) {
     attempt = new SaslAttempt(listener.renewal(session), listener, client);
     return take(attempt.login().handshake(request, version));
   }
 
-  /** Goes on with the login that is under way. */
+  /** Goes on with the authentication that is under way. */
   CompletionStage<ApiMessage> authenticate(byte[] token) {
     return attempt.token(token).thenCompose(this::take);
   }

@@ -12,8 +12,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * SaslHandshake and SaslAuthenticate of a client that is known already, and renews its session.
- * First logins never come here, see {@link LoginHandler}.
+ * Handles SaslHandshake and SaslAuthenticate for re-authentication. {@link LoginHandler} handles
+ * the first authentication.
  */
 public final class SaslRenewalHandler implements ApiHandler<ApiMessage> {
   @Override

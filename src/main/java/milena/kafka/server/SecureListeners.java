@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The listeners with TLS or SASL. Takes new settings and changed certificate files for new
+ * Tracks the listeners with TLS or SASL. Takes new settings and changed certificate files for new
  * connections, and warns of certificates that expire soon. Thread-safe; reads files.
  */
 final class SecureListeners {

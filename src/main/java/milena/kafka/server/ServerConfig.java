@@ -9,7 +9,7 @@ import milena.kafka.authentication.SecureListener;
 import milena.quota.ConnectionRates;
 
 /**
- * The server's settings, as Kafka defines them.
+ * Holds the server's settings, as Kafka defines them.
  *
  * @param listeners the listeners to bind
  * @param ioThreads event loops ({@code num.network.threads})

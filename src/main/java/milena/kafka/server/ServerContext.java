@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state that all connections of a server share.
+ * Holds the state that all connections of a server share.
  *
  * @param apis null until the server serves
  * @param clientLog for lines that clients cause

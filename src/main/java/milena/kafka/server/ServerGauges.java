@@ -10,7 +10,7 @@ import milena.metrics.Metrics;
 import milena.metrics.RecentRate;
 import milena.metrics.Samples;
 
-/** Shows a server's memory, how busy its event loops are, and when its certificates expire. */
+/** Exposes a server's memory, how busy its event loops are, and when its certificates expire. */
 final class ServerGauges implements Metrics.Source {
   private static final Family MEMORY_USED =
       socketServer("MemoryPoolUsed", "Bytes held by requests in progress.");

@@ -1,16 +1,16 @@
 /**
- * Kafka's protocol over TCP.
+ * This package serves Kafka's protocol over TCP. {@link milena.kafka.server.KafkaServer} binds the
+ * listeners and runs a few event loops, and each connection belongs to one loop. On a listener with
+ * TLS or SASL, {@link milena.kafka.server.LoginHandler} first authenticates the client.
  *
- * <p>{@link milena.kafka.server.KafkaServer} binds the listeners and runs a few event loops. Each
- * connection belongs to one loop and has a {@link milena.kafka.server.ClientConnection}, which cuts
- * the stream into frames ({@link milena.kafka.server.wire.FrameReader}), starts requests in order,
- * and writes the responses in the same order.
+ * <p>Every request passes through {@code FrameReader} → {@code ClientConnection} → {@code
+ * RequestPipeline} → {@code PendingRequest} → {@code RequestReader} → the permission check → the
+ * API's handler → {@code ResponseWriter} → {@code Reply} → {@code ResponseEncoder}. A frame is
+ * parsed when its turn comes, and checked against {@link milena.kafka.server.limits}. The handler
+ * may complete on any thread, and {@code Reply} converts a failure to an error response. Responses
+ * are sent in request order.
  *
- * <p>Where a listener has TLS or SASL, {@link milena.kafka.server.LoginHandler} first finds out who
- * the client is. Only then the connection gets its {@code ClientConnection}.
- *
- * <p>A connection is read no further while it has too many requests in flight or too many unsent
- * bytes, so TCP slows the client down. Malformed bytes close it, with a rate-limited log line.
- * Before its handler, each request passes the limits of {@link milena.kafka.server.limits}.
+ * <p>The server stops reading from a connection with too many in-flight requests or unsent bytes,
+ * so TCP slows the client down. Malformed bytes close the connection, with a rate-limited log line.
  */
 package milena.kafka.server;

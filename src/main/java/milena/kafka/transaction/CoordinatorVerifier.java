@@ -109,8 +109,7 @@ public final class CoordinatorVerifier implements TransactionVerifier {
   /**
    * Keeps one of each transactional id.
    *
-   * @return the one that is dropped, because its producer has begun anew or repeats its request;
-   *     null for none
+   * @return the entry that is dropped because its producer has restarted or retried; null for none
    */
   private static PendingVerification enqueue(
       Map<String, PendingVerification> queue, PendingVerification asked) {
@@ -147,7 +146,7 @@ public final class CoordinatorVerifier implements TransactionVerifier {
   }
 
   /**
-   * @param response null if the broker didn't answer
+   * @param response null if the broker didn't respond
    */
   private static void answer(
       Collection<PendingVerification> asked, AddPartitionsToTxnResponseData response) {

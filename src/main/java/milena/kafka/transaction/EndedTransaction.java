@@ -15,7 +15,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
 
-/** A transaction whose outcome is fixed, and the partitions that the coordinator still lists. */
+/**
+ * Tracks a transaction whose outcome is fixed, and the partitions that the coordinator still lists.
+ */
 final class EndedTransaction {
   private static final long SLOW_NANOS = TimeUnit.MINUTES.toNanos(1);
 

@@ -13,7 +13,7 @@ import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.WriteTxnMarkersResponse;
 
-/** The markers that one broker gets with one request. Owned by the {@link MarkerSender}. */
+/** Collects the markers of one request to one broker. The {@link MarkerSender} owns each batch. */
 final class MarkerBatch {
   private static final Set<Errors> FINAL =
       EnumSet.of(Errors.NONE, Errors.UNSUPPORTED_VERSION, Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT);
@@ -39,7 +39,7 @@ final class MarkerBatch {
   /**
    * Reports the partitions of each transaction, in two sets.
    *
-   * @param response null if the broker didn't answer
+   * @param response null if the broker didn't respond
    * @param marked gets those that have their marker now, or can't have one
    * @param unmarked gets the others
    */

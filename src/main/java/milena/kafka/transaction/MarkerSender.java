@@ -34,10 +34,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a marker written to each partition of the transactions that this node has ended, and tells
- * their coordinators. It never gives up: it waits for partitions without a leader, and stops only
- * when another node coordinates the transaction. Markers may be repeated, also by the next
- * coordinator.
+ * Sends a marker to each partition of the transactions that this node has ended, and reports
+ * written markers to the coordinator. The actor retries indefinitely: it waits for partitions
+ * without a leader, and stops only when another node coordinates the transaction. Markers may be
+ * repeated, also by the next coordinator.
  *
  * <p>Each broker gets one request at a time; the next one carries all markers that have gathered
  * meanwhile.
@@ -65,12 +65,12 @@ public final class MarkerSender extends AbstractBehavior<MarkerSender.Command> {
   private record Ended(TransactionView view) implements Command {}
 
   /**
-   * @param response null if the broker didn't answer
+   * @param response null if the broker didn't respond
    */
   private record Answered(int broker, MarkerBatch batch, WriteTxnMarkersResponseData response)
       implements Command {}
 
-  /** The coordinator's answer when it was told of markers. */
+  /** The coordinator's response to a report of written markers. */
   private record Noted(
       EndedTransaction transaction, Collection<TopicPartition> partitions, boolean accepted)
       implements Command {}

@@ -17,7 +17,7 @@ import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartiti
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AddPartitionsToTxnResponse;
 
-/** One transaction's part of an AddPartitionsToTxn request to another broker. */
+/** Holds one transaction's part of an AddPartitionsToTxn request to another broker. */
 record PendingVerification(
     String id,
     ProducerIdAndEpoch producer,

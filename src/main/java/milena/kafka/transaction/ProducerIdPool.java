@@ -17,8 +17,9 @@ import milena.broker.controller.Controller.ProducerIdBlock;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A node's supply of producer ids, in blocks from the controller. It requests the next block before
- * the current one runs out, so producers rarely wait. Ids left over when the node stops are lost.
+ * Hands out producer ids from blocks that the controller allocates. The pool requests the next
+ * block before the current one runs out, so producers rarely wait. Unused ids are lost when the
+ * node stops.
  *
  * <p>Thread-safe; its lock is held only briefly, since event loops use it.
  */
@@ -52,7 +53,7 @@ public final class ProducerIdPool {
 
   /**
    * A new id, unique in the cluster. Fails with COORDINATOR_LOAD_IN_PROGRESS, which clients retry,
-   * if the controller doesn't answer.
+   * if the controller doesn't respond.
    */
   public CompletionStage<Long> take() {
     CompletableFuture<Long> answer = new CompletableFuture<>();

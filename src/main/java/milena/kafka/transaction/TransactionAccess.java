@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Sends requests to the transactional ids that this node coordinates.
  *
- * @param producerIds new ids, unique in the cluster; fails if the controller doesn't answer
+ * @param producerIds new ids, unique in the cluster; fails if the controller doesn't respond
  */
 public record TransactionAccess(
     TransactionCoordinators coordinators, Supplier<CompletionStage<Long>> producerIds) {

@@ -20,8 +20,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Adds partitions to the transactions that this node coordinates. Answers with an error for each
- * partition.
+ * Adds partitions to the transactions that this node coordinates, and returns an error code for
+ * each partition.
  */
 public record TransactionPartitions(ImageSource images, TransactionAccess transactions) {
 

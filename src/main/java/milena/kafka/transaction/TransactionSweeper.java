@@ -16,10 +16,7 @@ import milena.transaction.message.TransactionRequest.AbortTimedOut;
 import milena.transaction.message.TransactionRequest.Expire;
 import milena.transaction.message.TransactionView;
 
-/**
- * Aborts this node's transactions past their time-out, and forgets transactional ids that were not
- * used for long.
- */
+/** Aborts this node's timed-out transactions, and expires unused transactional ids. */
 public final class TransactionSweeper extends AbstractBehavior<TransactionSweeper.Tick> {
   enum Tick {
     ABORT,
@@ -30,7 +27,7 @@ public final class TransactionSweeper extends AbstractBehavior<TransactionSweepe
   private final int expiryMs;
   private final LongSupplier clockMs;
 
-  /** Completes when the coordinators have answered about all ids that were idle. */
+  /** Completes when the coordinators have responded about all ids that were idle. */
   private CompletableFuture<?> expiring = CompletableFuture.completedFuture(null);
 
   /**

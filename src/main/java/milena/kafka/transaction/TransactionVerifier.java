@@ -18,9 +18,9 @@ public interface TransactionVerifier {
 
   /** How the coordinator treats partitions that aren't in the transaction. */
   enum Mode {
-    /** It adds them: the client leaves that to the broker. */
+    /** The coordinator adds the partitions: the client leaves that to the broker. */
     ADD,
-    /** It refuses them with TRANSACTION_ABORTABLE: the client has to add them itself. */
+    /** The coordinator returns TRANSACTION_ABORTABLE: the client must add the partitions itself. */
     VERIFY
   }
 
@@ -29,7 +29,7 @@ public interface TransactionVerifier {
    *
    * <p>The errors are the coordinator's own, with two exceptions: PRODUCER_FENCED becomes
    * INVALID_PRODUCER_EPOCH, as producers expect here, and NETWORK_EXCEPTION means that the
-   * coordinator's broker didn't answer. The caller converts errors that the client's version
+   * coordinator's broker didn't respond. The caller converts errors that the client's version
    * doesn't know.
    */
   CompletionStage<Map<TopicPartition, Errors>> verify(

@@ -3,7 +3,7 @@ package milena.metrics.jmx;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** A counter's growth in a second, smoothed as in Kafka's MBeans: the older, the less it weighs. */
+/** Computes a counter's rate as exponentially weighted moving averages, like Kafka's MBeans. */
 final class GrowthRates {
   private static final String MEAN = "MeanRate";
 

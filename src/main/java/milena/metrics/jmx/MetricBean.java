@@ -16,7 +16,7 @@ import milena.metrics.Family.Kind;
 import milena.metrics.RecentQuantiles;
 import milena.metrics.RecentRate;
 
-/** One MBean, with the attributes that Kafka's has. */
+/** Implements one MBean, with the same attributes as its counterpart in Kafka. */
 final class MetricBean implements DynamicMBean {
   private static final Map<String, Double> QUANTILES =
       Map.of(

@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The MBeans of a node's metrics. All are read at once, when somebody reads one and the values are
- * old. Call {@link #refreshIfOld} from time to time, too: it registers MBeans for new partitions
- * and listeners, and removes those of old ones. Thread-safe.
+ * Registers the MBeans of a node's metrics. A read of one stale MBean refreshes them all. Call
+ * {@link #refreshIfOld} periodically, too: it registers MBeans for new partitions and listeners,
+ * and removes obsolete ones. Thread-safe.
  */
 public final class MetricBeans implements AutoCloseable {
   /**
@@ -50,7 +50,7 @@ public final class MetricBeans implements AutoCloseable {
   private boolean isFull;
   private boolean isClosed;
 
-  /** What names an MBean; the names themselves take long to make. */
+  /** Identifies an MBean, since an ObjectName is slow to create. */
   private record Key(
       String group, String type, String name, List<String> tags, List<String> labels) {
     static Key of(Family family, String[] labels) {
@@ -154,7 +154,7 @@ public final class MetricBeans implements AutoCloseable {
     return new ObjectName(name.toString());
   }
 
-  /** Passes present values to the MBeans. */
+  /** Passes current values to the MBeans. */
   private final class Reading implements Samples {
     @Override
     public boolean shows(Family family) {
@@ -194,8 +194,8 @@ public final class MetricBeans implements AutoCloseable {
     }
 
     /**
-     * Kafka counts connections and logins by network processor, and exporters' rules need that in
-     * the name. So a listener's sums also appear as those of its first processor.
+     * Kafka counts connections and authentications by network processor, and exporters' rules need
+     * that in the name. So a listener's sums also appear as those of its first processor.
      */
     private void addToFirstProcessor(Family family, double value, String[] labels) {
       if (family.bean().type().equals("socket-server-metrics")

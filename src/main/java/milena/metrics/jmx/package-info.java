@@ -1,2 +1,2 @@
-/** Shows a node's metrics by JMX, under the names of Kafka's MBeans. */
+/** This package exposes a node's metrics over JMX, under the names of Kafka's MBeans. */
 package milena.metrics.jmx;

@@ -251,8 +251,8 @@ public final class BrokerWiring {
   }
 
   /**
-   * Sends dead letters as the broker's user. With access rules, even those for this broker pass its
-   * listener, so that the rules see the same user and address wherever a partition's leader is.
+   * Sends dead-letter records as the broker's user. With ACLs, even those for this broker pass its
+   * listener, so that the ACLs see the same user and address wherever a partition's leader is.
    */
   private RequestSender forLetters(RequestSender self) {
     RequestSender others =

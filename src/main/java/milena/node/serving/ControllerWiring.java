@@ -48,7 +48,9 @@ final class ControllerWiring {
 
   private ControllerWiring() {}
 
-  /** Tools wait until the node is up. The port of a broker serves only the logins of nodes. */
+  /**
+   * Tools wait until the node is up. The port of a broker serves only the authentications of nodes.
+   */
   static ApiRegistry atStart(BrokerConfig config, CompletionStage<ApiRegistry> open) {
     return config.isController()
         ? ApiRegistry.atStart(announced(), open)
@@ -61,7 +63,7 @@ final class ControllerWiring {
             .withApiVersions(() -> new ServedFeatures(List.of(), -1));
   }
 
-  /** What Kafka's admin client sends to controllers. */
+  /** Returns the APIs that Kafka's admin client sends to controllers. */
   private static Set<ApiKeys> announced() {
     return ApiSpec.keys(Set.of(ApiSpec.Scope.CONTROLLER_TOO));
   }

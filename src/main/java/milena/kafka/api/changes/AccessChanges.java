@@ -25,7 +25,7 @@ import org.apache.kafka.common.requests.CreateAclsRequest;
 import org.apache.kafka.common.requests.DeleteAclsResponse;
 import org.apache.kafka.common.resource.PatternType;
 
-/** The changes of rules, users, quotas and tokens. Keys and the secrets of tokens stay out. */
+/** Describes changes to ACLs, users, quotas and tokens for the change log, without any secrets. */
 public final class AccessChanges {
   private AccessChanges() {}
 

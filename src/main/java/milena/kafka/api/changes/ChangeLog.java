@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs who changed what: a line for each change, on the node that was asked, before the client
- * hears of it. Refused and merely validated requests leave none.
+ * Logs each administrative change with its principal. The node that received the request writes the
+ * line before it responds. Rejected and validate-only requests are not logged.
  *
  * @param reader must take the handler's responses
  * @param isOnlyForTools for an API that consumers, producers or brokers use, too; only the client

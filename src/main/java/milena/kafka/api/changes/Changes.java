@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Gathers in words what one request has changed. Each begins with a verb. */
+/** Collects the descriptions of one request's changes. Each description starts with a verb. */
 public final class Changes {
   /** Further changes of one request are only counted. */
   static final int LINES_MAX = 100;
@@ -31,7 +31,7 @@ public final class Changes {
     return more == 0 ? lines : Stream.concat(lines.stream(), Stream.of(rest)).toList();
   }
 
-  /** Adds a change unless it was refused. One that has timed out may still happen. */
+  /** Adds a change unless it was rejected. One that has timed out may still happen. */
   void add(short errorCode, String format, Object... arguments) {
     if (!mayHaveHappened(errorCode)) {
       return;

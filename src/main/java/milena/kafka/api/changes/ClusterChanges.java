@@ -21,7 +21,7 @@ import org.apache.kafka.common.message.UnregisterControllerResponseData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesResponseData;
 
-/** The changes of settings, features and nodes. */
+/** Describes the changes of settings, features and nodes. */
 public final class ClusterChanges {
 
   private ClusterChanges() {}
@@ -77,7 +77,7 @@ public final class ClusterChanges {
         };
   }
 
-  /** Only brokers have secret settings. Those of plug-ins are unknown, and may be secret. */
+  /** Only brokers have secret settings. Those of plugins are unknown, and may be secret. */
   private static String shown(byte type, String name, String value) {
     Setting known = BrokerSettings.find(name);
     return type == ConfigResource.Type.BROKER.id() && (known == null || known.isSensitive())

@@ -19,7 +19,7 @@ import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 
-/** The changes of groups, their offsets, and transactions. */
+/** Describes the changes of groups, their offsets, and transactions. */
 public final class GroupChanges {
   private GroupChanges() {}
 

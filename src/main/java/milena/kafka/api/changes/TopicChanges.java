@@ -20,7 +20,7 @@ import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 
-/** The changes of topics and of their partitions. */
+/** Describes the changes of topics and of their partitions. */
 public final class TopicChanges {
   private TopicChanges() {}
 

@@ -25,7 +25,9 @@ import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.TopicPartitions;
 import org.apache.kafka.common.protocol.Errors;
 
-/** ConsumerGroupDescribe: the members of consumer groups, with what they have and will have. */
+/**
+ * Handles ConsumerGroupDescribe, which returns members with their current and target assignments.
+ */
 record ConsumerGroupDescribeHandler(
     GroupCoordinators groups, GroupProtocols protocols, ImageSource images)
     implements ApiHandler<ConsumerGroupDescribeRequestData> {

@@ -22,7 +22,7 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.Assign
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.TopicPartitions;
 import org.apache.kafka.common.protocol.Errors;
 
-/** ConsumerGroupHeartbeat (KIP-848): members join with it, get their partitions, and leave. */
+/** Handles ConsumerGroupHeartbeat (KIP-848), with which members join, get assignments and leave. */
 record ConsumerGroupHeartbeatHandler(
     GroupCoordinators groups, GroupProtocols protocols, PatternMatching patterns)
     implements ApiHandler<ConsumerGroupHeartbeatRequestData> {

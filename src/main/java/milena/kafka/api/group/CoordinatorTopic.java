@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The topic that stores the coordinators' state. It is created when a client first looks for a
- * coordinator; concurrent requests create it once.
+ * Creates the internal topic of a coordinator when a client first looks for that coordinator.
+ * Concurrent requests create the topic once.
  */
 public final class CoordinatorTopic {
   private static final Logger LOG = LoggerFactory.getLogger(CoordinatorTopic.class);
@@ -109,7 +109,7 @@ public final class CoordinatorTopic {
     };
   }
 
-  /** What the names of the topic's settings begin with. */
+  /** Returns the prefix of the topic's settings. */
   private String settings() {
     return switch (topic.name()) {
       case Topic.GROUP_METADATA_TOPIC_NAME -> "offsets.topic";

@@ -20,7 +20,7 @@ import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupRe
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * DeleteGroups: deletes groups without members, and their offsets.
+ * Handles DeleteGroups, which deletes groups without members, and their offsets.
  *
  * @param shareStates deletes what the share coordinator has of a group, if it is a share group
  */

@@ -14,7 +14,7 @@ import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeGroupsResponse;
 
-/** DescribeGroups: the members of classic groups. */
+/** Handles DescribeGroups, which returns the members of classic groups. */
 record DescribeGroupsHandler(GroupCoordinators groups)
     implements ApiHandler<DescribeGroupsRequestData> {
   private static final short WITH_GROUP_NOT_FOUND = 6;

@@ -23,8 +23,8 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest;
 import org.apache.kafka.common.requests.FindCoordinatorResponse;
 
 /**
- * FindCoordinator: the leader of the partition that stores a group, a transactional id or a share
- * group's state. Creates the topic if necessary.
+ * Handles FindCoordinator, which returns the leader of the partition that stores a group, a
+ * transactional id or a share group's state. Creates the topic if necessary.
  *
  * @param refusesConnections whether this broker is down, though the controller has not replaced it
  *     yet. Producers that are told of it ask again thousands of times a second.

@@ -7,8 +7,8 @@ import milena.metadata.decision.FeatureLevels;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The newer group protocols that this broker serves now. Each method fails the request with
- * UNSUPPORTED_VERSION unless its kind of groups is on.
+ * Checks which of the newer group protocols are enabled. Each method fails the request with
+ * UNSUPPORTED_VERSION if its protocol is disabled.
  *
  * @param enabled by name, from {@code group.coordinator.rebalance.protocols}
  */

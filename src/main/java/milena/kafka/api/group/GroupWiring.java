@@ -26,7 +26,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** The APIs for classic groups and consumer groups, and for their offsets. */
+/** Wires the APIs for classic groups and consumer groups, and for their offsets. */
 public final class GroupWiring {
   private GroupWiring() {}
 
@@ -105,7 +105,7 @@ public final class GroupWiring {
             () -> TransactionPermissions.commitOffsets(images)));
   }
 
-  /** An API for those who may read the group. */
+  /** Wires an API that requires READ on the group. */
   private static <Q extends ApiMessage> Api<Q> ofMembers(
       ApiSpec spec, ApiHandler<Q> handler, Function<Q, String> group) {
     return Api.of(

@@ -11,7 +11,7 @@ import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Heartbeat: keeps a member's session alive, and tells it whether to rejoin. */
+/** Handles Heartbeat, which keeps a member's session alive, and tells it whether to rejoin. */
 record HeartbeatHandler(GroupCoordinators groups) implements ApiHandler<HeartbeatRequestData> {
   @Override
   public CompletionStage<HeartbeatResponseData> handle(

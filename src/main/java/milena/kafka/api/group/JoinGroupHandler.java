@@ -19,7 +19,7 @@ import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * JoinGroup: answered when the generation is complete, which may take minutes.
+ * Handles JoinGroup, and responds when the generation is complete, which may take minutes.
  *
  * @param freshIds generates the unique part of member ids
  */

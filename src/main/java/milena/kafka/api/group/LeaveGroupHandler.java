@@ -13,7 +13,7 @@ import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** LeaveGroup: one member leaves or, from version 3, several. */
+/** Handles LeaveGroup for one member or, from version 3, for several. */
 record LeaveGroupHandler(GroupCoordinators groups) implements ApiHandler<LeaveGroupRequestData> {
   private static final short WITH_MEMBERS = 3;
 

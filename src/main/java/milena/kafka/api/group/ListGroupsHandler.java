@@ -12,7 +12,7 @@ import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.protocol.Errors;
 
-/** ListGroups: the groups that this node coordinates. */
+/** Handles ListGroups, which returns the groups that this node coordinates. */
 record ListGroupsHandler(GroupCoordinators groups) implements ApiHandler<ListGroupsRequestData> {
   @Override
   public CompletionStage<ListGroupsResponseData> handle(

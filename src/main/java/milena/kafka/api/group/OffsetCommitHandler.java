@@ -15,7 +15,7 @@ import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
 
-/** OffsetCommit, by topic name or, from version 10, by topic id. */
+/** Handles OffsetCommit, by topic name or, from version 10, by topic id. */
 record OffsetCommitHandler(GroupCoordinators groups, ImageSource images)
     implements ApiHandler<OffsetCommitRequestData> {
   private static final short WITH_GROUP_NOT_FOUND = 9;

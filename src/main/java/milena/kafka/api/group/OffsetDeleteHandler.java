@@ -21,7 +21,7 @@ import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResp
 import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 
-/** OffsetDelete: deletes offsets of topics that the group doesn't read. */
+/** Handles OffsetDelete, which deletes offsets of topics that the group doesn't read. */
 record OffsetDeleteHandler(GroupCoordinators groups, ImageSource images)
     implements ApiHandler<OffsetDeleteRequestData> {
   @Override

@@ -29,7 +29,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 
-/** OffsetFetch: of one group or, from version 8, several; from version 10 by topic id. */
+/** Handles OffsetFetch. Version 8 adds several groups per request, and version 10 topic ids. */
 record OffsetFetchHandler(GroupCoordinators groups, ImageSource images)
     implements ApiHandler<OffsetFetchRequestData> {
   private static final short BY_TOPIC_ID = 10;
@@ -89,7 +89,7 @@ record OffsetFetchHandler(GroupCoordinators groups, ImageSource images)
   }
 
   /**
-   * @param ids for the topics' ids; null for an answer by name
+   * @param ids for the topics' ids; null for a response by name
    */
   private static OffsetFetchResponseGroup answer(
       OffsetFetchRequestGroup group,
@@ -128,7 +128,7 @@ record OffsetFetchHandler(GroupCoordinators groups, ImageSource images)
         .setTopics(asked.stream().map(topic -> OffsetFetchCheck.refused(topic, error)).toList());
   }
 
-  /** The answer of API versions with a single group. Metrics count only errors that are sent. */
+  /** The response of API versions with a single group. Metrics count only errors that are sent. */
   private static OffsetFetchResponseData withoutGroups(
       OffsetFetchResponseGroup group, short version) {
     OffsetFetchResponseData response = new OffsetFetchResponse.Builder(group).build(version).data();

@@ -12,7 +12,9 @@ import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The offsets of a request for existing partitions, and where the group's answers go. */
+/**
+ * Collects a request's offsets for existing partitions, and copies the results into the response.
+ */
 final class OffsetsToCommit {
   private final List<OffsetToCommit> offsets = new ArrayList<>();
   private final List<Consumer<Errors>> answers = new ArrayList<>();
@@ -34,7 +36,7 @@ final class OffsetsToCommit {
   }
 
   /**
-   * Adds an offset, or answers at once that its partition doesn't exist.
+   * Adds an offset, or sets its error at once if the partition doesn't exist.
    *
    * @param topic null if it is unknown
    */
@@ -56,7 +58,7 @@ final class OffsetsToCommit {
     }
   }
 
-  /** Sends the request with these offsets, and completes when each has its answer. */
+  /** Sends the request with these offsets, and completes when each has its response. */
   CompletionStage<Void> sendTo(GroupCoordinators groups, String groupId, GroupRequest request) {
     return groups.ask(groupId, request, OffsetsCommitted.class, this::answer, this::refuse);
   }
@@ -70,7 +72,7 @@ final class OffsetsToCommit {
     return null;
   }
 
-  /** Gives all offsets the same answer. */
+  /** Gives all offsets the same response. */
   Void refuse(Errors error) {
     answers.forEach(answer -> answer.accept(error));
     return null;

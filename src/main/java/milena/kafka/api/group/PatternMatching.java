@@ -24,15 +24,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Matches the patterns of groups against all topics, away from the groups and from connections,
- * since that may take long. A group gets only topics that the sender of its heartbeat may know. It
- * has one match at a time; of what it asks meanwhile, the last counts.
+ * Matches the subscription patterns of groups against all topics. Matching may be slow, so it runs
+ * outside the coordinators and event loops. A group gets only topics that the sender of its
+ * heartbeat may describe. Each group has one match in progress, and only its latest further request
+ * is kept.
  */
 final class PatternMatching {
   private static final Logger LOG = LoggerFactory.getLogger(PatternMatching.class);
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
-  /** For one pattern and all topics. It is CPU time, so that a pause costs no group its topics. */
+  /** The limit for one pattern and all topics. It is CPU time, so a GC pause can't exceed it. */
   private static final long MATCH_MAX_NANOS = 5_000_000_000L;
 
   /** Longer patterns may take too long to compile for a connection's thread. */
@@ -43,7 +44,7 @@ final class PatternMatching {
   private final Optional<Authorizer> authorizer;
   private final Executor blocking;
 
-  /** The last question of each group that waits for a result. */
+  /** The latest request of each group that waits for a result. */
   private final Map<String, Question> open = new ConcurrentHashMap<>();
 
   private record Question(RequestContext context, Set<String> patterns) {}
@@ -62,14 +63,14 @@ final class PatternMatching {
     this.blocking = blocking;
   }
 
-  /** What is wrong with a pattern; null if nothing is. */
+  /** Returns the error message for an invalid pattern, or null. */
   CompletionStage<String> fault(String pattern) {
     return CompletableFuture.supplyAsync(
         () -> TopicPatterns.fault(pattern),
         pattern.length() <= SHORT_PATTERN_CHARS ? Runnable::run : blocking);
   }
 
-  /** Tells the group what its patterns match, after it has asked for that in an answer. */
+  /** Matches the patterns that the group has requested, and sends it the result. */
   void match(RequestContext context, String groupId, Set<String> patterns) {
     if (open.put(groupId, new Question(context, patterns)) == null) {
       blocking.execute(() -> answer(groupId));

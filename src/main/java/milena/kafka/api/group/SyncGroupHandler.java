@@ -14,7 +14,7 @@ import org.apache.kafka.common.message.SyncGroupRequestData.SyncGroupRequestAssi
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** SyncGroup: answered when the leader's assignment is stored. */
+/** Handles SyncGroup, and responds when the leader's assignment is stored. */
 record SyncGroupHandler(GroupCoordinators groups) implements ApiHandler<SyncGroupRequestData> {
   private static final short WITH_PROTOCOL = 5;
 

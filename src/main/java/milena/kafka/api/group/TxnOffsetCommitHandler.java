@@ -32,8 +32,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
- * TxnOffsetCommit: commits a group's offsets in a producer's transaction. The group's partition of
- * {@code __consumer_offsets} must belong to the transaction before the first offset is written.
+ * Handles TxnOffsetCommit, which commits a group's offsets in a producer's transaction. The group's
+ * partition of {@code __consumer_offsets} must belong to the transaction before the first offset is
+ * written.
  */
 record TxnOffsetCommitHandler(
     GroupCoordinators groups,
@@ -78,7 +79,7 @@ record TxnOffsetCommitHandler(
         : commit(request, accepted, version).thenApply(done -> response);
   }
 
-  /** Repeats the topic's id in the answer. Returns null if the topic is unknown. */
+  /** Repeats the topic's id in the response. Returns null if the topic is unknown. */
   @SinceKafka("4.4")
   private TopicImage findById(
       TxnOffsetCommitRequestTopic topic, TxnOffsetCommitResponseTopic answer) {

@@ -21,7 +21,7 @@ import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
 import org.apache.kafka.server.authorizer.Authorizer;
 
-/** The permissions of a request's sender. Asks the authorizer once for all names of a request. */
+/** Checks the permissions of a request's principal, with one authorizer call for all names. */
 public record Access(Authorizer authorizer, RequestContext context) {
 
   /** Whether the sender may do this to a resource. A refusal is logged. */

@@ -17,8 +17,8 @@ import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Permissions for the APIs that show and change settings. Those of topics and groups belong to
- * them, all others to the cluster.
+ * Authorizes the configuration APIs. Topic and group settings need a permission on the topic or
+ * group, and all others on the cluster.
  */
 public final class ConfigPermissions {
   private ConfigPermissions() {}

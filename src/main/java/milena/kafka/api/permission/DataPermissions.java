@@ -32,7 +32,7 @@ import org.apache.kafka.common.record.internal.AbstractRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Permissions for the APIs that read and write records, but for Fetch, which asks by itself. */
+/** Authorizes the APIs that read and write records, except Fetch, which has its own check. */
 public final class DataPermissions {
   private DataPermissions() {}
 
@@ -84,7 +84,7 @@ public final class DataPermissions {
     return false;
   }
 
-  /** The library's answer would shuffle the partitions, and fail on one without records. */
+  /** The library's response would shuffle the partitions, and fail on one without records. */
   private static TopicProduceResponse refused(TopicProduceData topic, Errors error) {
     TopicProduceResponse answer =
         new TopicProduceResponse().setName(topic.name()).setTopicId(topic.topicId());

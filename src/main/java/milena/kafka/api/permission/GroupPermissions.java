@@ -43,7 +43,7 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.apache.kafka.common.requests.OffsetDeleteResponse;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Permissions for the APIs of consumer groups; for OffsetFetch see {@link OffsetFetchCheck}. */
+/** Authorizes the consumer group APIs, except OffsetFetch ({@link OffsetFetchCheck}). */
 public final class GroupPermissions {
   /** The first version of DescribeGroups whose groups have a message. */
   private static final short WITH_MESSAGES = 6;
@@ -99,7 +99,8 @@ public final class GroupPermissions {
   /**
    * The operations that the sender may do to a group.
    *
-   * @param answered the handler's, which are unknown unless the sender has asked for them
+   * @param answered the handler's value, which is UNKNOWN unless the client requested the
+   *     operations
    */
   static int operations(Access access, String groupId, int answered) {
     return answered == AuthorizedOperations.UNKNOWN
@@ -216,10 +217,10 @@ public final class GroupPermissions {
   }
 
   /**
-   * For requests with several groups, each with its own topics. Handlers answer groups in order; a
+   * For requests with several groups, each with its own topics. Handlers return groups in order; a
    * request may name one twice.
    *
-   * @param check takes the refused topics out of a group, and returns how to complete its answer
+   * @param check takes the rejected topics out of a group, and returns how to complete its response
    */
   static <Q extends ApiMessage, R extends ApiMessage, G, A> PermissionCheck<Q, R> inEachGroup(
       Function<Q, List<G>> groups,

@@ -14,14 +14,15 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A list in a request whose items can be refused one by one, and the list in the response that
- * answers them. The handler gets the allowed items; the answers to the others follow its own.
+ * Pairs a request's list, whose items are authorized one by one, with the matching list in the
+ * response. The handler gets the allowed items, and errors for the denied items are appended to its
+ * response.
  *
- * @param append adds answers to a response
+ * @param append adds item results to a response
  * @param <Q> the request
  * @param <R> the response
  * @param <I> an item of the request
- * @param <A> the answer to an item
+ * @param <A> the response to an item
  */
 record ItemList<Q extends ApiMessage, R extends ApiMessage, I, A>(
     Function<Q, Collection<I>> items,
@@ -45,7 +46,7 @@ record ItemList<Q extends ApiMessage, R extends ApiMessage, I, A>(
     return new ItemList<>(items, answers, (response, more) -> answers.apply(response).addAll(more));
   }
 
-  /** Answers each refused item as kafka-clients answers a failed request with only that item. */
+  /** Gives each denied item kafka-clients' error response for a request with only that item. */
   PermissionCheck<Q, R> refuse(ItemRule<I> rule) {
     return (access, request, handler) ->
         refuseWith(rule, (item, error) -> errorAnswer(access.context(), item, error))
@@ -53,8 +54,8 @@ record ItemList<Q extends ApiMessage, R extends ApiMessage, I, A>(
   }
 
   /**
-   * Answers each refused item by a function. The {@code getErrorResponse} of some APIs leaves out
-   * the items or their messages, or changes them.
+   * Builds the error for each denied item with a function. The {@code getErrorResponse} of some
+   * APIs omits or changes the items or their messages.
    */
   PermissionCheck<Q, R> refuseWith(ItemRule<I> rule, BiFunction<I, Errors, A> answer) {
     return (access, request, handler) -> {

@@ -27,7 +27,7 @@ interface ItemRule<I> {
   /** An item that the handler doesn't get, and the error for the client. */
   record Refused<I>(I item, Errors error) {}
 
-  /** Removes the items that this rule refuses, and returns them in a list that may be changed. */
+  /** Removes the items that this rule rejects, and returns them in a list that may be changed. */
   List<Refused<I>> take(Access access, Collection<I> items);
 
   /** This rule, and then another for the items that are left. */
@@ -40,7 +40,7 @@ interface ItemRule<I> {
   }
 
   /**
-   * Refuses the items to whose resources the sender may not do this.
+   * Rejects the items to whose resources the sender may not do this.
    *
    * @param name an item's resource; null for an item that needs no permission
    */
@@ -58,7 +58,7 @@ interface ItemRule<I> {
   }
 
   /**
-   * The same for topics that a request may name by their ids. An unknown id is refused here: the
+   * The same for topics that a request may name by their ids. An unknown id is rejected here: the
    * handler could know it a moment later, and would serve a topic that nobody has checked.
    *
    * @param name an item's topic name, which counts if the id is zero

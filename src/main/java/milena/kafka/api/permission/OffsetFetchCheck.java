@@ -25,10 +25,10 @@ import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** OffsetFetch: of one group or, from version 8, several, each with some topics or all. */
+/** Authorizes OffsetFetch for each group, and for the requested or returned topics. */
 public record OffsetFetchCheck(ImageSource images)
     implements PermissionCheck<OffsetFetchRequestData, OffsetFetchResponseData> {
-  /** The library answers each partition only in the version that has no error for a whole group. */
+  /** The library sets an error per partition only in the version without a group-level error. */
   private static final short WITHOUT_GROUP_ERROR = 1;
 
   @Override
@@ -114,7 +114,7 @@ public record OffsetFetchCheck(ImageSource images)
         .get(0);
   }
 
-  /** The answer to a topic whose partitions all fail with this error. */
+  /** The response to a topic whose partitions all fail with this error. */
   public static OffsetFetchResponseTopics refused(OffsetFetchRequestTopics topic, Errors error) {
     OffsetFetchRequestGroup asked = new OffsetFetchRequestGroup().setTopics(List.of(topic));
     return OffsetFetchResponse.groupError(asked, error, WITHOUT_GROUP_ERROR)

@@ -8,8 +8,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Checks the permissions for the requests of one API. It refuses before the handler looks whether
- * the resource exists, so that both look alike.
+ * Authorizes the requests of one API. The check runs before the handler, so that an unauthorized
+ * client can't find out whether a resource exists.
  *
  * @param <Q> the request
  * @param <R> the response
@@ -20,7 +20,7 @@ public interface PermissionCheck<Q extends ApiMessage, R extends ApiMessage> {
   /**
    * Serves a request.
    *
-   * @param handler gets the request without its refused parts
+   * @param handler gets the request without its rejected parts
    */
   CompletionStage<R> serve(Access access, Q request, Function<Q, CompletionStage<R>> handler);
 
@@ -44,7 +44,7 @@ public interface PermissionCheck<Q extends ApiMessage, R extends ApiMessage> {
             : serve(access, request, handler);
   }
 
-  /** Refuses the whole request unless the sender may do this to the cluster. */
+  /** Rejects the whole request unless the sender may do this to the cluster. */
   static <Q extends ApiMessage, R extends ApiMessage> PermissionCheck<Q, R> cluster(
       AclOperation operation) {
     return (access, request, handler) -> {
@@ -53,7 +53,7 @@ public interface PermissionCheck<Q extends ApiMessage, R extends ApiMessage> {
     };
   }
 
-  /** Refuses the whole request unless the sender may do this to the resource that it names. */
+  /** Rejects the whole request unless the sender may do this to the resource that it names. */
   static <Q extends ApiMessage, R extends ApiMessage> PermissionCheck<Q, R> whole(
       AclOperation operation, ResourceType type, Function<Q, String> name) {
     return (access, request, handler) -> {

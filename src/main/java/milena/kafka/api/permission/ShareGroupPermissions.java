@@ -32,7 +32,7 @@ import org.apache.kafka.common.requests.DescribeShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.ShareGroupDescribeRequest;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Permissions for the members of share groups and for their offsets. */
+/** Authorizes the APIs for the members and offsets of share groups. */
 public final class ShareGroupPermissions {
   private ShareGroupPermissions() {}
 

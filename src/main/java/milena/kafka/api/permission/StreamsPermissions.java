@@ -12,7 +12,7 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInf
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Permissions for the APIs of streams groups. */
+/** Authorizes the APIs of streams groups. */
 public final class StreamsPermissions {
   private StreamsPermissions() {}
 

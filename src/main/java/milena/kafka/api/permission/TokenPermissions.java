@@ -13,7 +13,7 @@ import org.apache.kafka.common.message.DescribeDelegationTokenResponseData.Descr
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/** Permissions of the APIs for delegation tokens. Everybody may deal with tokens of their own. */
+/** Authorizes the delegation token APIs. Every principal may manage its own tokens. */
 public final class TokenPermissions {
   private TokenPermissions() {}
 

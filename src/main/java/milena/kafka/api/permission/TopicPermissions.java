@@ -47,7 +47,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Permissions for the APIs that list, create, change and delete topics. */
+/** Authorizes the APIs that list, create, change and delete topics. */
 public final class TopicPermissions {
   private TopicPermissions() {}
 
@@ -117,7 +117,7 @@ public final class TopicPermissions {
         && image.topic(topic.name()) == null;
   }
 
-  /** The library's answer would have an empty name for an id, and call no topic internal. */
+  /** The library's response would have an empty name for an id, and call no topic internal. */
   private static MetadataResponseTopic refused(MetadataRequestTopic topic, Errors error) {
     boolean isById = !topic.topicId().equals(Uuid.ZERO_UUID);
     return new MetadataResponseTopic()

@@ -31,7 +31,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AddPartitionsToTxnRequest;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Permissions for the APIs of producer ids and transactions. */
+/** Authorizes the APIs for producer ids and transactions. */
 public final class TransactionPermissions {
   /** The first version of AddPartitionsToTxn that only brokers use. */
   private static final short FROM_BROKERS = 4;

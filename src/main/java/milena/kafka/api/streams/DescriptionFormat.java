@@ -9,8 +9,8 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * The description of a topology as bytes, in which groups keep it. The request that brings it and
- * the answer that shows it have the same structure for it.
+ * Converts a topology description to and from the bytes that groups store. The update request and
+ * the describe response use the same structure.
  */
 @SinceKafka("4.4")
 public final class DescriptionFormat {

@@ -29,7 +29,7 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskIds;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskOffset;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInfo;
 
-/** Turns StreamsGroupHeartbeat requests into those of groups, if their form is right. */
+/** Validates StreamsGroupHeartbeat requests, and converts them to the coordinator's messages. */
 final class HeartbeatRequests {
 
   private HeartbeatRequests() {}

@@ -25,9 +25,9 @@ import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicRe
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Creates the internal topics of applications, in the name of the clients that need them. Many
- * members need the same topics at once, and go on asking while they are missing: each topic is
- * created once, and a topic that can't be created is tried again after a while.
+ * Creates the internal topics of Kafka Streams applications on behalf of their clients. Many
+ * members request the same topics until they exist, so each topic is created once, and a failed
+ * creation is retried after a backoff.
  */
 final class InternalTopicCreation {
   /** How long a heartbeat waits for its topics. */

@@ -36,7 +36,10 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TaskOffs
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopicInfo;
 import org.apache.kafka.common.protocol.Errors;
 
-/** StreamsGroupDescribe: the members of applications, their tasks and topologies. */
+/**
+ * Handles StreamsGroupDescribe, which returns the members of applications, their tasks and
+ * topologies.
+ */
 record StreamsGroupDescribeHandler(GroupCoordinators groups, GroupProtocols protocols)
     implements ApiHandler<StreamsGroupDescribeRequestData> {
   // The statuses of a topology's description.

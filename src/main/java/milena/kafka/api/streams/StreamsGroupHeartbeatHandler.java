@@ -29,8 +29,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse;
 
 /**
- * StreamsGroupHeartbeat: an instance of an application joins its group, gets its tasks, and shows
- * that it lives. Topics that the application needs for itself are created on the way.
+ * Handles StreamsGroupHeartbeat, with which an application instance joins its group, gets its tasks
+ * and keeps its session alive. The handler also creates the application's internal topics.
  */
 record StreamsGroupHeartbeatHandler(
     GroupCoordinators groups, GroupProtocols protocols, InternalTopicCreation topics)

@@ -17,7 +17,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.Time;
 
-/** The APIs for streams groups (KIP-1071). */
+/** Wires the APIs for streams groups (KIP-1071). */
 public final class StreamsWiring {
 
   private StreamsWiring() {}

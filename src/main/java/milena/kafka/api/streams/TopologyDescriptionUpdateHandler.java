@@ -21,7 +21,10 @@ import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequ
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** StreamsGroupTopologyDescriptionUpdate: a member sends the description that it was asked for. */
+/**
+ * Handles StreamsGroupTopologyDescriptionUpdate, with which a member sends the description that the
+ * coordinator requested.
+ */
 @SinceKafka("4.4")
 record TopologyDescriptionUpdateHandler(GroupCoordinators groups, GroupProtocols protocols)
     implements ApiHandler<StreamsGroupTopologyDescriptionUpdateRequestData> {

@@ -1,2 +1,2 @@
-/** The APIs of streams groups (KIP-1071), among which Kafka Streams divides its tasks. */
+/** This package handles the APIs of streams groups (KIP-1071), which assign Kafka Streams tasks. */
 package milena.kafka.api.streams;

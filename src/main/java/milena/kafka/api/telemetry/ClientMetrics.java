@@ -21,12 +21,12 @@ import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Metric;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.MetricsData;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.NumberDataPoint;
 
-/** Shows the last values of those metrics that tell how a client fares. Thread-safe. */
+/** Exposes the latest values of selected metrics that clients have pushed. Thread-safe. */
 public final class ClientMetrics implements ClientTelemetryExporter, Metrics.Source {
   /** Beyond it, the values of the client that was silent for longest are dropped. */
   private static final int MOST = 1000;
 
-  /** A client that misses so many pushes is gone. */
+  /** A client expires after this many missed pushes. */
   private static final int MISSED = 3;
 
   private static final int MAX_ID_LENGTH = 100;

@@ -12,7 +12,10 @@ import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 
-/** GetTelemetrySubscriptions: tells a client which metrics to push, and how often (KIP-714). */
+/**
+ * Handles GetTelemetrySubscriptions, which tells a client which metrics to push, and how often
+ * (KIP-714).
+ */
 record GetTelemetrySubscriptionsHandler(PushingClients clients, int maxBytes, LongSupplier nowMs)
     implements ApiHandler<GetTelemetrySubscriptionsRequestData> {
   /** The codecs that clients may use, the preferred one first. */

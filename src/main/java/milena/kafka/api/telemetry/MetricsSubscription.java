@@ -9,7 +9,7 @@ import milena.common.config.ClientMetricsConfig.Attribute;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What one client pushes: all subscriptions that match it, as one.
+ * Merges all client metrics subscriptions that match one client.
  *
  * @param id changes with the content, and is the same on all brokers
  * @param metrics the prefixes of the metrics' names

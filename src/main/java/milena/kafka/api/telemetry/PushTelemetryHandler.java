@@ -23,7 +23,7 @@ import org.apache.kafka.server.telemetry.ClientTelemetryPayload;
 import org.slf4j.LoggerFactory;
 
 /**
- * PushTelemetry: hands a client's metrics to those who want them (KIP-714).
+ * Handles PushTelemetry, which passes a client's metrics to the exporters (KIP-714).
  *
  * @param maxBytes the largest size of metrics, also when they are unpacked
  * @param blocking runs the receivers

@@ -4,7 +4,7 @@ import org.apache.kafka.common.message.PushTelemetryRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 
-/** A client with a subscription, and the rules for its requests (KIP-714). Thread-safe. */
+/** Tracks one subscribed client, and validates its telemetry requests (KIP-714). Thread-safe. */
 final class PushingClient {
   private final MetricsSubscription subscription;
   private final int maxBytes;

@@ -13,7 +13,7 @@ import milena.metadata.ImageSource;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** The clients that ask this broker for subscriptions or push metrics to it. Thread-safe. */
+/** Tracks the clients that ask this broker for subscriptions or push metrics to it. Thread-safe. */
 final class PushingClients {
   /** Beyond it, the client that was silent for longest is forgotten, which does it no harm. */
   private static final int MOST = 16_384;
@@ -43,7 +43,7 @@ final class PushingClients {
     this.maxBytes = maxBytes;
   }
 
-  /** The sender of a request; anew if its subscription has changed. */
+  /** Returns the sender's state, which is recreated if its subscription has changed. */
   synchronized PushingClient find(Uuid instanceId, RequestContext context, long nowMs) {
     MetricsSubscription now =
         MetricsSubscription.of(instanceId, attributes(instanceId, context), all());

@@ -7,7 +7,7 @@ import milena.kafka.api.wiring.Api;
 import milena.kafka.api.wiring.ApiParts;
 import org.apache.kafka.server.telemetry.ClientTelemetryExporter;
 
-/** The APIs for clients' metrics. Each client asks only about its own. */
+/** Wires the APIs for clients' metrics. Each client asks only about its own. */
 public final class TelemetryWiring {
 
   private TelemetryWiring() {}

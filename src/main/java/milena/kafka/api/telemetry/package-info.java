@@ -1,6 +1,6 @@
 /**
- * Clients push their metrics to the brokers (KIP-714). Subscriptions, which are settings of the
- * cluster, say which clients push what. {@link milena.kafka.api.telemetry.PushTelemetryHandler}
- * hands the metrics to plug-ins and to {@link milena.kafka.api.telemetry.ClientMetrics}.
+ * This package receives the metrics that clients push (KIP-714). Subscriptions in the cluster's
+ * configuration select the clients and metrics. {@code PushTelemetryHandler} passes the metrics to
+ * plugins and to {@code ClientMetrics}.
  */
 package milena.kafka.api.telemetry;

@@ -18,8 +18,8 @@ import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
 
 /**
- * AddOffsetsToTxn: adds the partition that stores a group's offsets to a transaction. Newer clients
- * leave that to the group's coordinator.
+ * Handles AddOffsetsToTxn, which adds the partition that stores a group's offsets to a transaction.
+ * Newer clients leave that to the group's coordinator.
  *
  * @param newOffsetsPartitions the number of partitions that the offsets topic gets, which may not
  *     exist yet

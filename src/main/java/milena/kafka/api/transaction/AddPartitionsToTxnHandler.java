@@ -26,8 +26,8 @@ import org.apache.kafka.common.requests.AddPartitionsToTxnRequest;
 import org.apache.kafka.common.requests.AddPartitionsToTxnResponse;
 
 /**
- * AddPartitionsToTxn: from clients one transaction, from version 4 on the transactions of a broker
- * that has their records.
+ * Handles AddPartitionsToTxn. Clients send one transaction. From version 4, brokers send the
+ * transactions for which they have received records.
  */
 record AddPartitionsToTxnHandler(TransactionPartitions partitions)
     implements ApiHandler<AddPartitionsToTxnRequestData> {

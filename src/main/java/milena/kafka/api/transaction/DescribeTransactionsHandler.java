@@ -17,7 +17,10 @@ import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TopicData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TransactionState;
 
-/** DescribeTransactions: the states of transactional ids that this node coordinates. */
+/**
+ * Handles DescribeTransactions, which returns the states of transactional ids that this node
+ * coordinates.
+ */
 record DescribeTransactionsHandler(TransactionAccess transactions)
     implements ApiHandler<DescribeTransactionsRequestData> {
 

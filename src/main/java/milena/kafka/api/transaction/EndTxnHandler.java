@@ -16,8 +16,8 @@ import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * EndTxn: commits or aborts a transaction. Answered when the outcome is stored; the partitions get
- * their markers afterwards.
+ * Handles EndTxn, which commits or aborts a transaction. The response is sent when the outcome is
+ * stored, and the markers are written afterwards.
  */
 record EndTxnHandler(TransactionAccess transactions) implements ApiHandler<EndTxnRequestData> {
   private static final short WITH_FENCING = 2;

@@ -5,8 +5,8 @@ import java.util.regex.PatternSyntaxException;
 import org.apache.kafka.common.errors.InvalidRegularExpression;
 
 /**
- * A client's regular expression for whole transactional ids. Some expressions take Java
- * exponentially long, so that all ids together may be read only so often.
+ * Matches whole transactional ids against a client's regular expression. Some expressions take
+ * exponential time, so the total number of character reads is limited.
  */
 final class IdPattern {
   /** Reasonable expressions read each character a few times. */

@@ -14,10 +14,10 @@ import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * InitProducerId: an identity for a producer. One with a transactional id gets it from the id's
- * coordinator, which fences the producer before it.
+ * Handles InitProducerId, which returns a producer id and epoch. A transactional producer gets them
+ * from its coordinator, which fences the previous producer.
  *
- * @param maxTimeoutMs the longest time-out of a transaction
+ * @param maxTimeoutMs the longest timeout of a transaction
  */
 record InitProducerIdHandler(TransactionAccess transactions, int maxTimeoutMs)
     implements ApiHandler<InitProducerIdRequestData> {

@@ -17,7 +17,7 @@ import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** ListTransactions: the transactional ids that this node coordinates. */
+/** Handles ListTransactions, which returns the transactional ids that this node coordinates. */
 record ListTransactionsHandler(TransactionCoordinators coordinators, LongSupplier clockMs)
     implements ApiHandler<ListTransactionsRequestData> {
 

@@ -14,7 +14,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** The APIs for producers' ids and for transactions. */
+/** Wires the APIs for producers' ids and for transactions. */
 public final class TransactionWiring {
   private TransactionWiring() {}
 

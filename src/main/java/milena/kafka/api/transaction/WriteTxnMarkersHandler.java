@@ -28,7 +28,7 @@ import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMa
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * WriteTxnMarkers: ends transactions in partitions that this node leads. Answered when all markers
+ * Handles WriteTxnMarkers for the partitions that this node leads, and responds when all markers
  * are committed.
  *
  * @param timeoutMs how long a marker waits for the in-sync replicas

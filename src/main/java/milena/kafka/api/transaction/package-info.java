@@ -1,7 +1,5 @@
 /**
- * APIs for transactions, and what brokers tell each other about them. {@link
- * milena.kafka.transaction.TransactionVerifier} asks a transaction's coordinator before records or
- * offsets enter the log. {@link milena.kafka.transaction.MarkerSender} has the end of a transaction
- * written to its partitions.
+ * This package handles the APIs for producer ids and transactions. {@link milena.kafka.transaction}
+ * connects the handlers to the coordinators.
  */
 package milena.kafka.api.transaction;

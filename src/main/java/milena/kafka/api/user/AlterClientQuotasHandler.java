@@ -27,7 +27,10 @@ import org.apache.kafka.common.message.AlterClientQuotasResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
-/** AlterClientQuotas: sets and removes limits. An invalid entry doesn't affect the others. */
+/**
+ * Handles AlterClientQuotas, which sets and removes limits. An invalid entry doesn't affect the
+ * others.
+ */
 record AlterClientQuotasHandler(ControllerClient controller)
     implements ApiHandler<AlterClientQuotasRequestData> {
 

@@ -31,8 +31,8 @@ import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
 /**
- * AlterUserScramCredentials: adds, changes and removes users who log in with SCRAM. The request has
- * salted passwords; only the keys that follow from them are kept.
+ * Handles AlterUserScramCredentials, which adds, changes and removes SCRAM credentials. The request
+ * has salted passwords; only the keys derived from them are stored.
  */
 record AlterUserScramCredentialsHandler(ImageSource images, ControllerClient controller)
     implements ApiHandler<AlterUserScramCredentialsRequestData> {

@@ -20,7 +20,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.server.authorizer.AclCreateResult;
 import org.apache.kafka.server.authorizer.Authorizer;
 
-/** CreateAcls: adds access rules. An invalid one doesn't affect the others. */
+/** Handles CreateAcls, which adds ACLs. An invalid one doesn't affect the others. */
 record CreateAclsHandler(Authorizer authorizer) implements ApiHandler<CreateAclsRequestData> {
   @Override
   public CompletionStage<CreateAclsResponseData> handle(
@@ -62,7 +62,7 @@ record CreateAclsHandler(Authorizer authorizer) implements ApiHandler<CreateAcls
 
   /**
    * @throws IllegalArgumentException when a field has a value that only filters have
-   * @throws InvalidRequestException when the rule makes no sense otherwise
+   * @throws InvalidRequestException when the ACL makes no sense otherwise
    */
   private static AclBinding checked(AclCreation creation) {
     AclBinding rule = CreateAclsRequest.aclBinding(creation);

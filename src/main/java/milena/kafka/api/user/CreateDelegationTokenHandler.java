@@ -19,7 +19,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.CreateDelegationTokenResponse;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/** CreateDelegationToken: the only answer, besides descriptions, that has a token's password. */
+/**
+ * Handles CreateDelegationToken. Only this API and DescribeDelegationToken return a token's HMAC.
+ */
 record CreateDelegationTokenHandler(DelegationTokens tokens, BrokerConfig.Tokens config)
     implements ApiHandler<CreateDelegationTokenRequestData> {
   @Override

@@ -20,8 +20,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
- * The cluster's delegation tokens, as their owners manage them. What a client may not do fails with
- * Kafka's exception.
+ * Reads and changes delegation tokens for the handlers. Forbidden operations fail with Kafka's
+ * exceptions.
  *
  * @param passwords empty if the cluster has no delegation tokens
  * @param blocking looks for passwords among all tokens
@@ -53,7 +53,7 @@ record DelegationTokens(
     return periodMs > Long.MAX_VALUE - nowMs ? Long.MAX_VALUE : nowMs + periodMs;
   }
 
-  /** Completes when this node goes by the change, so that the client can rely on it here. */
+  /** Completes when this node has applied the change, so that the client can rely on it here. */
   CompletionStage<?> change(
       String id,
       Predicate<DelegationToken> done,

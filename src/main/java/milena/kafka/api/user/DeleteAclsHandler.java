@@ -19,7 +19,7 @@ import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.server.authorizer.Authorizer;
 
-/** DeleteAcls: removes the access rules that filters select. */
+/** Handles DeleteAcls, which removes the ACLs that filters select. */
 record DeleteAclsHandler(Authorizer authorizer) implements ApiHandler<DeleteAclsRequestData> {
   @Override
   public CompletionStage<DeleteAclsResponseData> handle(

@@ -16,7 +16,7 @@ import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.server.authorizer.Authorizer;
 
-/** DescribeAcls: lists access rules. */
+/** Handles DescribeAcls, which lists ACLs. */
 record DescribeAclsHandler(Authorizer authorizer) implements ApiHandler<DescribeAclsRequestData> {
   @Override
   public CompletionStage<DescribeAclsResponseData> handle(

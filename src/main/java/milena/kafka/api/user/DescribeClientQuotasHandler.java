@@ -19,7 +19,7 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.requests.DescribeClientQuotasRequest;
 import org.apache.kafka.common.requests.DescribeClientQuotasResponse;
 
-/** DescribeClientQuotas: lists the limits of users, client ids and addresses. */
+/** Handles DescribeClientQuotas, which lists the limits of users, client ids and addresses. */
 record DescribeClientQuotasHandler(ImageSource images)
     implements ApiHandler<DescribeClientQuotasRequestData> {
   @Override

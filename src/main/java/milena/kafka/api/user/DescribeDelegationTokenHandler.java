@@ -15,7 +15,7 @@ import org.apache.kafka.common.requests.DescribeDelegationTokenResponse;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.token.delegation.TokenInformation;
 
-/** DescribeDelegationToken: lists tokens with their passwords. */
+/** Handles DescribeDelegationToken, which lists tokens with their passwords. */
 record DescribeDelegationTokenHandler(DelegationTokens tokens)
     implements ApiHandler<DescribeDelegationTokenRequestData> {
   @Override

@@ -20,7 +20,7 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/** DescribeUserScramCredentials: tells who can log in with SCRAM, but no secrets. */
+/** Handles DescribeUserScramCredentials, which lists SCRAM users without their secrets. */
 record DescribeUserScramCredentialsHandler(ImageSource images)
     implements ApiHandler<DescribeUserScramCredentialsRequestData> {
   @Override

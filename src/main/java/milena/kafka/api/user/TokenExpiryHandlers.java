@@ -13,7 +13,7 @@ import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
 import org.apache.kafka.common.message.RenewDelegationTokenResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** RenewDelegationToken and ExpireDelegationToken: change when a token ends. */
+/** Handles RenewDelegationToken and ExpireDelegationToken, which change a token's expiry time. */
 record TokenExpiryHandlers(DelegationTokens tokens, BrokerConfig.Tokens config) {
   /** Lets a token live on, but not beyond its longest time. */
   CompletionStage<RenewDelegationTokenResponseData> renew(

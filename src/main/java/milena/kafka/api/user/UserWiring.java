@@ -20,7 +20,7 @@ import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.server.authorizer.Authorizer;
 
-/** The APIs for access rules, SCRAM users, quotas and delegation tokens. */
+/** Wires the APIs for ACLs, SCRAM users, quotas and delegation tokens. */
 public final class UserWiring {
 
   private UserWiring() {}
@@ -80,7 +80,7 @@ public final class UserWiring {
             .logged(AccessChanges::tokenExpired));
   }
 
-  /** A handler for access rules, or a refusal on a node without an authorizer. */
+  /** A handler for ACLs, or a refusal on a node without an authorizer. */
   private static <Q extends ApiMessage> ApiHandler<Q> ofRules(
       ApiParts parts, Function<Authorizer, ApiHandler<Q>> handler) {
     return parts.authorizer().map(handler).orElse(UserWiring::disabled);

@@ -1,5 +1,2 @@
-/**
- * The APIs for what the cluster keeps about its users: access rules, SCRAM credentials, quotas and
- * delegation tokens. The node's authorizers are here, too, since they read and change the rules.
- */
+/** This package handles the APIs for ACLs, SCRAM credentials, quotas and delegation tokens. */
 package milena.kafka.api.user;

@@ -19,9 +19,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.server.authorizer.Authorizer;
 
 /**
- * One API as a node serves it: its key, its handler, the permissions that its clients need, and the
- * log of its changes. Each way to make one says who may use it, so no API is open by oversight.
- * Immutable.
+ * Attaches a handler, a permission check and a change log to an {@link ApiSpec}. Every factory
+ * method states the required permission, so no API is left open by accident. Immutable.
  *
  * @param <Q> the request of that key
  */
@@ -58,7 +57,7 @@ public final class Api<Q extends ApiMessage> {
     return new Api<>(spec, handler, (next, by) -> new Checked<>(by, check.get(), next));
   }
 
-  /** An API for those who may do this to the cluster. */
+  /** Wires an API that requires this operation on the cluster. */
   public static <Q extends ApiMessage> Api<Q> onCluster(
       ApiSpec spec, ApiHandler<Q> handler, AclOperation operation) {
     return of(spec, handler, () -> PermissionCheck.cluster(operation));
@@ -97,12 +96,12 @@ public final class Api<Q extends ApiMessage> {
     return handler;
   }
 
-  /** The same checks and log in front of another handler. */
+  /** The same checks and change log in front of another handler. */
   Api<Q> servedBy(ApiHandler<ApiMessage> other) {
     return new Api<>(spec, other::handle, guard, log);
   }
 
-  /** What a client's request passes: the check, the log, the handler. */
+  /** Returns the chain for client requests: permission check, change log, handler. */
   ApiHandler<Q> forClients(Optional<Authorizer> authorizer) {
     ApiHandler<Q> logged = log.apply(handler);
     return authorizer.isPresent() ? guard.around(logged, authorizer.get()) : logged;

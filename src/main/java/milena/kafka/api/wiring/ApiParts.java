@@ -13,7 +13,7 @@ import milena.metadata.ImageSource;
 import org.apache.kafka.server.authorizer.Authorizer;
 
 /**
- * What the handlers of all subjects share.
+ * Holds the node's components that the handlers of all subjects share.
  *
  * @param config the settings at the node's start; {@code settings} has those in force
  * @param replicas this node's; none at a controller listener

@@ -13,13 +13,14 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.server.authorizer.Authorizer;
 
-/** The APIs that a listener serves. Immutable. */
+/** Joins the APIs of a listener, and checks that each advertised API has one handler. Immutable. */
 public final class ApiTable {
   private final Map<ApiKeys, Api<?>> byKey = new EnumMap<>(ApiKeys.class);
   private final ApiParts parts;
 
   /**
-   * @param announced what the listener has told clients since its start; other APIs are left out
+   * @param announced the APIs that the listener has advertised since it started; others are left
+   *     out
    * @param subjects the APIs of each subject
    * @throws IllegalArgumentException unless each announced key has exactly one API
    */
@@ -57,7 +58,8 @@ public final class ApiTable {
   }
 
   /**
-   * Puts an API's check and log in front of another handler, such as one that forwards requests.
+   * Puts an API's check and change log in front of another handler, such as one that forwards
+   * requests.
    *
    * @param authorizer empty if the sender may do everything
    */

@@ -12,14 +12,14 @@ import milena.common.Problem;
 import milena.common.Problems;
 
 /**
- * Counts the failures of clients by address, user and reason, so that one which fails again and
- * again is one problem with a count. Thread-safe.
+ * Counts client failures by address, user and reason, so that repeated failures are reported as one
+ * problem. Thread-safe.
  */
 public final class FailingClients {
   /** Failures that make a problem. */
   static final int FAILURES = 5;
 
-  /** The same for refused requests, which tools meet when they look around. */
+  /** The same for rejected requests, which tools meet when they look around. */
   static final int DENIALS = 20;
 
   /** A client that hasn't failed for so long is forgotten. */
@@ -88,7 +88,7 @@ public final class FailingClients {
     return add(new Kind(cut(user), cut(reason)), address, FAILURES);
   }
 
-  /** Counts a refused request. */
+  /** Counts a rejected request. */
   public void addDenial(String user, InetAddress address, String reason) {
     add(new Kind(cut(user), cut(reason)), address, DENIALS);
   }

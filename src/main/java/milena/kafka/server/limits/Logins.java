@@ -11,16 +11,16 @@ import java.util.function.Predicate;
 import milena.threads.Threads;
 
 /**
- * The connections whose clients are not known yet, on all listeners. Their requests have a small
- * memory of their own, so that they can't take that of known clients. Thread-safe.
+ * Tracks the unauthenticated connections of all listeners. Their requests have a small separate
+ * memory budget, so that they can't starve authenticated clients. Thread-safe.
  */
 public final class Logins {
-  /** For partial requests. A login fits into less than 1 KiB, so thousands have room. */
+  /** For partial requests. An authentication fits into less than 1 KiB, so thousands have room. */
   public static final long BYTES_MAX = 16L << 20;
 
   private static final int WAITING_MAX = 10_000;
 
-  /** Plug-ins that check passwords may wait for other machines. */
+  /** Plugins that check passwords may wait for other machines. */
   private static final int LOGIN_THREADS = 8;
 
   private final Map<Channel, String> listeners = new ConcurrentHashMap<>();
@@ -30,14 +30,14 @@ public final class Logins {
 
   /**
    * @param handshakes computes keys for TLS, which would keep an event loop from other clients
-   * @param logins runs plug-ins, which may block. Both may refuse tasks
+   * @param logins runs plugins, which may block. Both may reject tasks
    */
   public Logins(Executor handshakes, Executor logins) {
     this.handshakes = handshakes;
     this.logins = logins;
   }
 
-  /** With threads that end when nobody logs in. */
+  /** Creates an instance whose threads exit when they are idle. */
   public static Logins withThreads() {
     int cores = Runtime.getRuntime().availableProcessors();
     return new Logins(

@@ -11,8 +11,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Message;
 
 /**
- * Finds lists that clients can't read in an answer, such as that of a million groups. The generated
- * messages have no common type for their parts, so these are found by reflection.
+ * Detects lists in a response that are too long for clients to parse, such as a million groups. The
+ * generated messages have no common type for their parts, so this class uses reflection.
  */
 public final class LongLists {
   /** The getters of a message's lists and nested messages. */

@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.Message;
 
 /**
- * Refuses requests of any API with a name that is longer than {@link ClientText#NAME_CHARS_MAX}.
+ * Rejects requests of any API with a name that is longer than {@link ClientText#NAME_CHARS_MAX}.
  * Earlier releases have stored longer names, so requests may still read and delete by them.
  */
 public final class LongNames {

@@ -34,7 +34,7 @@ public final class RequestBudget {
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
   /**
-   * @param nanos a clock that only goes forward
+   * @param nanos a monotonic clock
    */
   public RequestBudget(long maxBytes, LongSupplier nanos) {
     this.maxBytes = maxBytes;

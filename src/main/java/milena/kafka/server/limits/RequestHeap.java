@@ -4,11 +4,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import milena.kafka.server.wire.RequestReader;
 
 /**
- * Limits the heap of all requests that are being served, as {@link RequestReader} estimates it. A
- * large request waits until it leaves room for smaller ones beside it. Small requests always start,
- * but their connections serve one at a time while there is no room.
+ * Limits the heap of all in-flight requests, as {@link RequestReader} estimates it. A large request
+ * waits until it would leave enough heap for smaller ones. Small requests always start, but their
+ * connections serve one at a time while the limit is reached.
  *
- * <p>Writes hold their room until followers have fetched them, so followers have a reserve.
+ * <p>Produce requests hold their heap until followers have fetched the records, so followers have a
+ * reserve.
  *
  * <p>Thread-safe.
  */

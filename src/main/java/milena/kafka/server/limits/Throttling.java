@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.FetchRequest;
 
-/** Finds the quotas that apply to a request, and tells its client how long to pause. */
+/** Finds the quotas that apply to a request, and sets the throttle time in its response. */
 public final class Throttling {
   /** Only brokers send AddPartitionsToTxn from this version on. */
   private static final short BROKERS_ADD_PARTITIONS_SINCE_VERSION = 4;
@@ -46,7 +46,7 @@ public final class Throttling {
             && version >= BROKERS_ADD_PARTITIONS_SINCE_VERSION;
   }
 
-  /** Sets how long the client must pause, if the response can say it. */
+  /** Sets the throttle time, if the response has that field. */
   public static void tell(ApiMessage response, int pauseMs) {
     SETTERS
         .get(response.getClass())

@@ -61,7 +61,7 @@ public final class UnreadResponses {
     }
   }
 
-  /** The client has read its responses, or is gone. */
+  /** The client has read its responses, or has disconnected. */
   public synchronized void release(Runnable close) {
     Long bytes = byConnection.remove(close);
     heldBytes -= bytes == null ? 0 : bytes;

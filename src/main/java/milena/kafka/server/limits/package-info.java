@@ -1,6 +1,6 @@
 /**
- * What clients may take of a node: memory for their frames, parsed requests, logins and unread
- * responses, the length of their names, and their quotas. Each class says what happens at its
- * limit. None knows the connections that ask it.
+ * This package limits the resources that clients can use: memory for frames, parsed requests,
+ * authentication and unread responses, the length of names, and quotas. Each class documents what
+ * happens at its limit, and none depends on the connection classes.
  */
 package milena.kafka.server.limits;

@@ -11,24 +11,24 @@ import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends file ranges in pieces, each when the one before has left. The event loop serves its other
- * connections between two pieces, so a large response doesn't delay them. Over TLS a piece is read
- * into memory, and a slow client costs only that piece.
+ * Sends file ranges one chunk at a time. The event loop serves its other connections between
+ * chunks, so a large response doesn't delay them. Over TLS a chunk is read into memory, and a slow
+ * client holds only that chunk.
  *
- * <p>Waiting pieces count as unsent bytes of the channel. Runs on the connection's event loop.
+ * <p>Queued chunks count as unsent bytes of the channel. Runs on the connection's event loop.
  */
 public final class ChunkedFileWriter extends ChannelOutboundHandlerAdapter {
   public static final int PIECE_BYTES = 256 << 10;
 
   /**
-   * A connection sends for a quarter of the time that it has waited, and at least one piece. So
+   * A connection sends for a quarter of the time that it has waited, and at least one chunk. So
    * producers that keep the loop busy don't starve followers and consumers.
    */
   private static final int WAIT_PER_TURN = 4;
 
   private final boolean encrypted;
 
-  /** Empty, or begins with a piece. */
+  /** Empty, or begins with a chunk. */
   private PendingWriteQueue waiting;
 
   private boolean pieceIsLeaving;
@@ -71,7 +71,7 @@ public final class ChunkedFileWriter extends ChannelOutboundHandlerAdapter {
     ctx.flush();
   }
 
-  /** Writes the piece, and the buffers between it and the next piece. */
+  /** Writes the chunk, and the buffers between it and the next chunk. */
   private void send(ChannelHandlerContext ctx, SliceRegion piece) {
     pieceIsLeaving = true;
     Object message;

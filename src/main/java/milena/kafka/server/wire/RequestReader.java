@@ -22,10 +22,10 @@ public final class RequestReader extends ByteBufferAccessor {
   /** Every header begins with API key, API version and correlation id. */
   public static final int HEADER_BYTES_MIN = 8;
 
-  /** An entry of a list or a tagged field: its objects, its handler's and those of its answer. */
+  /** An entry of a list or a tagged field: its objects, its handler's and those of its response. */
   static final int ENTRY_BYTES = 512;
 
-  /** Texts and byte arrays are copied into answers, records and messages. */
+  /** Texts and byte arrays are copied into responses, records and messages. */
   private static final int COPIES = 4;
 
   /**
@@ -40,7 +40,7 @@ public final class RequestReader extends ByteBufferAccessor {
   /** Kafka's keyed lists take the square of their length to grow if their keys are dense. */
   public static final int KEYED_ENTRIES_MAX = 32_768;
 
-  /** They take as long to read if their keys are equal. */
+  /** Keyed lists also take quadratic time to parse if their keys are equal. */
   private static final long CPU_MS_MAX = 1_000;
 
   private static final int READS_PER_CHECK = 4096;

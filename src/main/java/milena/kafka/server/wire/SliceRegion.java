@@ -6,8 +6,9 @@ import java.io.IOException;
 import milena.log.LogSlice;
 
 /**
- * A range of a segment file that the kernel sends. Netty's epoll transport uses sendfile(2) only
- * for a {@code DefaultFileRegion}. The file belongs to the log, so this closes only the slice.
+ * Represents a range of a segment file that the kernel sends. Netty's epoll transport uses
+ * sendfile(2) only for a {@code DefaultFileRegion}. The file belongs to the log, so this closes
+ * only the slice.
  */
 final class SliceRegion extends DefaultFileRegion {
   private final LogSlice slice;

@@ -1,6 +1,6 @@
 /**
- * Requests and responses as bytes in Netty's buffers. {@link milena.kafka.server.wire.FrameReader}
- * cuts a stream into frames, and {@link milena.kafka.server.wire.RequestReader} parses one. {@link
- * milena.kafka.server.wire.ResponseEncoder} writes a response, whose records stay regions of files.
+ * This package converts between messages and Netty's buffers. {@code FrameReader} splits a stream
+ * into frames, and {@code RequestReader} parses a frame. {@code ResponseEncoder} writes a response,
+ * whose records stay file regions.
  */
 package milena.kafka.server.wire;

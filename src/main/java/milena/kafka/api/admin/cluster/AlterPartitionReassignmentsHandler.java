@@ -19,7 +19,10 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData.R
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData.ReassignableTopicResponse;
 import org.apache.kafka.common.protocol.Errors;
 
-/** AlterPartitionReassignments: moves partitions to other brokers, or cancels a move (KIP-455). */
+/**
+ * Handles AlterPartitionReassignments, which moves partitions to other brokers, or cancels a move
+ * (KIP-455).
+ */
 record AlterPartitionReassignmentsHandler(ControllerClient controller)
     implements ApiHandler<AlterPartitionReassignmentsRequestData> {
   @Override

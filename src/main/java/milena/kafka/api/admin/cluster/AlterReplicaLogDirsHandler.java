@@ -30,7 +30,7 @@ import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData.AlterRepl
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * AlterReplicaLogDirs: starts moving replicas between this broker's log directories.
+ * Handles AlterReplicaLogDirs, which starts moving replicas between this broker's log directories.
  *
  * @param directories this broker's log directories
  * @param replicas moves the replicas

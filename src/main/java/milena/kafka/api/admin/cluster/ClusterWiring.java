@@ -21,13 +21,13 @@ import milena.metadata.ImageSource;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 
-/** The APIs for the cluster's voters, brokers and features, and for where replicas lie. */
+/** Wires the APIs for voters, brokers, features, reassignments and log directories. */
 public final class ClusterWiring {
 
   private ClusterWiring() {}
 
   /**
-   * @param describeCluster tells of the brokers, or at a controller listener of the controllers
+   * @param describeCluster describes the brokers or, on a controller listener, the controllers
    */
   public static List<Api<?>> apis(
       ApiParts parts, ApiHandler<DescribeClusterRequestData> describeCluster) {

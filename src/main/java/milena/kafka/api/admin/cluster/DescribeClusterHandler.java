@@ -18,7 +18,10 @@ import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
 import org.apache.kafka.common.protocol.Errors;
 
-/** DescribeCluster: the cluster's id and brokers, including fenced ones on request. */
+/**
+ * Handles DescribeCluster, which returns the cluster's id and brokers, including fenced ones on
+ * request.
+ */
 public record DescribeClusterHandler(int nodeId, ImageSource images)
     implements ApiHandler<DescribeClusterRequestData> {
   static final byte BROKERS = 1;
@@ -65,7 +68,7 @@ public record DescribeClusterHandler(int nodeId, ImageSource images)
         .setIsFenced(broker.fenced());
   }
 
-  /** The answer with the nodes of the type that the request names. */
+  /** The response with the nodes of the type that the request names. */
   static DescribeClusterResponseData described(
       DescribeClusterRequestData request,
       ClusterImage image,

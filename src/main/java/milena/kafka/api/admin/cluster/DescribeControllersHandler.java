@@ -25,10 +25,11 @@ import org.apache.kafka.server.authorizer.AuthorizationResult;
 import org.apache.kafka.server.authorizer.Authorizer;
 
 /**
- * DescribeCluster at a controller listener: tools find the active controller by it (KIP-919).
+ * Handles DescribeCluster on a controller listener, where tools use it to find the active
+ * controller (KIP-919).
  *
  * @param authorizer empty if everybody may do everything
- * @param controllers tells by the name of the listener
+ * @param controllers finds the controllers by listener name
  */
 public record DescribeControllersHandler(
     ImageSource images, Optional<Authorizer> authorizer, Function<String, Controllers> controllers)

@@ -26,7 +26,10 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDi
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
 import org.apache.kafka.common.protocol.Errors;
 
-/** DescribeLogDirs: the replicas and free space of this broker's log directories. */
+/**
+ * Handles DescribeLogDirs, which returns the replicas and free space of this broker's log
+ * directories.
+ */
 record DescribeLogDirsHandler(
     PartitionRegistry registry,
     List<ReplicaDirectory> directories,

@@ -29,11 +29,11 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.NodeCollection
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 
 /**
- * DescribeQuorum: the state of the metadata quorum according to its leader. The log has the same
- * name as Kafka's; offsets are indexes of the Raft log.
+ * Handles DescribeQuorum, which returns the state of the metadata quorum according to its leader.
+ * The log has the same name as Kafka's; offsets are indexes of the Raft log.
  *
  * @param config has the voters' addresses
- * @param followers answers for the partitions of topics
+ * @param followers describes the partitions of topics
  * @param clockMs wall clock
  */
 record DescribeQuorumHandler(

@@ -9,8 +9,8 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDi
 import org.apache.kafka.common.protocol.Message;
 
 /**
- * Asks a broker whether its disks are encrypted. Question and answers are tags in DescribeLogDirs,
- * from version 2 on. Only who asks gets them, since some clients fail on a tag.
+ * Queries whether a broker's disks are encrypted, with a tagged field in DescribeLogDirs version 2
+ * and later. The response has the field only on request, because some clients fail on unknown tags.
  */
 public final class DiskEncryptionQuery {
 
@@ -20,7 +20,7 @@ public final class DiskEncryptionQuery {
     return TaggedField.DISK_ENCRYPTION.put(request);
   }
 
-  /** The answer for a directory; unknown of earlier releases. */
+  /** Returns a directory's status, which is UNKNOWN if an earlier release responded. */
   public static DiskEncryption in(DescribeLogDirsResult directory) {
     byte[] number = TaggedField.DISK_ENCRYPTION.get(directory);
     return Arrays.stream(DiskEncryption.values())
@@ -29,7 +29,7 @@ public final class DiskEncryptionQuery {
         .orElse(DiskEncryption.UNKNOWN);
   }
 
-  /** Answers for a directory if the request asks. May block. */
+  /** Adds a directory's status if the request has the tag. May block. */
   static void answer(Message request, Path path, DescribeLogDirsResult directory) {
     if (TaggedField.DISK_ENCRYPTION.isIn(request)) {
       TaggedField.DISK_ENCRYPTION.put(directory, (byte) DiskEncryption.of(path).number());

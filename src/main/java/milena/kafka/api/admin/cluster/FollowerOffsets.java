@@ -24,13 +24,13 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.TopicData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Tells how far the followers of a topic's partitions are. Kafka's protocol has no request for
- * this, so it extends DescribeQuorum, which in Kafka knows only the metadata's partition.
+ * Reports the replication progress of a topic's followers. Kafka's protocol has no request for
+ * this, so Milena extends DescribeQuorum, which in Kafka covers only the metadata partition.
  *
  * @param clockMs wall clock
  */
 record FollowerOffsets(ImageSource images, PartitionRegistry registry, LongSupplier clockMs) {
-  /** A replica that is deleted meanwhile doesn't answer. */
+  /** A replica that is deleted meanwhile doesn't respond. */
   private static final int PATIENCE_S = 5;
 
   CompletionStage<DescribeQuorumResponseData> describe(DescribeQuorumRequestData request) {

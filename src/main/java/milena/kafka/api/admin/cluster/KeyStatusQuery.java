@@ -18,8 +18,8 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Asks a broker which encryption keys the cluster needs. Like {@link ProblemsQuestion}, it is a tag
- * in DescribeLogDirs; the response's tag has a {@link KeyStatus} in JSON.
+ * Queries which encryption keys the cluster needs. Like {@link ProblemsQuery}, it uses a tagged
+ * field in DescribeLogDirs. The response carries a {@link KeyStatus} as JSON.
  *
  * @param next serves the requests without the tag
  */

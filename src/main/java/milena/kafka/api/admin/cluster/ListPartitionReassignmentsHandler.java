@@ -16,7 +16,10 @@ import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingPartitionReassignment;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingTopicReassignment;
 
-/** ListPartitionReassignments: the reassignments in progress, from this node's image. */
+/**
+ * Handles ListPartitionReassignments, which returns the reassignments in progress, from this node's
+ * image.
+ */
 record ListPartitionReassignmentsHandler(ImageSource images)
     implements ApiHandler<ListPartitionReassignmentsRequestData> {
   @Override

@@ -15,21 +15,21 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Asks a broker for the problems of all nodes. The question is a tag in DescribeLogDirs: brokers
- * answer that without a controller, to those who may describe the cluster, and ignore a tag that
- * they don't know.
+ * Queries a broker for the health problems of all nodes. The query is a tagged field in
+ * DescribeLogDirs, because that API works without a controller and requires DESCRIBE on the
+ * cluster. Brokers that don't know the tag ignore it.
  *
  * @param directories serves the requests without the tag
  */
 public record ProblemsQuery(DescribeLogDirsHandler directories, Problems problems)
     implements ApiHandler<DescribeLogDirsRequestData> {
-  /** The question, for version 2 and later. */
+  /** Builds the request, which needs version 2 or later. */
   public static DescribeLogDirsRequestData request() {
     return TaggedField.PROBLEMS.put(
         new DescribeLogDirsRequestData().setTopics(new DescribableLogDirTopicCollection()));
   }
 
-  /** The answer; none of Apache Kafka and of earlier releases. */
+  /** Returns the reported problems. Apache Kafka and earlier releases report none. */
   public static List<Problem> in(DescribeLogDirsResponseData response) {
     byte[] lines = TaggedField.PROBLEMS.get(response);
     return lines == null ? List.of() : Problem.decode(new String(lines, StandardCharsets.UTF_8));

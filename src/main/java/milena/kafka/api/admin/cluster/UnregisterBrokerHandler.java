@@ -11,7 +11,7 @@ import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** UnregisterBroker: removes a broker that is gone for good (KIP-631). */
+/** Handles UnregisterBroker, which removes a decommissioned broker (KIP-631). */
 record UnregisterBrokerHandler(ControllerClient controller)
     implements ApiHandler<UnregisterBrokerRequestData> {
 

@@ -15,7 +15,7 @@ import org.apache.kafka.common.message.UnregisterControllerRequestData;
 import org.apache.kafka.common.message.UnregisterControllerResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** UnregisterController: forgets a controller that is gone for good (KIP-1312). */
+/** Handles UnregisterController, which removes a decommissioned controller (KIP-1312). */
 @SinceKafka("4.4")
 record UnregisterControllerHandler(ControllerClient controller, ImageSource images)
     implements ApiHandler<UnregisterControllerRequestData> {

@@ -26,8 +26,8 @@ import org.apache.kafka.common.message.UpdateFeaturesResponseData.UpdatableFeatu
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * UpdateFeatures (KIP-584). Operators may change the levels in {@link FeatureLevels}. The other
- * levels are fixed by Milena's version, so only the current one can be set.
+ * Handles UpdateFeatures (KIP-584). Operators may change the levels in {@link FeatureLevels}. The
+ * other levels are fixed by Milena's version, so only the current one can be set.
  *
  * <p>{@code kafka-features upgrade --release-version} sends all features of a release in one
  * request. If that release is served, unsupported features are ignored, because one error would

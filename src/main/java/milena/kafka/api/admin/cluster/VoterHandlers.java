@@ -16,8 +16,8 @@ import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * AddRaftVoter and RemoveRaftVoter (KIP-853): change the voters of the metadata log. A node has one
- * voter, whichever disk it is on, so the directory ids of the requests say nothing more.
+ * Handles AddRaftVoter and RemoveRaftVoter (KIP-853). A node has one voter regardless of its disk,
+ * so the directory ids in the requests add no information.
  */
 record VoterHandlers(ControllerClient controller, ImageSource images) {
 
@@ -34,7 +34,7 @@ record VoterHandlers(ControllerClient controller, ImageSource images) {
                     .setErrorMessage(outcome.message()));
   }
 
-  /** A controller that is gone for good votes no longer. */
+  /** Removes a decommissioned controller from the voters. */
   CompletionStage<RemoveRaftVoterResponseData> remove(
       RequestContext context, RemoveRaftVoterRequestData request) {
     return change(request.clusterId(), request.voterId(), false, ControllerClient.TIMEOUT_MS)

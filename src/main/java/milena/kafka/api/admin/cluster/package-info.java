@@ -1,2 +1,4 @@
-/** The APIs for the cluster's brokers, voters and features, and for where replicas lie. */
+/**
+ * This package handles the APIs for brokers, voters, features, reassignments and log directories.
+ */
 package milena.kafka.api.admin.cluster;

@@ -13,7 +13,10 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterC
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 
-/** AlterConfigs: replaces all settings of a resource. It is served as the newer API's SET. */
+/**
+ * Handles AlterConfigs, which replaces all settings of a resource. It is served as the newer API's
+ * SET.
+ */
 record AlterConfigsHandler(IncrementalAlterConfigsHandler incremental)
     implements ApiHandler<AlterConfigsRequestData> {
   @Override

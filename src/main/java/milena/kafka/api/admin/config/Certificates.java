@@ -2,7 +2,10 @@ package milena.kafka.api.admin.config;
 
 import milena.common.config.BrokerConfig;
 
-/** The certificates and passwords of this broker's listeners. The methods read files. */
+/**
+ * Validates and reloads the certificates and passwords of this broker's listeners. The methods read
+ * files.
+ */
 public interface Certificates {
   /**
    * Tries the certificates that new settings name, and looks up the secrets to which they refer.

@@ -18,7 +18,9 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 
-/** Settings as DescribeConfigs and CreateTopics return them: value, source and synonyms. */
+/**
+ * Describes settings as DescribeConfigs and CreateTopics return them: value, source and synonyms.
+ */
 public final class ConfigDescriptions {
   /** In Kafka these are the authorizer's: the broker describes them like unknown ones. */
   private static final Set<String> OF_AUTHORIZER =
@@ -67,7 +69,7 @@ public final class ConfigDescriptions {
     return ofTopic(own, above -> sinceOwnName(above, broker.sources(above)), broker);
   }
 
-  /** The same for the answer to CreateTopics, where such a value counts as the broker's. */
+  /** The same for the response to CreateTopics, where such a value counts as the broker's. */
   public static List<Described> ofCreatedTopic(Map<String, String> own, ConfigLayers broker) {
     return ofTopic(own, broker::sources, broker);
   }

@@ -2,11 +2,11 @@ package milena.kafka.api.admin.config;
 
 import org.apache.kafka.common.errors.InvalidRequestException;
 
-/** Checks of resource names, shared by the APIs for settings. */
+/** Validates resource names for the configuration APIs. */
 final class ConfigResources {
   private ConfigResources() {}
 
-  /** Fails unless the name is this broker's id: each broker answers only for itself. */
+  /** Fails unless the name is this broker's id: each broker responds only for itself. */
   static void requireNode(String name, int nodeId, String orElse) {
     int id;
     try {

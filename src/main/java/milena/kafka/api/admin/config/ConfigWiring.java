@@ -9,7 +9,7 @@ import milena.kafka.api.wiring.Api;
 import milena.kafka.api.wiring.ApiParts;
 import org.apache.kafka.common.acl.AclOperation;
 
-/** The APIs for settings. */
+/** Wires the APIs for settings. */
 public final class ConfigWiring {
 
   private ConfigWiring() {}

@@ -30,7 +30,8 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * DescribeConfigs: the settings of topics, groups, this broker and its loggers, with their sources.
+ * Handles DescribeConfigs, which returns the settings of topics, groups, this broker and its
+ * loggers, with their sources.
  *
  * @param taskAssignor the name of the default assignor of streams groups
  */

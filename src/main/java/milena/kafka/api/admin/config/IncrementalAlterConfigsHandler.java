@@ -28,8 +28,8 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.Alter
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * IncrementalAlterConfigs: changes only the given settings. This broker checks what it can before
- * it asks the controller.
+ * Handles IncrementalAlterConfigs, which changes only the given settings. This broker checks what
+ * it can before it asks the controller.
  *
  * @param isForAnyBroker whether it takes changes of other brokers, as a controller does
  */

@@ -19,8 +19,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Delays the answer to a change that names an encryption key until all brokers show it. A broker
- * encrypts from then on, so what a client writes after that answer is never stored in clear.
+ * Delays the response to a change that names an encryption key until all brokers have applied the
+ * change. Records that a client produces after the response are therefore never stored in
+ * plaintext.
  */
 final class KeyReadiness {
   private static final short DESCRIBE_VERSION = 4;

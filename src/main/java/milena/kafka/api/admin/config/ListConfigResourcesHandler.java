@@ -16,8 +16,8 @@ import org.apache.kafka.common.message.ListConfigResourcesResponseData.ConfigRes
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * ListConfigResources (KIP-1142): all resources with settings. Version 0 returns only subscriptions
- * to clients' metrics.
+ * Handles ListConfigResources (KIP-1142), which lists all resources with settings. Version 0
+ * returns only client metrics subscriptions.
  */
 record ListConfigResourcesHandler(ImageSource images)
     implements ApiHandler<ListConfigResourcesRequestData> {

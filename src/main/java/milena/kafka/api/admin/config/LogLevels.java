@@ -2,7 +2,9 @@ package milena.kafka.api.admin.config;
 
 import java.util.Map;
 
-/** The node's log levels, which clients see as resource BROKER_LOGGER (KIP-412). */
+/**
+ * Reads and changes the node's log levels, which clients see as resource BROKER_LOGGER (KIP-412).
+ */
 public interface LogLevels {
   /** Each logger's effective level by name; the root logger is {@link #ROOT}. */
   Map<String, String> levels();

@@ -1,2 +1,2 @@
-/** The APIs that show and change the settings of topics, groups, brokers and loggers. */
+/** This package handles the configuration APIs for topics, groups, brokers and loggers. */
 package milena.kafka.api.admin.config;

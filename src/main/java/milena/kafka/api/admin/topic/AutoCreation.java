@@ -21,7 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 
 /**
- * Creates missing topics that a client asks for. The answer waits briefly for them, so that the
+ * Creates missing topics that a client asks for. The response waits briefly for them, so that the
  * client's first attempt to write succeeds.
  */
 final class AutoCreation {

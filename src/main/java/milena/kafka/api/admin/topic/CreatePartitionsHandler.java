@@ -25,7 +25,9 @@ import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.CreatePartitionsResponseData.CreatePartitionsTopicResult;
 import org.apache.kafka.common.protocol.Errors;
 
-/** CreatePartitions: adds partitions to topics, and answers when they can be used. */
+/**
+ * Handles CreatePartitions, which adds partitions to topics, and responds when they can be used.
+ */
 record CreatePartitionsHandler(
     ImageSource images,
     ControllerClient controller,

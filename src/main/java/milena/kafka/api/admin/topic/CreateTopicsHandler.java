@@ -33,7 +33,7 @@ import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicCo
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.protocol.Errors;
 
-/** CreateTopics: creates topics, and answers when they can be used. */
+/** Handles CreateTopics, which creates topics, and responds when they can be used. */
 record CreateTopicsHandler(
     ControllerClient controller,
     ImageSource images,
@@ -98,7 +98,7 @@ record CreateTopicsHandler(
             });
   }
 
-  /** Topics that are refused without asking the controller. */
+  /** Topics that are rejected without asking the controller. */
   private static Map<String, Outcome> refused(CreateTopicsRequestData request) {
     Map<String, Outcome> refused = new LinkedHashMap<>();
     Set<String> names = new HashSet<>();

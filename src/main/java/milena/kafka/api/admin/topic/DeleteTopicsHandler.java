@@ -26,7 +26,9 @@ import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
 import org.apache.kafka.common.protocol.Errors;
 
-/** DeleteTopics, by name or id: answers when this node's image no longer has them. */
+/**
+ * Handles DeleteTopics by name or id, and responds when this node's image no longer has the topics.
+ */
 record DeleteTopicsHandler(
     ImageSource images,
     EffectiveSettings settings,

@@ -25,8 +25,8 @@ import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.Descr
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * DescribeTopicPartitions (KIP-966): partitions in pages, sorted by topic name. The answer's cursor
- * is the start of the next page.
+ * Handles DescribeTopicPartitions (KIP-966), which returns partitions in pages, sorted by topic
+ * name. The response's cursor is the start of the next page.
  */
 record DescribeTopicPartitionsHandler(ImageSource images, EffectiveSettings settings)
     implements ApiHandler<DescribeTopicPartitionsRequestData> {

@@ -23,7 +23,10 @@ import org.apache.kafka.common.message.ElectLeadersResponseData.PartitionResult;
 import org.apache.kafka.common.message.ElectLeadersResponseData.ReplicaElectionResult;
 import org.apache.kafka.common.protocol.Errors;
 
-/** ElectLeaders: elects preferred replicas or, for unclean elections, any replica (KIP-460). */
+/**
+ * Handles ElectLeaders, which elects preferred replicas or, for unclean elections, any replica
+ * (KIP-460).
+ */
 record ElectLeadersHandler(ControllerClient controller)
     implements ApiHandler<ElectLeadersRequestData> {
   @Override

@@ -31,7 +31,10 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePart
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Metadata: brokers, topics and partition leaders. Creates missing topics on request. */
+/**
+ * Handles Metadata, which returns brokers, topics and partition leaders, and creates missing topics
+ * on request.
+ */
 record MetadataHandler(
     int nodeId,
     ImageSource images,

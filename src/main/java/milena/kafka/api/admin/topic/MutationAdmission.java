@@ -29,7 +29,8 @@ record MutationAdmission(ControllerClient controller) {
    * Returns those of a request's changes that are admitted: the first ones.
    *
    * @param partitions how many a change creates or deletes
-   * @param knownSince clients know {@link #REFUSED} from this version on. Older ones only pause
+   * @param knownSince clients know {@link #REFUSED} from this version on; older clients are only
+   *     throttled
    * @param refuse gets each of the other changes
    */
   <T> CompletionStage<List<T>> admit(

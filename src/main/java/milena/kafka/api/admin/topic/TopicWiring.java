@@ -13,7 +13,7 @@ import milena.metadata.ImageSource;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 
-/** The APIs for topics and their leaders. */
+/** Wires the APIs for topics and their leaders. */
 public final class TopicWiring {
   private TopicWiring() {}
 
