@@ -2,7 +2,6 @@ package milena.cli;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -46,7 +46,7 @@ final class DevCluster {
   private final DevConsole console;
   private final LocalTimeouts timeouts = LocalTimeouts.measure();
   private final Map<Integer, String> consoleUrls = new ConcurrentSkipListMap<>();
-  private final List<Process> processes = new ArrayList<>();
+  private final List<Process> processes = new CopyOnWriteArrayList<>();
   private final CountDownLatch up;
   private final CountDownLatch allRead;
 
@@ -116,12 +116,7 @@ final class DevCluster {
     ids().forEach(this::start);
     Threads.start("milena-up", () -> tellWhenUp(onUp));
     over.await();
-    try {
-      Runtime.getRuntime().removeShutdownHook(stopper);
-    } catch (IllegalStateException stopping) {
-      // The shutdown hook is running and ends the process.
-      Thread.currentThread().join();
-    }
+    ProcessNode.withdraw(stopper);
     if (allRead.getCount() > 0) {
       System.err.println("milena: A node could not start; stopping the others.");
     }
@@ -162,9 +157,7 @@ final class DevCluster {
       command.addAll(List.of("-cp", System.getProperty("java.class.path"), Launch.class.getName()));
       command.addAll(List.of("start", "--config", file.toString()));
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-      synchronized (processes) {
-        processes.add(process);
-      }
+      processes.add(process);
       Threads.start("milena-node-" + id, () -> relay(id, process));
     } catch (IOException e) {
       stopAll();
@@ -205,9 +198,7 @@ final class DevCluster {
   /** Prints a node's output until it ends. */
   private void relay(int id, Process process) {
     boolean told = false;
-    try (BufferedReader lines =
-        new BufferedReader(
-            new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
+    try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         System.out.println(id + " | " + line);
         Matcher bound = CONSOLE.matcher(line);
@@ -234,10 +225,7 @@ final class DevCluster {
 
   /** Stops all nodes; true if all ended cleanly and in time. */
   private boolean stopAll() {
-    List<Process> all;
-    synchronized (processes) {
-      all = List.copyOf(processes);
-    }
+    List<Process> all = List.copyOf(processes);
     // Process.destroy would close the output and lose the last lines.
     all.forEach(process -> process.toHandle().destroy());
     boolean clean = true;

@@ -81,7 +81,7 @@ final class ProcessNode {
   }
 
   /** Returns only if the process isn't being stopped. */
-  private static void withdraw(Thread stopper) throws InterruptedException {
+  static void withdraw(Thread stopper) throws InterruptedException {
     try {
       Runtime.getRuntime().removeShutdownHook(stopper);
     } catch (IllegalStateException stopping) {

@@ -253,12 +253,8 @@ public final class ConsumerMessage {
     @Override
     public CompletionStage<Done> commitInternal() {
       List<CompletableFuture<Done>> commits = new ArrayList<>();
-      offsets.forEach(
-          (keeper, last) ->
-              commits.add(
-                  keeper
-                      .commit(last.values().stream().map(each -> each.next).toList())
-                      .toCompletableFuture()));
+      positions(this)
+          .forEach((keeper, next) -> commits.add(keeper.commit(next).toCompletableFuture()));
       return CompletableFuture.allOf(commits.toArray(CompletableFuture[]::new))
           .thenApply(all -> Done.getInstance());
     }

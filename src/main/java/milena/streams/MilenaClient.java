@@ -27,8 +27,8 @@ import milena.common.config.QuorumConfig.Address;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.ClientGuardian;
 import milena.streams.link.CurrentLink;
+import milena.streams.link.JoinPortCheck;
 import milena.streams.link.MemberTls;
-import milena.streams.link.WrongPort;
 import milena.threads.Threads;
 import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
@@ -262,7 +262,7 @@ public final class MilenaClient implements AutoCloseable {
           () ->
               doors.stream()
                   .filter(door -> !joined.isDone())
-                  .flatMap(door -> WrongPort.problem(door, !tls.isEmpty()).stream())
+                  .flatMap(door -> JoinPortCheck.problem(door, !tls.isEmpty()).stream())
                   .findFirst()
                   .map(IllegalStateException::new)
                   .ifPresent(joined::completeExceptionally);

@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,6 +27,8 @@ import java.util.stream.IntStream;
 import milena.streams.ConsumerMessage.PartitionOffset;
 import milena.streams.ProducerMessage.Envelope;
 import milena.streams.ProducerMessage.Results;
+import milena.streams.RecordingPlugins.Exclaiming;
+import milena.streams.RecordingPlugins.LastPartition;
 import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Producer;
 import milena.streams.javadsl.SendProducer;
@@ -39,12 +40,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.BufferExhaustedException;
-import org.apache.kafka.clients.producer.Partitioner;
-import org.apache.kafka.clients.producer.ProducerInterceptor;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.Cluster;
-import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.SerializationException;
@@ -65,9 +62,6 @@ public class SinksIT extends JUnitSuite {
 
   private static final AtomicInteger NAMES = new AtomicInteger();
   private static final String LARGE = "x".repeat(3_000);
-
-  /** The calls of plugins, by the value of their property {@code test}. */
-  private static final Map<Object, List<String>> CALLS = new ConcurrentHashMap<>();
 
   private static String topic(Map<String, String> configs) throws Exception {
     String name = "sinks-" + NAMES.incrementAndGet();
@@ -225,59 +219,8 @@ public class SinksIT extends JUnitSuite {
     assertEquals(Map.of(), STREAMS.committed(in));
   }
 
-  /** Chooses the last partition, which must have a leader. */
-  public static final class LastPartition implements Partitioner {
-    private List<String> calls;
-
-    @Override
-    public void configure(Map<String, ?> configs) {
-      calls = CALLS.get(configs.get("test"));
-    }
-
-    @Override
-    public int partition(
-        String topic, Object key, byte[] keyBytes, Object value, byte[] bytes, Cluster cluster) {
-      List<PartitionInfo> partitions = cluster.availablePartitionsForTopic(topic);
-      PartitionInfo last = partitions.get(partitions.size() - 1);
-      assertEquals(List.of(last.leader()), List.of(last.inSyncReplicas()));
-      assertEquals(List.of(last.leader()), cluster.nodes());
-      return last.partition();
-    }
-
-    @Override
-    public void close() {
-      calls.add("partitioner closed");
-    }
-  }
-
-  /** Changes values and notes acknowledgements. */
-  public static final class Exclaiming implements ProducerInterceptor<String, String> {
-    private List<String> calls;
-
-    @Override
-    public void configure(Map<String, ?> configs) {
-      calls = CALLS.get(configs.get("test"));
-    }
-
-    @Override
-    public ProducerRecord<String, String> onSend(ProducerRecord<String, String> record) {
-      return new ProducerRecord<>(record.topic(), record.key(), record.value() + "!");
-    }
-
-    @Override
-    public void onAcknowledgement(RecordMetadata metadata, Exception failure) {
-      calls.add(failure == null ? "partition " + metadata.partition() : "failed");
-      throw new IllegalStateException("An interceptor's failure is only logged");
-    }
-
-    @Override
-    public void close() {
-      calls.add("interceptor closed");
-    }
-  }
-
   private static ProducerSettings<String, String> withPlugins(String test) {
-    CALLS.put(test, new CopyOnWriteArrayList<>());
+    RecordingPlugins.CALLS.put(test, new CopyOnWriteArrayList<>());
     return STREAMS
         .producing()
         .withProperty("test", test)
@@ -297,7 +240,7 @@ public class SinksIT extends JUnitSuite {
     assertEquals(List.of("a!"), values(topic, 1));
     assertEquals(
         List.of("partition 3", "failed", "partitioner closed", "interceptor closed"),
-        CALLS.get(topic));
+        RecordingPlugins.CALLS.get(topic));
   }
 
   @Test
@@ -318,7 +261,7 @@ public class SinksIT extends JUnitSuite {
     assertEquals(List.of("a!", "b!"), values(out, 2));
     assertEquals(
         List.of("partition 3", "partition 3", "partitioner closed", "interceptor closed"),
-        CALLS.get(out));
+        RecordingPlugins.CALLS.get(out));
     assertEquals(List.of(2L), List.copyOf(STREAMS.committed(in).values()));
   }
 

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
-import milena.cli.client.BrokerQuestions;
+import milena.cli.client.DirectBrokerClient;
 import milena.it.fixture.Await;
 import milena.kafka.api.admin.cluster.KeyStatusQuery;
 import milena.metadata.keys.KeyStatus;
@@ -157,7 +157,7 @@ public class ReleasedDataIT extends JUnitSuite {
   private static void findsTheRetiredKeyInRemoteStorage(String servers) {
     Properties settings = new Properties();
     settings.put("bootstrap.servers", servers);
-    try (BrokerQuestions brokers = new BrokerQuestions(settings)) {
+    try (DirectBrokerClient brokers = new DirectBrokerClient(settings)) {
       var request = new DescribeLogDirsRequest.Builder(KeyStatusQuery.request());
       Await.until(
           "the cluster knows which keys it needs",

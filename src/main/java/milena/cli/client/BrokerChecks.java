@@ -14,7 +14,6 @@ import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeClusterResult;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
@@ -86,18 +85,10 @@ public final class BrokerChecks {
    */
   public static Optional<String> whyGroupsFail(Admin admin) {
     try {
-      return hasOffsetsTopic(admin) ? Optional.empty() : tooFewFor(admin);
+      boolean exists = !Topics.existing(admin, List.of(OFFSETS_TOPIC)).isEmpty();
+      return exists ? Optional.empty() : tooFewFor(admin);
     } catch (AuthorizationException e) {
       return Optional.empty();
-    }
-  }
-
-  private static boolean hasOffsetsTopic(Admin admin) {
-    try {
-      await(admin.describeTopics(List.of(OFFSETS_TOPIC)).allTopicNames());
-      return true;
-    } catch (UnknownTopicOrPartitionException e) {
-      return false;
     }
   }
 

@@ -91,8 +91,7 @@ public final class ClusterOptions {
         throw new CommandFailure(
             "The client settings in " + file + " can't be read: " + e.getMessage());
       } catch (IOException e) {
-        throw new CommandFailure(
-            "The client settings in " + file + " can't be read: " + FileErrors.reason(e) + ".");
+        throw new CommandFailure("The client settings in " + file + " can't be read", e);
       }
     }
     all.put("bootstrap.servers", bootstrap());

@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import milena.threads.Threads;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.common.utils.internals.KafkaThread;
 
 /**
  * Detects a bootstrap address that doesn't speak plaintext Kafka protocol. Kafka's client would
@@ -60,7 +60,7 @@ final class PortCheck {
               }
             }
           };
-      KafkaThread.daemon("milena-port-check", check).start();
+      Threads.start("milena-port-check", check);
     }
     if (!addresses.isEmpty() && problem.join() != null) {
       throw new CommandFailure(problem.join());

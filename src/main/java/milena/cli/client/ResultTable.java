@@ -3,6 +3,7 @@ package milena.cli.client;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -65,10 +66,7 @@ public final class ResultTable {
     }
     out.println(line(heads, widths, numbers));
     for (Object[] row : rows) {
-      List<String> cells = new ArrayList<>();
-      for (Object cell : row) {
-        cells.add(text(cell));
-      }
+      List<String> cells = Arrays.stream(row).map(ResultTable::text).toList();
       out.println(line(cells, widths, numbers));
     }
     out.flush();

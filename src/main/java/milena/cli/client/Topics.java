@@ -2,6 +2,7 @@ package milena.cli.client;
 
 import static milena.cli.client.Results.await;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -10,8 +11,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
@@ -74,6 +77,32 @@ public final class Topics {
     partitions(describe(admin, names)).forEach((name, each) -> leaders.put(name, each.leader()));
     leaders.values().removeIf(leader -> leader == null || leader.isEmpty());
     return leaders;
+  }
+
+  public static boolean hasLeader(TopicPartitionInfo partition) {
+    return partition.leader() != null && !partition.leader().isEmpty();
+  }
+
+  /** Describes the topics that exist, and skips the others. */
+  public static List<TopicDescription> existing(Admin admin, Collection<String> names) {
+    List<TopicDescription> topics = new ArrayList<>();
+    for (var result : admin.describeTopics(names).topicNameValues().values()) {
+      try {
+        topics.add(await(result));
+      } catch (UnknownTopicOrPartitionException e) {
+        // It was never created, or was deleted after it was listed.
+      }
+    }
+    return topics;
+  }
+
+  /** Returns the size of each partition's largest replica in the brokers' log directories. */
+  public static Map<TopicPartition, Long> sizes(
+      Map<Integer, Map<String, LogDirDescription>> brokers) {
+    return brokers.values().stream()
+        .flatMap(directories -> directories.values().stream())
+        .flatMap(directory -> directory.replicaInfos().entrySet().stream())
+        .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().size(), Math::max));
   }
 
   public static List<Integer> ids(Collection<Node> brokers) {

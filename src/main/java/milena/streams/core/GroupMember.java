@@ -281,7 +281,7 @@ public final class GroupMember {
       return lost.isEmpty() ? join() : join(new Assigned(Set.of(), Set.of(), lost));
     }
     if (!(error.exception() instanceof RetriableException)) {
-      return List.of(new Failed(Denials.exception(error, self.groupId(), owned)));
+      return List.of(new Failed(AuthorizationErrors.exception(error, self.groupId(), owned)));
     }
     state = state == State.STABLE ? State.STABLE : State.JOINING;
     return error == Errors.NOT_COORDINATOR || error == Errors.COORDINATOR_NOT_AVAILABLE

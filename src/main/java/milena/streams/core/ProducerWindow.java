@@ -2,9 +2,7 @@ package milena.streams.core;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.List;
 import milena.streams.link.WriteAnswer;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
@@ -193,10 +191,8 @@ public final class ProducerWindow<B> {
       throw new IllegalStateException("The window is not resting but " + state);
     }
     attempt++;
-    List<Entry<B>> again = new ArrayList<>(inFlight);
-    inFlight.clear();
-    for (int i = again.size() - 1; i >= 0; i--) {
-      waiting.addFirst(again.get(i));
+    while (!inFlight.isEmpty()) {
+      waiting.addFirst(inFlight.removeLast());
     }
     state = State.FLOWING;
   }

@@ -153,7 +153,7 @@ public final class ReadPosition {
 
   private Verdict failure(Errors error) {
     if (error == Errors.TOPIC_AUTHORIZATION_FAILED) {
-      return new Fail(Denials.exception(error, "", Set.of(partition)));
+      return new Fail(AuthorizationErrors.exception(error, "", Set.of(partition)));
     }
     return error.exception() instanceof RetriableException && error != Errors.CORRUPT_MESSAGE
         ? new Retry(error)

@@ -7,12 +7,10 @@ import akka.stream.Inlet;
 import akka.stream.Outlet;
 import akka.stream.SubscriptionWithCancelException.NonFailureCancellation;
 import akka.stream.Supervision;
-import akka.stream.stage.AsyncCallback;
 import akka.stream.stage.GraphStage;
 import akka.stream.stage.GraphStageLogic;
 import akka.stream.stage.InHandler;
 import akka.stream.stage.OutHandler;
-import akka.stream.stage.TimerGraphStageLogic;
 import milena.streams.CommitterSettings;
 import milena.streams.ConsumerMessage.Committable;
 import milena.streams.ConsumerMessage.CommittableOffsetBatch;
@@ -28,7 +26,6 @@ import org.slf4j.LoggerFactory;
 public final class CommitterStage<C extends Committable>
     extends GraphStage<FlowShape<C, CommittableOffsetBatch>> {
   private static final Logger LOG = LoggerFactory.getLogger(CommitterStage.class);
-  private static final String INTERVAL = "interval";
 
   private final CommitterSettings settings;
   private final Inlet<C> in = Inlet.create("offsets");
@@ -57,11 +54,11 @@ public final class CommitterStage<C extends Committable>
         .isPresent();
   }
 
-  private final class Logic extends TimerGraphStageLogic implements InHandler, OutHandler {
-    private final AsyncCallback<Runnable> tasks = createAsyncCallback(Runnable::run);
+  private final class Logic extends TaskLogic implements InHandler, OutHandler {
     private final GatheredOffsets offsets =
-        new GatheredOffsets(settings, () -> tasks.invoke(this::progress));
+        new GatheredOffsets(settings, () -> then(this::progress));
     private final Attributes attributes;
+    private final Runnable commit = this::commit;
     private boolean hasFailed;
 
     Logic(Attributes attributes) {
@@ -72,7 +69,7 @@ public final class CommitterStage<C extends Committable>
 
     @Override
     public void preStart() {
-      scheduleOnce(INTERVAL, settings.maxInterval());
+      later(settings.maxInterval(), commit);
       pull(in);
     }
 
@@ -84,14 +81,9 @@ public final class CommitterStage<C extends Committable>
       progress();
     }
 
-    @Override
-    public void onTimer(Object key) {
-      commit();
-    }
-
     private void commit() {
       offsets.commit();
-      scheduleOnce(INTERVAL, settings.maxInterval());
+      later(settings.maxInterval(), commit);
     }
 
     @Override
@@ -141,7 +133,7 @@ public final class CommitterStage<C extends Committable>
     @Override
     public void onUpstreamFailure(Throwable cause) {
       hasFailed = true;
-      offsets.commit().whenComplete((done, failure) -> tasks.invoke(() -> failStage(cause)));
+      onComplete(offsets.commit(), (done, failure) -> failStage(cause));
     }
 
     @Override

@@ -166,7 +166,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
         subscription,
         parts.external(),
         settings,
-        new HandlerConsumer(settings, parts.assigned(), parts.queries(), offsets, this),
+        new HandlerConsumer(parts, offsets, this),
         blocking);
   }
 

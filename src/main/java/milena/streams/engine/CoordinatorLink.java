@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import milena.streams.core.Denials;
+import milena.streams.core.AuthorizationErrors;
 import milena.streams.link.BrokerLink;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
@@ -52,7 +52,8 @@ public final class CoordinatorLink {
             answer -> {
               Coordinator found = ((FindCoordinatorResponseData) answer).coordinators().get(0);
               if (found.errorCode() != Errors.NONE.code()) {
-                throw Denials.exception(Errors.forCode(found.errorCode()), id, List.of());
+                throw AuthorizationErrors.exception(
+                    Errors.forCode(found.errorCode()), id, List.of());
               }
               return found.nodeId();
             });

@@ -3,10 +3,12 @@ package milena.streams.engine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import milena.streams.AutoSubscription;
 import milena.streams.ConsumerSettings;
 import milena.streams.Subscription;
@@ -14,6 +16,9 @@ import milena.streams.Subscription.Observed;
 import milena.streams.Subscription.Topics;
 import milena.streams.core.GroupMember;
 import milena.streams.core.GroupMember.Step;
+import org.apache.kafka.common.Cluster;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -195,17 +200,16 @@ final class GroupMembership {
 
   private void await(CompletionStage<?> stage, Runnable next) {
     hold();
-    stage.whenComplete(
-        (done, failure) ->
-            owner.then(
-                () -> {
-                  if (failure != null) {
-                    owner.failed(Calls.cause(failure));
-                  } else if (!isOver) {
-                    isHeld = false;
-                    next.run();
-                  }
-                }));
+    owner.onComplete(
+        stage,
+        (done, failure) -> {
+          if (failure != null) {
+            owner.failed(Calls.cause(failure));
+          } else if (!isOver) {
+            isHeld = false;
+            next.run();
+          }
+        });
   }
 
   private void hold() {
@@ -238,7 +242,7 @@ final class GroupMembership {
   }
 
   private void describe(Set<String> names, long now) {
-    TopicsDescribed.by(topics, names)
+    lookUp(names)
         .whenComplete(
             (cluster, failure) ->
                 resume(
@@ -248,9 +252,30 @@ final class GroupMembership {
                         return member.unanswered(Calls.cause(failure));
                       }
                       described = names;
-                      assignedBy = TopicsDescribed.sizes(cluster);
+                      assignedBy = sizes(cluster);
                       return member.described(cluster);
                     }));
+  }
+
+  /** Requests topic metadata in the form that Kafka's assignors need. */
+  private CompletionStage<Cluster> lookUp(Set<String> names) {
+    return topics
+        .partitions(names)
+        .thenApply(
+            all -> {
+              List<Node> leaders =
+                  all.stream()
+                      .map(PartitionInfo::leader)
+                      .filter(Objects::nonNull)
+                      .distinct()
+                      .toList();
+              return new Cluster(null, leaders, all, Set.of(), Set.of());
+            });
+  }
+
+  private static Map<String, Integer> sizes(Cluster cluster) {
+    return cluster.topics().stream()
+        .collect(Collectors.toMap(topic -> topic, cluster::partitionCountForTopic));
   }
 
   /** Ignores late responses to earlier steps. */
@@ -273,33 +298,28 @@ final class GroupMembership {
       findTopics();
     }
     if (member.isLeader()) {
-      TopicsDescribed.by(topics, described)
-          .whenComplete(
-              (cluster, failure) ->
-                  owner.then(
-                      () -> {
-                        if (failure == null && !TopicsDescribed.sizes(cluster).equals(assignedBy)) {
-                          member.assignAnew();
-                        }
-                      }));
+      owner.onComplete(
+          lookUp(described),
+          (cluster, failure) -> {
+            if (failure == null && !sizes(cluster).equals(assignedBy)) {
+              member.assignAnew();
+            }
+          });
     }
   }
 
   private void findTopics() {
-    queries
-        .matching(subscription.matching().orElseThrow(), Duration.ofMillis(TOPIC_CHECK_MS))
-        .whenComplete(
-            (names, failure) ->
-                owner.then(
-                    () -> {
-                      if (failure == null && !isOver) {
-                        member.subscribe(names);
-                        if (turn == 0) {
-                          carryOut(member.start());
-                        }
-                      } else if (failure != null && Calls.isFatal(failure)) {
-                        owner.failed(Calls.cause(failure));
-                      }
-                    }));
+    owner.onComplete(
+        queries.matching(subscription.matching().orElseThrow(), Duration.ofMillis(TOPIC_CHECK_MS)),
+        (names, failure) -> {
+          if (failure == null && !isOver) {
+            member.subscribe(names);
+            if (turn == 0) {
+              carryOut(member.start());
+            }
+          } else if (failure != null && Calls.isFatal(failure)) {
+            owner.failed(Calls.cause(failure));
+          }
+        });
   }
 }

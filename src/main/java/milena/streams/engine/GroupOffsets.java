@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import milena.common.LibraryBridge;
 import milena.streams.ConsumerSettings;
-import milena.streams.core.Denials;
+import milena.streams.core.AuthorizationErrors;
 import milena.streams.core.GroupMember;
 import milena.streams.core.PendingCommits;
 import milena.streams.core.Position;
@@ -178,11 +178,9 @@ final class GroupOffsets {
             .setGroupInstanceId(settings.groupInstanceId().orElse(null))
             .setTopics(new ArrayList<>(topics.values()));
     long startNanos = System.nanoTime();
-    coordinator
-        .ask(request, COMMIT_VERSION, TIMEOUT)
-        .whenComplete(
-            (answer, failure) ->
-                owner.then(() -> onAnswer(positions, startNanos, answer, failure)));
+    owner.onComplete(
+        coordinator.ask(request, COMMIT_VERSION, TIMEOUT),
+        (answer, failure) -> onAnswer(positions, startNanos, answer, failure));
   }
 
   private void onAnswer(
@@ -212,7 +210,7 @@ final class GroupOffsets {
                       + " commit for it")
               : failure != null
                   ? Calls.cause(failure)
-                  : Denials.exception(error, groupId(), positions.keySet());
+                  : AuthorizationErrors.exception(error, groupId(), positions.keySet());
       pending.end().forEach(done -> done.completeExceptionally(cause));
       commitNext();
     }
@@ -298,7 +296,8 @@ final class GroupOffsets {
     } else if (error == Errors.CONCURRENT_TRANSACTIONS) {
       owner.later(backoff, again);
     } else if (error.exception() instanceof RetriableException) {
-      retryLater(again);
+      coordinator.forget();
+      owner.later(backoff, again);
     } else {
       done.completeExceptionally(isNoMember(error) ? lostPartitions() : error.exception());
     }
@@ -332,11 +331,5 @@ final class GroupOffsets {
   private static CommitFailedException lostPartitions() {
     return new CommitFailedException(
         "The group has given partitions of the transaction to another member");
-  }
-
-  /** Repeats a request after a pause, with the coordinator looked up again. */
-  private void retryLater(Runnable again) {
-    coordinator.forget();
-    owner.later(backoff, again);
   }
 }

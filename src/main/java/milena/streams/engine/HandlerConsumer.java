@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import milena.streams.ConsumerSettings;
 import milena.streams.RestrictedConsumer;
 import milena.streams.core.OffsetReset;
 import milena.streams.core.Position;
@@ -34,18 +33,13 @@ final class HandlerConsumer implements RestrictedConsumer {
   private final OffsetReset reset;
   private final Duration limit;
 
-  HandlerConsumer(
-      ConsumerSettings<?, ?> settings,
-      PartitionFeeds.Assigned feeds,
-      MetadataQueries queries,
-      GroupOffsets offsets,
-      SerialExecutor session) {
-    this.feeds = feeds;
-    this.queries = queries;
+  HandlerConsumer(ConsumerSession.Parts parts, GroupOffsets offsets, SerialExecutor session) {
+    this.feeds = parts.assigned();
+    this.queries = parts.queries();
     this.offsets = offsets;
     this.session = session;
-    this.reset = settings.offsetReset();
-    this.limit = settings.partitionHandlerWarning();
+    this.reset = parts.settings().offsetReset();
+    this.limit = parts.settings().partitionHandlerWarning();
   }
 
   @Override

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import milena.streams.ConsumerSettings;
 import milena.streams.KafkaConnectionFailed;
-import milena.streams.core.Denials;
+import milena.streams.core.AuthorizationErrors;
 import milena.streams.link.BrokerLink;
 import milena.streams.source.ConnectionCheck;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -122,7 +122,7 @@ public final class MetadataQueries implements AutoCloseable {
 
   /** The partitions of those topics that exist. */
   public CompletableFuture<List<PartitionInfo>> partitionsFor(Set<String> names, Duration limit) {
-    return retried(() -> TopicsDescribed.partitions(topics, names), limit);
+    return retried(() -> topics.partitions(names), limit);
   }
 
   public CompletableFuture<Map<TopicPartition, Long>> beginningOffsets(
@@ -172,7 +172,7 @@ public final class MetadataQueries implements AutoCloseable {
       Map<TopicPartition, Long> timestamps) {
     List<String> names =
         timestamps.keySet().stream().map(TopicPartition::topic).distinct().toList();
-    return TopicsDescribed.partitions(topics, names).thenCompose(known -> askLeaders(timestamps));
+    return topics.partitions(names).thenCompose(known -> askLeaders(timestamps));
   }
 
   private CompletionStage<Map<TopicPartition, ListOffsetsPartitionResponse>> askLeaders(
@@ -267,7 +267,8 @@ public final class MetadataQueries implements AutoCloseable {
 
   private void check(short errorCode, Set<TopicPartition> partitions) {
     if (errorCode != Errors.NONE.code()) {
-      throw Denials.exception(Errors.forCode(errorCode), settings.groupId().orElse(""), partitions);
+      throw AuthorizationErrors.exception(
+          Errors.forCode(errorCode), settings.groupId().orElse(""), partitions);
     }
   }
 

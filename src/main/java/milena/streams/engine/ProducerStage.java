@@ -115,9 +115,10 @@ public final class ProducerStage<K, V, P> extends WritingStage<K, V, P> {
           new InitProducerIdRequestData()
               .setTransactionalId(null)
               .setTransactionTimeoutMs(ANY_TRANSACTION_TIMEOUT_MS);
-      Calls.call(link, BrokerLink.ANY, request, IDENTIFY_VERSION, IDENTIFY_TIMEOUT)
-          .thenApply(Logic::identity)
-          .whenComplete((producer, cause) -> then(() -> onIdentified(producer, cause, sinceNanos)));
+      onComplete(
+          Calls.call(link, BrokerLink.ANY, request, IDENTIFY_VERSION, IDENTIFY_TIMEOUT)
+              .thenApply(Logic::identity),
+          (producer, cause) -> onIdentified(producer, cause, sinceNanos));
     }
 
     private static ProducerIdAndEpoch identity(ApiMessage answer) {
@@ -202,11 +203,6 @@ public final class ProducerStage<K, V, P> extends WritingStage<K, V, P> {
     public void progressed() {
       emit();
       takeMore();
-    }
-
-    @Override
-    public void failed(Throwable cause) {
-      failStage(cause);
     }
 
     private void emit() {

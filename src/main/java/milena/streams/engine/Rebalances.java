@@ -133,18 +133,15 @@ final class Rebalances implements GroupMembership.Source {
     if (opened.isEmpty()) {
       return;
     }
-    callbacks
-        .storedOffsets(partitions)
-        .whenComplete(
-            (stored, failure) ->
-                owner.then(
-                    () -> {
-                      if (failure == null) {
-                        feeds.start(opened, stored);
-                      } else {
-                        owner.failed(Calls.cause(failure));
-                      }
-                    }));
+    owner.onComplete(
+        callbacks.storedOffsets(partitions),
+        (stored, failure) -> {
+          if (failure == null) {
+            feeds.start(opened, stored);
+          } else {
+            owner.failed(Calls.cause(failure));
+          }
+        });
   }
 
   /** Continues on the actor. */

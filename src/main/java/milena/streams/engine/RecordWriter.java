@@ -186,9 +186,8 @@ final class RecordWriter<K, V> {
   }
 
   private void find(String topic) {
-    directory
-        .renew(topic)
-        .whenComplete((found, failure) -> stage.then(() -> onTopicFound(topic, found, failure)));
+    stage.onComplete(
+        directory.renew(topic), (found, failure) -> onTopicFound(topic, found, failure));
   }
 
   private void onTopicFound(String name, Topic topic, Throwable failure) {

@@ -90,9 +90,7 @@ final class SessionOffsets implements OffsetKeeper {
 
   /** Requests a lease. When the session is over, it is granted, but no offset is current. */
   void lease(SourceLeases.Holder holder) {
-    if (!closed.isDone()) {
-      session.tell(new ConsumerSession.Lease(holder));
-    }
+    tell(new ConsumerSession.Lease(holder));
     closed.thenRun(() -> holder.granted(position -> false));
   }
 
@@ -100,15 +98,17 @@ final class SessionOffsets implements OffsetKeeper {
    * @param hasEnded whether the sink takes no more records
    */
   void giveBack(SourceLeases.Holder holder, boolean hasEnded) {
-    if (!closed.isDone()) {
-      session.tell(new ConsumerSession.GiveBack(holder, hasEnded));
-    }
+    tell(new ConsumerSession.GiveBack(holder, hasEnded));
   }
 
   /** Keeps an ended source open for the offsets that a producer has, until the stage completes. */
   void awaitProducer(CompletionStage<?> until) {
+    tell(new ConsumerSession.Producing(until));
+  }
+
+  private void tell(ConsumerSession.Command command) {
     if (!closed.isDone()) {
-      session.tell(new ConsumerSession.Producing(until));
+      session.tell(command);
     }
   }
 

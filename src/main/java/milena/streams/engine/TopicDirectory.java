@@ -2,6 +2,7 @@ package milena.streams.engine;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -59,37 +60,59 @@ public final class TopicDirectory {
       return underWay;
     }
     fresh.whenComplete((found, failure) -> asked.remove(topic, fresh));
-    MetadataRequestTopic wanted = new MetadataRequestTopic().setName(topic);
-    ask(List.of(wanted))
+    ask(List.of(new MetadataRequestTopic().setName(topic)))
+        .thenApply(response -> update(topic, response))
         .whenComplete(
-            (answer, failure) -> {
-              if (failure != null) {
-                fresh.completeExceptionally(failure);
-                return;
+            (found, failure) -> {
+              if (failure == null) {
+                fresh.complete(found);
+              } else {
+                fresh.completeExceptionally(Calls.unwrapped(failure));
               }
-              MetadataResponseTopic found =
-                  answer.topics().isEmpty() ? null : answer.topics().iterator().next();
-              Errors error =
-                  found == null
-                      ? Errors.UNKNOWN_TOPIC_OR_PARTITION
-                      : Errors.forCode(found.errorCode());
-              if (error != Errors.NONE) {
-                known.remove(topic);
-                fresh.completeExceptionally(
-                    switch (error) {
-                      case UNKNOWN_TOPIC_OR_PARTITION ->
-                          new UnknownTopicOrPartitionException("There is no topic " + topic);
-                      case TOPIC_AUTHORIZATION_FAILED ->
-                          new TopicAuthorizationException(Set.of(topic));
-                      default -> error.exception();
-                    });
-                return;
-              }
-              Topic now = topicOf(found, answer);
-              known.put(topic, now);
-              fresh.complete(now);
             });
     return fresh;
+  }
+
+  private Topic update(String name, MetadataResponseData response) {
+    MetadataResponseTopic found =
+        response.topics().isEmpty() ? null : response.topics().iterator().next();
+    Errors error =
+        found == null ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.forCode(found.errorCode());
+    if (error != Errors.NONE) {
+      known.remove(name);
+      throw switch (error) {
+        case UNKNOWN_TOPIC_OR_PARTITION ->
+            new UnknownTopicOrPartitionException("There is no topic " + name);
+        case TOPIC_AUTHORIZATION_FAILED -> new TopicAuthorizationException(Set.of(name));
+        default -> error.exception();
+      };
+    }
+    Topic topic = topicOf(found, response);
+    known.put(name, topic);
+    return topic;
+  }
+
+  /** Requests the partitions of these topics. Missing topics are left out. */
+  CompletionStage<List<PartitionInfo>> partitions(Collection<String> names) {
+    List<CompletableFuture<List<PartitionInfo>>> lookups =
+        names.stream()
+            .map(name -> renew(name).handle(TopicDirectory::partitionsOf).toCompletableFuture())
+            .toList();
+    return CompletableFuture.allOf(lookups.toArray(CompletableFuture[]::new))
+        .thenApply(
+            done ->
+                lookups.stream()
+                    .flatMap(each -> each.join().stream())
+                    .collect(Collectors.toList()));
+  }
+
+  private static List<PartitionInfo> partitionsOf(Topic topic, Throwable failure) {
+    if (failure == null) {
+      return topic.cluster().partitionsForTopic(topic.name());
+    } else if (Calls.cause(failure) instanceof UnknownTopicOrPartitionException) {
+      return List.of();
+    }
+    throw Calls.cause(failure);
   }
 
   /** The names of all matching topics. */

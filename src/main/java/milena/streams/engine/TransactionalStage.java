@@ -110,16 +110,13 @@ public final class TransactionalStage<K, V, C extends Committable> extends Writi
     private void carryOut(List<Step> steps) {
       for (Step step : steps) {
         if (step instanceof Ask ask) {
-          coordinator
-              .ask(ask.request(), ask.version(), REQUEST_TIMEOUT)
-              .whenComplete(
-                  (answer, failure) ->
-                      then(
-                          () ->
-                              carryOut(
-                                  failure == null
-                                      ? producer.answered(answer, nowMs())
-                                      : producer.unanswered(Calls.cause(failure), nowMs()))));
+          onComplete(
+              coordinator.ask(ask.request(), ask.version(), REQUEST_TIMEOUT),
+              (answer, failure) ->
+                  carryOut(
+                      failure == null
+                          ? producer.answered(answer, nowMs())
+                          : producer.unanswered(Calls.cause(failure), nowMs())));
         } else if (step instanceof Wait wait) {
           later(Duration.ofMillis(wait.millis()), () -> carryOut(producer.waited()));
         } else if (step instanceof ForgetCoordinator) {
@@ -138,18 +135,15 @@ public final class TransactionalStage<K, V, C extends Committable> extends Writi
     }
 
     private void addOffsets() {
-      sources
-          .addOffsets(
+      onComplete(
+          sources.addOffsets(
               new OpenTransaction(transactionalId, producer.producer()),
-              config.getLong("max.block.ms"))
-          .whenComplete(
-              (added, failure) ->
-                  then(
-                      () ->
-                          carryOut(
-                              failure == null
-                                  ? producer.offsetsAdded(nowMs())
-                                  : producer.fail(Calls.cause(failure), nowMs()))));
+              config.getLong("max.block.ms")),
+          (added, failure) ->
+              carryOut(
+                  failure == null
+                      ? producer.offsetsAdded(nowMs())
+                      : producer.fail(Calls.cause(failure), nowMs())));
     }
 
     private void onReady() {

@@ -3,12 +3,9 @@ package milena.streams.engine;
 import akka.stream.FlowShape;
 import akka.stream.Inlet;
 import akka.stream.Outlet;
-import akka.stream.stage.AsyncCallback;
 import akka.stream.stage.GraphStage;
 import akka.stream.stage.InHandler;
 import akka.stream.stage.OutHandler;
-import akka.stream.stage.TimerGraphStageLogic;
-import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import milena.streams.ProducerMessage.Envelope;
 import milena.streams.ProducerMessage.Results;
@@ -40,7 +37,7 @@ abstract class WritingStage<K, V, P>
   }
 
   /** One run of the flow, which owns a {@link RecordWriter}. */
-  abstract class WriterLogic extends TimerGraphStageLogic
+  abstract class WriterLogic extends TaskLogic
       implements InHandler, OutHandler, RecordWriter.Stage, PendingEnvelope.Listener<K, V, P> {
     final SinkConfig config = settings.parsed();
     final long bufferBytes = config.getLong("buffer.memory");
@@ -48,7 +45,6 @@ abstract class WritingStage<K, V, P>
     final BrokerLink link;
     final ProducerPlugins<K, V> plugins;
     final RecordWriter<K, V> writer;
-    private final AsyncCallback<Runnable> tasks = createAsyncCallback(Runnable::run);
 
     /**
      * @param transactionalId null without transactions
@@ -85,21 +81,6 @@ abstract class WritingStage<K, V, P>
       if (mayTakeMore() && !hasBeenPulled(in)) {
         pull(in);
       }
-    }
-
-    @Override
-    public final void then(Runnable task) {
-      tasks.invoke(task);
-    }
-
-    @Override
-    public final void later(Duration time, Runnable task) {
-      scheduleOnce(task, time);
-    }
-
-    @Override
-    public final void onTimer(Object task) {
-      ((Runnable) task).run();
     }
   }
 }

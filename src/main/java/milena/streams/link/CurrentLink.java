@@ -1,6 +1,5 @@
 package milena.streams.link;
 
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -10,7 +9,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.BrokerNotAvailableException;
 import org.apache.kafka.common.errors.DisconnectException;
-import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
  * Delegates to the current link, which changes when the actor system is restarted. Between two
@@ -19,9 +17,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * @param hasEnded whether there will never be a link again
  */
 public record CurrentLink(Supplier<Optional<BrokerLink>> present, BooleanSupplier hasEnded)
-    implements BrokerLink {
+    implements DelegatingLink {
 
-  private <T> CompletionStage<T> with(Function<BrokerLink, CompletionStage<T>> ask) {
+  @Override
+  public <T> CompletionStage<T> delegate(Function<BrokerLink, CompletionStage<T>> ask) {
     if (hasEnded.getAsBoolean()) {
       return CompletableFuture.failedFuture(
           new BrokerNotAvailableException("The node or client that this stream uses has ended"));
@@ -39,21 +38,5 @@ public record CurrentLink(Supplier<Optional<BrokerLink>> present, BooleanSupplie
   @Override
   public BrokerLink open(Map<String, String> properties) {
     return new CurrentLink(() -> present.get().map(link -> link.open(properties)), hasEnded);
-  }
-
-  @Override
-  public CompletionStage<ApiMessage> call(
-      int broker, ApiMessage request, short version, Duration timeout) {
-    return with(link -> link.call(broker, request, version, timeout));
-  }
-
-  @Override
-  public CompletionStage<ReadAnswer> read(int broker, ReadRequest request) {
-    return with(link -> link.read(broker, request));
-  }
-
-  @Override
-  public CompletionStage<WriteAnswer> write(int broker, WriteRequest request) {
-    return with(link -> link.write(broker, request));
   }
 }

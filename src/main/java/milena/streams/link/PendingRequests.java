@@ -30,7 +30,7 @@ final class PendingRequests {
       long expectedNanos,
       long deadlineNanos,
       CompletableFuture<ByteString> done,
-      Parts parts) {}
+      MessageAssembler parts) {}
 
   private final Map<Long, Pending> pending = new HashMap<>();
   private final Map<Integer, Long> heardNanos = new HashMap<>();
@@ -50,7 +50,8 @@ final class PendingRequests {
       CompletableFuture<ByteString> done) {
     long expected = nowNanos + grace.toNanos() + PATIENCE.toNanos();
     pending.put(
-        ++lastId, new Pending(broker, expected, nowNanos + timeout.toNanos(), done, new Parts()));
+        ++lastId,
+        new Pending(broker, expected, nowNanos + timeout.toNanos(), done, new MessageAssembler()));
     return lastId;
   }
 

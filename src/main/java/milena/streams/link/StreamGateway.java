@@ -30,7 +30,7 @@ public final class StreamGateway extends AbstractBehavior<StreamMessage> {
   private record Sender(ActorRef<StreamMessage> asker, long id) {}
 
   private final LocalBroker broker;
-  private final Map<Sender, Parts> partial = new LinkedHashMap<>();
+  private final Map<Sender, MessageAssembler> partial = new LinkedHashMap<>();
 
   private StreamGateway(ActorContext<StreamMessage> context, LocalBroker broker) {
     super(context);
@@ -64,7 +64,7 @@ public final class StreamGateway extends AbstractBehavior<StreamMessage> {
       return ask.bytes();
     }
     Sender sender = new Sender(ask.replyTo(), ask.id());
-    ByteString whole = partial.computeIfAbsent(sender, first -> new Parts()).add(ask);
+    ByteString whole = partial.computeIfAbsent(sender, first -> new MessageAssembler()).add(ask);
     if (whole != null) {
       partial.remove(sender);
     } else if (partial.size() > PARTIAL_MAX) {

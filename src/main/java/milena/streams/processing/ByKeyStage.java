@@ -7,23 +7,22 @@ import akka.stream.FlowShape;
 import akka.stream.Inlet;
 import akka.stream.Outlet;
 import akka.stream.Supervision;
-import akka.stream.stage.AsyncCallback;
 import akka.stream.stage.GraphStage;
 import akka.stream.stage.GraphStageLogic;
 import akka.stream.stage.InHandler;
 import akka.stream.stage.OutHandler;
-import akka.stream.stage.TimerGraphStageLogic;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import milena.streams.ConsumerMessage.CommittableMessage;
 import milena.streams.ConsumerMessage.CommittableOffset;
 import milena.streams.ParallelSettings;
 import milena.streams.core.KeyedWindow;
+import milena.streams.engine.Calls;
+import milena.streams.engine.TaskLogic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
@@ -58,11 +57,10 @@ public class ByKeyStage<K, V>
     return new Logic(inherited);
   }
 
-  /** One run of the flow. Each timer's key is its task. */
-  class Logic extends TimerGraphStageLogic implements InHandler, OutHandler {
+  /** One run of the flow. */
+  class Logic extends TaskLogic implements InHandler, OutHandler {
     private final KeyedWindow<SourceAssignment, ConsumerRecord<K, V>, CommittableOffset> window =
         new KeyedWindow<>(settings.parallelism(), settings.maxWindow(), settings.maxWaitingBytes());
-    private final AsyncCallback<Runnable> tasks = createAsyncCallback(this::onTimer);
     private final SupervisionStrategy supervision;
 
     /** Fails the stream when the window is drained. */
@@ -74,8 +72,7 @@ public class ByKeyStage<K, V>
     Logic(Attributes inherited) {
       super(shape);
       this.supervision = inherited.getMandatoryAttribute(SupervisionStrategy.class);
-      setHandler(in, this);
-      setHandler(out, this);
+      setHandlers(in, out, this);
     }
 
     @Override
@@ -87,7 +84,7 @@ public class ByKeyStage<K, V>
 
     @Override
     public void onTimer(Object task) {
-      ((Runnable) task).run();
+      super.onTimer(task);
       advance();
     }
 
@@ -163,10 +160,6 @@ public class ByKeyStage<K, V>
       }
     }
 
-    void later(Duration delay, Runnable task) {
-      scheduleOnce(task, delay);
-    }
-
     /** Decides about a record whose step has failed. */
     void onStepFailed(Job job, Throwable cause) {
       if (supervision.decider().apply(cause) == Supervision.stop()) {
@@ -228,7 +221,8 @@ public class ByKeyStage<K, V>
         }
         done.whenComplete(
             (result, cause) ->
-                tasks.invoke(cause == null ? this::finish : () -> onFailure.accept(unwrap(cause))));
+                then(
+                    cause == null ? this::finish : () -> onFailure.accept(Calls.unwrapped(cause))));
       }
 
       void finish() {
@@ -240,11 +234,5 @@ public class ByKeyStage<K, V>
         failWhenDrained(cause);
       }
     }
-  }
-
-  private static Throwable unwrap(Throwable failure) {
-    return failure instanceof CompletionException && failure.getCause() != null
-        ? failure.getCause()
-        : failure;
   }
 }

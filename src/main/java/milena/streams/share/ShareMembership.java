@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.common.TopicIdPartition;
-import milena.streams.core.Denials;
+import milena.streams.core.AuthorizationErrors;
 import milena.streams.engine.Calls;
 import milena.streams.engine.CoordinatorLink;
 import milena.streams.engine.SerialExecutor;
@@ -112,14 +112,12 @@ final class ShareMembership {
                         .whenComplete((topic, failure) -> owner.then(() -> found(topic, failure)))
                         .toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new);
-    CompletableFuture.allOf(lookups)
-        .whenComplete(
-            (all, failure) ->
-                owner.then(
-                    () -> {
-                      isLookingUp = false;
-                      onChange.run();
-                    }));
+    owner.onComplete(
+        CompletableFuture.allOf(lookups),
+        (all, failure) -> {
+          isLookingUp = false;
+          onChange.run();
+        });
   }
 
   private void found(Topic topic, Throwable failure) {
@@ -132,7 +130,7 @@ final class ShareMembership {
 
   private void heartbeat() {
     if (epoch != LEAVES) {
-      send().whenComplete((response, failure) -> owner.then(() -> answered(response, failure)));
+      owner.onComplete(send(), (response, failure) -> answered(response, failure));
     }
   }
 
@@ -168,7 +166,7 @@ final class ShareMembership {
       owner.failed(
           failure != null
               ? Calls.cause(failure)
-              : Denials.exception(error, options.groupId(), List.of()));
+              : AuthorizationErrors.exception(error, options.groupId(), List.of()));
       return;
     }
     owner.later(Duration.ofMillis(options.retryBackoffMs()), heartbeat);

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import milena.common.TopicIdPartition;
 import milena.streams.ConsumerSettings;
+import milena.streams.core.AuthorizationErrors;
 import milena.streams.core.ChunkReader;
-import milena.streams.core.Denials;
 import milena.streams.engine.Calls;
 import milena.streams.engine.MetadataQueries;
 import milena.streams.engine.SerialExecutor;
@@ -130,15 +130,14 @@ final class ShareReader implements AutoCloseable {
 
   private void call(int broker, ApiMessage request) {
     if (request != null) {
-      Calls.call(
+      owner.onComplete(
+          Calls.call(
               queries.link(),
               broker,
               request,
               VERSION,
-              TIMEOUT.plusMillis(options.fetchMaxWaitMs()))
-          .whenComplete(
-              (response, failure) ->
-                  owner.then(() -> answered(fetchers.get(broker), response, failure)));
+              TIMEOUT.plusMillis(options.fetchMaxWaitMs())),
+          (response, failure) -> answered(fetchers.get(broker), response, failure));
     }
   }
 
@@ -162,7 +161,7 @@ final class ShareReader implements AutoCloseable {
 
   private void throwIfAny(short errorCode) {
     if (errorCode != Errors.NONE.code()) {
-      throw Denials.exception(Errors.forCode(errorCode), options.groupId(), List.of());
+      throw AuthorizationErrors.exception(Errors.forCode(errorCode), options.groupId(), List.of());
     }
   }
 
@@ -178,7 +177,7 @@ final class ShareReader implements AutoCloseable {
         if (error != Errors.NONE) {
           fetcher.failed(id, error, nowMs);
           TopicPartition partition = new TopicPartition(name, id.partition());
-          retryOrFail(Denials.exception(error, options.groupId(), List.of(partition)));
+          retryOrFail(AuthorizationErrors.exception(error, options.groupId(), List.of(partition)));
         } else if (!data.acquiredRecords().isEmpty()) {
           buffer.addAll(AcquiredRecord.read(name, id, data, chunks, fetcher, nowMs));
           bytes += data.records().sizeInBytes();

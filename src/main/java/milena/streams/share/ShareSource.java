@@ -7,11 +7,8 @@ import akka.stream.Outlet;
 import akka.stream.SourceShape;
 import akka.stream.SubscriptionWithCancelException;
 import akka.stream.stage.AbstractGraphStageWithMaterializedValue;
-import akka.stream.stage.AsyncCallback;
 import akka.stream.stage.GraphStageLogic;
 import akka.stream.stage.OutHandler;
-import akka.stream.stage.TimerGraphStageLogic;
-import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -19,8 +16,8 @@ import milena.streams.ConsumerSettings;
 import milena.streams.ShareMessage;
 import milena.streams.engine.Calls;
 import milena.streams.engine.CommitterStage;
-import milena.streams.engine.SerialExecutor;
 import milena.streams.engine.SessionControl;
+import milena.streams.engine.TaskLogic;
 import milena.streams.processing.RecordDeserializer;
 import milena.streams.source.SourceEnd;
 import milena.streams.source.SourceEnd.Downstream;
@@ -82,8 +79,7 @@ public final class ShareSource<K, V>
     }
   }
 
-  private final class Logic extends TimerGraphStageLogic implements OutHandler, SerialExecutor {
-    private final AsyncCallback<Runnable> tasks = createAsyncCallback(Runnable::run);
+  private final class Logic extends TaskLogic implements OutHandler {
     private final SessionControl control = new SessionControl(how -> then(() -> end(how)));
     private final Attributes attributes;
     private final Runnable step = this::step;
@@ -104,14 +100,15 @@ public final class ShareSource<K, V>
 
     @Override
     public void preStart() {
-      given
-          .enriched()
-          .whenComplete(
-              (settings, failure) ->
-                  then(
-                      failure == null
-                          ? () -> begin(settings)
-                          : () -> failed(Calls.unwrapped(failure))));
+      onComplete(
+          given.enriched(),
+          (settings, failure) -> {
+            if (failure == null) {
+              begin(settings);
+            } else {
+              failed(Calls.unwrapped(failure));
+            }
+          });
     }
 
     private void begin(ConsumerSettings<K, V> settings) {
@@ -221,21 +218,6 @@ public final class ShareSource<K, V>
         isClosing = true;
         later(given.getCloseTimeout(), this::completeStage); // a broker may be gone
       }
-    }
-
-    @Override
-    public void then(Runnable task) {
-      tasks.invoke(task);
-    }
-
-    @Override
-    public void later(Duration time, Runnable task) {
-      scheduleOnce(task, time);
-    }
-
-    @Override
-    public void onTimer(Object task) {
-      ((Runnable) task).run();
     }
 
     @Override

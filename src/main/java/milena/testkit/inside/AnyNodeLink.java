@@ -1,6 +1,5 @@
 package milena.testkit.inside;
 
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -9,16 +8,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import milena.streams.Brokers;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.CurrentLink;
-import milena.streams.link.ReadAnswer;
-import milena.streams.link.ReadRequest;
-import milena.streams.link.WriteAnswer;
-import milena.streams.link.WriteRequest;
+import milena.streams.link.DelegatingLink;
 import org.apache.kafka.common.errors.BrokerNotAvailableException;
 import org.apache.kafka.common.errors.DisconnectException;
-import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
  * Connects streams to a cluster through the broker that has been reachable for longest. Requests
@@ -64,7 +60,7 @@ final class AnyNodeLink {
   }
 
   /** The link of one node. A node that is paused or killed may never respond, not even late. */
-  private final class Route implements BrokerLink {
+  private final class Route implements DelegatingLink {
     private final int id;
     private final BrokerLink link;
 
@@ -78,27 +74,13 @@ final class AnyNodeLink {
     }
 
     @Override
-    public CompletionStage<ApiMessage> call(
-        int broker, ApiMessage request, short version, Duration timeout) {
-      return watch(link.call(broker, request, version, timeout));
-    }
-
-    @Override
-    public CompletionStage<ReadAnswer> read(int broker, ReadRequest request) {
-      return watch(link.read(broker, request));
-    }
-
-    @Override
-    public CompletionStage<WriteAnswer> write(int broker, WriteRequest request) {
-      return watch(link.write(broker, request));
-    }
-
-    @Override
     public BrokerLink open(Map<String, String> properties) {
       return new Route(id, link.open(properties), pending);
     }
 
-    private <T> CompletionStage<T> watch(CompletionStage<T> response) {
+    @Override
+    public <T> CompletionStage<T> delegate(Function<BrokerLink, CompletionStage<T>> request) {
+      CompletionStage<T> response = request.apply(link);
       CompletableFuture<T> watched = new CompletableFuture<>();
       pending.add(watched);
       watched.whenComplete((result, failure) -> pending.remove(watched));

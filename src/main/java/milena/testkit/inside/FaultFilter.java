@@ -18,12 +18,12 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * thread-safe.
  */
 record FaultFilter(
-    RefusedWrites writes, Rejoins rejoins, ResetStarts starts, AnswerFaults answers) {
+    RefusedWrites writes, Rejoins rejoins, ResetStarts starts, ResponseFaults answers) {
   /** The client id with which brokers ask each other. */
   private static final Pattern BROKER = Pattern.compile("broker-\\d+");
 
   FaultFilter() {
-    this(new RefusedWrites(), new Rejoins(), new ResetStarts(), new AnswerFaults());
+    this(new RefusedWrites(), new Rejoins(), new ResetStarts(), new ResponseFaults());
   }
 
   ApiRegistry around(ApiRegistry handlers, BrokerParts broker) {

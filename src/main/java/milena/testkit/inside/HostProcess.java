@@ -29,7 +29,7 @@ public final class HostProcess {
   public static void main(String[] arguments) throws IOException {
     // Standard output carries the answers.
     System.setOut(System.err);
-    HostFolder folder = HostFolder.create(Path.of(System.getProperty("java.io.tmpdir")));
+    HostDirectory folder = HostDirectory.create(Path.of(System.getProperty("java.io.tmpdir")));
     for (String property : NATIVE_FOLDERS) {
       System.setProperty(property, folder.path().toString());
     }
@@ -45,7 +45,7 @@ public final class HostProcess {
   }
 
   /** Running nodes would make new files. */
-  private static void end(LocalHost host, HostFolder folder) {
+  private static void end(LocalHost host, HostDirectory folder) {
     CompletableFuture.runAsync(host::closeAll)
         .orTimeout(CLOSED_WITHIN_S, TimeUnit.SECONDS)
         .exceptionally(failure -> null)

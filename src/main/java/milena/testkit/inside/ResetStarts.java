@@ -59,10 +59,10 @@ final class ResetStarts {
           if (failure != null) {
             answer.completeExceptionally(failure);
           } else if (mayBeOld && isOutOfRange((FetchResponseData) response)) {
-            AnswerFaults.discard(response);
+            ResponseFaults.discard(response);
             answer.complete(askAgain());
           } else {
-            AnswerFaults.send(response, answer);
+            ResponseFaults.send(response, answer);
           }
         });
     return answer;

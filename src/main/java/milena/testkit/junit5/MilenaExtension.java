@@ -54,7 +54,7 @@ public final class MilenaExtension
   private final Namespace namespace = Namespace.create(this);
   private final DisposableBroker.Plan plan = DisposableBroker.with();
   private final Set<String> topics = new HashSet<>();
-  private volatile OfferedBroker latest;
+  private volatile InjectableBroker latest;
 
   /** Starts so many nodes instead of one; see {@link DisposableBroker.Plan#nodes}. */
   public MilenaExtension nodes(int count) {
@@ -167,7 +167,8 @@ public final class MilenaExtension
 
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-    if (!OfferedBroker.offers(parameter.getParameter().getType(), context.getRequiredTestClass())) {
+    if (!InjectableBroker.offers(
+        parameter.getParameter().getType(), context.getRequiredTestClass())) {
       return false;
     }
     // JUnit lets only one extension offer a parameter.
@@ -191,7 +192,7 @@ public final class MilenaExtension
   }
 
   /** The broker of this class or method, started by the first call. */
-  private Optional<OfferedBroker> broker(ExtensionContext context) {
+  private Optional<InjectableBroker> broker(ExtensionContext context) {
     ExtensionContext at = annotated(context).orElse(null);
     if (at == null) {
       // A store sees what its parents keep, so methods and nested classes find their class's
@@ -205,15 +206,15 @@ public final class MilenaExtension
         : asked(at, context);
   }
 
-  private OfferedBroker startPlan(Class<?> tests) {
-    OfferedBroker offered = new OfferedBroker(plan.start());
-    if (OfferedBroker.hasEmbedded(tests)) {
+  private InjectableBroker startPlan(Class<?> tests) {
+    InjectableBroker offered = new InjectableBroker(plan.start());
+    if (InjectableBroker.hasEmbedded(tests)) {
       offered.addEmbedded(topics, 1, ADMIN_TIMEOUT_SECONDS);
     }
     return offered;
   }
 
-  private Optional<OfferedBroker> asked(ExtensionContext at, ExtensionContext context) {
+  private Optional<InjectableBroker> asked(ExtensionContext at, ExtensionContext context) {
     MilenaTest asked =
         AnnotationSupport.findAnnotation(at.getElement(), MilenaTest.class).orElseThrow();
     boolean isPerMethod = asked.per() == MilenaTest.Per.METHOD;
@@ -221,15 +222,16 @@ public final class MilenaExtension
       return Optional.empty();
     }
     ExtensionContext owner = isPerMethod ? context : at;
-    Supplier<OfferedBroker> start =
+    Supplier<InjectableBroker> start =
         () ->
-            new AskedBroker(asked, UnaryOperator.identity())
+            new AnnotatedBroker(asked, UnaryOperator.identity())
                 .start(at.getRequiredTestClass(), false);
     return Optional.of(kept(owner, owner.getUniqueId(), start));
   }
 
   /** JUnit closes the broker when its owner ends. */
-  private OfferedBroker kept(ExtensionContext owner, String key, Supplier<OfferedBroker> start) {
+  private InjectableBroker kept(
+      ExtensionContext owner, String key, Supplier<InjectableBroker> start) {
     return owner
         .getStore(namespace)
         .getOrComputeIfAbsent(key, none -> new Running(start.get()), Running.class)
@@ -284,7 +286,7 @@ public final class MilenaExtension
   }
 
   @SuppressWarnings("deprecation") // the successor needs JUnit 5.13
-  private record Running(OfferedBroker broker)
+  private record Running(InjectableBroker broker)
       implements ExtensionContext.Store.CloseableResource, AutoCloseable {
     @Override
     public void close() {

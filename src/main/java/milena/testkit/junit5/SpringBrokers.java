@@ -12,7 +12,7 @@ final class SpringBrokers {
   private SpringBrokers() {}
 
   /** The broker of the test's context; empty if a nested class has declined to inherit it. */
-  static Optional<OfferedBroker> of(ExtensionContext context) {
+  static Optional<InjectableBroker> of(ExtensionContext context) {
     return SpringCustomizer.brokerOf(SpringExtension.getApplicationContext(context));
   }
 

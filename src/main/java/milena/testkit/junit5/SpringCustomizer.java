@@ -25,14 +25,14 @@ import org.springframework.test.context.support.AbstractDirtiesContextTestExecut
  */
 record SpringCustomizer(MilenaTest asked) implements ContextCustomizer {
   private static final String BOOT_PROPERTY = "spring.kafka.bootstrap-servers";
-  private static final String BROKER_BEAN = OfferedBroker.class.getName();
+  private static final String BROKER_BEAN = InjectableBroker.class.getName();
 
   @Override
   public void customizeContext(
       ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
     Class<?> tests = configuration.getTestClass();
     // The contexts of a hierarchy share the broker of the topmost.
-    OfferedBroker offered =
+    InjectableBroker offered =
         Optional.ofNullable(configuration.getParentApplicationContext())
             .flatMap(SpringCustomizer::brokerOf)
             .orElseGet(() -> start(context, tests));
@@ -42,9 +42,10 @@ record SpringCustomizer(MilenaTest asked) implements ContextCustomizer {
         .addFirst(new MapPropertySource("milena", properties(offered.broker(), tests)));
   }
 
-  private OfferedBroker start(ConfigurableApplicationContext context, Class<?> tests) {
-    OfferedBroker offered =
-        new AskedBroker(asked, context.getEnvironment()::resolvePlaceholders).start(tests, true);
+  private InjectableBroker start(ConfigurableApplicationContext context, Class<?> tests) {
+    InjectableBroker offered =
+        new AnnotatedBroker(asked, context.getEnvironment()::resolvePlaceholders)
+            .start(tests, true);
     DefaultSingletonBeanRegistry beans = (DefaultSingletonBeanRegistry) context.getBeanFactory();
     // Spring destroys the first bean last, so the program's clients can finish their work.
     beans.registerDisposableBean(BROKER_BEAN, offered::close);
@@ -61,15 +62,15 @@ record SpringCustomizer(MilenaTest asked) implements ContextCustomizer {
     properties.put(BOOT_PROPERTY, address);
     properties.put(asked.bootstrapServersProperty(), address);
     properties.remove("");
-    if (!OfferedBroker.isBesideEmbeddedKafka(tests)) {
+    if (!InjectableBroker.isBesideEmbeddedKafka(tests)) {
       properties.put(SpringKafkaGlobals.BROKERS_PROPERTY, address);
     }
     return properties;
   }
 
-  static Optional<OfferedBroker> brokerOf(ApplicationContext context) {
+  static Optional<InjectableBroker> brokerOf(ApplicationContext context) {
     return context.containsBean(BROKER_BEAN)
-        ? Optional.of(context.getBean(BROKER_BEAN, OfferedBroker.class))
+        ? Optional.of(context.getBean(BROKER_BEAN, InjectableBroker.class))
         : Optional.empty();
   }
 

@@ -129,7 +129,7 @@ public class StreamSerializerTest extends JUnitSuite {
       byte[] bytes = new byte[size];
       random.nextBytes(bytes);
       ByteString whole = ByteString.fromArray(bytes);
-      Parts parts = new Parts();
+      MessageAssembler parts = new MessageAssembler();
       int count = StreamMessage.partsOf(whole);
       ByteString together = null;
       for (int i = 0; i < count; i++) {

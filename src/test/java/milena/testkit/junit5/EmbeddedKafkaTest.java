@@ -83,11 +83,11 @@ public class EmbeddedKafkaTest extends JUnitSuite {
         0,
         ToolProvider.getSystemJavaCompiler()
             .run(null, null, null, "-cp", "" + old, "-d", "" + old, "" + source));
-    URL kit = OfferedBroker.class.getProtectionDomain().getCodeSource().getLocation();
+    URL kit = InjectableBroker.class.getProtectionDomain().getCodeSource().getLocation();
     try (URLClassLoader loader = new URLClassLoader(new URL[] {old.toUri().toURL(), kit}, null)) {
       Method hasEmbedded =
           loader
-              .loadClass(OfferedBroker.class.getName())
+              .loadClass(InjectableBroker.class.getName())
               .getDeclaredMethod("hasEmbedded", Class.class);
       hasEmbedded.setAccessible(true);
       assertEquals(false, hasEmbedded.invoke(null, Object.class));

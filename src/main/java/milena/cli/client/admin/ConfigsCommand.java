@@ -121,7 +121,8 @@ public final class ConfigsCommand extends ClusterCommandGroup {
     protected void run() {
       Admin admin = admin();
       ConfigResource resource = resource(admin);
-      new RecordLoss(admin, confirmation).confirm(new CleanupChange(resource, settings, List.of()));
+      new DataLossPrompt(admin, confirmation)
+          .confirm(new CleanupChange(resource, settings, List.of()));
       Configs.alter(admin, resource, settings, List.of());
       tell("Set " + settings.keySet() + " of " + what() + ".", Map.of("set", settings));
       DeadLetterAdvice.after(admin, resource, settings)
@@ -141,7 +142,8 @@ public final class ConfigsCommand extends ClusterCommandGroup {
       Admin admin = admin();
       ConfigResource resource = resource(admin);
       Config before = Configs.of(admin, resource);
-      new RecordLoss(admin, confirmation).confirm(new CleanupChange(resource, Map.of(), settings));
+      new DataLossPrompt(admin, confirmation)
+          .confirm(new CleanupChange(resource, Map.of(), settings));
       Configs.alter(admin, resource, Map.of(), settings);
       List<String> unset =
           settings.stream()

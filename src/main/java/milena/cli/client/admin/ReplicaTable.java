@@ -97,7 +97,7 @@ record ReplicaTable(
     List<String> remarks = new ArrayList<>();
     List<Integer> behind = new ArrayList<>(Topics.ids(partition.replicas()));
     behind.removeAll(Topics.ids(partition.isr()));
-    if (partition.leader() == null || partition.leader().isEmpty()) {
+    if (!Topics.hasLeader(partition)) {
       remarks.add("NO LEADER");
     } else if (partition.leader().id() != partition.replicas().get(0).id()) {
       remarks.add("preferred leader is " + partition.replicas().get(0).id());
@@ -124,7 +124,7 @@ record ReplicaTable(
           partitions
               .addObject()
               .put("partition", p.partition())
-              .put("leader", p.leader() == null || p.leader().isEmpty() ? null : p.leader().id())
+              .put("leader", !Topics.hasLeader(p) ? null : p.leader().id())
               .putPOJO("replicas", Topics.ids(p.replicas()))
               .putPOJO("isr", Topics.ids(p.isr()))
               .putPOJO("elr", p.elr() == null ? List.of() : Topics.ids(p.elr()));

@@ -5,15 +5,15 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import milena.broker.reading.RemoteGaps;
-import milena.cli.client.BrokerQuestions;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.Confirmation;
+import milena.cli.client.DirectBrokerClient;
 import milena.cli.client.Topics;
 import milena.cli.client.UsageError;
 import milena.common.OffsetRange;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
@@ -55,7 +55,10 @@ final class SkipGapCommand extends ClientCommand {
     }
     OffsetRange gap =
         new OffsetRange(Long.parseLong(range.group(1)), Long.parseLong(range.group(2)) + 1);
-    Node leader = leader();
+    Node leader = Topics.leaders(admin(), List.of(topic)).get(new TopicPartition(topic, partition));
+    if (leader == null) {
+      throw new CommandFailure(topic + " has no partition " + partition + " with a leader.");
+    }
     String what = "offsets %s of %s-%d".formatted(gap, topic, partition);
     confirmation.askAtTerminal("Consumers will skip " + what + ".", topic);
     DeleteRecordsPartitionResult result = send(leader, gap);
@@ -67,18 +70,8 @@ final class SkipGapCommand extends ClientCommand {
     }
   }
 
-  private Node leader() {
-    return Topics.describe(admin(), List.of(topic)).iterator().next().partitions().stream()
-        .filter(each -> each.partition() == partition)
-        .map(TopicPartitionInfo::leader)
-        .filter(leader -> leader != null && !leader.isEmpty())
-        .findFirst()
-        .orElseThrow(
-            () -> new CommandFailure(topic + " has no partition " + partition + " with a leader."));
-  }
-
   private DeleteRecordsPartitionResult send(Node leader, OffsetRange gap) {
-    try (BrokerQuestions brokers = new BrokerQuestions(cluster.properties())) {
+    try (DirectBrokerClient brokers = new DirectBrokerClient(cluster.properties())) {
       DeleteRecordsTopic wanted =
           new DeleteRecordsTopic()
               .setName(topic)

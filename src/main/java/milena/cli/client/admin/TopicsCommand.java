@@ -142,8 +142,8 @@ public final class TopicsCommand extends ClusterCommandGroup {
             new ReplicaTable(
                 topic,
                 own,
-                isTiered ? TieredParts.of(admin, topic) : Map.of(),
-                isTiered ? TieredParts.gaps(cluster.properties(), topic) : Map.of()));
+                isTiered ? TieredOffsetQueries.of(admin, topic) : Map.of(),
+                isTiered ? TieredOffsetQueries.gaps(cluster.properties(), topic) : Map.of()));
       }
       if (json) {
         showJson(pictures.stream().map(ReplicaTable::asJson).toList());
@@ -184,7 +184,7 @@ public final class TopicsCommand extends ClusterCommandGroup {
         throw new UsageError("Nothing to alter: give --partitions, --config or --delete-config.");
       }
       Admin admin = admin();
-      new RecordLoss(admin, confirmation)
+      new DataLossPrompt(admin, confirmation)
           .confirm(new CleanupChange(Configs.topic(name), set, unset));
       if (partitions != null) {
         await(admin.createPartitions(Map.of(name, NewPartitions.increaseTo(partitions))).all());
@@ -205,7 +205,7 @@ public final class TopicsCommand extends ClusterCommandGroup {
 
     @Override
     protected void run() {
-      new RecordLoss(admin(), confirmation).confirmDeletion(names);
+      new DataLossPrompt(admin(), confirmation).confirmDeletion(names);
       reportEach("Deleted", "deleted", admin().deleteTopics(names).topicNameValues(), Set.of());
     }
   }

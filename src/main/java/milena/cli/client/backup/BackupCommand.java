@@ -21,8 +21,6 @@ import milena.cli.client.Confirmation;
 import milena.cli.client.Progress;
 import milena.cli.client.UsageError;
 import milena.cli.client.keys.KeyOptions;
-import milena.common.ClientText;
-import milena.common.FileErrors;
 import milena.log.disk.DurableFiles;
 import milena.log.disk.LogDirectory;
 import milena.log.disk.LogFiles;
@@ -100,7 +98,7 @@ public final class BackupCommand extends ClientCommand {
     } catch (LogDirectory.InUseException e) {
       throw new CommandFailure("Another command is using " + directory + ".");
     } catch (IOException e) {
-      throw new CommandFailure("The backup has failed: " + FileErrors.reason(e) + ".");
+      throw new CommandFailure("The backup has failed", e);
     }
   }
 
@@ -220,9 +218,8 @@ public final class BackupCommand extends ClientCommand {
     return new BackupKey(key, byTopic);
   }
 
-  private void warn(String sentence) {
-    err().println("milena: warning: " + ClientText.escaped(sentence));
-    err().flush();
+  private void warn(String message) {
+    printError("warning: " + message);
   }
 
   private KafkaConsumer<byte[], byte[]> consumer() {

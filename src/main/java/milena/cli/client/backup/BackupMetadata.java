@@ -111,7 +111,7 @@ record BackupMetadata(
     if (keyName.isPresent() || !keyNames.isEmpty()) {
       events.add(Flag.ENCRYPTION.event());
     }
-    events.addAll(rules(admin));
+    events.addAll(acls(admin));
     if (controller != null) {
       events.addAll(StoredUsers.read(controller, clusterId));
     }
@@ -236,7 +236,7 @@ record BackupMetadata(
     return names;
   }
 
-  private static List<AclCreated> rules(Admin admin) {
+  private static List<AclCreated> acls(Admin admin) {
     try {
       return await(admin.describeAcls(AclBindingFilter.ANY).values()).stream()
           .map(AclCreated::new)

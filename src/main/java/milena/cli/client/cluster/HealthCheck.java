@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import milena.cli.client.BrokerQuestions;
+import milena.cli.client.DirectBrokerClient;
 import milena.common.ClientText;
 import milena.common.Problem;
 import milena.common.Problem.Kind;
@@ -56,7 +56,7 @@ final class HealthCheck {
   /** The timeout for optional responses. */
   private static final int PATIENCE_MS = 8_000;
 
-  private final BrokerQuestions brokers;
+  private final DirectBrokerClient brokers;
   private final Findings findings;
   private final Node first;
   private final int patienceMs;
@@ -70,7 +70,7 @@ final class HealthCheck {
   /**
    * @throws KafkaException when no broker answers
    */
-  HealthCheck(BrokerQuestions brokers, Findings findings) {
+  HealthCheck(DirectBrokerClient brokers, Findings findings) {
     this.brokers = brokers;
     this.findings = findings;
     this.first = brokers.first();

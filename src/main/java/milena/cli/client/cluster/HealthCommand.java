@@ -2,8 +2,8 @@ package milena.cli.client.cluster;
 
 import java.util.Map;
 import milena.cli.client.BrokerChecks;
-import milena.cli.client.BrokerQuestions;
 import milena.cli.client.ClientCommand;
+import milena.cli.client.DirectBrokerClient;
 import milena.cli.client.ResultTable;
 import picocli.CommandLine.Command;
 
@@ -21,7 +21,7 @@ final class HealthCommand extends ClientCommand {
   @Override
   protected void run() {
     Findings findings = new Findings();
-    try (BrokerQuestions brokers = new BrokerQuestions(cluster.properties())) {
+    try (DirectBrokerClient brokers = new DirectBrokerClient(cluster.properties())) {
       if (new HealthCheck(brokers, findings).run()) {
         BrokerChecks.whyGroupsFail(admin())
             .ifPresent(why -> findings.add(Findings.ERROR, "no groups", why));

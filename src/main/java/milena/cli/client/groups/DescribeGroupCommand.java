@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import milena.cli.client.BrokerChecks;
-import milena.cli.client.BrokerQuestions;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.CommandFailure;
+import milena.cli.client.DirectBrokerClient;
 import milena.cli.client.Json;
-import milena.cli.client.Positions;
+import milena.cli.client.OffsetQueries;
 import milena.cli.client.ResultTable;
 import milena.cli.client.Results;
 import milena.cli.client.Topics;
@@ -49,8 +49,8 @@ final class DescribeGroupCommand extends ClientCommand {
   @Override
   protected void run() throws InterruptedException {
     BrokerChecks.requireGroups(admin());
-    try (BrokerQuestions brokers = new BrokerQuestions(cluster.properties())) {
-      GroupDescription described = new CoordinatorQuestions(brokers, group).describe();
+    try (DirectBrokerClient brokers = new DirectBrokerClient(cluster.properties())) {
+      GroupDescription described = new GroupCoordinatorClient(brokers, group).describe();
       if (!List.of("", ConsumerProtocol.PROTOCOL_TYPE).contains(described.protocol())) {
         throw new CommandFailure(
             "GroupId %s is not a consumer group (%s).".formatted(group, described.protocol()));
@@ -59,7 +59,7 @@ final class DescribeGroupCommand extends ClientCommand {
     }
   }
 
-  private long lostLetters(BrokerQuestions brokers, GroupDescription described)
+  private long lostLetters(DirectBrokerClient brokers, GroupDescription described)
       throws InterruptedException {
     if (!described.listing().isShared()) {
       return 0;
@@ -70,7 +70,7 @@ final class DescribeGroupCommand extends ClientCommand {
   }
 
   /** The first question makes the leaders measure, and the second gets the result. */
-  private GroupLag measured(BrokerQuestions brokers, GroupDescription described)
+  private GroupLag measured(DirectBrokerClient brokers, GroupDescription described)
       throws InterruptedException {
     GroupLag first = lag(brokers, described);
     Map<TopicPartition, ConsumerStatsRequest> questions = questions(first);
@@ -86,18 +86,18 @@ final class DescribeGroupCommand extends ClientCommand {
   }
 
   /** The admin client finds the ends: it follows leaders, and fails where a topic is forbidden. */
-  private GroupLag lag(BrokerQuestions brokers, GroupDescription described)
+  private GroupLag lag(DirectBrokerClient brokers, GroupDescription described)
       throws InterruptedException {
     GroupListing listing = described.listing();
     Map<TopicPartition, Long> positions =
-        new CoordinatorQuestions(brokers, group).positions(listing);
+        new GroupCoordinatorClient(brokers, group).positions(listing);
     Set<TopicPartition> all = GroupLag.partitionsOf(described.members(), positions);
     if (listing.type() == GroupType.STREAMS) {
       // A task has its number in all topics of its subtopology, but some may have fewer partitions.
       all.retainAll(Topics.partitions(Topics.describe(admin(), topics(all))).keySet());
     }
     GroupLag lag =
-        GroupLag.of(listing, described.members(), positions, Positions.ends(admin(), all));
+        GroupLag.of(listing, described.members(), positions, OffsetQueries.ends(admin(), all));
     return lag.only(each -> all.contains(each.name()));
   }
 

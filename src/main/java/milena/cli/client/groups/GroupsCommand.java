@@ -17,7 +17,7 @@ import milena.cli.client.ClusterCommandGroup;
 import milena.cli.client.Confirmation;
 import milena.cli.client.Json;
 import milena.cli.client.Numbers;
-import milena.cli.client.Positions;
+import milena.cli.client.OffsetQueries;
 import milena.cli.client.ResultTable;
 import milena.cli.client.StartingPoint;
 import milena.cli.client.Topics;
@@ -119,11 +119,11 @@ public final class GroupsCommand extends ClusterCommandGroup {
       BrokerChecks.requireGroups(admin);
       Map<TopicPartition, Long> committed = committed(admin);
       Map<TopicPartition, OffsetResetPlan.Range> ranges =
-          Positions.ranges(admin, partitions(admin, committed));
+          OffsetQueries.ranges(admin, partitions(admin, committed));
       Map<TopicPartition, Long> wanted =
           target.place == null
               ? Map.of()
-              : Positions.resolve(
+              : OffsetQueries.resolve(
                   admin,
                   StartingPoint.parse(
                       target.place, System.currentTimeMillis(), ZoneId.systemDefault()),

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import milena.cli.client.ClusterOptions;
-import milena.cli.client.Positions;
+import milena.cli.client.OffsetQueries;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -65,7 +65,7 @@ final class Originals implements AutoCloseable {
 
   /** The end of the log comes first, so that new records don't look like an open transaction. */
   private Ends endsOf(TopicPartition partition) {
-    long all = Positions.ends(admin, List.of(partition)).get(partition);
+    long all = OffsetQueries.ends(admin, List.of(partition)).get(partition);
     ListOffsetsOptions stable = new ListOffsetsOptions(IsolationLevel.READ_COMMITTED);
     var offsets = admin.listOffsets(Map.of(partition, OffsetSpec.latest()), stable);
     return new Ends(await(offsets.partitionResult(partition)).offset(), all);

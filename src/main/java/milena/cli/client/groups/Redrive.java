@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import milena.cli.client.groups.LetterSender.Result;
-import milena.cli.client.groups.LetterSender.Sent;
-import milena.cli.client.groups.LetterSender.Unsent;
+import milena.cli.client.groups.RedriveProducer.Result;
+import milena.cli.client.groups.RedriveProducer.Sent;
+import milena.cli.client.groups.RedriveProducer.Unsent;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -35,7 +35,7 @@ final class Redrive {
 
   private final String group;
   private final SeekingConsumer letters;
-  private final LetterSender sender;
+  private final RedriveProducer sender;
   private final RedriveReport report;
   private final WaitNotices notices;
   private final Predicate<String> skips;
@@ -47,7 +47,7 @@ final class Redrive {
   Redrive(
       String group,
       SeekingConsumer letters,
-      LetterSender sender,
+      RedriveProducer sender,
       RedriveReport report,
       WaitNotices notices,
       Predicate<String> skips) {

@@ -12,7 +12,7 @@ import milena.cli.client.ClientCommand;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.Configs;
 import milena.cli.client.Json;
-import milena.cli.client.Positions;
+import milena.cli.client.OffsetQueries;
 import milena.cli.client.Topics;
 import milena.common.config.GroupDefaults;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -68,12 +68,12 @@ final class RedriveCommand extends ClientCommand {
     Set<TopicPartition> partitions =
         Topics.partitions(Topics.describe(admin(), List.of(topic))).keySet();
     // Records that fail again become dead letters behind these ends.
-    Map<TopicPartition, Long> ends = Positions.ends(admin(), partitions);
+    Map<TopicPartition, Long> ends = OffsetQueries.ends(admin(), partitions);
     Map<TopicPartition, RedrivePosition> positions = positions(ends);
     RedriveReport report = new RedriveReport(isDryRun);
     boolean isComplete = false;
     try (SeekingConsumer letters = new SeekingConsumer(cluster, IsolationLevel.READ_UNCOMMITTED);
-        LetterSender sender = new LetterSender(cluster, admin(), isDryRun)) {
+        RedriveProducer sender = new RedriveProducer(cluster, admin(), isDryRun)) {
       WaitNotices notices = new WaitNotices(err(), cluster.timeoutSeconds());
       Redrive redrive = new Redrive(group, letters, sender, report, notices, this::skips);
       for (TopicPartition each : partitions) {

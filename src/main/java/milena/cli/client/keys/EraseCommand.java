@@ -17,6 +17,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** Erases a key from the key file, which makes its records permanently unreadable. */
 @Command(
     name = "erase",
     description = {

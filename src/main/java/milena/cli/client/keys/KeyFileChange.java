@@ -13,7 +13,6 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.function.Supplier;
 import milena.cli.client.CommandFailure;
-import milena.common.FileErrors;
 import milena.log.disk.DurableFiles;
 
 /**
@@ -42,7 +41,7 @@ final class KeyFileChange {
         throw e;
       }
     } catch (IOException e) {
-      throw new CommandFailure(path + " can't be written: " + FileErrors.reason(e) + ".");
+      throw new CommandFailure(path + " can't be written", e);
     }
   }
 

@@ -2,32 +2,21 @@ package milena.cli.client.keys;
 
 import java.nio.file.Files;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import milena.cli.client.CommandFailure;
-import milena.cli.client.CommandGroup;
-import milena.cli.client.Json;
+import milena.cli.client.OutputCommand;
 import milena.cli.client.UsageError;
 import milena.common.config.LogConfig;
 import milena.keys.KeyFailure;
 import milena.keys.KeyFile;
 import milena.keys.KeyLine;
-import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Provides the options and file handling of the commands that change a key file. */
-@Command(mixinStandardHelpOptions = true, sortOptions = false)
-abstract class KeyFileCommand implements Runnable {
+abstract class KeyFileCommand extends OutputCommand {
   @Mixin KeyOptions keys;
-
-  @Option(names = "--json", description = "Print JSON instead of text.")
-  private boolean json;
-
-  @Spec private CommandSpec spec;
 
   /** The options of the commands that wrap keys. */
   static final class Wrapping {
@@ -70,11 +59,5 @@ abstract class KeyFileCommand implements Runnable {
     } catch (KeyFailure e) {
       throw new CommandFailure("Nothing was changed: " + e.getMessage() + ".");
     }
-  }
-
-  void tell(String sentence, Map<String, Object> answer) {
-    boolean isJson = json || CommandGroup.isJson(spec);
-    spec.commandLine().getOut().println(isJson ? Json.pretty(answer) : sentence);
-    spec.commandLine().getOut().flush();
   }
 }

@@ -12,7 +12,6 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.UsageError;
-import milena.common.FileErrors;
 import milena.common.StartFailure;
 import milena.common.config.ConfigLayers;
 import milena.common.config.SettingsException;
@@ -156,7 +155,7 @@ public final class KeyOptions {
       }
       return file;
     } catch (IOException e) {
-      throw new CommandFailure(path() + " can't be read: " + FileErrors.reason(e) + ".");
+      throw new CommandFailure(path() + " can't be read", e);
     }
   }
 

@@ -11,6 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
+/** Wraps the keys in the key file with the current wrapping key of the KMS. */
 @Command(
     name = "rewrap",
     description = {

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import milena.cli.client.BrokerQuestions;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.CommandFailure;
+import milena.cli.client.DirectBrokerClient;
 import milena.cli.client.ResultTable;
 import milena.kafka.api.admin.cluster.KeyStatusQuery;
 import milena.metadata.keys.KeyStatus;
@@ -17,6 +17,7 @@ import org.apache.kafka.common.requests.DescribeLogDirsRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+/** Shows which keys a running cluster needs. */
 @Command(
     name = "status",
     description = {
@@ -73,7 +74,7 @@ final class StatusCommand extends ClientCommand {
   }
 
   private KeyStatus ask() throws IOException {
-    try (BrokerQuestions brokers = new BrokerQuestions(cluster.properties())) {
+    try (DirectBrokerClient brokers = new DirectBrokerClient(cluster.properties())) {
       var request = new DescribeLogDirsRequest.Builder(KeyStatusQuery.request());
       var response =
           (DescribeLogDirsResponseData)

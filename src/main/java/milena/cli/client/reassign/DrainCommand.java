@@ -27,7 +27,6 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -129,16 +128,7 @@ final class DrainCommand extends ClientCommand {
 
   /** All topics, but for those that are deleted meanwhile. */
   private static Collection<TopicDescription> topics(Admin admin) {
-    List<TopicDescription> topics = new ArrayList<>();
-    for (var answer : admin.describeTopics(Topics.all(admin)).topicNameValues().values()) {
-      try {
-        topics.add(await(answer));
-      } catch (UnknownTopicOrPartitionException e) {
-        // It has no replicas to move any more.
-
-      }
-    }
-    return topics;
+    return Topics.existing(admin, Topics.all(admin));
   }
 
   /**
@@ -154,7 +144,7 @@ final class DrainCommand extends ClientCommand {
       List<Integer> brokers = Topics.ids(partition.replicas());
       if (brokers.contains(broker)) {
         left++;
-        boolean hasLeader = partition.leader() != null && !partition.leader().isEmpty();
+        boolean hasLeader = Topics.hasLeader(partition);
         // Without a leader, the broker itself may have the only whole copy.
         for (int id : brokers) {
           if (!up.contains(id) && (id != broker || !hasLeader)) {

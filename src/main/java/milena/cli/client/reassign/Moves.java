@@ -63,15 +63,7 @@ final class Moves {
 
   /** The largest replica of each partition on these brokers; empty if the user may not ask. */
   static Map<TopicPartition, Long> bytes(Admin admin, Collection<Integer> brokers) {
-    Map<TopicPartition, Long> bytes = new HashMap<>();
-    for (var directories : ifAllowed(admin.describeLogDirs(brokers).allDescriptions()).values()) {
-      for (var directory : directories.values()) {
-        directory
-            .replicaInfos()
-            .forEach((name, replica) -> bytes.merge(name, replica.size(), Math::max));
-      }
-    }
-    return bytes;
+    return Topics.sizes(ifAllowed(admin.describeLogDirs(brokers).allDescriptions()));
   }
 
   /**

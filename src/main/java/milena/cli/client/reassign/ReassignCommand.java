@@ -21,7 +21,6 @@ import milena.cli.client.Json;
 import milena.cli.client.Numbers;
 import milena.cli.client.ResultTable;
 import milena.cli.client.Topics;
-import milena.common.FileErrors;
 import milena.common.PartitionOrder;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.PartitionReassignment;
@@ -229,8 +228,7 @@ public final class ReassignCommand extends ClusterCommandGroup {
     try {
       return ReassignmentPlan.read(Files.readAllBytes(file), file.toString());
     } catch (IOException e) {
-      throw new CommandFailure(
-          "The plan " + file + " can't be read: " + FileErrors.reason(e) + ".");
+      throw new CommandFailure("The plan " + file + " can't be read", e);
     }
   }
 

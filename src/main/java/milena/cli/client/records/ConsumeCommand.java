@@ -21,7 +21,7 @@ import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterOptions;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.Numbers;
-import milena.cli.client.Positions;
+import milena.cli.client.OffsetQueries;
 import milena.cli.client.Progress;
 import milena.cli.client.StartingPoint;
 import milena.cli.client.Topics;
@@ -159,7 +159,7 @@ public final class ConsumeCommand extends ClientCommand {
               + " 'milena groups reset-offsets'.");
     }
     // Fail early: the group would wait for a misspelt topic or missing brokers.
-    topics.forEach(topic -> Positions.partitionsOf(consumer, topic));
+    topics.forEach(topic -> OffsetQueries.partitionsOf(consumer, topic));
     // Reading may go on for days, so the admin client is closed before it.
     try (Admin admin = cluster.admin()) {
       BrokerChecks.requireGroups(admin);
@@ -198,7 +198,7 @@ public final class ConsumeCommand extends ClientCommand {
   private void assign(KafkaConsumer<byte[], byte[]> consumer) {
     List<TopicPartition> mine = new ArrayList<>();
     for (String topic : topics) {
-      List<TopicPartition> all = Positions.partitionsOf(consumer, topic);
+      List<TopicPartition> all = OffsetQueries.partitionsOf(consumer, topic);
       partitions.forEach(index -> Topics.requirePartition(topic, index, all.size()));
       all.stream()
           .filter(p -> partitions.isEmpty() || partitions.contains(p.partition()))
@@ -209,7 +209,8 @@ public final class ConsumeCommand extends ClientCommand {
     StartingPoint point =
         StartingPoint.parse(place, System.currentTimeMillis(), ZoneId.systemDefault());
     try (Admin admin = cluster.admin()) {
-      Positions.resolve(admin, point, Positions.ranges(admin, mine)).forEach(consumer::seek);
+      OffsetQueries.resolve(admin, point, OffsetQueries.ranges(admin, mine))
+          .forEach(consumer::seek);
     }
   }
 

@@ -2,7 +2,6 @@ package milena.cli.client.records;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,13 +11,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.CommandGroup;
 import milena.cli.client.Json;
+import milena.cli.client.OutputCommand;
 import milena.cli.client.ResultTable;
 import milena.cli.client.keys.KeyOptions;
 import milena.common.Amounts;
@@ -37,10 +36,8 @@ import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Shows and verifies segment files of Milena or Kafka without a running node. */
 @Command(
@@ -83,32 +80,13 @@ public final class LogCommand extends CommandGroup {
     }
   }
 
-  /** Base of the subcommands, which read files and return the exit code. */
-  @Command(mixinStandardHelpOptions = true, sortOptions = false)
-  abstract static class OnFiles implements Callable<Integer> {
+  /** Base of the subcommands, which read segment files. */
+  abstract static class OnFiles extends OutputCommand {
     @Parameters(
         paramLabel = "PATH",
         arity = "1..*",
         description = "Segment files (.log), or directories that contain them.")
     private List<Path> paths;
-
-    @Option(names = "--json", description = "Print JSON instead of tables and text.")
-    private boolean json;
-
-    @Spec CommandSpec spec;
-
-    boolean isJson() {
-      return json || CommandGroup.isJson(spec);
-    }
-
-    PrintWriter out() {
-      return spec.commandLine().getOut();
-    }
-
-    /** Loads the keys that the options name, and reports those that can't be loaded. */
-    Keys keys(KeyOptions options) {
-      return options.keys(complaint -> spec.commandLine().getErr().println("milena: " + complaint));
-    }
 
     List<Path> segments() throws IOException {
       List<Path> segments = new ArrayList<>();
@@ -142,25 +120,23 @@ public final class LogCommand extends CommandGroup {
     private Uuid topicId;
 
     @Override
-    public Integer call() throws IOException {
-      RecordFormat shape = RecordFormat.parse(isJson() ? "json" : format);
-      keys = keys(keyOptions);
+    protected void run() throws IOException {
+      RecordFormat shape = RecordFormat.parse(json ? "json" : format);
+      keys = keyOptions.keys(this::printError);
       for (Path segment : segments()) {
         topicId = LogFiles.readTopicId(segment.toAbsolutePath().getParent());
-        if (!isJson()) {
+        if (!json) {
           out().println(segment);
         }
         SegmentCheck check =
             SegmentCheck.read(segment, false, batch -> print(segment, batch, shape));
-        check.problems().forEach(p -> spec.commandLine().getErr().println(segment + ": " + p));
+        check.problems().forEach(p -> err().println(segment + ": " + p));
       }
-      out().flush();
-      return 0;
     }
 
     private void print(Path segment, RecordBatch batch, RecordFormat shape) {
       Map<String, Object> map = describe(batch);
-      if (isJson()) {
+      if (json) {
         Map<String, Object> whole = new LinkedHashMap<>();
         whole.put("segment", segment.toString());
         whole.putAll(map);
@@ -192,7 +168,7 @@ public final class LogCommand extends CommandGroup {
                   Utils.toNullableArray(cursor.value()),
                   new RecordHeaders(cursor.headers()),
                   Optional.empty());
-          out().println((isJson() ? "" : "    ") + shape.line(record));
+          out().println((json ? "" : "    ") + shape.line(record));
         }
       } catch (InvalidRecordException e) {
         out().println("    can't be read: " + e.getMessage());
@@ -262,7 +238,7 @@ public final class LogCommand extends CommandGroup {
       })
   static final class Verify extends OnFiles {
     @Override
-    public Integer call() throws IOException {
+    protected void run() throws IOException {
       ResultTable damaged = new ResultTable("segment", "batches", "records", "bytes", "problems");
       List<Path> segments = segments();
       long records = 0;
@@ -277,12 +253,12 @@ public final class LogCommand extends CommandGroup {
               check.batches(),
               check.records(),
               check.bytes(),
-              isJson() ? check.problems() : String.join("; ", check.problems()));
+              json ? check.problems() : String.join("; ", check.problems()));
         }
       }
-      if (isJson()) {
+      if (json) {
         ObjectNode answer = Json.object().put("segments", segments.size()).put("records", records);
-        out().println(Json.pretty(answer.put("bytes", bytes).putPOJO("damaged", damaged)));
+        showJson(answer.put("bytes", bytes).putPOJO("damaged", damaged));
       } else {
         if (!damaged.isEmpty()) {
           damaged.print(out());
@@ -295,8 +271,7 @@ public final class LogCommand extends CommandGroup {
                 Amounts.bytes(bytes),
                 damaged.isEmpty() ? "all valid" : damaged.asMaps().size() + " damaged");
       }
-      out().flush();
-      return damaged.isEmpty() ? 0 : 1;
+      exitWithProblemIf(!damaged.isEmpty());
     }
   }
 }

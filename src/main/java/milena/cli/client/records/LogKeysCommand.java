@@ -1,20 +1,15 @@
 package milena.cli.client.records;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import milena.cli.client.CommandFailure;
-import milena.cli.client.CommandGroup;
-import milena.cli.client.Json;
-import milena.cli.client.ResultTable;
+import milena.cli.client.OutputCommand;
 import milena.cli.client.keys.KeyOptions;
-import milena.common.ClientText;
 import milena.common.StartFailure;
 import milena.common.TopicIdPartition;
 import milena.common.config.TierStore;
@@ -25,22 +20,18 @@ import milena.store.StoreException;
 import org.apache.kafka.common.Uuid;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
+/** Shows which keys the records in segment files and remote storage need. */
 @Command(
     name = "keys",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {
       "Counts each topic's records by encryption key, including unencrypted ones. It needs"
           + " no key;",
       "with a key file, it shows the keys' names. With --config, it also reads the node's remote",
       "storage if a partition is tiered. Exit code 1 if the result is incomplete."
     })
-final class LogKeysCommand implements Callable<Integer> {
+final class LogKeysCommand extends OutputCommand {
   @Parameters(
       paramLabel = "PATH",
       arity = "1..*",
@@ -50,17 +41,13 @@ final class LogKeysCommand implements Callable<Integer> {
       })
   private List<String> places;
 
-  @Option(names = "--json", description = "Print JSON instead of tables and text.")
-  private boolean json;
-
   @Mixin private KeyOptions keyOptions;
-  @Spec private CommandSpec spec;
 
   private final KeyUse use = new KeyUse();
   private final RemoteKeyUse remote = new RemoteKeyUse(use);
 
   @Override
-  public Integer call() throws IOException {
+  protected void run() throws IOException {
     List<Path> segments = new ArrayList<>();
     for (String place : places) {
       if (place.startsWith("s3://")) {
@@ -77,16 +64,9 @@ final class LogKeysCommand implements Callable<Integer> {
       read(segment);
     }
     List<String> gaps = gaps(segments);
-    ResultTable rows = use.rows(keyOptions.keys(this::complain));
-    PrintWriter out = spec.commandLine().getOut();
-    if (json || CommandGroup.isJson(spec)) {
-      out.println(Json.pretty(rows));
-    } else {
-      rows.print(out);
-    }
-    out.flush();
-    gaps.forEach(this::complain);
-    return gaps.isEmpty() ? 0 : 1;
+    show(use.rows(keyOptions.keys(this::printError)));
+    gaps.forEach(this::printError);
+    exitWithProblemIf(!gaps.isEmpty());
   }
 
   private void read(Path segment) throws IOException {
@@ -94,7 +74,7 @@ final class LogKeysCommand implements Callable<Integer> {
     try {
       SegmentCheck.read(segment, false, batch -> use.add(topic, KeyUse.DISK, batch))
           .problems()
-          .forEach(problem -> spec.commandLine().getErr().println(segment + ": " + problem));
+          .forEach(problem -> err().println(segment + ": " + problem));
     } catch (NoSuchFileException e) {
       // Compaction may have moved its records to a segment that was read already.
       throw new CommandFailure("A running node has removed " + segment + ": repeat the command.");
@@ -145,9 +125,5 @@ final class LogKeysCommand implements Callable<Integer> {
       }
     }
     return unread;
-  }
-
-  private void complain(String sentence) {
-    spec.commandLine().getErr().println("milena: " + ClientText.escaped(sentence));
   }
 }

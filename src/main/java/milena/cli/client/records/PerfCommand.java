@@ -16,7 +16,7 @@ import milena.cli.client.ClusterCommandGroup;
 import milena.cli.client.ClusterOptions;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.Numbers;
-import milena.cli.client.Positions;
+import milena.cli.client.OffsetQueries;
 import milena.cli.client.UsageError;
 import milena.threads.Threads;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -95,6 +95,14 @@ public final class PerfCommand extends ClusterCommandGroup {
         description = "The producer's acks setting (default ${DEFAULT-VALUE}).")
     String acks;
 
+    final AtomicReference<Exception> failure = new AtomicReference<>();
+
+    void throwFailure() throws Exception {
+      if (failure.get() != null) {
+        throw failure.get();
+      }
+    }
+
     KafkaProducer<byte[], byte[]> producer() {
       return ClusterOptions.producer(config(), acks);
     }
@@ -126,7 +134,6 @@ public final class PerfCommand extends ClusterCommandGroup {
         Numbers.requirePositive(rate, "--rate");
       }
       byte[] payload = payload();
-      AtomicReference<Exception> failure = new AtomicReference<>();
       Latencies latencies = new Latencies();
       try (KafkaProducer<byte[], byte[]> producer = producer()) {
         long start = System.nanoTime();
@@ -149,9 +156,7 @@ public final class PerfCommand extends ClusterCommandGroup {
         }
         producer.flush();
       }
-      if (failure.get() != null) {
-        throw failure.get();
-      }
+      throwFailure();
       report(latencies, size);
     }
   }
@@ -216,14 +221,13 @@ public final class PerfCommand extends ClusterCommandGroup {
       Numbers.requirePositive(rate, "--rate");
       byte[] payload = payload();
       Latencies latencies = new Latencies();
-      AtomicReference<Exception> failure = new AtomicReference<>();
       Properties reading = config();
       reading.put("fetch.min.bytes", "1");
       try (KafkaConsumer<byte[], byte[]> consumer = consumer(reading, topic, false);
           KafkaProducer<byte[], byte[]> producer = producer()) {
         // Fetches the positions before the first record is sent, so that none is missed.
         consumer.assignment().forEach(consumer::position);
-        Threads.start("milena-perf-writer", () -> write(producer, payload, failure));
+        Threads.start("milena-perf-writer", () -> write(producer, payload));
         long nextLine = System.nanoTime() + LINE_EVERY_NS;
         long patienceEnds = System.nanoTime() + TimeUnit.SECONDS.toNanos(cluster.timeoutSeconds());
         for (long seen = 0; seen < records; ) {
@@ -233,9 +237,7 @@ public final class PerfCommand extends ClusterCommandGroup {
             latencies.record(now - ByteBuffer.wrap(record.value()).getLong());
             seen++;
           }
-          if (failure.get() != null) {
-            throw failure.get();
-          }
+          throwFailure();
           if (!polled.isEmpty()) {
             patienceEnds = now + TimeUnit.SECONDS.toNanos(cluster.timeoutSeconds());
           } else if (now > patienceEnds) {
@@ -251,21 +253,14 @@ public final class PerfCommand extends ClusterCommandGroup {
       report(latencies, size);
     }
 
-    private void write(
-        KafkaProducer<byte[], byte[]> producer,
-        byte[] payload,
-        AtomicReference<Exception> failure) {
+    private void write(KafkaProducer<byte[], byte[]> producer, byte[] payload) {
       long start = System.nanoTime();
       for (long i = 0; i < records && failure.get() == null; i++) {
         byte[] value = payload.clone();
         ByteBuffer.wrap(value).putLong(awaitTurn(start, i, rate));
         producer.send(
             new ProducerRecord<>(topic, value),
-            (metadata, problem) -> {
-              if (problem != null) {
-                failure.compareAndSet(null, problem);
-              }
-            });
+            (metadata, problem) -> failure.compareAndSet(null, problem));
       }
     }
   }
@@ -289,7 +284,7 @@ public final class PerfCommand extends ClusterCommandGroup {
     KafkaConsumer<byte[], byte[]> consumer = ClusterOptions.consumer(config);
     List<TopicPartition> partitions;
     try {
-      partitions = Positions.partitionsOf(consumer, topic);
+      partitions = OffsetQueries.partitionsOf(consumer, topic);
     } catch (CommandFailure e) {
       consumer.close();
       throw e;

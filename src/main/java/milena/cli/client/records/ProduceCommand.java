@@ -24,7 +24,6 @@ import milena.cli.client.ResultTable;
 import milena.cli.client.TextInput;
 import milena.cli.client.Topics;
 import milena.cli.client.UsageError;
-import milena.common.FileErrors;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.header.Header;
@@ -154,8 +153,7 @@ public final class ProduceCommand extends ClientCommand {
         try (InputStream in = Files.newInputStream(file)) {
           sendLines(producer, input, file.toString(), in, progress);
         } catch (IOException e) {
-          throw new CommandFailure(
-              "The file " + file + " can't be read: " + FileErrors.reason(e) + ".");
+          throw new CommandFailure("The file " + file + " can't be read", e);
         }
       }
       if (values.isEmpty() && files.isEmpty()) {

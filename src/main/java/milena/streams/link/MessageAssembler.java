@@ -4,7 +4,7 @@ import akka.util.ByteString;
 import akka.util.ByteStringBuilder;
 
 /** Assembles the parts of one message; a missing part invalidates the rest. */
-final class Parts {
+final class MessageAssembler {
   private final ByteStringBuilder bytes = new ByteStringBuilder();
   private int next;
 

@@ -15,7 +15,7 @@ import milena.testkit.MilenaCluster;
  * Exposes a running broker and its parts as test parameters and Spring beans. No signature here may
  * name {@link SpringEmbeddedBroker}, which loads only with spring-kafka-test.
  */
-final class OfferedBroker {
+final class InjectableBroker {
   private static final String EMBEDDED_TYPE = "org.springframework.kafka.test.EmbeddedKafkaBroker";
   private static final String EMBEDDED_BEAN = "embeddedKafka";
 
@@ -31,7 +31,7 @@ final class OfferedBroker {
   private final Map<String, Object> beans = new LinkedHashMap<>();
   private Optional<SpringKafkaGlobals> globals = Optional.empty();
 
-  OfferedBroker(DisposableBroker broker) {
+  InjectableBroker(DisposableBroker broker) {
     this.broker = broker;
     PARTS.forEach((type, part) -> beans.put(type.getName(), part.apply(broker)));
   }
@@ -54,7 +54,7 @@ final class OfferedBroker {
   /** Before spring-kafka-test 3.1 the type was a class, which the kit can't implement. */
   private static boolean hasLibrary() {
     try {
-      return Class.forName(EMBEDDED_TYPE, false, OfferedBroker.class.getClassLoader())
+      return Class.forName(EMBEDDED_TYPE, false, InjectableBroker.class.getClassLoader())
           .isInterface();
     } catch (ClassNotFoundException | NoClassDefFoundError missing) {
       return false;

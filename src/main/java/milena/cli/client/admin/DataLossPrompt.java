@@ -4,14 +4,13 @@ import static milena.cli.client.Results.await;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import milena.cli.client.Configs;
 import milena.cli.client.Confirmation;
-import milena.cli.client.Positions;
+import milena.cli.client.OffsetQueries;
 import milena.cli.client.StartingPoint;
 import milena.cli.client.Terminal;
 import milena.cli.client.Topics;
@@ -28,17 +27,9 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Counts the stored records that a command would destroy, and has the user confirm that. */
-final class RecordLoss {
+record DataLossPrompt(Admin admin, Confirmation confirmation) {
   /** How many topics a prompt describes. */
   private static final int TOPICS_SHOWN = 5;
-
-  private final Admin admin;
-  private final Confirmation confirmation;
-
-  RecordLoss(Admin admin, Confirmation confirmation) {
-    this.admin = admin;
-    this.confirmation = confirmation;
-  }
 
   void confirmDeletion(List<String> topics) {
     if (confirmation.isGiven() || !Terminal.isPresent()) {
@@ -150,7 +141,7 @@ final class RecordLoss {
 
   private long olderThan(Cleanup limits, Map<TopicPartition, Range> ranges) {
     long oldestKeptMs = Math.max(0, System.currentTimeMillis() - limits.retentionMs());
-    return Positions.resolve(admin, new StartingPoint.Time(oldestKeptMs), ranges)
+    return OffsetQueries.resolve(admin, new StartingPoint.Time(oldestKeptMs), ranges)
         .entrySet()
         .stream()
         .mapToLong(kept -> kept.getValue() - ranges.get(kept.getKey()).start())
@@ -158,7 +149,7 @@ final class RecordLoss {
   }
 
   private long remoteOnly(TopicDescription topic) {
-    var parts = TieredParts.of(admin, topic).values();
+    var parts = TieredOffsetQueries.of(admin, topic).values();
     if (parts.size() < topic.partitions().size()) {
       throw new KafkaException("A leader of " + topic.name() + " didn't respond");
     }
@@ -168,25 +159,17 @@ final class RecordLoss {
   private long largestBytes(TopicDescription topic, Set<TopicPartition> partitions) {
     List<Integer> leaders =
         topic.partitions().stream().map(each -> each.leader().id()).distinct().toList();
-    Map<TopicPartition, Long> bytes = new HashMap<>();
-    for (var directories : await(admin.describeLogDirs(leaders).allDescriptions()).values()) {
-      directories
-          .values()
-          .forEach(
-              each ->
-                  each.replicaInfos()
-                      .forEach((name, replica) -> bytes.merge(name, replica.size(), Math::max)));
-    }
+    Map<TopicPartition, Long> bytes =
+        Topics.sizes(await(admin.describeLogDirs(leaders).allDescriptions()));
     return partitions.stream().mapToLong(name -> bytes.getOrDefault(name, 0L)).max().orElse(0);
   }
 
   private static boolean hasLeaders(TopicDescription topic) {
-    return topic.partitions().stream()
-        .allMatch(each -> each.leader() != null && !each.leader().isEmpty());
+    return topic.partitions().stream().allMatch(Topics::hasLeader);
   }
 
   private Map<TopicPartition, Range> ranges(TopicDescription topic) {
-    return Positions.ranges(admin, Topics.partitions(List.of(topic)).keySet());
+    return OffsetQueries.ranges(admin, Topics.partitions(List.of(topic)).keySet());
   }
 
   private static long count(Collection<Range> ranges) {

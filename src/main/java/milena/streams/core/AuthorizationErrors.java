@@ -9,8 +9,8 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Names the resource in authorization errors, as Kafka's consumer does. */
-public final class Denials {
-  private Denials() {}
+public final class AuthorizationErrors {
+  private AuthorizationErrors() {}
 
   /** The exception for any error of a request about this group and these partitions. */
   public static ApiException exception(

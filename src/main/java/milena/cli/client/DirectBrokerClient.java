@@ -40,7 +40,7 @@ import org.apache.kafka.common.utils.internals.LogContext;
  * Sends requests to specific brokers, without retries. Kafka's admin client can't be used for this:
  * it chooses brokers itself, including dead ones, and drops Milena's tagged fields.
  */
-public final class BrokerQuestions implements AutoCloseable {
+public final class DirectBrokerClient implements AutoCloseable {
   private static final int POLL_MS = 20;
 
   private final Metrics metrics = new Metrics();
@@ -50,7 +50,7 @@ public final class BrokerQuestions implements AutoCloseable {
   /**
    * @param settings of a Kafka client
    */
-  public BrokerQuestions(Properties settings) {
+  public DirectBrokerClient(Properties settings) {
     config = new AdminClientConfig(settings);
     client =
         ClientUtils.createNetworkClient(

@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * Recognizes ports through which an application can't join the actor cluster: those for Kafka
  * clients, and those that need a certificate.
  */
-public final class WrongPort {
+public final class JoinPortCheck {
   private static final int PATIENCE_MS = 1_000;
 
   /** The first bytes of an Akka remoting connection, with a stream's number. */
@@ -33,7 +33,7 @@ public final class WrongPort {
           .putShort((short) -1)
           .array();
 
-  private WrongPort() {}
+  private JoinPortCheck() {}
 
   /**
    * Probes the port, and says what is wrong with it. Blocks for some seconds at most.

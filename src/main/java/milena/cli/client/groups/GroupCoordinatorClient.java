@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
-import milena.cli.client.BrokerQuestions;
+import milena.cli.client.DirectBrokerClient;
 import milena.kafka.api.RequestSender;
 import milena.lag.ClusterOffsets;
 import milena.lag.GroupDescription;
@@ -27,7 +27,7 @@ import org.apache.kafka.common.utils.internals.LogContext;
  * Runs a {@link GroupSurvey} for one group from outside the cluster. Unlike a node, a command must
  * look up the coordinator, and it retries until its timeout.
  */
-record CoordinatorQuestions(BrokerQuestions brokers, String group) {
+record GroupCoordinatorClient(DirectBrokerClient brokers, String group) {
   private static final long PAUSE_MS = 100;
 
   /**
@@ -39,7 +39,7 @@ record CoordinatorQuestions(BrokerQuestions brokers, String group) {
             (survey, coordinator) ->
                 survey
                     .find(coordinator, group)
-                    .thenApply(found -> found.filter(CoordinatorQuestions::isFinal)));
+                    .thenApply(found -> found.filter(GroupCoordinatorClient::isFinal)));
     if (described.error().isFailure()) {
       throw described.error().exception();
     }

@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Collectors;
 import milena.broker.reading.RemoteGaps;
-import milena.cli.client.BrokerQuestions;
+import milena.cli.client.DirectBrokerClient;
+import milena.cli.client.Topics;
 import milena.lag.TieredOffsets;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
@@ -24,17 +25,17 @@ import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /** Queries the leaders of a tiered topic for its local and remote offset ranges. */
-final class TieredParts {
+final class TieredOffsetQueries {
   /** A description must not wait long for a leader that is in trouble. */
   private static final int TIMEOUT_MS = 3_000;
 
-  private TieredParts() {}
+  private TieredOffsetQueries() {}
 
   /** Returns the results by partition, omitting partitions whose leader doesn't respond. */
   static Map<Integer, TieredOffsets> of(Admin admin, TopicDescription topic) {
     List<TopicPartition> led =
         topic.partitions().stream()
-            .filter(each -> each.leader() != null && !each.leader().isEmpty())
+            .filter(Topics::hasLeader)
             .map(each -> new TopicPartition(topic.name(), each.partition()))
             .toList();
     ListOffsetsResult starts = ask(admin, led, OffsetSpec.earliest());
@@ -58,7 +59,7 @@ final class TieredParts {
   static Map<Integer, RemoteGaps> gaps(Properties settings, TopicDescription topic) {
     Map<Node, ListOffsetsTopic> byLeader = new HashMap<>();
     for (TopicPartitionInfo each : topic.partitions()) {
-      if (each.leader() != null && !each.leader().isEmpty()) {
+      if (Topics.hasLeader(each)) {
         byLeader
             .computeIfAbsent(each.leader(), any -> new ListOffsetsTopic().setName(topic.name()))
             .partitions()
@@ -69,7 +70,7 @@ final class TieredParts {
       }
     }
     Map<Integer, RemoteGaps> gaps = new HashMap<>();
-    try (BrokerQuestions brokers = new BrokerQuestions(settings)) {
+    try (DirectBrokerClient brokers = new DirectBrokerClient(settings)) {
       byLeader.forEach((leader, led) -> addGaps(brokers, leader, led, gaps));
     }
     return gaps;
@@ -77,7 +78,10 @@ final class TieredParts {
 
   /** Kafka's admin client drops tagged fields. */
   private static void addGaps(
-      BrokerQuestions brokers, Node leader, ListOffsetsTopic led, Map<Integer, RemoteGaps> into) {
+      DirectBrokerClient brokers,
+      Node leader,
+      ListOffsetsTopic led,
+      Map<Integer, RemoteGaps> into) {
     ListOffsetsRequest.Builder request =
         ListOffsetsRequest.Builder.forConsumer(
                 false, IsolationLevel.READ_UNCOMMITTED, false, false, true, false)

@@ -17,11 +17,11 @@ import milena.testkit.process.Folders;
  *
  * @param lock stays open for as long as the process lives
  */
-record HostFolder(Path path, FileChannel lock) {
+record HostDirectory(Path path, FileChannel lock) {
   private static final String PREFIX = "milena-nodes-";
   private static final String LOCK = "lock";
 
-  static HostFolder create(Path temporary) throws IOException {
+  static HostDirectory create(Path temporary) throws IOException {
     Path path = Files.createTempDirectory(temporary, PREFIX);
     // The file gets its name when it is locked, so that no other process takes the directory for
     // dead.
@@ -36,7 +36,7 @@ record HostFolder(Path path, FileChannel lock) {
         }
       }
     }
-    return new HostFolder(path, lock);
+    return new HostDirectory(path, lock);
   }
 
   private static void deleteIfAbandoned(Path other, Path own) {
@@ -47,7 +47,7 @@ record HostFolder(Path path, FileChannel lock) {
       }
       try (FileChannel lock = FileChannel.open(other.resolve(LOCK), StandardOpenOption.WRITE)) {
         if (lock.tryLock() != null) {
-          new HostFolder(other, lock).delete();
+          new HostDirectory(other, lock).delete();
         }
       }
     } catch (IOException | UncheckedIOException e) {

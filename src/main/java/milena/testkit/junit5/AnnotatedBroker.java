@@ -20,13 +20,13 @@ import org.springframework.core.io.support.PropertiesLoaderUtils;
  *
  * @param placeholders resolves {@code ${name:default}} in a text
  */
-record AskedBroker(MilenaTest asked, UnaryOperator<String> placeholders) {
+record AnnotatedBroker(MilenaTest asked, UnaryOperator<String> placeholders) {
 
   /**
    * @param tests the class with the annotation
    * @param hasContext whether the broker belongs to a Spring context
    */
-  OfferedBroker start(Class<?> tests, boolean hasContext) {
+  InjectableBroker start(Class<?> tests, boolean hasContext) {
     DisposableBroker.Plan plan = DisposableBroker.with().nodes(nodes()).ports(ports());
     if (asked.tls()) {
       plan.tls();
@@ -41,8 +41,8 @@ record AskedBroker(MilenaTest asked, UnaryOperator<String> placeholders) {
     settings().forEach(plan::config);
     Map<String, Integer> topics = topics();
     topics.forEach(plan::topic);
-    OfferedBroker offered = new OfferedBroker(plan.start());
-    if (OfferedBroker.hasEmbedded(tests)) {
+    InjectableBroker offered = new InjectableBroker(plan.start());
+    if (InjectableBroker.hasEmbedded(tests)) {
       offered.addEmbedded(topics.keySet(), asked.partitions(), asked.adminTimeout());
       String address = offered.broker().bootstrapServers();
       offered.setGlobals(

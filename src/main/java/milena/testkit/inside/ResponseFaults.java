@@ -25,7 +25,7 @@ import org.apache.kafka.common.utils.Utils;
  * Delays and drops responses. The decision is made when a response is ready, so a fault also
  * affects requests that were already waiting. It is thread-safe.
  */
-final class AnswerFaults {
+final class ResponseFaults {
   private final Map<ApiKeys, Integer> drops = new EnumMap<>(ApiKeys.class);
   private final Map<ApiKeys, Long> delaysMs = new EnumMap<>(ApiKeys.class);
   private final Map<TopicPartition, Long> slowMs = new HashMap<>();

@@ -1,7 +1,5 @@
 package milena.cli.client.groups;
 
-import static milena.cli.client.Results.await;
-
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +7,7 @@ import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import milena.cli.client.ClusterOptions;
+import milena.cli.client.Topics;
 import milena.cli.client.groups.Originals.Committed;
 import milena.cli.client.groups.Originals.Original;
 import milena.cli.client.groups.Originals.Unavailable;
@@ -21,10 +20,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Finds the original of each dead-letter record and produces it to its topic again. */
-final class LetterSender implements AutoCloseable {
+final class RedriveProducer implements AutoCloseable {
   /** The outcome for one dead-letter record. */
   sealed interface Result {}
 
@@ -51,7 +49,7 @@ final class LetterSender implements AutoCloseable {
   /** A partition that can't be read or written costs one timeout, not one for each record. */
   private final Map<TopicPartition, Unsent> failures = new ConcurrentHashMap<>();
 
-  LetterSender(ClusterOptions cluster, Admin admin, boolean isDryRun) {
+  RedriveProducer(ClusterOptions cluster, Admin admin, boolean isDryRun) {
     this.admin = admin;
     this.originals = new Originals(cluster, admin);
     this.producer = isDryRun ? null : ClusterOptions.producer(producerConfig(cluster), "all");
@@ -137,11 +135,8 @@ final class LetterSender implements AutoCloseable {
   /** 0 if there is no such topic. */
   private int partitionCount(String topic) {
     try {
-      return await(admin.describeTopics(List.of(topic)).allTopicNames())
-          .get(topic)
-          .partitions()
-          .size();
-    } catch (UnknownTopicOrPartitionException | InvalidTopicException e) {
+      return Topics.partitions(Topics.existing(admin, List.of(topic))).size();
+    } catch (InvalidTopicException e) {
       return 0;
     }
   }

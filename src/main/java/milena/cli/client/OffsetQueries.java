@@ -15,8 +15,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Looks up the offsets of starting points in partitions. */
-public final class Positions {
-  private Positions() {}
+public final class OffsetQueries {
+  private OffsetQueries() {}
 
   public static Map<TopicPartition, OffsetResetPlan.Range> ranges(
       Admin admin, Collection<TopicPartition> partitions) {

@@ -3,7 +3,6 @@ package milena.cli.client;
 import java.nio.file.FileSystemException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import milena.common.FileErrors;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.SslAuthenticationException;
@@ -16,7 +15,7 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
  *
  * @param cluster what the command line has said about the cluster
  */
-record Complaints(ClusterOptions cluster) {
+record ClientErrors(ClusterOptions cluster) {
   /**
    * Kafka's producer reports a partition that doesn't exist with this message, after its timeout.
    */
@@ -78,8 +77,7 @@ record Complaints(ClusterOptions cluster) {
               .formatted(cluster.bootstrap(), message));
     }
     if (root instanceof FileSystemException file) {
-      return new CommandFailure(
-          "The file " + file.getFile() + " can't be used: " + FileErrors.reason(file) + ".");
+      return new CommandFailure("The file " + file.getFile() + " can't be used", file);
     }
     // The root alone, such as "Tag number over 30", doesn't say what was being done.
     Throwable step = failure.getCause();

@@ -1,0 +1,99 @@
+package milena.cli.client;
+
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import milena.common.ClientText;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Provides the output and exit code of commands that print text or, with {@code --json}, JSON. */
+@Command(mixinStandardHelpOptions = true, sortOptions = false)
+public abstract class OutputCommand implements Callable<Integer> {
+  @Option(names = "--json", description = "Print JSON instead of tables and text.")
+  protected boolean json;
+
+  @Spec CommandSpec spec;
+  private boolean hasFoundProblem;
+
+  @Override
+  public Integer call() throws Exception {
+    json |= CommandGroup.isJson(spec);
+    run();
+    out().flush();
+    return hasFoundProblem ? 1 : 0;
+  }
+
+  /**
+   * Runs the command.
+   *
+   * @throws CommandFailure with a line of the command's own
+   */
+  protected abstract void run() throws Exception;
+
+  /** Makes the exit code 1 if a check has found a problem, which the output shows. */
+  protected void exitWithProblemIf(boolean isFound) {
+    hasFoundProblem = isFound;
+  }
+
+  protected PrintWriter out() {
+    return spec.commandLine().getOut();
+  }
+
+  protected PrintWriter err() {
+    return spec.commandLine().getErr();
+  }
+
+  /** Prints rows as a table, or as a JSON list with {@code --json}. */
+  protected void show(ResultTable rows) {
+    if (json) {
+      showJson(rows);
+    } else {
+      rows.print(out());
+    }
+  }
+
+  /** Prints rows, or a message instead of an empty table. */
+  protected void show(ResultTable rows, String ifEmpty) {
+    if (rows.isEmpty()) {
+      tell(ifEmpty, rows);
+    } else {
+      show(rows);
+    }
+  }
+
+  /** Prints a line and a table, or {@code answer} as JSON with {@code --json}. */
+  protected void show(String heading, ResultTable rows, Object answer) {
+    tell(heading, answer);
+    if (!json) {
+      rows.print(out());
+    }
+  }
+
+  protected void showJson(Object answer) {
+    out().println(Json.pretty(answer));
+    out().flush();
+  }
+
+  /** Prints a message, or {@code answer} as JSON with {@code --json}. */
+  protected void tell(String message, Object answer) {
+    if (json) {
+      showJson(answer);
+    } else {
+      say(message);
+    }
+  }
+
+  /** Prints one line. Names in it may come from clients, so its control characters are escaped. */
+  protected void say(String line) {
+    out().println(ClientText.escaped(line));
+    out().flush();
+  }
+
+  /** Prints a problem to standard error, without failing the command. */
+  protected final void printError(String message) {
+    err().println("milena: " + ClientText.escaped(message));
+    err().flush();
+  }
+}
