@@ -23,14 +23,14 @@ final class ClassArchive {
   /** The system property with the archive's path, whether the file exists or not. */
   static final String FILE_PROPERTY = "milena.archive";
 
-  /** By then clients have used the node, so that the classes for them are listed as well. */
+  /** After this time clients have used the node, so the list includes request handling classes. */
   private static final long LISTED_WITHIN_S = 10;
 
-  /** The JVM takes options from these, too. */
+  /** Environment variables from which the JVM also reads options. */
   private static final List<String> JVM_VARIABLES =
       List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
-  /** The options that decide how objects lie in memory. An archive fits only one such layout. */
+  /** The options that determine the object layout. An archive works with only one layout. */
   private static final String LAYOUT =
       "-Xmx.*|-XX:[+-]?(Use\\w+GC|UseComp\\w+|UnlockExperimentalVMOptions"
           + "|(MaxHeapSize|MaxRAM\\w*|ObjectAlignmentInBytes)=.*)";

@@ -187,7 +187,7 @@ final class DevCluster {
     lines.add("share.coordinator.state.topic.replication.factor=" + replicas);
     lines.add("share.coordinator.state.topic.min.isr=" + Math.min(2, replicas));
     lines.add("group.initial.rebalance.delay.ms=0");
-    // Of two lines with one name, the later counts.
+    // If a name occurs twice, the later line wins.
     for (Map<String, String> more :
         List.of(timeouts.settings(), settings, console.settingsOf(id))) {
       more.forEach((name, value) -> lines.add(name + "=" + value));

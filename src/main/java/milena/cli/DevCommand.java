@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 final class DevCommand implements Callable<Integer> {
   static final int PORT_MAX = 65_535;
 
-  /** No two nodes can have the same value of these. */
+  /** Settings that must differ between nodes. */
   private static final List<String> OF_ONE_NODE = List.of("node.id", "listeners", "log.dirs");
 
   /** By default, minutes would pass before a user sees a segment move. */

@@ -54,7 +54,7 @@ final class ImportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    // What is news on a running node is none here.
+    // A node's INFO lines are only noise in this command.
     ((Logger) LoggerFactory.getLogger("milena")).setLevel(Level.WARN);
     PrintWriter out = spec.commandLine().getOut();
     try (KafkaImport data = KafkaImport.open(file, settings)) {

@@ -59,7 +59,7 @@ final class ProcessNode {
     start.complete(node);
     started.accept(node);
     ReadyNotice.send(System.getenv("NOTIFY_SOCKET"));
-    // For programs that wait for a line of another server's log.
+    // Some tools wait for a specific line from another server's log.
     Optional.ofNullable(System.getenv("MILENA_READY_LINE")).ifPresent(System.out::println);
     ClassArchive.maintain();
     try {

@@ -95,7 +95,7 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    // What is news on a running node is none here.
+    // A node's INFO lines are only noise in this command.
     ((Logger) LoggerFactory.getLogger("milena")).setLevel(Level.WARN);
     PrintWriter out = spec.commandLine().getOut();
     Path folder = Path.of(source);

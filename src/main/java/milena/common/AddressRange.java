@@ -26,7 +26,7 @@ public record AddressRange(BigInteger prefix, int prefixBits, int addressBits) {
     return host.contains("/");
   }
 
-  /** Empty if the text is no range. Bits after the prefix are ignored. */
+  /** Parses a range, ignoring bits after the prefix. Returns empty if the text is not a range. */
   public static Optional<AddressRange> parse(String text) {
     String[] parts = text.split("/", 2);
     if (parts.length < 2 || !BITS.matcher(parts[1]).matches()) {
@@ -37,7 +37,7 @@ public record AddressRange(BigInteger prefix, int prefixBits, int addressBits) {
   }
 
   /**
-   * All ranges that have an address, one for each length of a prefix.
+   * Returns all ranges that contain an address, one for each prefix length.
    *
    * @param address as {@link InetAddress#getHostAddress} writes it; other text is in no range
    */
@@ -75,7 +75,7 @@ public record AddressRange(BigInteger prefix, int prefixBits, int addressBits) {
 
   private static Optional<byte[]> ipv6(String address) {
     try {
-      // In brackets, Java takes the text as an address or not at all.
+      // With brackets, Java parses the text as a literal and never does a DNS lookup.
       return IPV6.matcher(address).matches()
               && InetAddress.getByName("[" + address + "]") instanceof Inet6Address parsed
           ? Optional.of(parsed.getAddress())

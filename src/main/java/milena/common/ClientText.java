@@ -11,9 +11,8 @@ public final class ClientText {
   private ClientText() {}
 
   /**
-   * The text with control characters, line separators and marks of the writing direction spelled
-   * out as Java spells them. Everything else stays, backslashes too, so escaping twice does no
-   * harm.
+   * Escapes control characters, line separators and bidirectional marks in Java's notation.
+   * Backslashes stay as they are, so escaping twice is harmless.
    *
    * @param text null gives "null"
    */

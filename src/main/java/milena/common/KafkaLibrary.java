@@ -10,7 +10,7 @@ public final class KafkaLibrary {
   /** The version where the library doesn't name it, as in a jar with all classes. */
   public static final String UNKNOWN = "unknown";
 
-  /** Such as "4.4.0". */
+  /** The library's version, such as "4.4.0". */
   public static final String VERSION = readVersion();
 
   private KafkaLibrary() {}

@@ -28,19 +28,19 @@ public final class LibraryBridge {
   private static final Constructor<?> NEW_SINK = sinkConstructor();
   private static final Method SINK_BUFFER = method(SINK, "buffer");
 
-  // It has renamed this field.
+  // Kafka 4.4 renamed this field.
   private static final Method GENERATION =
       method(TxnOffsetCommitRequestData.class, "generationIdOrMemberEpoch", "generationId");
   private static final Method SET_GENERATION =
       method(TxnOffsetCommitRequestData.class, "setGenerationIdOrMemberEpoch", "setGenerationId");
 
-  // It has made this list a keyed one.
+  // Kafka 4.4 changed this list to a keyed collection.
   private static final Method PRODUCERS_TOPICS =
       method(DescribeProducersRequestData.class, "topics");
 
   private LibraryBridge() {}
 
-  /** Buffers that codecs use again from one batch to the next. For one thread. */
+  /** Holds buffers that codecs reuse between batches. It is not thread-safe. */
   public static final class CodecBuffers {
     private final Object supplier = call(NEW_BUFFERS, null);
 
@@ -50,7 +50,7 @@ public final class LibraryBridge {
     }
   }
 
-  /** Takes a codec's output, from a buffer's position on. For one thread. */
+  /** Collects a codec's output, starting at a buffer's position. It is not thread-safe. */
   public static final class CodecSink {
     private final Object stream;
 

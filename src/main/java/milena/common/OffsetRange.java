@@ -6,7 +6,7 @@ public record OffsetRange(long from, long to) {
     return to - from;
   }
 
-  /** For operators, with the last offset that belongs to the range: "100 to 199". */
+  /** Formats the range for operators, with an inclusive end: "100 to 199". */
   @Override
   public String toString() {
     return from + " to " + (to - 1);

@@ -9,7 +9,7 @@ import org.slf4j.Logger;
  * @param isOrdered whether a test is causing an outage in this cluster; must not block
  */
 public record OutageLog(BooleanSupplier isOrdered) {
-  /** For nodes outside the test kit. */
+  /** Always logs warnings. Nodes outside the test kit use it. */
   public static final OutageLog WARNINGS = new OutageLog(() -> false);
 
   public void log(Logger log, String format, Object... arguments) {

@@ -6,7 +6,7 @@ import org.apache.kafka.common.TopicPartition;
 /** Sorts partitions for display. */
 public final class PartitionOrder {
 
-  /** By topic, then by number. */
+  /** Sorts by topic, then by partition number. */
   public static final Comparator<TopicPartition> BY_NAME =
       Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 

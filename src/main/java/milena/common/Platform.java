@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * its directory can be neither renamed nor deleted.
  */
 public enum Platform {
-  /** Also stands for other Unix systems. */
+  /** Linux and other Unix systems. */
   LINUX,
   MACOS,
   WINDOWS;

@@ -16,7 +16,7 @@ public record Problem(Kind kind, int node, String text) {
 
   private static final int TEXT_CHARS_MAX = 800;
 
-  /** The gravest first. Nodes and the command line exchange these names. */
+  /** The kinds of problem, most severe first. Their names are part of the wire format. */
   public enum Kind {
     NO_MAJORITY("no controller"),
     /** Acknowledged records were lost recently. */
@@ -33,7 +33,7 @@ public record Problem(Kind kind, int node, String text) {
     TIERED_STORE("tiered store"),
     /** Closed segments of a tiered topic are not being uploaded. */
     UPLOAD_STALLED("uploads stalled"),
-    /** Also stands for the kinds of later releases. */
+    /** Any other problem, including kinds that only later releases know. */
     OTHER("fault"),
     DISK_LOW("disk nearly full"),
     KEY_WARNING("keys"),

@@ -48,7 +48,7 @@ public final class Problems {
   }
 
   /**
-   * Puts a problem on the board, and logs it unless it stands there already in the same words.
+   * Records a problem, and logs it unless it is already recorded with the same text.
    *
    * @param key names it for {@link #end}, such as {@code "disk /data"}
    */
@@ -59,7 +59,9 @@ public final class Problems {
     }
   }
 
-  /** Like {@link #report}, but logs only the beginning: for words with a number that changes. */
+  /**
+   * Like {@link #report}, but logs only the first occurrence. Use it if the text keeps changing.
+   */
   public synchronized void update(String key, Problem problem) {
     if (own.containsKey(key)) {
       put(key, problem);
@@ -92,7 +94,7 @@ public final class Problems {
   }
 
   /**
-   * Takes a problem off the board, if it is there.
+   * Clears a problem, if it is recorded.
    *
    * @param line for the log; null for none
    */
@@ -107,8 +109,8 @@ public final class Problems {
   }
 
   /**
-   * Replaces what another node has told. A broken connection to this node is logged here, too: only
-   * others can see that its certificate or its address is wrong.
+   * Replaces the problems that another node has reported. A broken connection to this node is
+   * logged here, too: only others can see that its certificate or its address is wrong.
    */
   public synchronized void hear(int node, List<Problem> problems) {
     List<Problem> kept = problems.stream().limit(MAX).toList();
@@ -137,7 +139,7 @@ public final class Problems {
             .toList();
   }
 
-  /** Gets this node's problems whenever one begins or ends. It must not block. */
+  /** Registers a listener for changes of this node's problems. The listener must not block. */
   public synchronized void onChange(Consumer<List<Problem>> ownProblems) {
     listener = ownProblems;
   }
@@ -148,8 +150,8 @@ public final class Problems {
   }
 
   /**
-   * The problems of all nodes, the gravest first. They name users, addresses and paths, so only who
-   * may describe the cluster may see them.
+   * Returns the problems of all nodes, most severe first. They name users, addresses and paths, so
+   * showing them requires DESCRIBE on the cluster.
    */
   public List<Problem> all() {
     return all;

@@ -44,8 +44,8 @@ public final class RateCounter {
   }
 
   /**
-   * How long to wait until the rate is back at the limit; 0 if it isn't above. As in Kafka, the
-   * time counts in full from the first, so that a client may begin with a burst.
+   * Returns the throttle time that brings the rate back to the limit, or 0. As in Kafka, the rate
+   * is always averaged over all windows, so a new client may start with a burst.
    *
    * @param perSecond the limit
    * @param more an amount that is about to be added

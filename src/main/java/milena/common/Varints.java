@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 public final class Varints {
   private Varints() {}
 
-  /** From 1 to 10 bytes. */
+  /** Returns the encoded size, from 1 to 10 bytes. */
   public static int sizeOf(long value) {
     return (70 - Long.numberOfLeadingZeros(zigzag(value) | 1)) / 7;
   }

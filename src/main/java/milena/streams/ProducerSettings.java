@@ -305,7 +305,7 @@ public final class ProducerSettings<K, V> {
     }
   }
 
-  /** Without the properties' values, since they may be secret. */
+  /** Omits the properties' values, since they may be secret. */
   @Override
   public String toString() {
     return "ProducerSettings" + new TreeSet<>(properties.keySet());

@@ -72,7 +72,7 @@ public record ClientAccess(List<Integer> ports, boolean tls, Map<String, String>
     }
   }
 
-  /** Without the passwords. */
+  /** Omits the passwords. */
   @Override
   public String toString() {
     return protocol() + " on " + ports;

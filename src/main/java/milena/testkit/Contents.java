@@ -27,13 +27,13 @@ public interface Contents {
    */
   List<TopicRecord> records(String topic);
 
-  /** The same with the records of aborted and of open transactions. */
+  /** Like {@link #records}, but includes the records of aborted and open transactions. */
   List<TopicRecord> uncommittedRecords(String topic);
 
   /** Waits until the topic has at least so many {@link #records}, and returns all of them. */
   List<TopicRecord> awaitRecords(String topic, int count, Duration timeout);
 
-  /** The same within {@link #TIMEOUT}. */
+  /** Waits with the default {@link #TIMEOUT}. */
   default List<TopicRecord> awaitRecords(String topic, int count) {
     return awaitRecords(topic, count, TIMEOUT);
   }
@@ -46,7 +46,7 @@ public interface Contents {
    */
   void awaitConsumed(String group, String topic, Duration timeout);
 
-  /** The same within {@link #TIMEOUT}. */
+  /** Waits with the default {@link #TIMEOUT}. */
   default void awaitConsumed(String group, String topic) {
     awaitConsumed(group, topic, TIMEOUT);
   }
@@ -57,7 +57,7 @@ public interface Contents {
    */
   Outcome awaitTransaction(String transactionalId, Duration timeout);
 
-  /** The same within {@link #TIMEOUT}. */
+  /** Waits with the default {@link #TIMEOUT}. */
   default Outcome awaitTransaction(String transactionalId) {
     return awaitTransaction(transactionalId, TIMEOUT);
   }

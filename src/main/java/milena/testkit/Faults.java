@@ -31,7 +31,7 @@ public interface Faults {
   void delayAnswers(String api, Duration delay);
 
   /**
-   * Serves the API's next requests, and closes their connections instead of answering. So a client
+   * Serves the API's next requests, and closes their connections instead of responding. So a client
    * can't tell whether its request took effect.
    */
   void dropAnswers(String api, int count);
@@ -44,8 +44,9 @@ public interface Faults {
 
   /**
    * Makes each member of a group give up its partitions and join again, with its next heartbeat.
-   * Doesn't wait for that. A classic group rebalances as when a member comes. The members of a
-   * consumer, share or streams group are fenced, so their listeners hear of lost partitions.
+   * Doesn't wait for that. A classic group rebalances as when a member joins. The members of a
+   * consumer, share or streams group are fenced, so their listeners are notified of lost
+   * partitions.
    *
    * @throws IllegalStateException when the group has no members
    */

@@ -179,7 +179,7 @@ final class FetcherPartitions {
     exclude(partition);
   }
 
-  /** Pauses a partition briefly, because the last answer had no room for it. */
+  /** Pauses a partition briefly, because the last response had no room for it. */
   void postpone(FetcherPartition partition, long nowNanos) {
     partition.pauseUntil(nowNanos + TimeUnit.MILLISECONDS.toNanos(SHORTEST_PAUSE_MS));
     exclude(partition);

@@ -9,8 +9,9 @@ import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 
 /**
- * What a leader and its followers tell each other about a tiered partition, in tagged fields of
- * Fetch. So a follower needs neither the store nor further requests. Earlier releases skip them.
+ * Reads and writes the tagged Fetch fields in which a leader and its followers exchange the state
+ * of a tiered partition. With these fields, a follower needs neither remote storage nor further
+ * requests. Earlier releases ignore them.
  */
 public final class TierFields {
 
@@ -31,7 +32,7 @@ public final class TierFields {
     return TaggedField.SKIP_UPLOADED.isIn(wanted);
   }
 
-  /** Adds nothing for -1. */
+  /** Adds the end offset of the uploaded segments, unless it is -1. */
   public static void putTieredEnd(PartitionData data, long tieredEnd) {
     if (tieredEnd >= 0) {
       TaggedField.TIERED_END.putLongs(data, tieredEnd);
@@ -42,13 +43,13 @@ public final class TierFields {
     TaggedField.TIERED_GAP.putLongs(data, tieredEnd, gap.from(), gap.to());
   }
 
-  /** Null if the leader tells none. */
+  /** Returns the gap in remote storage, or null if the leader reports none. */
   public static OffsetRange gap(PartitionData data) {
     long[] fields = TaggedField.TIERED_GAP.getLongs(data);
     return fields.length == 3 ? new OffsetRange(fields[1], fields[2]) : null;
   }
 
-  /** -1 if the leader tells none. */
+  /** Returns the end offset of the uploaded segments, or -1 if the leader reports none. */
   public static long tieredEnd(PartitionData data) {
     long[] withGap = TaggedField.TIERED_GAP.getLongs(data);
     if (withGap.length == 3) {
@@ -62,7 +63,7 @@ public final class TierFields {
     TaggedField.TIERED_HISTORY.put(data, history);
   }
 
-  /** Null if the answer had no room for it. */
+  /** Returns the encoded history, or null if the response had no room for it. */
   public static byte[] history(PartitionData data) {
     return TaggedField.TIERED_HISTORY.get(data);
   }

@@ -75,7 +75,7 @@ public final class DirectBrokerClient implements AutoCloseable {
     return config.getList(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG);
   }
 
-  /** The longest wait for an answer that the settings allow. */
+  /** Returns the configured request timeout. */
   public int timeoutMs() {
     return config.getInt(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG);
   }
@@ -127,10 +127,7 @@ public final class DirectBrokerClient implements AutoCloseable {
     }
   }
 
-  /**
-   * Sends requests to these brokers, and waits for each answer. A broker that lacks a request's
-   * version gets an older one.
-   */
+  /** Returns a blocking sender for these brokers, which falls back to older API versions. */
   public RequestSender to(Collection<Node> brokers) {
     Map<Integer, Node> byId = new HashMap<>();
     brokers.forEach(broker -> byId.put(broker.id(), broker));
@@ -145,7 +142,7 @@ public final class DirectBrokerClient implements AutoCloseable {
 
   private ApiMessage send(Node broker, ApiMessage request, short newestVersion) {
     if (request instanceof OffsetFetchRequestData fetch) {
-      // Before Kafka 3.0 its fields were others, which the library translates.
+      // Before Kafka 3.0 this request had other fields, which the library translates.
       OffsetFetchResponse answer =
           (OffsetFetchResponse)
               ask(broker, OffsetFetchRequest.Builder.forTopicNames(fetch, false), timeoutMs());

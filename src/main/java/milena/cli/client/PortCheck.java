@@ -23,20 +23,20 @@ import org.apache.kafka.common.utils.Utils;
 final class PortCheck {
   private static final int PATIENCE_MS = 1_000;
 
-  /** How long the other addresses have once a broker has answered. A dead one costs no more. */
+  /** How long to wait for other addresses once a broker has responded, since some may be dead. */
   private static final int LATECOMERS_MS = 200;
 
   private static final int ANSWER_BYTES_MAX = 1 << 20;
   private static final int HTTP = 0x48545450;
   private static final int TLS_ALERT = 0x1503;
 
-  /** Its length is the byte of a line feed, so servers that read lines answer at once. */
+  /** The id's length is 10, the code of a line feed, so line-based servers respond at once. */
   private static final byte[] CLIENT_ID = "milena-cli".getBytes(StandardCharsets.US_ASCII);
 
   private PortCheck() {}
 
   /**
-   * Asks all addresses at once. Kafka's client deals with the silent ones.
+   * Probes all addresses in parallel. Unresponsive addresses are left to Kafka's client.
    *
    * @param addresses each as HOST:PORT
    * @throws CommandFailure when one speaks something else
@@ -53,7 +53,7 @@ final class PortCheck {
                       problem::complete,
                       () -> problem.completeOnTimeout(null, LATECOMERS_MS, TimeUnit.MILLISECONDS));
             } catch (IOException | IllegalArgumentException e) {
-              // It is silent.
+              // The address is unreachable, which Kafka's client reports.
             } finally {
               if (open.decrementAndGet() == 0) {
                 problem.complete(null);

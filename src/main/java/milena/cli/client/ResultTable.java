@@ -82,7 +82,9 @@ public final class ResultTable {
     return line.toString().stripTrailing();
   }
 
-  /** Clients choose many of the names, which must not forge rows or steer the terminal. */
+  /**
+   * Escapes a cell: clients choose many names, which must not forge rows or control the terminal.
+   */
   private static String text(Object cell) {
     return ClientText.escaped(raw(cell));
   }

@@ -205,12 +205,12 @@ public record BrokerConfig(
    *
    * @param abortCheckMs interval of looking for transactions past their timeout
    * @param idExpiryCheckMs interval of looking for transactional ids that are no longer used
-   * @param verifiesPartitions whether a transaction's first records in a partition wait for the
-   *     coordinator's consent. Newer clients leave adding the partition to that, so that it always
+   * @param verifiesPartitions whether a transaction's first records in a partition are verified
+   *     with the coordinator. Newer clients rely on this step to add the partition, so it always
    *     happens for them
-   * @param retryBackoffMs the longest pause before a coordinator is asked again that is still
-   *     ending the producer's last transaction
-   * @param retryMaxMs for how long it is asked, and how long a request waits there
+   * @param retryBackoffMs the maximum backoff while the coordinator is still completing the
+   *     producer's last transaction
+   * @param retryMaxMs how long the broker retries, and how long a request waits at the coordinator
    */
   public record Transactions(
       InternalTopic topic,
@@ -221,7 +221,7 @@ public record BrokerConfig(
       boolean verifiesPartitions,
       int retryBackoffMs,
       int retryMaxMs) {
-    /** Clients give up waiting after this time, unless told otherwise. */
+    /** Matches the default request timeout of clients. */
     private static final int WRITE_TIMEOUT_MS = 30_000;
 
     static Transactions of(ConfigLayers layers) {
@@ -280,7 +280,7 @@ public record BrokerConfig(
   }
 
   /**
-   * The topic in which a kind of coordinator stores.
+   * The internal topic in which a kind of coordinator stores its state.
    *
    * @param loadBufferBytes how much a coordinator reads at a time when it starts
    * @param writeTimeoutMs how long a write waits for the in-sync replicas

@@ -190,7 +190,7 @@ public record ConfigLayers(
     return Optional.ofNullable(text(name)).filter(text -> !text.isEmpty());
   }
 
-  /** Without values, since they may be secret. */
+  /** Omits the values, since they may be secret. */
   @Override
   public String toString() {
     return "settings of the file "

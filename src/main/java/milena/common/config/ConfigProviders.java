@@ -70,7 +70,7 @@ public record ConfigProviders(Map<String, String> settings) {
     }
   }
 
-  /** Without values, since they may be secret. */
+  /** Omits the values, since they may be secret. */
   @Override
   public String toString() {
     return "ConfigProviders" + settings.keySet();

@@ -11,7 +11,7 @@ final class DynamicRules {
   private static final Set<String> NOT_FOR_ONE =
       Set.of("min.insync.replicas", "unclean.leader.election.enable", LogConfig.ENCRYPTION_KEY);
 
-  /** With 0 no client could connect any more, not even to undo the change. */
+  /** These limits must not be 0, or no client could connect, not even to undo the change. */
   private static final Set<String> NEVER_ZERO =
       Set.of("max.connections", "max.connection.creation.rate");
 

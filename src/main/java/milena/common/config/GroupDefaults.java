@@ -26,7 +26,7 @@ public record GroupDefaults(
   /** Text: the topic for a share group's dead letters; empty for none. */
   public static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
 
-  /** A truth value: whether dead letters have the key and value of their records. */
+  /** A boolean: whether dead letters have the key and value of their records. */
   public static final String DEAD_LETTER_COPIES = "errors.deadletterqueue.copy.record.enable";
 
   /** Text: the name of a streams group's assignor; null for the broker's first. */
@@ -137,22 +137,22 @@ public record GroupDefaults(
     }
   }
 
-  /** The number in effect for a group with these settings of its own. */
+  /** Returns a group's effective number, given its overrides. */
   public int inForce(String name, Map<String, String> ofGroup) {
     return (Integer) value(name, ofGroup);
   }
 
-  /** The text in effect for a group with these settings of its own; null if there is none. */
+  /** Returns a group's effective string, given its overrides; null if there is none. */
   public String text(String name, Map<String, String> ofGroup) {
     return (String) value(name, ofGroup);
   }
 
-  /** The truth value in effect for a group with these settings of its own. */
+  /** Returns a group's effective boolean, given its overrides. */
   public boolean flag(String name, Map<String, String> ofGroup) {
     return (Boolean) value(name, ofGroup);
   }
 
-  /** The list in effect for a group with these settings of its own. */
+  /** Returns a group's effective list, given its overrides. */
   public List<String> list(String name, Map<String, String> ofGroup) {
     return ((List<?>) value(name, ofGroup)).stream().map(String.class::cast).toList();
   }

@@ -69,7 +69,7 @@ public record GroupsConfig(
     }
   }
 
-  /** In which directions a group with members may change between the two protocols. */
+  /** The directions in which a live group may migrate between the two protocols. */
   public enum MigrationPolicy {
     DISABLED,
     UPGRADE,

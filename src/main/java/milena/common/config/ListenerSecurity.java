@@ -22,7 +22,7 @@ public record ListenerSecurity(
     Map<String, Object> values,
     ConfigProviders providers) {
 
-  /** Names the SASL mechanism by which nodes log in to each other. */
+  /** Names the SASL mechanism by which nodes authenticate to each other. */
   public static final String TO_CONTROLLERS = "sasl.mechanism.controller.protocol";
 
   public ListenerSecurity {

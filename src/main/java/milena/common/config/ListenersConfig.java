@@ -58,7 +58,7 @@ public record ListenersConfig(
     return controllers.get(0);
   }
 
-  /** A listener of this node as others are told to dial it: as advertised, or else as bound. */
+  /** Returns a listener as advertised, or as bound if it is not advertised. */
   public Listener told(String name) {
     return advertised.stream()
         .filter(each -> each.name().equals(name))

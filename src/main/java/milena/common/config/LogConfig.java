@@ -76,7 +76,7 @@ public record LogConfig(
     }
   }
 
-  /** After how many records, and after what time, the log is forced to disk. */
+  /** After how many records, and after what time, the log is flushed to disk (fsync). */
   public record Flush(long messages, long ms) {}
 
   /** The size and the age beyond which old segments are deleted. */
@@ -148,7 +148,7 @@ public record LogConfig(
   }
 
   /**
-   * When records are dropped that have a newer one with the same key.
+   * The settings of log compaction.
    *
    * @param enabled never for a tiered topic, which may inherit the policy from a changed default
    */
@@ -165,7 +165,7 @@ public record LogConfig(
   }
 
   /**
-   * Which batches the log takes, and what it makes of them.
+   * The settings for validating and recompressing batches.
    *
    * @param decompressedMaxBytes the size that one record of a compressed batch may unpack to
    * @param compression the codec to recompress to; empty for {@code compression.type=producer}

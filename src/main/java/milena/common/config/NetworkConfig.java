@@ -64,7 +64,7 @@ public record NetworkConfig(
   }
 
   /**
-   * The most connections.
+   * The connection limits.
    *
    * @param max of all listeners together
    * @param maxPerIpOverrides by address or host name
@@ -97,7 +97,7 @@ public record NetworkConfig(
   }
 
   /**
-   * The largest requests.
+   * The limits on request sizes.
    *
    * @param maxQueuedBytes of all requests together; not positive if the node chooses
    */

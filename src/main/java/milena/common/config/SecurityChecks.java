@@ -134,7 +134,7 @@ final class SecurityChecks {
             .allMatch(type -> type.isEmpty() || type.startsWith("org.apache.kafka."));
   }
 
-  /** A login service signs the tokens for all its applications with the same keys. */
+  /** An identity provider signs the tokens of all its applications with the same keys. */
   private static void checkClaims(ListenerSecurity listener, List<String> problems) {
     List<String> unchecked =
         Stream.of("audience", "issuer")

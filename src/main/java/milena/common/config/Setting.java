@@ -41,7 +41,7 @@ public record Setting(
         }
       };
 
-  /** For which resources a setting can be changed at run time. */
+  /** The resources for which a setting can be changed at run time. */
   public enum Scope {
     READ_ONLY,
     PER_BROKER,

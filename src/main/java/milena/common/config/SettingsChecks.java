@@ -20,7 +20,7 @@ final class SettingsChecks {
   }
 
   /**
-   * Adds a line to {@code problems} for each combination that Kafka refuses or that would lose data
+   * Adds a line to {@code problems} for each combination that Kafka rejects or that would lose data
    * or access, and to {@code warnings} for each that is probably a mistake.
    */
   static void check(ConfigLayers layers, List<String> problems, List<String> warnings) {

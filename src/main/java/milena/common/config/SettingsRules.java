@@ -31,7 +31,7 @@ public record SettingsRules(BrokerConfig node, Collection<String> taskAssignors)
   /** The longest string in Kafka's protocol. */
   private static final int MOST_BYTES = Short.MAX_VALUE;
 
-  /** For a node whose assignors are all built in, or that validates no settings of groups. */
+  /** Creates the rules for a node without assignor plugins, or that validates no group settings. */
   public SettingsRules(BrokerConfig node) {
     this(node, node.layers().list("group.streams.assignors"));
   }

@@ -37,7 +37,7 @@ public record TierConfig(
   /** Some servers show a new object in their lists only after minutes. */
   private static final long BUCKET_SETTLE_MS = 600_000;
 
-  /** Adds a line to {@code problems} if the settings name no store that can be used. */
+  /** Adds a line to {@code problems} if the settings name no remote storage that can be used. */
   static TierConfig parse(ConfigLayers layers, List<String> problems) {
     Optional<TierStore> store = new TierStoreParser(layers, problems).parse();
     long settleMs = layers.wide(OWN + "settle.ms");

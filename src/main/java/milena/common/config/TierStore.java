@@ -12,9 +12,9 @@ import java.util.Optional;
 public sealed interface TierStore {
 
   /**
-   * The store that these settings name, for a tool that needs no other setting of a node.
+   * Parses only the remote storage settings, for a tool that needs no other setting of a node.
    *
-   * @throws SettingsException if the store's settings are invalid
+   * @throws SettingsException if these settings are invalid
    */
   static Optional<TierStore> of(Map<String, String> settings) {
     Map<String, String> named = new HashMap<>(settings);
@@ -67,8 +67,8 @@ public sealed interface TierStore {
    *
    * @param segments the {@code RemoteStorageManager}
    * @param metadata the {@code RemoteLogMetadataManager}
-   * @param listener the name of the listener that the second one dials
-   * @param maxCustomBytes how much the first one may note about a segment
+   * @param listener the name of the listener that the metadata plugin connects to
+   * @param maxCustomBytes how much custom metadata the storage plugin may attach to a segment
    */
   record Plugins(Plugin segments, Plugin metadata, Optional<String> listener, int maxCustomBytes)
       implements TierStore {

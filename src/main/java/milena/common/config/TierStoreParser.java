@@ -25,7 +25,7 @@ final class TierStoreParser {
   static final String SEGMENTS = "remote.log.storage.manager.";
   static final String METADATA = "remote.log.metadata.manager.";
 
-  /** The letters of a prefix are those that all servers take as they are. */
+  /** A prefix may contain only characters that all S3 servers accept unescaped. */
   private static final String BUCKET = "s3://([\\w][\\w.-]{1,254})((?:/[\\w.=-]++)*+)/?";
 
   private final ConfigLayers layers;

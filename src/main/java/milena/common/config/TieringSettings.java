@@ -29,7 +29,10 @@ final class TieringSettings {
         .toList();
   }
 
-  /** They are in {@code milena-defaults.conf}, too, and described only if they are set. */
+  /**
+   * Defines Milena's own settings. They are also in {@code milena-defaults.conf}, and are described
+   * to clients only if set.
+   */
   private static List<Setting> own() {
     return Stream.of(
             text(TierConfig.STORE, "")

@@ -47,7 +47,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
   private static final Logger LOG = LoggerFactory.getLogger(ConsumerSession.class);
   private static final String PHASE_LIMIT = "phase limit";
 
-  /** These never leave the JVM, and a host that checks all messages must know that. */
+  /** Commands never leave the JVM, so they are exempt from Akka's serialization check. */
   sealed interface Command extends NoSerializationVerificationNeeded {}
 
   /** Commits these offsets, if they belong to the present assignment. */
@@ -233,7 +233,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
       close();
     }
     if (phase == Phase.CLOSING) {
-      // Each time, since a rebalance that was in progress may have granted leases again.
+      // Recall every time, since a rebalance in progress may have granted leases again.
       leases.recall();
       if ((offsets == null || offsets.isIdle()) && leases.areReturned()) {
         leave();

@@ -114,7 +114,7 @@ final class FeedReader<K, V> implements AutoCloseable {
     recordsOfChunk++;
     plugins.metrics().recordConsumed();
     if (nextOffset >= feed.endOffset() && !intercepted.hasNext()) {
-      // So the source completes without further demand.
+      // Finishing now lets the source complete without further demand.
       finishChunk();
     }
     return record;

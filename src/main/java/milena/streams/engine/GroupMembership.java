@@ -217,7 +217,7 @@ final class GroupMembership {
     owner.later(heartbeatInterval, keepAlive);
   }
 
-  /** The member's next step finds out what these responses would say. */
+  /** Sends heartbeats and ignores the responses: the member's next request sees the same errors. */
   private void keepAlive() {
     if (isHeld && !isOver && member.generation() >= 0) {
       ask(member.heartbeat());

@@ -83,7 +83,7 @@ abstract class SourceStage<K, V, M, T>
     private final AsyncCallback<Runnable> tasks = createAsyncCallback(Runnable::run);
     private final SessionControl control = new SessionControl(this::complete);
 
-    /** Stays so if a deserializer or the stage itself throws. */
+    /** Remains FAILED if a deserializer or the stage itself throws. */
     private SourceEnd end = SourceEnd.FAILED;
 
     SessionLogic() {

@@ -75,7 +75,7 @@ public final class JoinPortCheck {
     }
   }
 
-  /** Whether it shows a certificate, which need not be trusted, or refuses in the words of TLS. */
+  /** Whether the port presents a certificate, trusted or not, or responds with a TLS alert. */
   private static boolean usesTls(Address address) {
     try (Socket socket = SSLSocketFactory.getDefault().createSocket()) {
       connect(socket, address);

@@ -94,7 +94,7 @@ final class PortConfig extends AbstractConfig {
     return getString("metadata.recovery.strategy").equalsIgnoreCase("rebootstrap");
   }
 
-  /** Whether to shun brokers of another cluster than that of the bootstrap servers. */
+  /** Whether to avoid brokers whose cluster id differs from the bootstrap servers'. */
   boolean checksCluster() {
     return rebootstraps() && getBoolean("metadata.cluster.check.enable");
   }

@@ -1,5 +1,6 @@
 package milena.streams.port;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -9,14 +10,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import milena.streams.link.BrokerLink;
-import milena.streams.link.DelegatingLink;
+import milena.streams.link.ReadAnswer;
+import milena.streams.link.ReadRequest;
+import milena.streams.link.WriteAnswer;
+import milena.streams.link.WriteRequest;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
  * Opens links over the Kafka port, and closes those that are left. Requests that belong to no
  * stream share a link, which is opened for the first of them.
  */
-public final class PortLinks implements DelegatingLink {
+public final class PortLinks implements BrokerLink {
   private final Map<String, Object> defaults;
   private final Set<PortLink> open = new HashSet<>();
   private BrokerLink shared;
@@ -62,13 +67,28 @@ public final class PortLinks implements DelegatingLink {
     return shared;
   }
 
-  @Override
-  public <T> CompletionStage<T> delegate(Function<BrokerLink, CompletionStage<T>> request) {
+  private <T> CompletionStage<T> withShared(Function<BrokerLink, CompletionStage<T>> request) {
     try {
       return request.apply(shared());
     } catch (KafkaException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  @Override
+  public CompletionStage<ApiMessage> call(
+      int broker, ApiMessage request, short version, Duration timeout) {
+    return withShared(link -> link.call(broker, request, version, timeout));
+  }
+
+  @Override
+  public CompletionStage<ReadAnswer> read(int broker, ReadRequest request) {
+    return withShared(link -> link.read(broker, request));
+  }
+
+  @Override
+  public CompletionStage<WriteAnswer> write(int broker, WriteRequest request) {
+    return withShared(link -> link.write(broker, request));
   }
 
   /** Closes all links, and waits a few seconds at most for their threads. */

@@ -91,7 +91,7 @@ final class ShareFetcher {
     if (!locks.isEmpty() && nowMs >= nextRenewalMs) {
       inFlight = renewal(nowMs);
     }
-    // They take turns, so that a steady flow of acknowledgements doesn't hold up fetches.
+    // Alternate, so that a steady flow of acknowledgements doesn't starve fetches.
     if (!isBusy() && !unsent.isEmpty() && !(mayFetch && mayFetchFirst)) {
       inFlight = acknowledgement(epoch);
       mayFetchFirst = true;

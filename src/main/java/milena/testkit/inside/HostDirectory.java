@@ -51,7 +51,7 @@ record HostDirectory(Path path, FileChannel lock) {
         }
       }
     } catch (IOException | UncheckedIOException e) {
-      // It is just being made or deleted.
+      // The directory is being created or deleted.
     }
   }
 

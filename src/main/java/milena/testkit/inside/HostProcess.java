@@ -17,7 +17,7 @@ public final class HostProcess {
   /** The system property with the least level of Milena's log lines. */
   private static final String LOG_PROPERTY = "milena.test.log";
 
-  /** Libraries unpack their native code where these say. */
+  /** The system properties that tell libraries where to unpack native code. */
   private static final String[] NATIVE_FOLDERS = {
     "org.xerial.snappy.tempdir", "ZstdTempFolder", "io.netty.native.workdir"
   };
@@ -44,7 +44,7 @@ public final class HostProcess {
     }
   }
 
-  /** Running nodes would make new files. */
+  /** Stops the nodes first, since they would create new files. */
   private static void end(LocalHost host, HostDirectory folder) {
     CompletableFuture.runAsync(host::closeAll)
         .orTimeout(CLOSED_WITHIN_S, TimeUnit.SECONDS)

@@ -57,7 +57,7 @@ final class LiveBrokers {
     return latestRuns.containsKey(id);
   }
 
-  /** Lets go of the ended brokers, since a test may keep its closed cluster. */
+  /** Releases the stopped brokers, since a test may keep a reference to its closed cluster. */
   void clear() {
     latestRuns.clear();
   }

@@ -14,7 +14,7 @@ public final class LocalHost implements Nodes.Host {
   private final Path temporary;
   private final Set<LocalNodes> open = ConcurrentHashMap.newKeySet();
 
-  /** For the test kit, which knows this class only by its name. */
+  /** The test kit calls this constructor by reflection. */
   public LocalHost() {
     this(Path.of(System.getProperty("java.io.tmpdir")));
   }

@@ -41,7 +41,7 @@ final class RefusedWrites {
     orders.clear();
   }
 
-  /** Hands on what isn't refused, and adds the refusals to its answer. */
+  /** Forwards the accepted writes, and adds the errors for the others to the response. */
   CompletionStage<? extends ApiMessage> serve(
       RequestContext context,
       ProduceRequestData request,

@@ -44,7 +44,7 @@ final class Rejoins {
     fenced.clear();
   }
 
-  /** Hands on any request but the next heartbeat of a member that must join again. */
+  /** Forwards every request except the next heartbeat of a member that must rejoin. */
   CompletionStage<? extends ApiMessage> serve(
       RequestContext context, ApiMessage request, ApiHandler<ApiMessage> handler) {
     if (request instanceof HeartbeatRequestData classic

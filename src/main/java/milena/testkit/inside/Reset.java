@@ -138,7 +138,7 @@ final class Reset {
     }
   }
 
-  /** A group with members refuses, and stays. */
+  /** Deletes a group, unless it has members. */
   private void deleteGroup(String name) {
     DeleteGroupsRequestData request = new DeleteGroupsRequestData().setGroupsNames(List.of(name));
     int coordinator = brokers.coordinator(Topic.GROUP_METADATA_TOPIC_NAME, name);

@@ -25,12 +25,12 @@ final class ResetStarts {
     starts = Map.copyOf(offsets);
   }
 
-  /** 0 for a partition that no reset has met. */
+  /** Returns the partition's start offset, or 0 if no reset has affected it. */
   long of(TopicIdPartition partition) {
     return starts.getOrDefault(partition, 0L);
   }
 
-  /** Hands on a fetch, with no offset before its partition's start. */
+  /** Forwards a fetch, with each offset raised to its partition's start. */
   CompletionStage<? extends ApiMessage> serve(
       RequestContext context,
       FetchRequestData request,

@@ -30,7 +30,7 @@ final class ResponseFaults {
   private final Map<ApiKeys, Long> delaysMs = new EnumMap<>(ApiKeys.class);
   private final Map<TopicPartition, Long> slowMs = new HashMap<>();
 
-  /** One for each answer that is held back; completing it sends the answer. */
+  /** One future per delayed response. Completing the future sends the response. */
   private final Set<CompletableFuture<Void>> held = ConcurrentHashMap.newKeySet();
 
   synchronized void drop(ApiKeys api, int count) {
@@ -56,7 +56,7 @@ final class ResponseFaults {
     due.forEach(each -> each.complete(null));
   }
 
-  /** The answer as the client gets it. Cancelling that cancels the request. */
+  /** Applies the faults to a response. Cancelling the result cancels the request. */
   CompletableFuture<ApiMessage> pass(
       RequestContext context, ClusterImage image, CompletableFuture<? extends ApiMessage> served) {
     CompletableFuture<ApiMessage> answer = new CompletableFuture<>();

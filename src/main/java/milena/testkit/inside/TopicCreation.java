@@ -57,7 +57,7 @@ final class TopicCreation {
     return topic;
   }
 
-  /** A node opens this way a moment after its port, and until then takes no request. */
+  /** Retries, because a node's in-process link opens shortly after its port. */
   private static CreateTopicsResponseData create(MilenaNode node, CreateTopicsRequestData request) {
     BrokerLink link = node.brokers().link();
     long deadlineNanos = System.nanoTime() + CREATE_TIMEOUT.toNanos();

@@ -25,7 +25,7 @@ record WriteRefusal(TopicProduceData asked, TopicImage topic, int partition, Err
   private static final int CONCURRENT_SINCE_VERSION = 12;
   private static final int TOPIC_IDS_SINCE_VERSION = 13;
 
-  /** Kafka tells the log's start with these, which its log raises. With others it tells -1. */
+  /** Kafka returns the log start offset with these errors, and -1 with others. */
   private static final Set<Errors> WITH_LOG_START =
       Set.of(
           Errors.NOT_ENOUGH_REPLICAS,

@@ -90,7 +90,7 @@ record SpringCustomizer(MilenaTest asked) implements ContextCustomizer {
 
   /** Closes the context after each method that is to have a broker of its own. */
   static final class PerMethod extends AbstractDirtiesContextTestExecutionListener {
-    /** That of Spring's listener for {@code @DirtiesContext}. */
+    /** The same order as Spring's listener for {@code @DirtiesContext}. */
     private static final int ORDER = 3000;
 
     @Override

@@ -103,7 +103,7 @@ final class SpringEmbeddedBroker implements EmbeddedKafkaBroker {
     } finally {
       admin.close(Duration.ZERO);
     }
-    // Also those that failed: a test may add a topic that exists, in order to consume it.
+    // Include failed topics: a test may add an existing topic in order to consume it.
     topics.addAll(failures.keySet());
     return failures;
   }

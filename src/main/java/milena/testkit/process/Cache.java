@@ -21,7 +21,7 @@ final class Cache {
   /** A new directory replaces the one that wasn't used for longest. */
   private static final int FOLDERS_MAX = 4;
 
-  /** Begins the name of what is being written or deleted. */
+  /** The name prefix of entries that are being written or deleted. */
   private static final String UNFINISHED = "unfinished-";
 
   /** After this time, what is unfinished belongs to a JVM that was killed. */

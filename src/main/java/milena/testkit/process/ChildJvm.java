@@ -35,7 +35,7 @@ public final class ChildJvm {
   private static final List<String> OPTIONS_FROM_24 =
       List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
 
-  /** Their agents and heaps are meant for the tests. */
+  /** The child doesn't inherit these variables, whose agents and heap sizes are for the tests. */
   private static final List<String> JVM_VARIABLES =
       List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * list.
  */
 final class ClassData {
-  /** By then tests have used the nodes, so that the classes for clients are listed as well. */
+  /** After this time tests have used the nodes, so the list includes request handling classes. */
   private static final long LISTED_WITHIN_S = 10;
 
   /** Test runners kill a JVM whose exit takes half a minute. */

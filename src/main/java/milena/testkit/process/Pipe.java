@@ -23,7 +23,7 @@ import java.util.Optional;
  * write.
  */
 final class Pipe {
-  /** Begins each message. No text has this byte. */
+  /** Marks the start of each message. Text output never contains this byte. */
   private static final int MARK = 0;
 
   private final DataInputStream in;
@@ -52,7 +52,7 @@ final class Pipe {
   /** The answer of a method that throws. */
   record Thrown(Throwable failure) implements Serializable {}
 
-  /** An {@link Optional} on its way, since that isn't serializable. */
+  /** Replaces an {@link Optional}, which isn't serializable. */
   private record Maybe(Object value) implements Serializable {
     private Object readResolve() {
       return Optional.ofNullable(value);

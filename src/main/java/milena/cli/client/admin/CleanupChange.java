@@ -22,7 +22,7 @@ record CleanupChange(ConfigResource resource, Map<String, String> set, Collectio
   private static final String TIERED = "remote.storage.enable";
   private static final Set<String> NAMES = Set.of(RETENTION_MS, RETENTION_BYTES, POLICY, TIERED);
 
-  /** From the highest precedence down. */
+  /** The sources of dynamic settings, highest precedence first. */
   private static final List<ConfigSource> DYNAMIC =
       List.of(
           ConfigSource.DYNAMIC_TOPIC_CONFIG,

@@ -82,7 +82,7 @@ final class DeadLetterAdvice {
     }
   }
 
-  /** A group may subscribe to any topic later, so all count. */
+  /** Checks all topics, since the group may subscribe to any of them later. */
   private void checkEncryptedSources(String name, Set<String> all) {
     List<String> encrypted =
         await(admin.describeConfigs(all.stream().map(Configs::topic).toList()).all())

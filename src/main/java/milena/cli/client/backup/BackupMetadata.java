@@ -67,8 +67,8 @@ record BackupMetadata(
     Set<String> compacted,
     SortedMap<String, String> keyNames) {
   /**
-   * The state of transactions and of share groups stays behind. So does the list of tiered
-   * segments: a restored cluster would take them for its own copies.
+   * Transaction and share group state is not backed up. Neither is the remote segment metadata,
+   * since a restored cluster would mistake those segments for its own uploads.
    */
   private static final Set<String> LEFT_OUT =
       Set.of(
@@ -95,7 +95,7 @@ record BackupMetadata(
     List<MetadataEvent> events = new ArrayList<>();
     String clusterId = await(admin.describeCluster().clusterId());
     events.add(new ClusterNamed(clusterId));
-    // More than the cluster can have given away: a new cluster must not give an id twice.
+    // This exceeds any producer id allocated so far, so a restored cluster never reuses one.
     events.add(new ProducerIdsAllocated(nowMs));
     events.add(FeatureLevels.withGroupProtocols());
     events.addAll(groupProtocols(admin));

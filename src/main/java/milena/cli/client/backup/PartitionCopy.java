@@ -74,7 +74,7 @@ final class PartitionCopy implements Closeable {
       log.truncateFullyAndStartAt(extent.start());
     }
     log.raiseLogStart(extent.start());
-    // At the time 0 no record is old: only segments before the start go.
+    // At time 0 no record has expired, so only segments before the log start are deleted.
     log.cleanup().delete(log.cleanup().planRetention(0, log.logEndOffset()), nowMs).erase();
     return new PartitionCopy(log, topic, key, extent, nowMs);
   }

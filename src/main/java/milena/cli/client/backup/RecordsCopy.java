@@ -86,7 +86,7 @@ final class RecordsCopy {
     }
   }
 
-  /** Deletions of compacted topics are forgotten after a while, so those are copied whole. */
+  /** Compacted topics are always copied in full, because their tombstones expire. */
   private boolean canContinue(PartitionDirectory partition, LastBatch last) {
     String topic = partition.name().topic();
     return metadata.extents().containsKey(partition.name())

@@ -62,7 +62,7 @@ final class HealthCheck {
   private final int patienceMs;
   private final Set<Integer> down = new HashSet<>();
 
-  /** The working replicas of each broker that has told them. */
+  /** The online replicas of each broker that has described its log directories. */
   private final Map<Integer, Set<TopicPartition>> held = new HashMap<>();
 
   private List<Problem> problems = List.of();
@@ -110,7 +110,7 @@ final class HealthCheck {
     return ask(first, question, brokers.timeoutMs());
   }
 
-  @SuppressWarnings("unchecked") // The caller knows the answer to its own question.
+  @SuppressWarnings("unchecked") // The caller knows the response type of its request.
   private <R extends ApiMessage> R ask(Node broker, AbstractRequest.Builder<?> question, int ms) {
     return (R) brokers.ask(broker, question, ms).data();
   }
@@ -159,7 +159,7 @@ final class HealthCheck {
     }
   }
 
-  /** Asks on a connection of its own, which ends if the answer is late. */
+  /** Uses a separate connection, because a timeout closes it. */
   private boolean hasController() {
     Node same = new Node(Integer.MIN_VALUE, first.host(), first.port());
     TopicPartition log = Topic.CLUSTER_METADATA_TOPIC_PARTITION;
@@ -219,7 +219,7 @@ final class HealthCheck {
     held.put(broker.id(), replicas);
   }
 
-  /** Topics on the disks that the metadata don't list are hidden, unless they are new or gone. */
+  /** Counts the topics on disk that the metadata omits because the user is not authorized. */
   private void hidden(Set<String> seen) {
     List<String> others =
         held.values().stream()
@@ -274,7 +274,7 @@ final class HealthCheck {
         .toList();
   }
 
-  /** Lacks the topics whose settings the user may not see. */
+  /** Returns min.insync.replicas by topic, except where the user may not describe the settings. */
   private Map<String, Integer> leastInSync(List<MetadataResponseTopic> topics) {
     Map<String, Integer> least = new HashMap<>();
     List<DescribeConfigsResource> resources = new ArrayList<>();

@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
     })
 final class DescribeGroupCommand extends ClientCommand {
 
-  /** Longer than the least time that leaders need, whatever a request takes. */
+  /** Exceeds the leaders' minimum measuring time, with a margin for request latency. */
   private static final long MEASURING_MS = LagDiagnosis.MEASURED_MS_MIN + 500;
 
   private static final Member NOBODY = new Member(null, null, null, null, List.of(), false);
@@ -69,7 +69,7 @@ final class DescribeGroupCommand extends ClientCommand {
     return LostDeadLetters.of(group, ids, brokers.to(all)).toCompletableFuture().join();
   }
 
-  /** The first question makes the leaders measure, and the second gets the result. */
+  /** The first request starts the leaders' measurement, and the second gets the result. */
   private GroupLag measured(DirectBrokerClient brokers, GroupDescription described)
       throws InterruptedException {
     GroupLag first = lag(brokers, described);
@@ -85,7 +85,9 @@ final class DescribeGroupCommand extends ClientCommand {
     return second.with(offsets.paces(questions(second)).toCompletableFuture().join());
   }
 
-  /** The admin client finds the ends: it follows leaders, and fails where a topic is forbidden. */
+  /**
+   * End offsets come from the admin client, which follows leader changes and reports denied topics.
+   */
   private GroupLag lag(DirectBrokerClient brokers, GroupDescription described)
       throws InterruptedException {
     GroupListing listing = described.listing();

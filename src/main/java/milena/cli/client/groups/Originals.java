@@ -63,7 +63,7 @@ final class Originals implements AutoCloseable {
     return hidden != null && dead.mayBeAbout(hidden) ? Unavailable.ABORTED : Unavailable.GONE;
   }
 
-  /** The end of the log comes first, so that new records don't look like an open transaction. */
+  /** Reads the end offset first, so that new records don't look like an open transaction. */
   private Ends endsOf(TopicPartition partition) {
     long all = OffsetQueries.ends(admin, List.of(partition)).get(partition);
     ListOffsetsOptions stable = new ListOffsetsOptions(IsolationLevel.READ_COMMITTED);

@@ -103,7 +103,7 @@ final class RedriveCommand extends ClientCommand {
     return topic.value().strip();
   }
 
-  /** Stores the positions again, so that nothing is sent by a user who may not store them. */
+  /** Commits the offsets again first, so that a user who may not commit them sends nothing. */
   private Map<TopicPartition, RedrivePosition> positions(Map<TopicPartition, Long> ends) {
     Map<TopicPartition, OffsetAndMetadata> stored =
         await(admin().listConsumerGroupOffsets(POSITIONS + group).partitionsToOffsetAndMetadata());

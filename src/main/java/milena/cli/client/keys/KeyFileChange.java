@@ -28,7 +28,7 @@ final class KeyFileChange {
    */
   static void make(Path path, Supplier<byte[]> content) {
     try {
-      // A link whose target is away must not become a new file that lacks the old keys.
+      // A dangling symbolic link must not become a new file that lacks the old keys.
       Path file = Files.exists(path, LinkOption.NOFOLLOW_LINKS) ? path.toRealPath() : path;
       Path next = claim(DurableFiles.temporary(file));
       try {

@@ -126,7 +126,7 @@ final class DrainCommand extends ClientCommand {
     }
   }
 
-  /** All topics, but for those that are deleted meanwhile. */
+  /** Describes all topics, except those that are deleted meanwhile. */
   private static Collection<TopicDescription> topics(Admin admin) {
     return Topics.existing(admin, Topics.all(admin));
   }
@@ -161,7 +161,7 @@ final class DrainCommand extends ClientCommand {
   /** The moves that are still to be started. */
   private ReassignmentPlan plan(Admin admin) {
     Map<TopicPartition, List<Integer>> now = Moves.wanted(admin, () -> topics(admin)).replicas();
-    now.replaceAll(started::getOrDefault); // a broker may still tell of a move that has ended
+    now.replaceAll(started::getOrDefault); // a broker may still report a finished reassignment
     if (now.values().stream().noneMatch(brokers -> brokers.contains(broker))) {
       return new ReassignmentPlan(Map.of());
     }
@@ -238,7 +238,7 @@ final class DrainCommand extends ClientCommand {
     exitWithProblemIf(!mayStop);
   }
 
-  /** Topics that the user may not see are missing from every list, except that of the disks. */
+  /** Only DescribeLogDirs shows the topics that the user is not authorized to describe. */
   private void awaitEmptyDisks(Admin admin) throws InterruptedException {
     long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(cluster.timeoutSeconds());
     Collection<TopicPartition> held = Moves.bytes(admin, List.of(broker)).keySet();

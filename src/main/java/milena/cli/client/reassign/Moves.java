@@ -46,7 +46,7 @@ final class Moves {
       Admin admin,
       Supplier<Collection<TopicDescription>> topics,
       Function<PartitionReassignment, List<Integer>> without) {
-    // Asked first: a move that ends meanwhile is then known in one way or the other.
+    // List the reassignments first, so that one that finishes meanwhile isn't missed.
     Map<TopicPartition, PartitionReassignment> moving =
         ifAllowed(admin.listPartitionReassignments().reassignments());
     Map<TopicPartition, List<Integer>> replicas = new HashMap<>();

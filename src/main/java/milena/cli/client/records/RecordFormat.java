@@ -23,7 +23,7 @@ import org.apache.kafka.common.header.Headers;
 
 /** Formats a record as a line. Bytes that are not valid UTF-8 are shown as {@code base64:...}. */
 interface RecordFormat {
-  /** For help texts, where picocli needs percent signs doubled. */
+  /** The syntax for help texts, where picocli needs percent signs doubled. */
   String SYNTAX =
       "value, full, json, or a template of %%t topic, %%p partition, %%o offset, %%T time, %%k key,"
           + " %%v value, %%h headers, %%%% and \\t \\n";

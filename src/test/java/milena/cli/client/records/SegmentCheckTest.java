@@ -82,7 +82,7 @@ public class SegmentCheckTest extends JUnitSuite {
   @Test
   public void wrongIndexEntriesAreReported() throws IOException {
     Files.write(index, ByteBuffer.allocate(8).putInt(3).putInt(batchSize + 1).array());
-    found("sends offset 103 to byte " + (batchSize + 1));
+    found("maps offset 103 to byte " + (batchSize + 1));
   }
 
   @Test
