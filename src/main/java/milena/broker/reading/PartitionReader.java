@@ -61,7 +61,7 @@ public record PartitionReader(
 
   /** Returns the error for an offset that this replica can't serve to this client, or NONE. */
   public Errors checkOffset(long offset) {
-    if (offset < view.log().logStartOffset() || offset > view.log().logEndOffset()) {
+    if (isOutsideLog(offset)) {
       return outOfRange(offset);
     }
     if (!isRemote(offset)) {
@@ -72,6 +72,10 @@ public record PartitionReader(
     }
     // Only the leader reads remote storage.
     return view.leading() ? Errors.NONE : Errors.NOT_LEADER_OR_FOLLOWER;
+  }
+
+  private boolean isOutsideLog(long offset) {
+    return offset < view.log().logStartOffset() || offset > view.log().logEndOffset();
   }
 
   /** Like {@link #checkOffset}, for clients that only the leader serves. */
@@ -207,7 +211,9 @@ public record PartitionReader(
   }
 
   private Failed failed(long offset, IOException cause) {
-    boolean isOutOfRange = cause instanceof OffsetOutOfLogException;
+    // A segment of this view may be gone although its records aren't, as after a compaction.
+    // OFFSET_OUT_OF_RANGE would make a consumer reset its position, and a follower its log.
+    boolean isOutOfRange = cause instanceof OffsetOutOfLogException && isOutsideLog(offset);
     return new Failed(isOutOfRange ? outOfRange(offset) : errorOf(cause), cause);
   }
 
@@ -219,8 +225,11 @@ public record PartitionReader(
     if (cause instanceof NotLoadedException) {
       return Errors.REQUEST_TIMED_OUT;
     }
-    // The log may have been truncated under an outdated view, which is not corruption.
-    if (replica.view().leaderEpoch() != view.leaderEpoch() || cause instanceof LogClosedException) {
+    // The log may have been truncated or cleaned under an outdated view, which is not corruption.
+    PartitionView newest = replica.view();
+    if (newest.leaderEpoch() != view.leaderEpoch()
+        || cause instanceof LogClosedException
+        || cause instanceof OffsetOutOfLogException && newest.log() != view.log()) {
       return Errors.NOT_LEADER_OR_FOLLOWER;
     }
     if (cause instanceof DamagedLogException) {

@@ -91,20 +91,7 @@ public class PartitionReaderTest extends JUnitSuite {
   public void onlyFollowersGetCiphertextAndNeedNoKey() throws IOException {
     try (KeyedLog log = new KeyedLog(folder.getRoot().toPath(), ID.topicId())) {
       log.put("k=secret");
-      PartitionView view =
-          new PartitionView(
-              ID,
-              partition.view().name(),
-              true,
-              0,
-              0,
-              0,
-              1,
-              1,
-              log.log.view(),
-              SegmentChain.UNLISTED,
-              false,
-              false);
+      PartitionView view = viewOf(log);
       for (FetchIsolation isolation : FetchIsolation.values()) {
         assertEquals(isolation == FOLLOWER, getsCiphertext(view, isolation));
       }
@@ -112,6 +99,39 @@ public class PartitionReaderTest extends JUnitSuite {
       assertTrue(getsCiphertext(view, FOLLOWER));
       PartitionReader consumer = new PartitionReader(partition, view, READ_UNCOMMITTED);
       assertEquals(Errors.KAFKA_STORAGE_ERROR, error(consumer.readBlocking(0, BYTES)));
+    }
+  }
+
+  private PartitionView viewOf(KeyedLog log) {
+    return new PartitionView(
+        ID,
+        partition.view().name(),
+        true,
+        0,
+        0,
+        0,
+        1,
+        1,
+        log.log.view(),
+        SegmentChain.UNLISTED,
+        false,
+        false);
+  }
+
+  @Test
+  public void aReadThatACompactionOvertakesIsRetriedAndResetsNoOffset() throws IOException {
+    try (KeyedLog log = new KeyedLog(folder.getRoot().toPath(), ID.topicId())) {
+      log.put("kept=1", "k=old");
+      log.put("k=new");
+      log.useKey(""); // plain records start a new segment
+      log.put("active=1");
+      PartitionView before = viewOf(log);
+      log.compact();
+      for (FetchIsolation isolation : List.of(LOG_END, FOLLOWER)) {
+        PartitionReader reader = new PartitionReader(partition, before, isolation);
+        assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, error(reader.readBlocking(0, BYTES)));
+      }
+      assertEquals(List.of("kept=1", "k=new", "active=1"), log.readAll());
     }
   }
 
