@@ -31,18 +31,6 @@ public record BrokerIdentity(
     histories = List.copyOf(histories);
   }
 
-  /** A broker whose directories don't say who last used them. */
-  public BrokerIdentity(
-      int id,
-      Uuid incarnation,
-      Optional<String> clusterId,
-      Map<String, Endpoint> listeners,
-      Optional<String> rack,
-      List<Uuid> directories,
-      PreviousStop previousStop) {
-    this(id, incarnation, clusterId, listeners, rack, directories, previousStop, List.of());
-  }
-
   /** The same incarnation with other advertised endpoints. */
   public BrokerIdentity withListeners(Map<String, Endpoint> advertised) {
     return new BrokerIdentity(

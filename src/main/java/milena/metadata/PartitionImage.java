@@ -124,30 +124,13 @@ public record PartitionImage(
 
   /** The same partition without a leader and an ISR, and with these candidates. */
   public PartitionImage stopped(List<Integer> eligible, int lastResort) {
-    return new PartitionImage(
-        replicas,
-        directories,
-        List.of(),
-        eligible,
-        lastResort,
-        NO_LEADER,
-        hasLeader() ? leaderEpoch + 1 : leaderEpoch,
-        partitionEpoch + 1,
-        reassignment);
+    return next(
+        List.of(), eligible, lastResort, NO_LEADER, hasLeader() ? leaderEpoch + 1 : leaderEpoch);
   }
 
   /** The same partition in a later leader epoch. */
   public PartitionImage withLeaderEpoch(int later) {
-    return new PartitionImage(
-        replicas,
-        directories,
-        isr,
-        elr,
-        lastKnownLeader,
-        leader,
-        later,
-        partitionEpoch + 1,
-        reassignment);
+    return next(isr, elr, lastKnownLeader, leader, later);
   }
 
   /**
@@ -155,30 +138,12 @@ public record PartitionImage(
    * leader.
    */
   public PartitionImage ledBy(int brokerId, List<Integer> inSync) {
-    return new PartitionImage(
-        replicas,
-        directories,
-        inSync,
-        elr,
-        brokerId,
-        brokerId,
-        leaderEpoch + 1,
-        partitionEpoch + 1,
-        reassignment);
+    return next(inSync, elr, brokerId, brokerId, leaderEpoch + 1);
   }
 
   /** The same partition without a last known leader. */
   public PartitionImage withoutLastLeader() {
-    return new PartitionImage(
-        replicas,
-        directories,
-        isr,
-        elr,
-        NO_LEADER,
-        leader,
-        leaderEpoch,
-        partitionEpoch + 1,
-        reassignment);
+    return next(isr, elr, NO_LEADER, leader, leaderEpoch);
   }
 
   /** The same partition with a broker's replica in another directory. */
@@ -195,5 +160,13 @@ public record PartitionImage(
         leaderEpoch,
         partitionEpoch + 1,
         reassignment);
+  }
+
+  /** The same replicas in the next partition epoch. */
+  private PartitionImage next(
+      List<Integer> isr, List<Integer> elr, int lastLeader, int leader, int leaderEpoch) {
+    int epoch = partitionEpoch + 1;
+    return new PartitionImage(
+        replicas, directories, isr, elr, lastLeader, leader, leaderEpoch, epoch, reassignment);
   }
 }

@@ -78,11 +78,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   public record Timing(Duration heartbeat, Duration session, Duration stop) {}
 
   private final TimerScheduler<Command> timers;
-  private final Timing timing;
-  private final ActorRef<Controller.Command> controller;
-  private final ImageSource images;
-  private final RegistrationState state;
-  private final OutageLog outages;
+  private final Setup setup;
 
   private final ActorRef<Registered> registerReplies;
   private final ActorRef<HeartbeatReply> heartbeatReplies;
@@ -96,39 +92,26 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   /** When the oldest heartbeat without a response was sent; -1 for none. */
   private long unansweredSinceMs = -1;
 
-  public static Behavior<Command> create(
+  public record Setup(
       BrokerIdentity identity,
       Timing timing,
       ActorRef<Controller.Command> controller,
       ImageSource images,
       RegistrationState state,
-      OutageLog outages) {
+      OutageLog outages) {}
+
+  public static Behavior<Command> create(Setup setup) {
     return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers ->
-                    new BrokerLifecycle(
-                        context, timers, identity, timing, controller, images, state, outages)));
+        context -> Behaviors.withTimers(timers -> new BrokerLifecycle(context, timers, setup)));
   }
 
   private BrokerLifecycle(
-      ActorContext<Command> context,
-      TimerScheduler<Command> timers,
-      BrokerIdentity identity,
-      Timing timing,
-      ActorRef<Controller.Command> controller,
-      ImageSource images,
-      RegistrationState state,
-      OutageLog outages) {
+      ActorContext<Command> context, TimerScheduler<Command> timers, Setup setup) {
     super(context);
     context.setLoggerName(BrokerLifecycle.class);
     this.timers = timers;
-    this.identity = identity;
-    this.timing = timing;
-    this.controller = controller;
-    this.images = images;
-    this.state = state;
-    this.outages = outages;
+    this.setup = setup;
+    this.identity = setup.identity;
     this.registerReplies = context.messageAdapter(Registered.class, RegisterAnswer::new);
     this.heartbeatReplies = context.messageAdapter(HeartbeatReply.class, HeartbeatAnswer::new);
     send();
@@ -149,9 +132,9 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   /** Sends a registration or a heartbeat. */
   private void send() {
     timers.cancel(Due.NEXT);
-    timers.startSingleTimer(Due.ANSWER_OVERDUE, timing.session().dividedBy(2));
+    timers.startSingleTimer(Due.ANSWER_OVERDUE, setup.timing.session().dividedBy(2));
     if (phase == Phase.REGISTERING || phase == Phase.REGISTERED && listenersChanged) {
-      controller.tell(
+      setup.controller.tell(
           new RegisterBroker(
               identity.id(),
               identity.incarnation(),
@@ -166,11 +149,11 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
       if (unansweredSinceMs < 0) {
         unansweredSinceMs = System.currentTimeMillis();
       }
-      controller.tell(
+      setup.controller.tell(
           new BrokerHeartbeat(
               identity.id(),
-              state.epoch(),
-              images.current().lastSequence(),
+              setup.state.epoch(),
+              setup.images.current().lastSequence(),
               false,
               phase == Phase.STOPPING,
               failedDirectories,
@@ -198,7 +181,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
       return this;
     }
     getContext().getLog().info("Registered with epoch {}", answer.brokerEpoch());
-    state.registered(answer.brokerEpoch());
+    setup.state.registered(answer.brokerEpoch());
     phase = Phase.REGISTERED;
     send();
     return this;
@@ -218,7 +201,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
       sendIn(RETRY);
       return this;
     }
-    timers.startSingleTimer(Due.SESSION_OVER, timing.session());
+    timers.startSingleTimer(Due.SESSION_OVER, setup.timing.session());
     if (phase == Phase.STOPPING) {
       if (answer.mayShutDown()) {
         return stopped();
@@ -226,7 +209,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
       sendIn(HURRY);
       return this;
     }
-    if (state.fenced() != answer.fenced()) {
+    if (setup.state.fenced() != answer.fenced()) {
       getContext()
           .getLog()
           .info(
@@ -234,23 +217,23 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
                   ? "The controller fenced this broker"
                   : "The controller unfenced this broker");
     }
-    state.fenced(answer.fenced());
-    sendIn(answer.fenced() ? HURRY : timing.heartbeat());
+    setup.state.fenced(answer.fenced());
+    sendIn(answer.fenced() ? HURRY : setup.timing.heartbeat());
     return this;
   }
 
   private void renewLease(HeartbeatReply answer) {
     if (answer.outcome().ok() && unansweredSinceMs >= 0) {
-      long applied = images.current().lastSequence();
-      long leaseMs = timing.session().toMillis();
-      state.lease().onHeartbeat(unansweredSinceMs, answer.sequence(), applied, leaseMs);
+      long applied = setup.images.current().lastSequence();
+      long leaseMs = setup.timing.session().toMillis();
+      setup.state.lease().onHeartbeat(unansweredSinceMs, answer.sequence(), applied, leaseMs);
     }
     unansweredSinceMs = -1;
   }
 
   /** The controller doesn't know this incarnation: registers again, or stops. */
   private Behavior<Command> onUnknown() {
-    state.fenced(true);
+    setup.state.fenced(true);
     if (phase == Phase.STOPPING) {
       return stopped();
     }
@@ -264,14 +247,14 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
       case NEXT, ANSWER_OVERDUE -> send();
       case SESSION_OVER -> {
         if (phase == Phase.STOPPING) {
-          outages.log(getContext().getLog(), "Shutting down: the controller doesn't respond");
+          setup.outages.log(getContext().getLog(), "Shutting down: the controller doesn't respond");
           return stopped();
         }
-        outages.log(
+        setup.outages.log(
             getContext().getLog(),
             "The controller has not responded for {}",
-            Seconds.text(timing.session()));
-        state.fenced(true);
+            Seconds.text(setup.timing.session()));
+        setup.state.fenced(true);
       }
       case STOP_OVERDUE -> {
         getContext().getLog().warn("Stopping before all leaderships were handed over");
@@ -306,14 +289,14 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
       return stopped();
     }
     phase = Phase.STOPPING;
-    timers.startSingleTimer(Due.STOP_OVERDUE, timing.stop());
-    timers.startSingleTimer(Due.SESSION_OVER, timing.session());
+    timers.startSingleTimer(Due.STOP_OVERDUE, setup.timing.stop());
+    timers.startSingleTimer(Due.SESSION_OVER, setup.timing.session());
     send();
     return this;
   }
 
   private Behavior<Command> stopped() {
-    state.fenced(true);
+    setup.state.fenced(true);
     if (stopReplyTo != null) {
       stopReplyTo.tell(Done.getInstance());
     }

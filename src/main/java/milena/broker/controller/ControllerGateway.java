@@ -53,12 +53,8 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
   private static final long NOT_LEADING = -1;
   private static final int NO_NODE = -1;
 
-  private final MetadataLog log;
-  private final ControllerFactory controllers;
   private final TimerScheduler<Object> timers;
-  private final Duration timeout;
-  private final IntFunction<Optional<RemoteGateway>> gateways;
-  private final NodeProbe probe;
+  private final Setup setup;
   private final Deque<Waiting> waiting = new ArrayDeque<>();
   private final ForwardedCommands forwarded = new ForwardedCommands();
 
@@ -99,40 +95,29 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
    * @param gateways the gateways of other nodes
    * @param probe tests whether the leader of the metadata log is dead
    */
-  public static Behavior<Command> create(
+  public record Setup(
       MetadataLog log,
       ControllerFactory controllers,
       Duration timeout,
       IntFunction<Optional<RemoteGateway>> gateways,
-      NodeProbe probe) {
+      NodeProbe probe) {}
+
+  public static Behavior<Command> create(Setup setup) {
     return Behaviors.<Object>setup(
             context ->
-                Behaviors.withTimers(
-                    timers ->
-                        new ControllerGateway(
-                            context, timers, log, controllers, timeout, gateways, probe)))
+                Behaviors.withTimers(timers -> new ControllerGateway(context, timers, setup)))
         .narrow();
   }
 
   private ControllerGateway(
-      ActorContext<Object> context,
-      TimerScheduler<Object> timers,
-      MetadataLog log,
-      ControllerFactory controllers,
-      Duration timeout,
-      IntFunction<Optional<RemoteGateway>> gateways,
-      NodeProbe probe) {
+      ActorContext<Object> context, TimerScheduler<Object> timers, Setup setup) {
     super(context);
     this.timers = timers;
-    this.log = log;
-    this.controllers = controllers;
-    this.timeout = timeout;
-    this.gateways = gateways;
-    this.probe = probe;
+    this.setup = setup;
     ActorRef<Object> self = context.getSelf();
     context.spawn(remoteCommands(self), REMOTE);
     context.spawn(remoteCommands(self), REMOTE_LARGE);
-    log.observe(
+    setup.log.observe(
         new MetadataLog.Observer() {
           @Override
           public void onImage(ClusterImage image) {
@@ -189,9 +174,9 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
       refuse(command);
     } else {
       if (waiting.isEmpty()) {
-        timers.startSingleTimer(Event.WAIT_TIMEOUT, timeout);
+        timers.startSingleTimer(Event.WAIT_TIMEOUT, setup.timeout);
       }
-      waiting.add(new Waiting(command, isRemote, System.nanoTime() + timeout.toNanos()));
+      waiting.add(new Waiting(command, isRemote, System.nanoTime() + setup.timeout.toNanos()));
     }
     return this;
   }
@@ -203,10 +188,10 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
 
   /** Sends a command to the controller's node, which can't read those of later releases. */
   private void forwardToLeader(Command command) {
-    Outcome known = ReadableMetadata.check(log.image(), List.of(leader), command.since());
+    Outcome known = ReadableMetadata.check(setup.log.image(), List.of(leader), command.since());
     if (known.ok()) {
       // The leader may have turned out to have another name than its address.
-      forward(command, gateways.apply(leader).orElse(leaderGateway)::tell);
+      forward(command, setup.gateways.apply(leader).orElse(leaderGateway)::tell);
     } else {
       command.refuse(known);
     }
@@ -221,7 +206,7 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
     refuseForwarded();
     leaderGateway = null;
     isLeaderMissing = false;
-    quorum = new QuorumLeader(log);
+    quorum = new QuorumLeader(setup.log);
     term = leads.term();
     startController();
     return this;
@@ -229,14 +214,15 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
 
   /** Probes the leader, since the controller can't detect the death of its own node. */
   private void probeLeader(Controller.SuspectNode suspect) {
-    MemberNode node = log.image().membership().nodes().get(suspect.nodeId());
+    MemberNode node = setup.log.image().membership().nodes().get(suspect.nodeId());
     if (node != null && node.uid() == suspect.uid()) {
-      probe
+      setup
+          .probe
           .probe(node.host(), node.port())
           .thenAccept(
               finding -> {
                 if (finding == NodeProbe.Finding.DEAD) {
-                  log.challenge(node.id(), deaths.getAndIncrement());
+                  setup.log.challenge(node.id(), deaths.getAndIncrement());
                 }
               });
     }
@@ -258,7 +244,7 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
     if (!isLeaderMissing) {
       return;
     }
-    leaderGateway = gateways.apply(leader).orElse(null);
+    leaderGateway = setup.gateways.apply(leader).orElse(null);
     if (leaderGateway != null) {
       isLeaderMissing = false;
       refuseForwarded();
@@ -287,7 +273,7 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
   }
 
   private void startController() {
-    controller = getContext().spawnAnonymous(controllers.forTerm(term, formerLeader));
+    controller = getContext().spawnAnonymous(setup.controllers.forTerm(term, formerLeader));
     getContext().watch(controller);
     timers.cancel(Event.WAIT_TIMEOUT);
     List<Waiting> held = List.copyOf(waiting);

@@ -77,10 +77,7 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
   private static final Duration RETRY = Duration.ofMillis(100);
 
   private final TimerScheduler<Command> timers;
-  private final Timing timing;
-  private final ActorRef<Controller.Command> controller;
-  private final Listener listener;
-  private final ImageSource images;
+  private final Setup setup;
   private final Cluster cluster;
   private final ActorRef<NodeAnnounced> answers;
   private MemberNode self;
@@ -90,18 +87,16 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
   /**
    * @param listener called from this actor
    */
-  public static Behavior<Command> create(
+  public record Setup(
       int nodeId,
       Timing timing,
       ActorRef<Controller.Command> controller,
       ImageSource images,
-      Listener listener) {
+      Listener listener) {}
+
+  public static Behavior<Command> create(Setup setup) {
     return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers ->
-                    new ClusterMember(
-                        context, timers, nodeId, timing, controller, images, listener)));
+        context -> Behaviors.withTimers(timers -> new ClusterMember(context, timers, setup)));
   }
 
   /** This run of the node, as other nodes know it. */
@@ -112,27 +107,18 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
   }
 
   private ClusterMember(
-      ActorContext<Command> context,
-      TimerScheduler<Command> timers,
-      int nodeId,
-      Timing timing,
-      ActorRef<Controller.Command> controller,
-      ImageSource images,
-      Listener listener) {
+      ActorContext<Command> context, TimerScheduler<Command> timers, Setup setup) {
     super(context);
     this.timers = timers;
-    this.timing = timing;
-    this.controller = controller;
-    this.listener = listener;
-    this.images = images;
+    this.setup = setup;
     this.cluster = Cluster.get(context.getSystem());
-    this.self = runOf(nodeId, cluster);
+    this.self = runOf(setup.nodeId, cluster);
     this.answers = context.messageAdapter(NodeAnnounced.class, Answered::new);
     cluster
         .subscriptions()
         .tell(Subscribe.create(context.messageAdapter(SelfUp.class, up -> new Up()), SelfUp.class));
     ActorRef<Command> here = context.getSelf();
-    images.subscribe(
+    setup.images.subscribe(
         (old, now) -> {
           if (!now.membership().equals(old.membership())) {
             here.tell(new Changed(now.membership()));
@@ -152,9 +138,11 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
   }
 
   private void announce() {
-    controller.tell(
-        new AnnounceNode(self, FormatVersion.LATEST, answers, images.current().lastSequence()));
-    timers.startSingleTimer(Due.ANNOUNCE, self.joined() ? timing.sign() : timing.join());
+    setup.controller.tell(
+        new AnnounceNode(
+            self, FormatVersion.LATEST, answers, setup.images.current().lastSequence()));
+    timers.startSingleTimer(
+        Due.ANNOUNCE, self.joined() ? setup.timing.sign() : setup.timing.join());
   }
 
   private Behavior<Command> onDue(Due what) {
@@ -170,7 +158,7 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
   private Behavior<Command> onAnswered(Answered answered) {
     Outcome outcome = answered.answer().outcome();
     if (outcome.toError() == Errors.DUPLICATE_BROKER_REGISTRATION) {
-      listener.onRefused(outcome.message());
+      setup.listener.onRefused(outcome.message());
       return Behaviors.ignore();
     }
     if (outcome.toError() == Errors.BROKER_NOT_AVAILABLE) {
@@ -184,7 +172,7 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
     membership = changed.membership();
     if (membership.isGone(self.uid())) {
       getContext().getLog().warn("The cluster has removed this incarnation of the node");
-      listener.onRemoved();
+      setup.listener.onRemoved();
       return Behaviors.ignore();
     }
     // The seed answers no join requests before it has started the cluster.
@@ -213,7 +201,7 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
       MemberNode contact = contacts.get(attempts++ % contacts.size());
       Address name = new Address(contact.host(), contact.port());
       cluster.manager().tell(Join.create(ActorAddresses.of(name)));
-      timers.startSingleTimer(Due.JOIN, timing.join());
+      timers.startSingleTimer(Due.JOIN, setup.timing.join());
     }
   }
 
@@ -221,7 +209,7 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
     self = self.asJoined();
     timers.cancel(Due.JOIN);
     announce();
-    listener.onUp();
+    setup.listener.onUp();
     return this;
   }
 }

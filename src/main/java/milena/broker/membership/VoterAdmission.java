@@ -87,14 +87,8 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
   }
 
   private final TimerScheduler<Object> timers;
-  private final RatisMetadataLog log;
-  private final MemberNode run;
-  private final Others others;
-  private final IntFunction<Optional<ActorRef<Controller.Command>>> controllers;
-  private final boolean mayBootstrap;
-  private final Listener listener;
+  private final Setup setup;
   private final ClusterBootstrap bootstrap;
-  private final ImageSource images;
 
   private int checks;
   private boolean announced;
@@ -110,56 +104,31 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
    * @param controllers the way to the controller through each voter
    * @param mayBootstrap whether this node may start a new cluster; not if it has partitions
    */
-  public static Behavior<Ask> create(
+  public record Setup(
       RatisMetadataLog log,
       MemberNode run,
       Others others,
       IntFunction<Optional<ActorRef<Controller.Command>>> controllers,
       ImageSource images,
       boolean mayBootstrap,
-      Listener listener) {
+      Listener listener) {}
+
+  public static Behavior<Ask> create(Setup setup) {
     return Behaviors.<Object>setup(
-            context ->
-                Behaviors.withTimers(
-                    timers ->
-                        new VoterAdmission(
-                            context,
-                            timers,
-                            log,
-                            run,
-                            others,
-                            controllers,
-                            images,
-                            mayBootstrap,
-                            listener)))
+            context -> Behaviors.withTimers(timers -> new VoterAdmission(context, timers, setup)))
         .narrow();
   }
 
-  private VoterAdmission(
-      ActorContext<Object> context,
-      TimerScheduler<Object> timers,
-      RatisMetadataLog log,
-      MemberNode run,
-      Others others,
-      IntFunction<Optional<ActorRef<Controller.Command>>> controllers,
-      ImageSource images,
-      boolean mayBootstrap,
-      Listener listener) {
+  private VoterAdmission(ActorContext<Object> context, TimerScheduler<Object> timers, Setup setup) {
     super(context);
     context.setLoggerName(VoterAdmission.class);
     this.timers = timers;
-    this.log = log;
-    this.run = run;
-    this.others = others;
-    this.controllers = controllers;
-    this.images = images;
-    this.mayBootstrap = mayBootstrap;
-    this.listener = listener;
-    this.bootstrap = new ClusterBootstrap(others.ids());
-    if (others.ids().isEmpty()) {
+    this.setup = setup;
+    this.bootstrap = new ClusterBootstrap(setup.others.ids());
+    if (setup.others.ids().isEmpty()) {
       return; // it votes alone, or QuorumJoin admits it
     }
-    if (!log.mayVote()) {
+    if (!setup.log.mayVote()) {
       check();
     } else {
       askOthers();
@@ -186,15 +155,18 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
 
   private Standing standing() {
     return new Standing(
-        run.id(), knowsNothing(), log.quorum().leader(), log.image().clusterId().orElse(null));
+        setup.run.id(),
+        knowsNothing(),
+        setup.log.quorum().leader(),
+        setup.log.image().clusterId().orElse(null));
   }
 
   private boolean knowsNothing() {
-    return log.isEmpty() && mayBootstrap;
+    return setup.log.isEmpty() && setup.mayBootstrap;
   }
 
   private Behavior<Object> check() {
-    if (log.isShut()) {
+    if (setup.log.isShut()) {
       announced = false;
       askOthers();
       timers.startSingleTimer(Due.CHECK, CHECK_INTERVAL);
@@ -208,45 +180,45 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
   /** Voters that may vote also ask once: remoting accepts messages only from known runs. */
   private void askOthers() {
     Ask ask = new Ask(standing(), getContext().getSelf().narrow());
-    for (int id : others.ids()) {
-      others.admissionOf().apply(id).ifPresent(each -> each.tell(ask));
+    for (int id : setup.others.ids()) {
+      setup.others.admissionOf().apply(id).ifPresent(each -> each.tell(ask));
     }
   }
 
   private void warn() {
     long now = System.nanoTime();
     List<Integer> knowing = new ArrayList<>(bootstrap.knowing(now));
-    if (!mayBootstrap) {
-      knowing.add(run.id());
+    if (!setup.mayBootstrap) {
+      knowing.add(setup.run.id());
     }
-    listener.onWaiting(
+    setup.listener.onWaiting(
         knowing.isEmpty()
             ? "Node %d waits for the controllers %s. A new cluster begins when all its voters have been started; from then on a majority is enough."
-                .formatted(run.id(), bootstrap.silent(now))
+                .formatted(setup.run.id(), bootstrap.silent(now))
             : "Node %d has an empty metadata log, but the voters %s have data of an existing cluster. The node joins when they elect a leader: start the voters that don't respond, %s, with their disks. If most voters have lost their disks, see docs/reliability.md."
-                .formatted(run.id(), knowing, bootstrap.silent(now)));
+                .formatted(setup.run.id(), knowing, bootstrap.silent(now)));
   }
 
   private Behavior<Object> onStanding(Standing standing) {
-    if (log.mayVote() && !isOutside || others.ids().isEmpty()) {
+    if (setup.log.mayVote() && !isOutside || setup.others.ids().isEmpty()) {
       return this;
     }
     long now = System.nanoTime();
     bootstrap.add(standing, now);
     if (standing.leader() >= 0
         && standing.clusterId() != null
-        && others.ids().contains(standing.nodeId())) {
+        && setup.others.ids().contains(standing.nodeId())) {
       clusterId = standing.clusterId();
     }
-    if (log.isShut() && knowsNothing() && bootstrap.isNew(now)) {
+    if (setup.log.isShut() && knowsNothing() && bootstrap.isNew(now)) {
       vote("starts a new cluster with the others");
-      if (others.ids().stream().allMatch(id -> run.id() < id)) {
+      if (setup.others.ids().stream().allMatch(id -> setup.run.id() < id)) {
         // The voter with the lowest id starts the election at once, without the random delay.
         getContext()
             .getSystem()
             .dispatchers()
             .lookup(DispatcherSelector.fromConfig(RaftEndpoint.BLOCKING))
-            .execute(log::standFirst);
+            .execute(setup.log::standFirst);
       }
     } else if (!announced) {
       bootstrap.leader(now).ifPresent(this::announce);
@@ -259,14 +231,14 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
    * shows that it is alive.
    */
   private Behavior<Object> announceAgain() {
-    boolean hasLeader = log.quorum().leader() >= 0;
-    isOutside = log.mayVote() && !hasLeader;
-    if (log.mayVote() && hasLeader) {
+    boolean hasLeader = setup.log.quorum().leader() >= 0;
+    isOutside = setup.log.mayVote() && !hasLeader;
+    if (setup.log.mayVote() && hasLeader) {
       timers.cancel(Due.ANNOUNCE);
-      listener.onWaiting(null);
+      setup.listener.onWaiting(null);
     } else {
       if (announced && !hasLeader) {
-        listener.onWaiting(
+        setup.listener.onWaiting(
             "This controller waits to become a voter of the cluster. List it in"
                 + " controller.quorum.voters of the others, or add it with"
                 + " 'kafka-metadata-quorum.sh add-controller'.");
@@ -279,39 +251,40 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
 
   private void announce(int leader) {
     announced = true;
-    controllers
+    setup
+        .controllers
         .apply(leader)
         .ifPresent(
             controller ->
                 controller.tell(
                     new Controller.AnnounceNode(
-                        run, FormatVersion.LATEST, getContext().getSelf().narrow(), 0)));
+                        setup.run, FormatVersion.LATEST, getContext().getSelf().narrow(), 0)));
   }
 
   /** The announcement is committed, on a majority that doesn't include this voter. */
   private Behavior<Object> onAnnounced(Controller.NodeAnnounced announced) {
     if (announced.outcome().ok() && clusterId != null) {
-      listener.onAccepted(clusterId);
+      setup.listener.onAccepted(clusterId);
     }
-    if (announced.outcome().ok() && log.isShut()) {
+    if (announced.outcome().ok() && setup.log.isShut()) {
       getContext().getLog().info("Metadata log is empty; catching up before voting");
-      log.learn();
+      setup.log.learn();
       timers.startTimerWithFixedDelay(Due.ANNOUNCE, ANNOUNCE_INTERVAL);
       ActorRef<Object> self = getContext().getSelf();
-      images.subscribe(
+      setup.images.subscribe(
           (old, now) -> {
-            if (now.membership().isPresent(run.id(), run.uid())) {
+            if (now.membership().isPresent(setup.run.id(), setup.run.uid())) {
               self.tell(Learnt.OWN_RUN);
             }
           });
     } else if (announced.outcome().toError() == Errors.DUPLICATE_BROKER_REGISTRATION) {
-      listener.onRefused(announced.outcome().message());
+      setup.listener.onRefused(announced.outcome().message());
     }
     return this;
   }
 
   private Behavior<Object> onLearnt() {
-    if (!log.mayVote()) {
+    if (!setup.log.mayVote()) {
       vote("has caught up");
     }
     return this;
@@ -319,11 +292,11 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
 
   private void vote(String why) {
     try {
-      log.vote();
+      setup.log.vote();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    listener.onWaiting(null);
+    setup.listener.onWaiting(null);
     getContext().getLog().info("This voter {} and votes from now on", why);
   }
 }

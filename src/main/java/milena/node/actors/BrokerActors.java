@@ -219,23 +219,24 @@ public final class BrokerActors {
     lifecycle =
         spawn(
             BrokerLifecycle.create(
-                new BrokerIdentity(
-                    broker.nodeId(),
-                    incarnation,
-                    directories.clusterId(),
-                    endpoints.advertised(),
-                    broker.rack(),
-                    directories.ids(),
-                    loaded.previousStop(),
-                    directories.histories()),
-                new BrokerLifecycle.Timing(
-                    Duration.ofMillis(broker.liveness().heartbeatMs()),
-                    Duration.ofMillis(broker.liveness().sessionMs()),
-                    config.stopTimeout().dividedBy(2)),
-                core.controller(),
-                core.images(),
-                registration,
-                config.problems().outages()),
+                new BrokerLifecycle.Setup(
+                    new BrokerIdentity(
+                        broker.nodeId(),
+                        incarnation,
+                        directories.clusterId(),
+                        endpoints.advertised(),
+                        broker.rack(),
+                        directories.ids(),
+                        loaded.previousStop(),
+                        directories.histories()),
+                    new BrokerLifecycle.Timing(
+                        Duration.ofMillis(broker.liveness().heartbeatMs()),
+                        Duration.ofMillis(broker.liveness().sessionMs()),
+                        config.stopTimeout().dividedBy(2)),
+                    core.controller(),
+                    core.images(),
+                    registration,
+                    config.problems().outages())),
             "lifecycle");
     spawn(LogDirsAnnouncer.create(announcing(incarnation)), "log-dirs");
     registration.whenActive().thenAccept(epoch -> self.tell(new NodeGuardian.Unfenced(epoch)));

@@ -159,57 +159,61 @@ final class MetadataActors {
           return ports.probe(address.host(), address.port());
         };
     return ControllerGateway.create(
-        log,
-        ControllerFactory.of(
-            controllerSettings,
-            new SettingsRules(config, setup.features().groupPlugins().streams().names()),
-            () -> System.nanoTime() / 1_000_000,
-            new SecureRandom(),
-            probe,
-            counts),
-        Duration.ofMillis(config.quorum().requestTimeoutMs()),
-        voter -> peers.gateway(context.getSystem(), voter),
-        probe);
+        new ControllerGateway.Setup(
+            log,
+            ControllerFactory.of(
+                controllerSettings,
+                new SettingsRules(config, setup.features().groupPlugins().streams().names()),
+                () -> System.nanoTime() / 1_000_000,
+                new SecureRandom(),
+                probe,
+                counts),
+            Duration.ofMillis(config.quorum().requestTimeoutMs()),
+            voter -> peers.gateway(context.getSystem(), voter),
+            probe));
   }
 
   private Behavior<VoterAdmission.Ask> admission(RatisMetadataLog log, NodeCore core) {
     ActorSystem<?> system = context.getSystem();
     return VoterAdmission.create(
-        log,
-        core.run(),
-        peers.others(system),
-        voter -> peers.remoteCommands(system, voter),
-        core.images(),
-        !setup.directories().holdPartitions(),
-        new VoterAdmission.Listener() {
-          @Override
-          public void onWaiting(String why) {
-            if (why == null) {
-              core.problems().end("voter", null);
-            } else {
-              core.problems()
-                  .report("voter", new Problem(Problem.Kind.STARTING, config.nodeId(), why));
-            }
-          }
+        new VoterAdmission.Setup(
+            log,
+            core.run(),
+            peers.others(system),
+            voter -> peers.remoteCommands(system, voter),
+            core.images(),
+            !setup.directories().holdPartitions(),
+            new VoterAdmission.Listener() {
+              @Override
+              public void onWaiting(String why) {
+                if (why == null) {
+                  core.problems().end("voter", null);
+                } else {
+                  core.problems()
+                      .report("voter", new Problem(Problem.Kind.STARTING, config.nodeId(), why));
+                }
+              }
 
-          /** Kafka's add-controller reads the cluster's id from the waiting node's directory. */
-          @Override
-          public void onAccepted(String clusterId) {
-            blocking.execute(
-                () -> {
-                  try {
-                    setup.directories().join(clusterId);
-                  } catch (StartFailure e) {
-                    setup.refuse(e.getMessage());
-                  }
-                });
-          }
+              /**
+               * Kafka's add-controller reads the cluster's id from the waiting node's directory.
+               */
+              @Override
+              public void onAccepted(String clusterId) {
+                blocking.execute(
+                    () -> {
+                      try {
+                        setup.directories().join(clusterId);
+                      } catch (StartFailure e) {
+                        setup.refuse(e.getMessage());
+                      }
+                    });
+              }
 
-          @Override
-          public void onRefused(String why) {
-            setup.refuse(why);
-          }
-        });
+              @Override
+              public void onRefused(String why) {
+                setup.refuse(why);
+              }
+            }));
   }
 
   /**

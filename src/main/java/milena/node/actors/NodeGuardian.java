@@ -240,26 +240,27 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private Behavior<ClusterMember.Command> clusterMember() {
     ActorRef<Command> self = getContext().getSelf();
     return ClusterMember.create(
-        config.nodeId(),
-        MEMBER_TIMING,
-        core.controller(),
-        core.images(),
-        new ClusterMember.Listener() {
-          @Override
-          public void onUp() {
-            self.tell(Joined.INSTANCE);
-          }
+        new ClusterMember.Setup(
+            config.nodeId(),
+            MEMBER_TIMING,
+            core.controller(),
+            core.images(),
+            new ClusterMember.Listener() {
+              @Override
+              public void onUp() {
+                self.tell(Joined.INSTANCE);
+              }
 
-          @Override
-          public void onRemoved() {
-            setup.endListener().removed();
-          }
+              @Override
+              public void onRemoved() {
+                setup.endListener().removed();
+              }
 
-          @Override
-          public void onRefused(String why) {
-            setup.refuse(why);
-          }
-        });
+              @Override
+              public void onRefused(String why) {
+                setup.refuse(why);
+              }
+            }));
   }
 
   private Behavior<Command> onClusterKnown(ClusterKnown known) {

@@ -65,19 +65,21 @@ public class BrokerLifecycleTest extends JUnitSuite {
             Behaviors.intercept(
                 () -> new TellsAfterwards(processed.ref()),
                 BrokerLifecycle.create(
-                    new BrokerIdentity(
-                        1,
-                        Uuid.randomUuid(),
-                        Optional.empty(),
-                        Map.of(),
-                        Optional.empty(),
-                        List.of(DIRECTORY),
-                        PreviousStop.CLEAN),
-                    TIMING,
-                    controller.ref(),
-                    images,
-                    standing,
-                    OutageLog.WARNINGS)));
+                    new BrokerLifecycle.Setup(
+                        new BrokerIdentity(
+                            1,
+                            Uuid.randomUuid(),
+                            Optional.empty(),
+                            Map.of(),
+                            Optional.empty(),
+                            List.of(DIRECTORY),
+                            PreviousStop.CLEAN,
+                            List.of()),
+                        TIMING,
+                        controller.ref(),
+                        images,
+                        standing,
+                        OutageLog.WARNINGS))));
   }
 
   /** Reports each message after it was handled. */

@@ -94,20 +94,22 @@ public class ControlPlaneTest extends JUnitSuite {
       lifecycle =
           kit.spawn(
               BrokerLifecycle.create(
-                  new BrokerIdentity(
-                      1,
-                      Uuid.randomUuid(),
-                      Optional.empty(),
-                      Map.of("PLAINTEXT", new Endpoint("localhost", 9092, "PLAINTEXT")),
-                      Optional.empty(),
-                      List.of(DIRECTORY),
-                      previousStop),
-                  new BrokerLifecycle.Timing(
-                      Duration.ofMillis(500), Duration.ofSeconds(3), PATIENCE),
-                  gateway,
-                  images,
-                  standing,
-                  OutageLog.WARNINGS));
+                  new BrokerLifecycle.Setup(
+                      new BrokerIdentity(
+                          1,
+                          Uuid.randomUuid(),
+                          Optional.empty(),
+                          Map.of("PLAINTEXT", new Endpoint("localhost", 9092, "PLAINTEXT")),
+                          Optional.empty(),
+                          List.of(DIRECTORY),
+                          previousStop,
+                          List.of()),
+                      new BrokerLifecycle.Timing(
+                          Duration.ofMillis(500), Duration.ofSeconds(3), PATIENCE),
+                      gateway,
+                      images,
+                      standing,
+                      OutageLog.WARNINGS)));
       standing.whenActive().toCompletableFuture().get(30, TimeUnit.SECONDS);
     }
 

@@ -142,11 +142,12 @@ public class ControllerGatewayTest extends JUnitSuite {
     ActorRef<Controller.Command> gateway =
         kit.spawn(
             ControllerGateway.create(
-                log,
-                this::controllerOf,
-                Duration.ofSeconds(30),
-                node -> Optional.empty(),
-                (host, port) -> CompletableFuture.completedFuture(findings.remove())));
+                new ControllerGateway.Setup(
+                    log,
+                    this::controllerOf,
+                    Duration.ofSeconds(30),
+                    node -> Optional.empty(),
+                    (host, port) -> CompletableFuture.completedFuture(findings.remove()))));
     log.observer.join().onLeader(leader.id());
     for (int i = 0; i < 3; i++) {
       gateway.tell(new Controller.SuspectNode(leader.id(), leader.uid()));

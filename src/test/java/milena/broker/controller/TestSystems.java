@@ -17,11 +17,12 @@ final class TestSystems {
   static Behavior<Controller.Command> gateway(
       MetadataLog log, ControllerFactory controllers, Duration timeout) {
     return ControllerGateway.create(
-        log,
-        controllers,
-        timeout,
-        nodeId -> Optional.empty(),
-        (host, port) -> CompletableFuture.completedFuture(NodeProbe.Finding.UNDECIDED));
+        new ControllerGateway.Setup(
+            log,
+            controllers,
+            timeout,
+            nodeId -> Optional.empty(),
+            (host, port) -> CompletableFuture.completedFuture(NodeProbe.Finding.UNDECIDED)));
   }
 
   static Config config() {

@@ -28,19 +28,20 @@ final class Admissions {
             .kit()
             .spawn(
                 VoterAdmission.create(
-                    log,
-                    new MemberNode(id, "here", 1, id, false),
-                    others(id),
-                    leader -> Optional.empty(),
-                    images(log),
-                    mayFound,
-                    new VoterAdmission.Listener() {
-                      @Override
-                      public void onAccepted(String clusterId) {}
+                    new VoterAdmission.Setup(
+                        log,
+                        new MemberNode(id, "here", 1, id, false),
+                        others(id),
+                        leader -> Optional.empty(),
+                        images(log),
+                        mayFound,
+                        new VoterAdmission.Listener() {
+                          @Override
+                          public void onAccepted(String clusterId) {}
 
-                      @Override
-                      public void onRefused(String why) {}
-                    })));
+                          @Override
+                          public void onRefused(String why) {}
+                        }))));
   }
 
   private VoterAdmission.Others others(int id) {

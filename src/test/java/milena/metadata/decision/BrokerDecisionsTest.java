@@ -37,7 +37,8 @@ public class BrokerDecisionsTest extends JUnitSuite {
         Map.of(),
         Optional.empty(),
         List.of(directory),
-        stop);
+        stop,
+        List.of());
   }
 
   private static Heartbeat beat(ClusterImage image, int id) {
@@ -92,7 +93,8 @@ public class BrokerDecisionsTest extends JUnitSuite {
                 more,
                 candidate.rack(),
                 candidate.directories(),
-                candidate.previousStop()));
+                candidate.previousStop(),
+                List.of()));
     assertEquals(more, changed.brokers().get(3).listeners());
     assertEquals(image.brokers().get(3).epoch(), changed.brokers().get(3).epoch());
     assertTrue(changed.brokers().get(3).active());
@@ -116,7 +118,8 @@ public class BrokerDecisionsTest extends JUnitSuite {
             Map.of(),
             Optional.empty(),
             List.of(directory),
-            PreviousStop.CLEAN);
+            PreviousStop.CLEAN,
+            List.of());
     Proposal<Registration> decision = decisions.register(two, candidate, earlierIsAlive);
     assertTrue(decision.events().isEmpty());
     assertEquals(error, decision.reply().outcome().toError());
@@ -312,7 +315,8 @@ public class BrokerDecisionsTest extends JUnitSuite {
             Map.of(),
             Optional.empty(),
             List.of(new Uuid(8, 9)),
-            PreviousStop.LOSSY);
+            PreviousStop.LOSSY,
+            List.of());
     image = Images.after(image, decisions.register(image, wiped, false));
     assertEquals(List.of(), image.topic("t").partition(0).elr());
   }

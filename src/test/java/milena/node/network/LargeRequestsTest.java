@@ -122,11 +122,12 @@ public class LargeRequestsTest extends JUnitSuite {
     QuorumPeers peers = new QuorumPeers(config(id, voters), Optional.empty());
     Behavior<Command> behavior =
         ControllerGateway.create(
-            new Led(id),
-            (term, former) -> controller(),
-            Duration.ofSeconds(1),
-            voter -> peers.gateway(system, voter),
-            (host, port) -> CompletableFuture.completedFuture(NodeProbe.Finding.UNDECIDED));
+            new ControllerGateway.Setup(
+                new Led(id),
+                (term, former) -> controller(),
+                Duration.ofSeconds(1),
+                voter -> peers.gateway(system, voter),
+                (host, port) -> CompletableFuture.completedFuture(NodeProbe.Finding.UNDECIDED)));
     return AskPattern.<SpawnProtocol.Command, ActorRef<Command>>ask(
             system,
             replyTo ->
