@@ -30,7 +30,7 @@ public record AclImage(
     return entries(rule).contains(rule.entry());
   }
 
-  /** The rules that a filter selects. */
+  /** The ACLs that a filter selects. */
   public List<AclBinding> find(AclBindingFilter filter) {
     List<AclBinding> found = new ArrayList<>();
     byPattern.forEach(
@@ -84,7 +84,7 @@ public record AclImage(
     return byPattern.getOrDefault(pattern, HashTreePMap.empty());
   }
 
-  /** The rules with the same pattern and principal. */
+  /** The ACLs with the same pattern and principal. */
   private MapPSet<AccessControlEntry> entries(AclBinding rule) {
     return ofPrincipals(rule.pattern())
         .getOrDefault(rule.entry().principal(), HashTreePSet.empty());

@@ -92,7 +92,10 @@ public final class ClusterCommands {
   /** The result of {@link AnnounceLogDirs}. */
   public record LogDirsAnnounced(Outcome outcome) implements CborSerializable {}
 
-  /** Offers the {@link TieredTopics#seal} that a node has put into its store. The first counts. */
+  /**
+   * Offers the {@link TieredTopics#seal} that a node has put into remote storage. The first offer
+   * wins.
+   */
   public record SealStore(String seal, ActorRef<StoreSealed> replyTo)
       implements DecidingCommand<StoreSealed> {
     @Override
@@ -106,7 +109,7 @@ public final class ClusterCommands {
     }
   }
 
-  /** The seal that counts. */
+  /** The seal that is in effect. */
   public record StoreSealed(Outcome outcome, String seal) implements CborSerializable {}
 
   /** Ends the grace period of each {@link DeletedTopic} that was deleted up to this time. */
@@ -129,7 +132,7 @@ public final class ClusterCommands {
   /**
    * Lets a running controller vote, or removes one that is gone for good.
    *
-   * @param votes whether the node shall be a voter
+   * @param votes whether the node should be a voter
    */
   public record ChangeVoter(int nodeId, boolean votes, ActorRef<VoterChanged> replyTo)
       implements Controller.Command {
@@ -152,7 +155,7 @@ public final class ClusterCommands {
   /**
    * Notes a controller that was removed from the voters, or forgets one.
    *
-   * @param registered whether the metadata shall know the controller
+   * @param registered whether the metadata should know the controller
    */
   public record ChangeRegistration(int nodeId, boolean registered, ActorRef<VoterChanged> replyTo)
       implements DecidingCommand<VoterChanged> {

@@ -41,7 +41,7 @@ public final class Controller {
   public interface Command extends CborSerializable {
     /**
      * Called by the gateway of the controller's node. A command about the quorum is carried out
-     * here; any other goes on to the controller.
+     * here; any other is forwarded to the controller.
      */
     default void arrive(QuorumLeader quorum, Consumer<Command> controller) {
       controller.accept(this);

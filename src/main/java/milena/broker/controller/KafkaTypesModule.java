@@ -94,7 +94,7 @@ public final class KafkaTypesModule extends SimpleModule {
             AclPermissionType.valueOf(fields[6])));
   }
 
-  /** The only rule that a filter without wildcards selects. */
+  /** The only ACL that a filter without wildcards selects. */
   private static AclBinding rule(AclBindingFilter filter) {
     ResourcePatternFilter pattern = filter.patternFilter();
     AccessControlEntryFilter entry = filter.entryFilter();

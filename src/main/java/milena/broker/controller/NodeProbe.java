@@ -9,7 +9,7 @@ public interface NodeProbe {
   enum Finding {
     /** The machine refuses connections to the port. */
     DEAD,
-    /** The machine doesn't answer: it is off or disconnected. */
+    /** The machine doesn't respond: it is off or disconnected. */
     UNREACHABLE,
     /** The machine answers, or the probe failed. */
     UNDECIDED

@@ -61,7 +61,7 @@ public final class SecurityCommands {
     }
   }
 
-  /** The removed rules of each filter, in order; none at all after an error. */
+  /** The removed ACLs of each filter, in order; none at all after an error. */
   public record AclsDeleted(Outcome outcome, List<List<AclBinding>> rules)
       implements CborSerializable {}
 

@@ -50,7 +50,7 @@ public abstract class Coordinators<Q, R, V> {
 
   /**
    * Sends a request to one coordinator. The response may take minutes when it depends on other
-   * members of a group. It is a refusal when this node can't answer.
+   * members of a group. It is a refusal when this node can't respond.
    */
   public CompletionStage<R> ask(String id, Q request) {
     int count = partitionCount;
@@ -136,7 +136,7 @@ public abstract class Coordinators<Q, R, V> {
   /** Builds the state of a partition from its records, which come in log order. */
   public interface Loading<Q, R, V> {
     /**
-     * @throws RuntimeException when the record is damaged; loading goes on with the next
+     * @throws RuntimeException when the record is damaged; loading continues with the next
      */
     void record(RecordBatch batch, RecordCursor record);
 

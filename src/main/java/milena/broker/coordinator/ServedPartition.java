@@ -57,7 +57,7 @@ final class ServedPartition<Q, R, V> {
   private volatile boolean isClosed;
 
   /**
-   * @param leaderEpoch in which the metadata have made this node the leader
+   * @param leaderEpoch in which the metadata has made this node the leader
    * @param topicNames all topics that exist now
    */
   ServedPartition(
@@ -76,7 +76,7 @@ final class ServedPartition<Q, R, V> {
 
   // The replica -----------------------------------------------------------------------------
 
-  /** Must hear of every view that the replica publishes, in order. */
+  /** Must be called with every view that the replica publishes, in order. */
   void published(boolean leads, int epoch, long highWatermark, long logEndOffset) {
     if (!follow(leads, epoch, highWatermark, logEndOffset)) {
       close();

@@ -67,7 +67,7 @@ public final class GroupCoordinators extends Coordinators<GroupRequest, GroupRes
   /**
    * Asks a group and converts its response or error to a response.
    *
-   * @param answered the expected type of answer
+   * @param answered the expected type of response
    */
   public <R extends GroupResponse, T> CompletionStage<T> ask(
       String groupId,

@@ -18,10 +18,10 @@ import milena.metadata.ClusterImage;
  * node relies on its own observations. Not thread-safe.
  */
 public final class NodeOutages {
-  /** Looks in a row without a leader: more than an election takes. */
+  /** Consecutive checks without a leader: more than an election takes. */
   static final int LOOKS_WITHOUT_LEADER = 4;
 
-  /** Looks in a row without a node: one that is just joining is not down. */
+  /** Consecutive checks without a node: one that is just joining is not down. */
   static final int LOOKS_WITHOUT_NODE = 2;
 
   private static final String MAJORITY = "majority";

@@ -71,7 +71,7 @@ public final class FollowedMetadataLog implements MetadataLog {
     }
   }
 
-  /** Whether the follower shall go on filling this log. */
+  /** Whether the follower should keep filling this log. */
   boolean isFollowing() {
     return isFollowing;
   }

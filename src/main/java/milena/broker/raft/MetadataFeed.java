@@ -33,7 +33,7 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
   /** The actor's name on each voter. */
   public static final String NAME = "metadata-feed";
 
-  /** The longest wait for new events before an empty answer. */
+  /** The longest wait for new events before an empty response. */
   static final Duration MAX_WAIT = Duration.ofMillis(250);
 
   private static final Duration SNAPSHOT_KEPT = Duration.ofSeconds(10);
@@ -197,7 +197,7 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> onAsk(Ask ask) {
-    // A follower that gets no answer asks again.
+    // A follower that gets no response asks again.
     if (waiting.size() < MAX_WAITING || waiting.containsKey(ask.replyTo())) {
       waiting.put(ask.replyTo(), ask);
       answer(ask);

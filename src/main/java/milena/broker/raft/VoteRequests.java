@@ -76,7 +76,7 @@ final class VoteRequests {
       this.asked = asked;
     }
 
-    /** Old answers don't count in a new election. */
+    /** Old responses don't count in a new election. */
     boolean isSame(RequestVoteRequestProto now) {
       return asked.equals(now) && restNanos() > -backoffNanos.max();
     }

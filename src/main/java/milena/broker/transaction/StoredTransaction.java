@@ -114,8 +114,8 @@ final class StoredTransaction
 
   /**
    * Whether the transaction's first records may still come. Kafka's producer sends a commit before
-   * them, about once in 100,000 times, when the program commits right after its first record. It
-   * would fail for good. Asked to repeat the commit, it sends the records first.
+   * them, about once in 100,000 times, when the application commits right after its first record.
+   * It would fail for good. Asked to repeat the commit, it sends the records first.
    */
   private boolean isEarlyCommit(TransactionRequest request) {
     boolean isEarly =

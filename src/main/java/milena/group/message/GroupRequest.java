@@ -179,7 +179,7 @@ public interface GroupRequest {
    */
   record TopicsDeleted(Predicate<String> isDeleted) implements GroupRequest {}
 
-  /** Describes a group of this kind. Groups of other kinds answer GROUP_ID_NOT_FOUND. */
+  /** Describes a group of this kind. Groups of other kinds return GROUP_ID_NOT_FOUND. */
   record Describe(GroupType type) implements GroupRequest {
 
     /** DescribeGroups, which knows classic groups only. */

@@ -76,21 +76,21 @@ public interface GroupResponse {
 
   record HeartbeatAnswered(Errors error) implements GroupResponse {}
 
-  /** One answer for each leaver, in order. */
+  /** One result for each leaver, in order. */
   record Left(List<MemberResponse> members) implements GroupResponse {
     public Left {
       members = List.copyOf(members);
     }
   }
 
-  /** One answer for each offset, in order; or none, with an error for all. */
+  /** One result for each offset, in order; or none, with an error for all. */
   record OffsetsCommitted(Errors error, List<Errors> partitions) implements GroupResponse {
     public OffsetsCommitted {
       partitions = List.copyOf(partitions);
     }
   }
 
-  /** One answer for each partition asked for, in order, or all there are. */
+  /** One result for each partition asked for, in order, or all there are. */
   record OffsetsFetched(List<FetchedOffset> offsets) implements GroupResponse {
     public OffsetsFetched {
       offsets = List.copyOf(offsets);
@@ -103,7 +103,7 @@ public interface GroupResponse {
         Errors error, String topic, int partition, long offset, int leaderEpoch, String metadata) {}
   }
 
-  /** One answer for each partition, in order; or none, with an error for all. */
+  /** One result for each partition, in order; or none, with an error for all. */
   record OffsetsDeleted(Errors error, List<Errors> partitions) implements GroupResponse {
     public OffsetsDeleted {
       partitions = List.copyOf(partitions);

@@ -64,7 +64,7 @@ public final class GroupDelta<M extends ModernMember, P> {
     state.memberRemoval(id).forEach(this::write);
   }
 
-  /** A static member leaves for a while. It lets go of nothing that it may still use. */
+  /** A static member leaves for a while. It revokes nothing that it may still use. */
   void pauseMember(String id) {
     Map<P, Integer> kept = new HashMap<>(state.assignment(id).assigned());
     kept.replaceAll((unit, since) -> 0); // its successor commits with any epoch
@@ -74,7 +74,7 @@ public final class GroupDelta<M extends ModernMember, P> {
     timers.stepDone(id);
   }
 
-  /** A static member is back under another id, and goes on with all it had. */
+  /** A static member is back under another id, and continues with all it had. */
   public void replaceMember(String oldId, String newId) {
     M member = state.member(oldId);
     Set<P> target = state.target(oldId);

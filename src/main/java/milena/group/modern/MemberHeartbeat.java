@@ -43,9 +43,9 @@ public interface MemberHeartbeat<M, P> extends GroupRequest {
   Set<P> owned();
 
   /**
-   * The member with what it has said now. A heartbeat leaves out what hasn't changed.
+   * The member's metadata after this heartbeat. A heartbeat leaves out what hasn't changed.
    *
-   * @param known what it has said before; null for a new member
+   * @param known its previous metadata; null for a new member
    */
   M member(M known);
 

@@ -17,7 +17,7 @@ public record ModernDescription<M, P>(
   }
 
   /**
-   * @param said what the member has said about itself
+   * @param said the member's metadata
    */
   public record DescribedMember<M, P>(
       String memberId, M said, CurrentAssignment<P> assignment, Set<P> target) {}

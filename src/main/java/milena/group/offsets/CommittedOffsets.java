@@ -35,7 +35,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Holds the committed offsets of one group. They change only in {@link #apply}; the other methods
- * write events into the turn. Partitions are sorted so that answers are reproducible.
+ * write events into the turn. Partitions are sorted so that responses are reproducible.
  *
  * <p>Offsets committed in a transaction are pending until its marker. Then the later of a pending
  * and a plain commit wins, by its place in the log.

@@ -98,7 +98,7 @@ record ModernFormat(GroupType kind) {
         (none, value) -> event.apply(value));
   }
 
-  /** Records whose keys go on with a name, such as a member's id. */
+  /** Records whose keys continue with a name, such as a member's id. */
   <E extends ModernEvent, V> RecordType<?, ?> named(
       int keyType,
       Class<E> events,

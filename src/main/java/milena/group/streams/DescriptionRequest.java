@@ -6,7 +6,7 @@ import milena.group.streams.DescriptionStore.Failure;
 
 /**
  * Defines the requests about the description of a streams group's topology (KIP-1331). Other groups
- * answer GROUP_ID_NOT_FOUND.
+ * return GROUP_ID_NOT_FOUND.
  */
 public sealed interface DescriptionRequest extends GroupRequest {
 

@@ -17,7 +17,7 @@ public sealed interface StreamsResponse extends GroupResponse {
    * @param endpointEpoch is another when the endpoints or their partitions have changed
    * @param endpoints null if the member knows them
    * @param missing topics that must be created for the application
-   * @param asksForDescription whether the member shall send the description of its topology
+   * @param asksForDescription whether the member should send the description of its topology
    */
   record Heartbeat(
       int epoch,

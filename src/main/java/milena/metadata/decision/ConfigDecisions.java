@@ -15,7 +15,7 @@ import milena.metadata.TieredTopics;
 /** Decides changes of dynamic settings. Each resource gets all of its changes or none. */
 public record ConfigDecisions(ConfigRules rules, ElectionRules elections, Policies policies) {
 
-  /** One answer for each change, in order. */
+  /** One result for each change, in order. */
   public Proposal<List<AlteredConfig>> alter(ClusterImage image, List<ConfigChange> changes) {
     MetadataDelta delta = new MetadataDelta(image);
     List<AlteredConfig> answers = new ArrayList<>(changes.size());

@@ -179,7 +179,7 @@ public final class FeatureLevels {
     }
   }
 
-  /** Call it before a rule is added. */
+  /** Call it before an ACL is added. */
   static void prepare(MetadataDelta delta, AclBinding rule) {
     if (AddressRange.isMeant(rule.entry().host())
         && metadataVersion(delta.image()) >= WITH_ADDRESS_RANGES) {

@@ -65,7 +65,7 @@ public final class MembershipDecisions {
         || (cannotTier && TieredTopics.first(image).isPresent())) {
       return Proposal.reply(
           Outcome.of(
-              Errors.DUPLICATE_BROKER_REGISTRATION, // the only answer at which such a node stops
+              Errors.DUPLICATE_BROKER_REGISTRATION, // the only response at which such a node stops
               "The cluster uses features of a later release: run that release on this node."));
     }
     MetadataDelta delta = new MetadataDelta(image);

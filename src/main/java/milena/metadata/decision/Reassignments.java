@@ -21,7 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
 public record Reassignments(ElectionRules rules) {
 
   /**
-   * Starts, changes or cancels reassignments; one answer for each, in order.
+   * Starts, changes or cancels reassignments; one result for each, in order.
    *
    * @param mayChangeFactor whether the replication factor may change (KIP-860)
    * @param random for choosing log directories

@@ -60,7 +60,7 @@ public final class SecurityDecisions {
   }
 
   /**
-   * Whether a new rule may have this host. Nodes of earlier releases would ignore a rule with a
+   * Whether a new ACL may have this host. Nodes of earlier releases would ignore an ACL with a
    * range, even one that denies.
    */
   public static Outcome checkHost(ClusterImage image, String host) {
@@ -82,7 +82,7 @@ public final class SecurityDecisions {
                 .formatted(host));
   }
 
-  /** Adds rules that don't exist yet. */
+  /** Adds ACLs that don't exist yet. */
   public static Proposal<Outcome> createAcls(ClusterImage image, List<AclBinding> rules) {
     MetadataDelta delta = new MetadataDelta(image);
     for (AclBinding rule : rules) {
@@ -94,7 +94,7 @@ public final class SecurityDecisions {
     return delta.propose(Outcome.SUCCESS);
   }
 
-  /** Removes the rules that each filter selects, and names them. */
+  /** Removes the ACLs that each filter selects, and names them. */
   public static Proposal<List<List<AclBinding>>> deleteAcls(
       ClusterImage image, List<AclBindingFilter> filters) {
     MetadataDelta delta = new MetadataDelta(image);
@@ -107,7 +107,7 @@ public final class SecurityDecisions {
     return delta.propose(deleted);
   }
 
-  /** One answer for each user, in order. A user gets all changes or none. */
+  /** One result for each user, in order. A user gets all changes or none. */
   public static Proposal<List<Outcome>> alterUsers(ClusterImage image, List<UserChange> changes) {
     MetadataDelta delta = new MetadataDelta(image);
     return delta.proposeEach(

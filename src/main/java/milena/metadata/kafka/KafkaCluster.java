@@ -131,7 +131,7 @@ public final class KafkaCluster {
     return Map.copyOf(features);
   }
 
-  /** The events that give a cluster the same rules, users and quotas. */
+  /** The events that give a cluster the same ACLs, users and quotas. */
   public List<MetadataEvent> securityEvents() {
     return List.copyOf(security.founding());
   }
@@ -283,7 +283,7 @@ public final class KafkaCluster {
   }
 
   /**
-   * The events that found a cluster with the same topics, settings, rules, users and quotas.
+   * The events that create a cluster with the same topics, settings, ACLs, users and quotas.
    *
    * @throws IllegalArgumentException when Milena can't take the cluster over
    */
@@ -301,7 +301,7 @@ public final class KafkaCluster {
     events.add(new ProducerIdsAllocated(nextProducerId));
     events.addAll(FeatureLevels.founding(features));
     if (FeatureLevels.areOf44(ClusterImage.EMPTY.applyAll(events))) {
-      events.add(Flag.FINAL_LEVELS.event()); // its rules and share groups may use them
+      events.add(Flag.FINAL_LEVELS.event()); // its ACLs and share groups may use them
     }
     events.addAll(topics.founding());
     configs.forEach(

@@ -43,7 +43,7 @@ public record TransactionMetadata(
             : Collections.unmodifiableSet(new LinkedHashSet<>(partitions));
   }
 
-  /** The identity with which the client goes on after the current transaction. */
+  /** The identity with which the client continues after the current transaction. */
   public ProducerIdAndEpoch producerAfterwards() {
     return nextProducerId == NO_PRODUCER_ID
         ? producer

@@ -69,7 +69,7 @@ public sealed interface TransactionRequest {
    * Partitions of a prepared transaction need no marker any more: it is written, the partition no
    * longer exists, or it can't have one. With the last partition the transaction is complete; one
    * without partitions is completed by an empty set. Always answered with {@link
-   * TransactionResponse.Done}; any other answer means that the request must be sent again.
+   * TransactionResponse.Done}; any other response means that the request must be sent again.
    *
    * @param preparedMs {@link TransactionMetadata#updatedMs()} of the prepared state whose markers
    *     were sent; results for another state are ignored

@@ -28,7 +28,7 @@ public sealed interface TransactionResponse {
    */
   record NeedsProducerId() implements TransactionResponse {}
 
-  /** The identity with which the producer goes on. */
+  /** The identity with which the producer continues. */
   record Identity(ProducerIdAndEpoch producer) implements TransactionResponse {}
 
   /** The partitions that aren't in the transaction; the others are. */
