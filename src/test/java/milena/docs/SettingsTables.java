@@ -96,7 +96,7 @@ final class SettingsTables {
     ConfigDef.Validator valid = setting.validator();
     boolean isPrintable =
         valid instanceof ConfigDef.Range || valid instanceof ConfigDef.ValidString;
-    return isPrintable ? type + " " + valid : type;
+    return isPrintable ? type + " " + valid.toString().replace("[, ", "[empty, ") : type;
   }
 
   private static String updateMode(String name) {
