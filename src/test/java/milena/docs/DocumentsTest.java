@@ -26,7 +26,19 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** Checks the links of all Markdown files, and that the pages about the code match the code. */
 public class DocumentsTest extends JUnitSuite {
-  private static final Set<String> OF_LIBRARIES = Set.of("Authorizer", "ClusterMetadataAuthorizer", "ConnectException", "EmbeddedKafkaCondition", "Exit", "GossipTick", "LeaderActionsTick", "LocalActorRefProvider", "NetworkClient", "ReferenceCountedOpenSslContext", "StandardAuthorizer");
+  private static final Set<String> OF_LIBRARIES =
+      Set.of(
+          "Authorizer",
+          "ClusterMetadataAuthorizer",
+          "ConnectException",
+          "EmbeddedKafkaCondition",
+          "Exit",
+          "GossipTick",
+          "LeaderActionsTick",
+          "LocalActorRefProvider",
+          "NetworkClient",
+          "ReferenceCountedOpenSslContext",
+          "StandardAuthorizer");
 
   private static JavaClasses product;
 
