@@ -9,7 +9,7 @@ import milena.record.EncryptedBatch;
 import milena.record.KeyId;
 import milena.record.RecordBatch;
 
-/** Reads each batch of a segment up to its key id, and skips the records. Blocks. */
+/** Reads the header and key id of each batch in a segment, and skips the records. Calls block. */
 public final class BatchHeads {
   private static final int CHUNK_BYTES = 16 * 1024;
 

@@ -9,8 +9,8 @@ import java.lang.ProcessBuilder.Redirect;
 import java.util.List;
 
 /**
- * A KMS behind a shell command, which gets a key's name as its last argument and one line on
- * standard input. Its standard error is dropped, since it may have secrets.
+ * Calls a KMS through a shell command, which gets the key's name as its last argument and one line
+ * on standard input. Standard error is discarded, since it may contain secrets.
  */
 final class CommandKms implements Kms {
   private static final int NOT_FOUND = 127;
@@ -42,7 +42,7 @@ final class CommandKms implements Kms {
         throw new KeyFailure(
             code == NOT_FOUND
                 ? "the command was not found (exit code 127)"
-                : "the command has ended with exit code " + code);
+                : "the command failed with exit code " + code);
       }
       // Only what is there: a child of the command may keep the pipe open.
       byte[] answer = output.readNBytes(Math.min(output.available(), ANSWER_BYTES_MAX));

@@ -5,8 +5,8 @@ import java.util.concurrent.TimeoutException;
 import milena.common.Amounts;
 
 /**
- * A key can't be had. The message says why, without a full stop and without secrets. There is no
- * cause, since its message could have some.
+ * Signals that a key is unavailable. The message gives the reason, without a full stop and without
+ * secrets. The exception has no cause, since a cause's message could contain secrets.
  */
 public final class KeyFailure extends RuntimeException {
   KeyFailure(String reason) {
@@ -20,7 +20,7 @@ public final class KeyFailure extends RuntimeException {
     }
     return new KeyFailure(
         failure instanceof TimeoutException
-            ? "there was no answer within " + Amounts.time(timeout.toMillis())
+            ? "there was no response within " + Amounts.time(timeout.toMillis())
             : "it has failed with " + failure.getClass().getName());
   }
 }

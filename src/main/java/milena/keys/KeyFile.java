@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The content of a key file: a {@link KeyLine} for each key, empty lines, and comments after #. */
+/**
+ * Parses and updates a key file, which has a {@link KeyLine} for each key, empty lines, and
+ * comments that start with #.
+ */
 public final class KeyFile {
   public static final KeyFile EMPTY = new KeyFile("");
 
@@ -27,7 +30,7 @@ public final class KeyFile {
   private final Map<String, Integer> indexes = new HashMap<>();
   private String fault;
 
-  /** Parses the lines that it can, and notes the first of the others. */
+  /** Parses the valid lines, and records the first invalid line. */
   KeyFile(String text) {
     this.lines = text.lines().toList();
     for (int i = 0; i < lines.size(); i++) {
@@ -70,7 +73,7 @@ public final class KeyFile {
     return Collections.unmodifiableMap(keys);
   }
 
-  /** What is wrong with the first line that couldn't be parsed. It never quotes the line. */
+  /** Describes the first invalid line, without quoting it. */
   public Optional<String> fault() {
     return Optional.ofNullable(fault);
   }

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads a key file again and again, and says when it has changed. A change counts when two reads in
- * a row agree on it: a file that is being written lacks keys. Blocks; one thread at a time.
+ * Polls a key file for changes. A change counts only when two consecutive reads agree, because a
+ * file that is being written lacks keys. Calls block, and must not overlap.
  */
 final class KeyFileReader {
   private static final Logger LOG = LoggerFactory.getLogger(KeyFileReader.class);

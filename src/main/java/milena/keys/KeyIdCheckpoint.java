@@ -13,9 +13,9 @@ import milena.log.disk.DurableFiles;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The file that saves a broker's {@link ReplicaKeys}, so that a restart doesn't scan all segments
- * again. It is only a cache: it needs no fsync, and a damaged file counts as empty. The first line
- * has the version and a checksum of the other lines.
+ * Saves a broker's {@link ReplicaKeys} in a file, so that a restart doesn't scan all segments
+ * again. The file is only a cache: it needs no fsync, and a damaged file counts as empty. The first
+ * line has the version and a checksum of the other lines.
  */
 public final class KeyIdCheckpoint {
   private static final String NAME = "key-id-checkpoint";

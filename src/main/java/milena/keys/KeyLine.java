@@ -6,7 +6,7 @@ import milena.record.EncryptionKey;
 import milena.record.KeyId;
 
 /**
- * One key's line in a {@link KeyFile}.
+ * Represents one key's line in a {@link KeyFile}.
  *
  * @param text what follows the equals sign and the kind's word
  */
@@ -17,7 +17,7 @@ public record KeyLine(String name, Kind kind, String text) {
     PLAIN("", "[A-Za-z0-9+/]{43}=?"),
     /** Names a value of {@code config.providers}, which is the key in Base64. */
     REFERENCE("", "\\$\\{[^}]+:[^}]+}"),
-    /** What a KMS has made of the key. */
+    /** The key as encrypted by a KMS. */
     WRAPPED("wrapped ", "\\P{Cntrl}{1,16384}"),
     /** The id of a key that was thrown away. */
     ERASED("erased ", "\\p{XDigit}{16}");
@@ -79,7 +79,7 @@ public record KeyLine(String name, Kind kind, String text) {
   static byte[] secret(String base64, String source) {
     if (!base64.strip().matches(Kind.PLAIN.pattern)) {
       throw new KeyFailure(
-          source + " has not given " + EncryptionKey.SECRET_BYTES + " bytes in Base64");
+          source + " did not return " + EncryptionKey.SECRET_BYTES + " bytes in Base64");
     }
     return Base64.getDecoder().decode(base64.strip());
   }

@@ -20,7 +20,7 @@ import milena.record.KeyId;
 import milena.record.Keys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Compares the keys that a broker has with those that it needs. Single-threaded. */
+/** Compares the keys that a broker has with those that it needs. This class is not thread-safe. */
 final class KeyProblems {
   /** A key that no reader has asked for since then is no longer missed. */
   private static final long MISSED_MS = 120_000;
@@ -57,7 +57,7 @@ final class KeyProblems {
     version = read;
   }
 
-  /** Notes the controller's answer to an announcement. */
+  /** Records the controller's response to an announcement. */
   void onAnswer(Outcome outcome) {
     if (outcome.ok() || outcome.toError() == Errors.UNSUPPORTED_VERSION) {
       refusal = outcome.ok() ? Optional.empty() : Optional.of(outcome.message());
@@ -314,7 +314,7 @@ final class KeyProblems {
             Kind.KEY_MISSING,
             "Broker %d writes topics without a key of their own %s, but broker %d with the key %s. Set the same %s on all brokers.",
             brokerId,
-            own.map(key -> "with the key " + key).orElse("in clear"),
+            own.map(key -> "with the key " + key).orElse("unencrypted"),
             other,
             name,
             LogConfig.ENCRYPTION_KEY);
@@ -327,7 +327,9 @@ final class KeyProblems {
     found.putIfAbsent(subject, new Problem(kind, brokerId, format.formatted(values)));
   }
 
-  /** What a restart has cost the broker, so that a rolling restart stops before the next one. */
+  /**
+   * Explains why a restarted broker is not ready, so that a rolling restart stops at this broker.
+   */
   private Optional<String> obstacle(boolean isInUse, boolean missesKeys) {
     if (!hasReadFile()) {
       return Optional.of("it has not read its key file yet");

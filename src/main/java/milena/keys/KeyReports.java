@@ -10,13 +10,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts problems with keys on a node's board. Clients wait for a missing key without a word, so the
- * log repeats errors every minute. Single-threaded.
+ * Adds key problems to the node's health report. Clients wait silently for a missing key, so errors
+ * are logged again every minute. This class is not thread-safe.
  */
 final class KeyReports {
   private static final long REPEAT_MS = 60_000;
 
-  /** Leaves room on the board for other problems. The metric counts all missing keys. */
+  /** Leaves room in the health report for other problems. The metric counts all missing keys. */
   private static final int REPORTED_MAX = 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(KeyReports.class);
@@ -24,7 +24,7 @@ final class KeyReports {
   private final Problems board;
   private Set<String> foundBefore = Set.of();
 
-  /** The subjects on the board, and when each was last logged. */
+  /** The subjects in the health report, and when each was last logged. */
   private final Map<String, Long> loggedMs = new HashMap<>();
 
   KeyReports(Problems board) {
@@ -32,7 +32,8 @@ final class KeyReports {
   }
 
   /**
-   * Reports the problems that the last call had, too: a key may just be on its way.
+   * Reports only the problems that the previous call also found, since a key may be about to
+   * arrive.
    *
    * @param found all present problems by subject, such as "the key shop-1"
    */
@@ -45,7 +46,7 @@ final class KeyReports {
         loggedMs.remove(subject);
         board.end(
             subject,
-            found.containsKey(subject) ? null : "The problem with " + subject + " is over.");
+            found.containsKey(subject) ? null : "The problem with " + subject + " is resolved.");
       }
     }
     for (String subject : lasting) {

@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the key ids of a broker's records by reading batch headers: on its disks, and in remote
- * storage for the partitions that it leads. Each pass reads only what is new. Blocks; one thread at
- * a time.
+ * storage for the partitions that it leads. Each pass reads only what is new. Calls block, and must
+ * not overlap.
  */
 public final class KeyScan {
   /**
@@ -224,7 +224,7 @@ public final class KeyScan {
   }
 
   private boolean scanRemote(PartitionView view, ReplicaKeys keys) throws IOException {
-    if (!view.leading()) { // the leader answers for remote storage
+    if (!view.leading()) { // only the leader scans remote storage
       return !keys.hasRemoteGap() || view.leaderId() >= 0;
     }
     while (keys.hasRemoteGap()) {

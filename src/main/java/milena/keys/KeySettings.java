@@ -24,10 +24,10 @@ import milena.threads.Threads;
 import org.apache.kafka.common.config.provider.EnvVarConfigProvider;
 
 /**
- * The settings under {@code milena.encryption}: where the key file is, and who gives the keys that
- * it doesn't have in clear. Thread-safe.
+ * Reads the {@code milena.encryption} settings, and resolves referenced and wrapped keys through
+ * config providers and the KMS. This class is thread-safe.
  *
- * <p>Its futures fail with nothing but a {@link KeyFailure}.
+ * <p>Its futures fail only with a {@link KeyFailure}.
  */
 public final class KeySettings {
   public static final String KEY_FILE = "milena.encryption.key-file";
@@ -137,13 +137,14 @@ public final class KeySettings {
         kms.orElseThrow(() -> new KeyFailure("it is wrapped, and " + UNWRAP + " is not set"))
             .unwrap(line.name(), line.text());
     if (secret == null || secret.length != EncryptionKey.SECRET_BYTES) {
-      throw new KeyFailure("the KMS has not given " + EncryptionKey.SECRET_BYTES + " bytes");
+      throw new KeyFailure("the KMS did not return " + EncryptionKey.SECRET_BYTES + " bytes");
     }
     return secret;
   }
 
   /**
-   * The line for a secret: wrapped by the command or else by Vault, and in clear without either.
+   * The line for a secret: wrapped by the command or else by Vault, and in plaintext without
+   * either.
    *
    * @param command wraps a key, as that of {@code exec:} unwraps it
    */
@@ -178,7 +179,7 @@ public final class KeySettings {
         });
   }
 
-  /** Tries the result, since a key that can't be unwrapped is lost. */
+  /** Wraps a key and verifies the result, since a key that can't be unwrapped is lost. */
   private KeyLine wrapped(
       String name, byte[] secret, Optional<String> command, Optional<String> wrappingKey)
       throws Exception {

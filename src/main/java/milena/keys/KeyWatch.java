@@ -36,15 +36,15 @@ import milena.record.EncryptionKey;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Keeps a broker's keys up to date. Every second it reads the key file, asks for the keys that are
- * due, scans new records for their key ids, tells the controller which keys the broker has and
- * needs, and reports what is missing. Files and the KMS are left to other threads.
+ * Keeps a broker's keys up to date. Every second, this actor reads the key file, unwraps pending
+ * keys, scans new records for key ids, announces the available and the needed keys to the
+ * controller, and reports missing keys. File and KMS calls run on other threads.
  */
 public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final int CONTROLLER_TIMEOUT_MS = 5000;
 
-  /** A start waits no longer for its KMS. */
+  /** The longest time that a start waits for the KMS. */
   private static final long KMS_WAIT_MS = 2000;
 
   /** A start with many segments to scan becomes ready after this many passes. */
@@ -109,7 +109,10 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
   private long tokenDueMs = Long.MIN_VALUE;
   private Optional<String> tokenWarning = Optional.empty();
 
-  /** The ids that were sent since the last tick. A refusal isn't repeated sooner. */
+  /**
+   * The ids that were sent since the last tick. A rejected announcement is retried at the next
+   * tick.
+   */
   private Map<String, String> sent;
 
   static Behavior<Command> create(Setup setup, NodeKeys published) {

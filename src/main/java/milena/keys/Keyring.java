@@ -18,10 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The keys that a node has got from the versions of its key file, and the lines that it has yet to
- * open. A line is opened once, so a running node doesn't need its KMS. Until a changed line is
- * open, its name keeps the key that it had. A key that leaves the file is kept until it is erased,
- * since this may be its last copy. Single-threaded; time and chance are arguments.
+ * Holds the keys from all versions of the key file, and the lines that are not unwrapped yet. Each
+ * line is unwrapped once, so a running node doesn't need its KMS. A changed line keeps its old key
+ * until the new key is available. A key that is removed from the file stays in memory until it is
+ * erased, since this may be its last copy. This class is not thread-safe, and takes time and
+ * randomness as arguments.
  */
 final class Keyring {
 
@@ -163,7 +164,7 @@ final class Keyring {
     unopened.forEach(
         (name, attempts) ->
             reasons.put(
-                name, Objects.requireNonNullElse(attempts.failure, "there is no answer yet")));
+                name, Objects.requireNonNullElse(attempts.failure, "there is no response yet")));
     return reasons;
   }
 

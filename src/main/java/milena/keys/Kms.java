@@ -8,12 +8,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 
-/** A key management service, which has the key that wraps a node's keys. Its calls block. */
+/** A key management service (KMS) holds the key that wraps a node's keys. Calls block. */
 interface Kms {
   /** The longest that one call may take. */
   int TIMEOUT_MS = 10_000;
 
-  /** The most that is read of an answer. */
+  /** The size limit of a response. */
   int ANSWER_BYTES_MAX = 32 * 1024;
 
   /**
@@ -41,7 +41,7 @@ interface Kms {
     return plugin(setting);
   }
 
-  /** A plug-in's method is found by its types, so that it needs nothing of Milena to compile. */
+  /** A plugin's method is found by its types, so that it needs nothing of Milena to compile. */
   private static Kms plugin(String className) {
     try {
       Class<?> type = Class.forName(className, true, Utils.getContextOrKafkaClassLoader());
@@ -62,7 +62,7 @@ interface Kms {
     } catch (ReflectiveOperationException | LinkageError e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new KeyFailure(
-          "%s can't be made by a public constructor without arguments: %s"
+          "%s can't be created with a public constructor without arguments: %s"
               .formatted(className, cause.getClass().getName()));
     }
   }

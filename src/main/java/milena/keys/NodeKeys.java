@@ -12,9 +12,12 @@ import milena.record.KeyId;
 import milena.record.KeySource;
 import milena.record.Keys;
 
-/** A broker's keys, as its {@link KeyWatch} has published them. Thread-safe. */
+/**
+ * Gives the logs the keys that the broker's {@link KeyWatch} has published. This class is
+ * thread-safe.
+ */
 public final class NodeKeys implements KeySource {
-  /** A start goes on after that even if the key file's disk or the controller hangs. */
+  /** A start continues after that even if the key file's disk or the controller hangs. */
   private static final long START_WAIT_MS = 10_000;
 
   /** Further ids that readers miss are not reported until some are found. */

@@ -15,9 +15,9 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * Warns of topics that have lost their key: for an hour after the change, and for as long as a
- * topic has encrypted records unless its own empty setting says that this is meant.
- * Single-threaded.
+ * Warns about topics whose encryption was switched off. The warning lasts for an hour after the
+ * change. It also lasts while the topic has encrypted records, unless the topic's own key setting
+ * is explicitly empty. This class is not thread-safe.
  */
 final class PlainTopics {
   private static final long WARNING_MS = 3_600_000;
@@ -57,12 +57,14 @@ final class PlainTopics {
     return new Problem(
         Problem.Kind.KEY_WARNING,
         Problem.CLUSTER,
-        "Encryption is switched off for %s: new records are stored in clear, and compaction rewrites the encrypted records in clear. Set %s to a key, %s."
+        ("Encryption is switched off for %s: new records are stored unencrypted, and"
+                + " compaction rewrites the encrypted records as plaintext. Set %s to a key,"
+                + " %s.")
             .formatted(
                 StoredKeys.some(topics),
                 LogConfig.ENCRYPTION_KEY,
                 isExplicit
-                    ? "unless this is intended. This warning ends an hour after the change"
+                    ? "unless this is intended. This warning clears an hour after the change"
                     : "or to the empty value if this is intended"));
   }
 

@@ -9,8 +9,9 @@ import milena.record.KeyId;
 import milena.record.RecordBatch;
 
 /**
- * The key ids in one replica's log, and how far that log has been scanned. Committed records change
- * only by compaction, so all others are scanned once, even after they have moved to remote storage.
+ * Tracks the key ids in one replica's log, and the progress of their scan. Only compaction changes
+ * committed records, so all other records are scanned once, even if they later move to remote
+ * storage.
  */
 final class ReplicaKeys {
   private final String topic;
@@ -108,7 +109,7 @@ final class ReplicaKeys {
     return lastOffsets.keySet();
   }
 
-  /** One line of words, which {@link #parse} reads. */
+  /** Formats this state as one line, which {@link #parse} reads. */
   String written() {
     StringBuilder line = new StringBuilder(topic);
     for (long number : new long[] {from, compactedMs, remoteFrom, remoteTo, to, epoch}) {

@@ -17,8 +17,8 @@ import javax.net.ssl.SSLException;
 import milena.common.FileErrors;
 
 /**
- * The transit engine of Vault or OpenBao. A wrapped key is Vault's ciphertext, which may follow the
- * name of its own wrapping key and a space.
+ * Calls the transit engine of Vault or OpenBao. A wrapped key is Vault's ciphertext, optionally
+ * preceded by the name of its wrapping key and a space.
  *
  * @param server scheme, host and port
  * @param mount the engine's path
@@ -94,12 +94,12 @@ record VaultKms(String server, String mount, String key, Optional<Path> tokenFil
       return json.readTree(
           send(address, fields.isEmpty() ? new byte[0] : json.writeValueAsBytes(fields)));
     } catch (JacksonException e) {
-      throw new KeyFailure("the answer of " + address + " is not JSON");
+      throw new KeyFailure("the response of " + address + " is not JSON");
     } catch (SSLException e) {
       throw new KeyFailure(
           "TLS with " + server + " has failed: the JVM must trust its certificate");
     } catch (IOException e) {
-      throw new KeyFailure(server + " does not answer (" + e.getClass().getSimpleName() + ")");
+      throw new KeyFailure(server + " does not respond (" + e.getClass().getSimpleName() + ")");
     }
   }
 
@@ -119,7 +119,7 @@ record VaultKms(String server, String mount, String key, Optional<Path> tokenFil
       }
       int status = call.getResponseCode();
       if (status != HttpURLConnection.HTTP_OK) {
-        throw new KeyFailure(address + " answers with status " + status + meaning(status));
+        throw new KeyFailure(address + " responds with status " + status + meaning(status));
       }
       try (InputStream in = call.getInputStream()) {
         return in.readNBytes(ANSWER_BYTES_MAX);

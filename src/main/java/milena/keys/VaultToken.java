@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import milena.common.Amounts;
 
 /**
- * The lifetime of a Vault token.
+ * Describes the lifetime of a Vault token.
  *
  * @param leftMs until it expires; 0 if it never does
  * @param grantedMs the TTL with which it was created

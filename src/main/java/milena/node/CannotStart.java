@@ -18,7 +18,7 @@ public final class CannotStart extends StartFailure {
     super(message, cause);
   }
 
-  /** Runs a step for a program, which expects this class and not that of the node's parts. */
+  /** Runs a step and converts its failure to this class, which applications expect. */
   static <T> T around(Supplier<T> step) {
     try {
       return step.get();

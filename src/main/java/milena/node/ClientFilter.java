@@ -6,17 +6,20 @@ import milena.kafka.api.ApiRegistry;
 import milena.node.actors.BrokerParts;
 
 /**
- * For internal use: stands in front of the handlers of a broker's listeners. The test kit starts
- * its nodes with one, which also gives them what else they must know of the test. No setting and no
- * request can give a node a filter.
+ * Intercepts the requests to a broker's listeners; it is for internal use. The test kit starts its
+ * nodes with a filter, which also passes them the test's other options. No setting and no request
+ * can install a filter.
  */
 public interface ClientFilter {
   ClientFilter NONE = (handlers, broker) -> handlers;
 
-  /** What the listeners serve. Called once in each run of a broker, before it serves clients. */
+  /**
+   * Returns the handlers for the listeners. It is called once per run, before the broker serves
+   * clients.
+   */
   ApiRegistry around(ApiRegistry handlers, BrokerParts broker);
 
-  /** What clients need besides the address, if the test kit has set up TLS or SASL. */
+  /** Returns the client properties for the test kit's TLS or SASL setup, if there is one. */
   default Map<String, String> clientProperties() {
     return Map.of();
   }

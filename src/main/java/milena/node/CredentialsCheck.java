@@ -26,8 +26,8 @@ import milena.node.settings.NodeConfig;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
- * Foresees from a node's settings whether other nodes will accept its certificates, its password
- * and its name. It connects to none of them.
+ * Predicts from a node's settings whether other nodes will accept its certificates, its password
+ * and its principal. It opens no connection to them.
  */
 final class CredentialsCheck {
   private final NodeConfig node;
@@ -50,7 +50,10 @@ final class CredentialsCheck {
     return new SettingsReport(check.problems, check.warnings);
   }
 
-  /** What would stop a cluster is only a warning for a node that may stay alone. */
+  /**
+   * Returns the list for findings that would stop a cluster. On a single node they are only
+   * warnings.
+   */
   private List<String> inCluster() {
     return config.isController() && node.voters().size() == 1 ? warnings : problems;
   }
@@ -106,7 +109,8 @@ final class CredentialsCheck {
           .ifPresent(
               hosts ->
                   findings.add(
-                      "The certificate of listener %s is for %s, but %s dial %s and would refuse it. Use a certificate that names %4$s."
+                      ("The certificate of listener %s is for %s, but %s connect to %s and would"
+                              + " reject it. Use a certificate that names %4$s.")
                           .formatted(listener, hosts, who, host)));
     }
   }
@@ -130,16 +134,19 @@ final class CredentialsCheck {
               .evaluate(login.first());
       if (outcome instanceof SaslOutcome.Refused) {
         warnings.add(
-            "Listener %s refuses this broker's own user and password, and so will other brokers with the same users. Compare username and password with the user_ entries of its sasl.jaas.config."
+            ("Listener %s rejects this broker's own user and password, and so will other"
+                    + " brokers with the same users. Compare username and password with the user_"
+                    + " entries of its sasl.jaas.config.")
                 .formatted(listener));
       }
     } catch (SaslException e) {
       warnings.add(
-          "This broker can't try its login to listener %s: %s".formatted(listener, e.getMessage()));
+          "This broker can't test its credentials on listener %s: %s"
+              .formatted(listener, e.getMessage()));
     }
   }
 
-  /** A rule may stand in for {@code super.users}; only a controller has the rules on its disk. */
+  /** An ACL may replace {@code super.users}, but only a controller has the ACLs on its disk. */
   private void permission(Optional<KafkaPrincipal> self, String host) {
     Path directory = config.directories().metadata();
     ClusterImage stored = ClusterImage.EMPTY;

@@ -27,7 +27,10 @@ import milena.common.Platform;
  * and gets none that another JVM of this user was given, so that tests can run in several.
  */
 public final class FreePorts {
-  /** The system property with another file for the claims, for who must leave no temporary one. */
+  /**
+   * The system property that names another lock file, for processes that must leave no temporary
+   * file.
+   */
   private static final String CLAIMS_PROPERTY = "milena.ports";
 
   private static final int FROM = 15_000;
@@ -37,7 +40,7 @@ public final class FreePorts {
   /** Half of the range, so that ports never run out. */
   private static final int REMEMBERED = 7_500;
 
-  /** Whoever was given port N has locked byte N of this file, until its JVM ends. */
+  /** The JVM that was given port N locks byte N of this file until it exits. */
   private static final Optional<FileChannel> CLAIMS = openClaims();
 
   /** The ports given out and their locks, oldest first. */
@@ -84,7 +87,7 @@ public final class FreePorts {
       return Optional.of(
           FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE));
     } catch (IOException e) {
-      return Optional.empty(); // then a port is only likely to be nobody else's
+      return Optional.empty(); // without the lock file, another JVM may get the same port
     }
   }
 
@@ -114,7 +117,7 @@ public final class FreePorts {
           lock.get().release();
         }
       } catch (IOException e) {
-        // It is released when the JVM ends.
+        // The lock is released when the JVM exits.
       }
     }
   }

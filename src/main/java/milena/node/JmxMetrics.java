@@ -10,7 +10,7 @@ import milena.node.actors.NodeFeature;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Shows a node's metrics by JMX until its actor system ends. */
+/** Publishes a node's metrics as MBeans until its actor system terminates. */
 final class JmxMetrics implements NodeFeature {
   private static final Duration REFRESH_EVERY = Duration.ofSeconds(2);
 
@@ -53,7 +53,9 @@ final class JmxMetrics implements NodeFeature {
     }
   }
 
-  /** An exporter gives a topic's sum and its parts one name, so boards would add them up. */
+  /**
+   * An exporter gives a total and its per-topic values one name, so dashboards would add them up.
+   */
   private static boolean hasAgent() {
     return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .anyMatch(option -> option.startsWith("-javaagent:"));

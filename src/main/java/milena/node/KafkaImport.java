@@ -8,14 +8,14 @@ import java.util.Map;
 import milena.common.FileErrors;
 import milena.common.StartFailure;
 import milena.metadata.ClusterImage;
-import milena.node.kafka.KafkaNode;
-import milena.node.kafka.Review;
-import milena.node.kafka.Takeover;
+import milena.node.importing.ImportCheck;
+import milena.node.importing.KafkaNode;
+import milena.node.importing.Takeover;
 import milena.node.logging.LogbackLevels;
 import milena.node.settings.Settings;
 
 /**
- * Takes over the log directories of a node of Apache Kafka, which must be stopped. They are locked
+ * Imports the log directories of a stopped Apache Kafka node in place. The directories are locked
  * until {@link #close}.
  */
 public final class KafkaImport implements AutoCloseable {
@@ -42,7 +42,7 @@ public final class KafkaImport implements AutoCloseable {
     try {
       Settings settings = Settings.read(configFile, overrides);
       node = KafkaNode.open(settings.parse().config());
-      Review review = Review.of(node);
+      ImportCheck review = ImportCheck.of(node);
       List<String> obstacles = new ArrayList<>(SettingsCheck.of(settings).problems());
       obstacles.addAll(review.obstacles());
       return new KafkaImport(node, obstacles, review.losses());
@@ -54,10 +54,10 @@ public final class KafkaImport implements AutoCloseable {
     }
   }
 
-  /** The cluster in a sentence. */
+  /** Summarizes the cluster in one line. */
   public String contents() {
     ClusterImage image = node.image();
-    return "Cluster %s has %d topics, %d partitions, %d access rules, %d users and %d quotas."
+    return "Cluster %s has %d topics, %d partitions, %d ACLs, %d users and %d quotas."
         .formatted(
             image.clusterId().orElseThrow(),
             image.topics().size(),
@@ -67,12 +67,12 @@ public final class KafkaImport implements AutoCloseable {
             image.security().quotas().size());
   }
 
-  /** What keeps Milena from taking the data over, one sentence each. */
+  /** Lists the errors that prevent the import. */
   public List<String> obstacles() {
     return obstacles;
   }
 
-  /** What is lost or changes, one sentence each. */
+  /** Lists the state that the import loses or changes. */
   public List<String> losses() {
     return losses;
   }

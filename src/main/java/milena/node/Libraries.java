@@ -6,14 +6,14 @@ import milena.common.KafkaLibrary;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the versions of libraries that an embedding program's build may change, as Spring Boot
+ * Checks the versions of libraries that an embedding application's build may change, as Spring Boot
  * does. With older versions, classes or methods would be missing at run time.
  */
 final class Libraries {
   /** Milena uses internal classes, which change with each minor version. */
   static final String KAFKA = "4.4.0";
 
-  /** Programs written for earlier releases pin this version. */
+  /** Applications written for earlier releases pin this version. */
   static final String OLDEST_KAFKA = "4.3.1";
 
   static final String NETTY = "4.2.22.Final";
@@ -33,17 +33,17 @@ final class Libraries {
   static void require(String kafka, String netty) {
     if (compareMinor(kafka, OLDEST_KAFKA) < 0 || netty != null && netty.startsWith("4.1.")) {
       throw new CannotStart(
-          ("Milena needs kafka-clients %s or %s, and Netty %s, but this program's build has chosen"
-                  + " %s and %s. For tests, depend on milena-test instead of milena: it works with"
-                  + " any. Otherwise set their versions; with Spring Boot these are the properties"
-                  + " kafka.version and netty.version.")
+          ("Milena needs kafka-clients %s or %s, and Netty %s, but this application's"
+                  + " build has chosen %s and %s. For tests, depend on milena-test instead of"
+                  + " milena: it works with any. Otherwise set their versions; with Spring Boot"
+                  + " these are the properties kafka.version and netty.version.")
               .formatted(KAFKA, OLDEST_KAFKA, NETTY, kafka, netty));
     }
     if (compareMinor(kafka, KAFKA) > 0) {
       LoggerFactory.getLogger(Libraries.class)
           .warn(
-              "This program has kafka-clients {}, which Milena isn't tested with. If classes or"
-                  + " methods are missing, choose {}.",
+              "This application has kafka-clients {}, which Milena isn't tested with. If"
+                  + " classes or methods are missing, choose {}.",
               kafka,
               KAFKA);
     }

@@ -4,10 +4,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * For internal use: the timeouts of a cluster whose nodes share one machine, as those of the test
- * kit and of {@code milena dev} do. There, a silent node is usually waiting for a core. A killed
- * node is detected by its closed port, whatever the timeouts are; a paused one only by them. So
- * they are long only where they must be.
+ * Chooses the timeouts of a cluster on one machine, for the test kit and {@code milena dev}; it is
+ * for internal use. On one machine, a silent node is usually waiting for CPU time. A killed node is
+ * detected by its closed port, but a paused node only by these timeouts, so they are long only on
+ * an overloaded machine.
  *
  * @param isOverloaded whether other processes leave a thread less than half of a core
  */

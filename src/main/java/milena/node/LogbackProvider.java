@@ -12,8 +12,8 @@ import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
 /**
- * Logback with {@link LogbackSetup}. {@code bin/milena} names this class in {@code
- * -Dslf4j.provider}, which saves searching every jar for providers. A file in {@code
+ * Provides Logback with {@link LogbackSetup} to SLF4J. {@code bin/milena} names this class in
+ * {@code -Dslf4j.provider}, which saves searching every jar for providers. A file in {@code
  * -Dlogback.configurationFile} still takes precedence.
  */
 public final class LogbackProvider implements SLF4JServiceProvider {

@@ -17,11 +17,12 @@ import milena.node.logging.QuietOutages;
 import org.slf4j.Logger;
 
 /**
- * The default logging: to standard output, and for a healthy node no more than a screenful. Logback
- * finds this class as a service. Reading the same from XML would take a tenth of a start.
+ * Configures the default logging, which writes to standard output and is brief for a healthy node.
+ * Logback finds this class as a service. Reading the same from XML would take a tenth of a start.
  *
  * <p>A file in {@code -Dlogback.configurationFile} takes precedence, as does the {@code
- * logback.xml} of an embedding program. A program without one sees its own lines from INFO on.
+ * logback.xml} of an embedding application. An application without one sees its own lines from INFO
+ * on.
  */
 @ConfiguratorRank(ConfiguratorRank.FALLBACK)
 public final class LogbackSetup extends ContextAwareBase implements Configurator {
@@ -33,7 +34,7 @@ public final class LogbackSetup extends ContextAwareBase implements Configurator
       Map.ofEntries(
           Map.entry(Logger.ROOT_LOGGER_NAME, Level.WARN),
           Map.entry("milena", Level.INFO),
-          // Requests that access rules deny.
+          // Requests that ACLs deny.
           Map.entry("kafka.authorizer.logger", Level.INFO),
           // A stack trace for each client with a wrong token.
           Map.entry(
@@ -45,7 +46,7 @@ public final class LogbackSetup extends ContextAwareBase implements Configurator
               Level.ERROR),
           Map.entry("org.apache.kafka.common.config", Level.OFF));
 
-  /** In a program, only these are kept quiet: the other loggers are the program's. */
+  /** In an application, only these are kept quiet: the other loggers are the application's. */
   private static final List<String> LIBRARIES = List.of("akka", "io.netty", "org.apache.kafka");
 
   /** For Logback. */

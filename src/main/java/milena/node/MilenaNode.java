@@ -13,8 +13,8 @@ import milena.node.settings.Settings;
 import milena.streams.Brokers;
 
 /**
- * A Milena node inside this JVM. Several can run side by side, each with its own actor system and
- * ports.
+ * Runs a Milena node inside this JVM. Several can run side by side, each with its own actor system
+ * and ports.
  *
  * <pre>{@code
  * try (MilenaNode node =
@@ -170,8 +170,8 @@ public final class MilenaNode implements NodeHandle {
 
     /**
      * Stores all data in this directory, which is created if missing. Without one, the node uses
-     * Kafka's default, {@code /tmp/kafka-logs}: it finds there what any program left, and only one
-     * node of the machine can run at a time.
+     * Kafka's default, {@code /tmp/kafka-logs}: it finds there what any application left, and only
+     * one node of the machine can run at a time.
      */
     public Builder dataDir(Path directory) {
       return config("log.dirs", directory.toString());

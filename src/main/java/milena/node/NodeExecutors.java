@@ -10,8 +10,8 @@ import milena.node.actors.NodeCore;
 import scala.concurrent.ExecutionContext;
 
 /**
- * The executors of a node: those of its actors, timer and sockets. A test kit pauses or disconnects
- * a node by blocking their threads. The metadata log's own threads are not included, since they
+ * Lists the executors of a node's actors, timer and sockets. A test kit pauses or disconnects a
+ * node by blocking their threads. The metadata log's own threads are not included, since they
  * communicate through actors.
  *
  * @param network nothing comes in or goes out without these, if the control stream of Akka's

@@ -6,8 +6,8 @@ import java.util.Optional;
 import milena.streams.Brokers;
 
 /**
- * For internal use: the calls of a {@link MilenaNode}, whose node is in this JVM or in the process
- * of {@code milena-test}. Those with a default can't reach another process.
+ * Implements the operations of a {@link MilenaNode}, whose node runs in this JVM or in the process
+ * of {@code milena-test}; it is for internal use. The default methods can't reach another process.
  */
 public interface NodeHandle extends AutoCloseable {
   String bootstrapServers();

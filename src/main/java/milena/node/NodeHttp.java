@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The node's HTTP port. It answers health checks from the beginning, and outlives a run that the
- * cluster removes. Thread-safe.
+ * Serves the node's HTTP port. The port responds to health checks during start-up, and stays open
+ * when the node restarts itself. This class is thread-safe.
  */
 final class NodeHttp implements AutoCloseable {
   private static final String METRICS = "/metrics";
@@ -90,7 +90,7 @@ final class NodeHttp implements AutoCloseable {
       String machine = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
       names.addAll(List.of(machine, machine.replaceFirst("\\..*", "")));
     } catch (IOException e) {
-      // Only Linux tells its name this way.
+      // Only Linux has the host name in this file.
     }
     return new HostNames(names);
   }

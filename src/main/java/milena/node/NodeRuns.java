@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The successive runs of a node in this process. When the cluster removes a run, it ends, and the
- * next one continues as the same broker.
+ * Manages the successive runs of a node in this process. When the cluster removes a run, that run
+ * shuts down, and the next run continues as the same broker.
  */
 final class NodeRuns implements NodeHandle {
   private static final Logger LOG = LoggerFactory.getLogger(NodeRuns.class);

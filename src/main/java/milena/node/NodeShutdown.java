@@ -19,7 +19,7 @@ import milena.node.actors.BrokerParts;
 import milena.node.actors.NodeCore;
 
 /**
- * The steps of a node's stop that involve other actors or nodes.
+ * Implements the shutdown steps that involve other actors or nodes.
  *
  * @param timeout the timeout of each step
  */

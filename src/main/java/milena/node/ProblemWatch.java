@@ -30,7 +30,9 @@ import milena.node.storage.DiskWatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks every second for the problems that no request meets, from a node's start to its stop. */
+/**
+ * Runs the node's health checks every second, to find the problems that no request would reveal.
+ */
 final class ProblemWatch {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final String NO_STORE = "no store";
@@ -79,7 +81,7 @@ final class ProblemWatch {
   }
 
   /**
-   * It ends with the node's actor system.
+   * Schedules the checks until the node's actor system terminates.
    *
    * @param network empty on a node that is only a controller
    * @param port for other nodes, if it is not Akka's own
@@ -101,16 +103,17 @@ final class ProblemWatch {
       if (state.isRunning()) {
         lookAround();
       }
-    } catch (RuntimeException e) { // it would cancel all further looks
+    } catch (RuntimeException e) { // an exception would cancel all further checks
       if (state.isRunning() && !hasFailed) {
         hasFailed = true;
-        LOG.error("This node may miss some of its problems.", e);
+        LOG.error(
+            "A periodic health check failed, so this node's health report may be incomplete.", e);
       }
     }
   }
 
   private void lookAround() {
-    // In time: after a jump of the clock, the lease takes two seconds to be held again.
+    // This is early enough: after a clock jump, the lease takes two seconds to be held again.
     broker.ifPresent(
         parts ->
             parts
@@ -143,7 +146,7 @@ final class ProblemWatch {
   /** Only the controller's store is checked when a topic becomes tiered. */
   private void lookForTieredTopics(ClusterImage image) {
     int nodeId = core.config().nodeId();
-    // The controller of brokers with plug-ins has only the switch. Their store has no seal.
+    // With plugins, a controller has only the enabling setting, and remote storage has no seal.
     boolean needsNone =
         core.config().layers().flag(TierConfig.ENABLE) && TieredTopics.seal(image).isEmpty();
     TieredTopics.needOfStore(image, nodeId)

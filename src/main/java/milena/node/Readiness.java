@@ -7,9 +7,9 @@ import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 
 /**
- * Whether a broker that has started may take its part of the load, so that a rolling restart can go
- * on to the next node. It may once its replicas are in sync again. Later, a replica that falls
- * behind changes nothing: sending clients away would not help it.
+ * Decides whether a started broker is ready, so that a rolling restart can continue with the next
+ * node. The broker is ready once its replicas are back in the ISR. It stays ready if a replica
+ * falls behind later, because turning clients away would not help.
  */
 final class Readiness {
   /** After that, slow replicas no longer hold up a rolling restart. */
@@ -27,7 +27,7 @@ final class Readiness {
   /** Why the broker is not ready; empty if it is. */
   Optional<String> obstacle(ClusterImage image, boolean isFenced, long nanos) {
     if (isFenced) {
-      return Optional.of("the controller has fenced this broker or does not answer it");
+      return Optional.of("the controller has fenced this broker or does not respond to it");
     }
     if (!caughtUp) {
       long behind = behind(image);

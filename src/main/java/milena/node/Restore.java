@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import milena.broker.raft.FoundingLog;
 import milena.broker.raft.RaftSettings;
-import milena.broker.tier.upkeep.ClusterFolder;
+import milena.broker.tier.upkeep.ClusterDirectory;
 import milena.common.Amounts;
 import milena.common.ClientText;
 import milena.common.FileErrors;
@@ -33,28 +33,28 @@ import milena.node.settings.Settings;
 import milena.node.storage.Directories;
 import milena.node.storage.EncryptedDisks;
 import milena.restore.BackupDirectory;
+import milena.restore.LivenessCheck;
 import milena.restore.OwnersObjects;
 import milena.restore.Placement;
 import milena.restore.Rebuild;
 import milena.restore.RestoredBackup;
-import milena.restore.SignsOfLife;
 import milena.restore.StoredCluster;
 import milena.store.ObjectStore;
 import milena.store.ObjectStores;
 import milena.store.StoreException;
-import milena.tier.upkeep.Owner;
+import milena.tier.upkeep.StorageOwner;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Founds a cluster from a backup or a tiered store, in the empty log directories of a node that is
- * not running. The node gets all logs; the other brokers copy theirs from it when they start. The
- * metadata log appears last and at once, so a restore that was cut off can be repeated.
+ * Creates a cluster from a backup or from remote storage, in the empty log directories of a stopped
+ * node. This node gets all logs, and the other brokers replicate them when they start. The metadata
+ * log is moved into place last and atomically, so an interrupted restore can be repeated.
  */
 public final class Restore {
   /** The file with the metadata in a backup, whose partitions are those of a log directory. */
   public static final String IMAGE = BackupDirectory.IMAGE;
 
-  /** A folder in the metadata directory, for as long as a restore has begun and not ended. */
+  /** This directory exists in the metadata directory while a restore is in progress. */
   private static final String UNFINISHED = "restore.unfinished";
 
   private final Settings settings;
@@ -76,7 +76,7 @@ public final class Restore {
   }
 
   /**
-   * What the operator decides and is told.
+   * Holds the operator's choices and output.
    *
    * @param keepsExpired whether topics with records past their retention get unlimited retention
    * @param confirmation gets the description of a harmful step, and throws unless it may proceed
@@ -106,8 +106,8 @@ public final class Restore {
    * needs confirmation if the old cluster seems to be running. The other arguments and the result
    * are those of {@link #run}.
    *
-   * @param store a folder, or s3://BUCKET/PREFIX. The node's settings must name it, too
-   * @param clusterId needed if the store has several clusters
+   * @param store a directory, or s3://BUCKET/PREFIX. The node's settings must name it, too
+   * @param clusterId needed if remote storage has several clusters
    */
   public static ClusterImage fromStore(
       String store,
@@ -121,8 +121,8 @@ public final class Restore {
   }
 
   /**
-   * Gives a store back to the cluster that owned it before the last restore. The arguments are
-   * those of {@link #fromStore}.
+   * Gives remote storage back to the cluster that owned it before the last restore. The arguments
+   * are those of {@link #fromStore}.
    */
   public static void undo(
       String store,
@@ -136,7 +136,7 @@ public final class Restore {
 
   private ClusterImage fromBackup(Path path, Operator operator) {
     if (!BackupDirectory.isAt(path)) {
-      throw new CannotStart(path + " is no backup: it has no " + IMAGE + ".");
+      throw new CannotStart(path + " is not a backup: it has no " + IMAGE + ".");
     }
     try (BackupDirectory backup = BackupDirectory.open(path);
         Directories directories = Directories.of(config)) {
@@ -173,7 +173,8 @@ public final class Restore {
       throw new CannotStart(settings.withoutSecrets(e.getMessage()), e);
     } catch (StoreException e) {
       throw new CannotStart(
-          "The store %s has failed: %s. Fix it, or move a damaged object away, and repeat the command."
+          ("Remote storage %s has failed: %s. Fix it, or move a damaged object away, and"
+                  + " repeat the command.")
               .formatted(store, ClientText.escaped(e.getMessage())),
           e);
     } catch (IOException e) {
@@ -204,7 +205,7 @@ public final class Restore {
   }
 
   private void confirmIfAlive(StoredCluster cluster, Operator operator) throws IOException {
-    SignsOfLife.find(cluster, config)
+    LivenessCheck.find(cluster, config)
         .map(
             sign ->
                 ("The cluster %s seems to be alive: %s. A restore takes its remote storage %s over,"
@@ -215,8 +216,8 @@ public final class Restore {
   }
 
   private static Void undo(StoredCluster cluster, Operator operator) throws IOException {
-    ClusterFolder folder = cluster.folder();
-    Owner owner = cluster.owner();
+    ClusterDirectory folder = cluster.folder();
+    StorageOwner owner = cluster.owner();
     if (owner.number() == 0) {
       throw new CannotStart("No restore has taken over " + folder.objects() + ": nothing to undo.");
     }
@@ -236,14 +237,15 @@ public final class Restore {
     return null;
   }
 
-  /** The records stay in the store, so it must be the new cluster's. */
+  /** The records stay in remote storage, so it must be the new cluster's. */
   private TierStore ownStore(String name) {
     TierStore own = config.tier().store().orElse(null);
     if (own instanceof TierStore.Plugins) {
       throw new CannotStart(
-          "That is no backup, which has a file %s. A cluster can't be restored from the store of"
+          ("That is not a backup, which has a file %s. A cluster can't be restored from"
+                      + " the remote storage of")
                   .formatted(IMAGE)
-              + " Kafka's plug-ins: it has only segments.");
+              + " Kafka's plugins: it has only segments.");
     }
     boolean isSame =
         own instanceof TierStore.Folder folder
@@ -251,13 +253,14 @@ public final class Restore {
             : own instanceof TierStore.Bucket && name.replaceFirst("/$", "").equals(own.toString());
     if (!isSame) {
       throw new CannotStart(
-          "That is neither a backup, which has a file %s, nor the store of this node: %s is %s."
+          ("That is neither a backup, which has a file %s, nor the remote storage of"
+                  + " this node: %s is %s.")
               .formatted(IMAGE, TierConfig.STORE, own == null ? "not set" : own));
     }
     return own;
   }
 
-  /** What a restore has left that was cut off counts as empty. */
+  /** The leftovers of an interrupted restore count as empty. */
   private void requireEmpty(Directories directories) throws IOException {
     if (Files.exists(unfinished.resolveSibling(RaftSettings.DIRECTORY))
         || directories.holdPartitions() && Files.notExists(unfinished)) {

@@ -4,8 +4,9 @@ import java.util.concurrent.CompletableFuture;
 import milena.metrics.Family;
 
 /**
- * The state of a run of a node, and whether the cluster has removed it. The first caller to end the
- * run does so; others wait. Thread-safe.
+ * Tracks the lifecycle phase of a run, and whether the cluster has removed the run. The first
+ * caller of {@link #beginEnd} performs the shutdown, and the others wait. This class is
+ * thread-safe.
  */
 final class RunState {
   static final Family BROKER_STATE =
@@ -22,7 +23,7 @@ final class RunState {
     ENDED
   }
 
-  /** What to do when the cluster removes a run. */
+  /** The reaction to the cluster's removal of a run. */
   enum Removal {
     /** Nothing: it is known, or the run is ending. */
     IGNORED,

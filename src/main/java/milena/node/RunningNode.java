@@ -36,7 +36,7 @@ import milena.node.network.StartupThread;
 import milena.node.serving.BrokerNetwork;
 import milena.node.serving.NodeConsole;
 import milena.node.serving.NodeNetwork;
-import milena.node.settings.Founding;
+import milena.node.settings.BootstrapEvents;
 import milena.node.settings.HttpSettings;
 import milena.node.settings.NodeConfig;
 import milena.node.settings.Settings;
@@ -50,9 +50,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One run of a node, from start to end. It opens, in this order: log directories, listeners,
- * metadata log, actor system. It closes them in reverse. The last three don't depend on each other,
- * so they start in parallel.
+ * Starts and shuts down one run of a node. It locks the log directories and opens the {@link
+ * NodeFeatures}, and starts the listeners, the metadata log and the actor system in parallel. Every
+ * kind of shutdown unlocks the directories last.
  */
 final class RunningNode implements NodeGuardian.EndListener {
   private static final Logger LOG = LoggerFactory.getLogger("milena.node");
@@ -77,7 +77,7 @@ final class RunningNode implements NodeGuardian.EndListener {
   private Optional<BrokerParts> broker = Optional.empty();
 
   /**
-   * A run that is not yet started.
+   * Creates a run without starting it.
    *
    * @param onEnd called when the node has ended on its own
    * @param onRemoved called once when the cluster removes this run, which must then end
@@ -113,7 +113,7 @@ final class RunningNode implements NodeGuardian.EndListener {
     }
   }
 
-  /** Adds what the node was waiting for, if its own time limit or that of its caller is over. */
+  /** Adds what the node was waiting for, if its own timeout or that of its caller is over. */
   private CannotStart explain(Throwable failure) {
     // An interrupt during file I/O closes the file, which looks like a failed disk.
     if (failure instanceof InterruptedException || Thread.currentThread().isInterrupted()) {
@@ -203,7 +203,7 @@ final class RunningNode implements NodeGuardian.EndListener {
     Optional<BrokerActors.Endpoints> endpoints =
         network.isPresent() ? Optional.of(network.get().endpoints()) : Optional.empty();
     MetadataLog log = metadataLog.get();
-    List<MetadataEvent> founding = Founding.events(config, log.image(), nodes.founding());
+    List<MetadataEvent> founding = BootstrapEvents.events(config, log.image(), nodes.founding());
     system.tell(new NodeGuardian.Begin(log, founding, endpoints));
     NodeGuardian.Up parts =
         new StartupWait(settings, this::controllerId, config.problems()).await(up);
@@ -273,7 +273,7 @@ final class RunningNode implements NodeGuardian.EndListener {
                             System.nanoTime())));
   }
 
-  /** What a start waits for, if it has said so. */
+  /** Returns the reported reason why the start is waiting, if there is one. */
   Optional<String> awaited() {
     return config.problems().own().stream()
         .filter(each -> each.kind() == Problem.Kind.STARTING)
@@ -289,7 +289,7 @@ final class RunningNode implements NodeGuardian.EndListener {
     return broker.orElseThrow();
   }
 
-  /** What clients are told to dial, by the listeners' names. */
+  /** Returns the advertised endpoints by listener name. */
   Map<String, Endpoint> advertised() {
     return network.map(BrokerNetwork::advertised).orElse(Map.of());
   }
@@ -346,7 +346,7 @@ final class RunningNode implements NodeGuardian.EndListener {
     state.ended(sequence.run());
   }
 
-  /** What every end closes last. */
+  /** Returns the last steps of every shutdown. Steps run in reverse order of their addition. */
   private ShutdownSequence lastSteps() {
     ShutdownSequence sequence = new ShutdownSequence();
     if (directories != null) {
@@ -381,7 +381,7 @@ final class RunningNode implements NodeGuardian.EndListener {
     if (downed && !hasFailed) {
       removed();
     } else {
-      fail("a part of it has ended", null);
+      fail("an essential component has terminated", null);
     }
   }
 

@@ -11,15 +11,15 @@ import milena.kafka.authentication.SecureListener;
 import milena.node.network.KafkaListeners;
 import milena.node.network.NodeSecurity;
 import milena.node.network.NodeSystem;
-import milena.node.plugins.PolicyPlugins;
+import milena.node.plugins.ConfiguredPlugins;
 import milena.node.plugins.TierPlugins;
 import milena.node.settings.AclSettings;
 import milena.node.settings.NodeConfig;
 import milena.node.settings.Settings;
-import milena.node.settings.SettingsRemarks;
+import milena.node.settings.SettingsWarnings;
 import milena.node.storage.EncryptedDisks;
 
-/** Foresees whether a node can start with its settings, without starting anything. */
+/** Predicts whether a node can start with its settings, without starting anything. */
 final class SettingsCheck {
   private SettingsCheck() {}
 
@@ -36,8 +36,8 @@ final class SettingsCheck {
       List<String> warnings = new ArrayList<>(credentials.warnings());
       warnings.addAll(parsed.warnings());
       warnings.addAll(settings.warnings());
-      warnings.addAll(SettingsRemarks.idle(parsed));
-      PolicyPlugins.checkReplicaSelector(parsed.config()).ifPresent(warnings::add);
+      warnings.addAll(SettingsWarnings.idle(parsed));
+      ConfiguredPlugins.checkReplicaSelector(parsed.config()).ifPresent(warnings::add);
       return new SettingsReport(credentials.problems(), warnings);
     } catch (StartFailure e) {
       List<String> problems =
@@ -50,7 +50,7 @@ final class SettingsCheck {
   }
 
   /**
-   * Tries the certificates and logins of all listeners.
+   * Validates the certificates and SASL settings of all listeners.
    *
    * @throws StartFailure when a listener can't be secured as configured
    */

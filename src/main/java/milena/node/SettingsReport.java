@@ -3,7 +3,7 @@ package milena.node;
 import java.util.List;
 
 /**
- * The result of checking a node's settings.
+ * Holds the result of checking a node's settings.
  *
  * @param problems errors that prevent a start, one line each
  * @param warnings settings without effect and likely mistakes, one line each

@@ -71,10 +71,9 @@ final class StartupWait {
     }
   }
 
-  /** Says nothing where another part knows better why the node waits. */
+  /** Reports the wait, unless another component has reported a more specific reason. */
   private void report(Optional<Duration> limit) {
-    String until =
-        limit.map(l -> "gives up after " + l.toSeconds() + " s").orElse("goes on waiting");
+    String until = limit.map(l -> "gives up after " + l.toSeconds() + " s").orElse("keeps waiting");
     Problem waiting =
         new Problem(
             Problem.Kind.STARTING,

@@ -16,8 +16,8 @@ import milena.metadata.format.ImageCodec;
 import milena.node.settings.Settings;
 
 /**
- * The users and delegation tokens of a cluster, from the files of a controller on this machine. No
- * client gets their keys, but who may read these files has them anyway.
+ * Reads a cluster's SCRAM users and delegation tokens from the files of a local controller. No API
+ * returns their keys, but a user who can read these files has them anyway.
  */
 public final class StoredUsers {
   private StoredUsers() {}

@@ -17,8 +17,8 @@ import milena.metadata.HiddenConfig;
 import milena.metadata.format.ImageCodec;
 
 /**
- * The locked directory of a backup, laid out like a log directory. The next backup is written to a
- * subdirectory, and replaces the previous one only when it is complete:
+ * Locks and updates the directory of a backup, which is laid out like a log directory. The next
+ * backup is written to a subdirectory, and replaces the previous one only when it is complete:
  *
  * <pre>
  *   backup.partial    is being written; the previous backup is untouched
@@ -26,7 +26,7 @@ import milena.metadata.format.ImageCodec;
  *   backup.moving     counts; its files are being moved up
  * </pre>
  *
- * Whoever opens the directory next finishes an interrupted replacement.
+ * The next command that opens the directory finishes an interrupted replacement.
  */
 public final class BackupDirectory implements Closeable {
   /** The file with the metadata. */

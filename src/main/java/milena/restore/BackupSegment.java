@@ -14,7 +14,7 @@ import milena.record.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * What the batch headers say about a segment of a backup. Reading them changes no file.
+ * Summarizes a backup's segment from its batch headers, without changing any file.
  *
  * @param newestMs the largest timestamp; -1 if there is none
  * @param last its last batch with records

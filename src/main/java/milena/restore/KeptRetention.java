@@ -17,7 +17,7 @@ import org.apache.kafka.common.config.TopicConfig;
 
 /**
  * Keeps the new node's configuration file from deleting restored records that the old cluster would
- * have kept, and says what expires anyway.
+ * have kept, and reports the records that expire anyway.
  */
 final class KeptRetention {
   /**

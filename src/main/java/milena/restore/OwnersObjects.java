@@ -4,21 +4,21 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
-import milena.broker.tier.upkeep.ClusterFolder;
+import milena.broker.tier.upkeep.ClusterDirectory;
 import milena.tier.ObjectName;
 import milena.tier.StoredSegment;
 import milena.tier.TieredPartition;
 import milena.tier.upkeep.NodeRecord;
-import milena.tier.upkeep.Owner;
-import milena.tier.upkeep.WholeCopy;
+import milena.tier.upkeep.SnapshotObject;
+import milena.tier.upkeep.StorageOwner;
 
 /**
- * The objects that a restore and its cluster have added. Deleting them gives the remote storage
- * back to the previous owner.
+ * Finds the objects that a restore and its cluster have added. Deleting them gives the remote
+ * storage back to the previous owner.
  */
 public final class OwnersObjects {
-  private final ClusterFolder cluster;
-  private final Owner owner;
+  private final ClusterDirectory cluster;
+  private final StorageOwner owner;
   private final List<String> keys = new ArrayList<>();
 
   /** Deleted after the other keys, so that an interrupted deletion can be repeated. */
@@ -26,18 +26,19 @@ public final class OwnersObjects {
 
   private long recordBytes;
 
-  private OwnersObjects(ClusterFolder cluster, Owner owner) {
+  private OwnersObjects(ClusterDirectory cluster, StorageOwner owner) {
     this.cluster = cluster;
     this.owner = owner;
   }
 
   /** Finds them in these partitions, and beside the metadata. */
   public static OwnersObjects find(
-      ClusterFolder cluster, Owner owner, List<TieredPartition> partitions) throws IOException {
+      ClusterDirectory cluster, StorageOwner owner, List<TieredPartition> partitions)
+      throws IOException {
     OwnersObjects found = new OwnersObjects(cluster, owner);
     List<String> folders = new ArrayList<>(partitions.stream().map(cluster::of).toList());
     folders.add(cluster.metadata());
-    List<List<String>> names = SideBySide.map(folders, cluster.objects()::list);
+    List<List<String>> names = ParallelCalls.map(folders, cluster.objects()::list);
     for (int i = 0; i < folders.size(); i++) {
       found.add(folders.get(i), names.get(i));
     }
@@ -59,7 +60,7 @@ public final class OwnersObjects {
         (isBridge(segment) ? bridges : keys).add(folder + name);
         recordBytes += segment.logBytes();
       } else if (ObjectName.parseNote(name).filter(n -> n.leaderEpoch() >= firstEpoch).isPresent()
-          || WholeCopy.parse(name).filter(copy -> copy.owner() == owner.number()).isPresent()
+          || SnapshotObject.parse(name).filter(copy -> copy.owner() == owner.number()).isPresent()
           || NodeRecord.nodeId(name, owner.number()).isPresent()) {
         keys.add(folder + name);
       }
@@ -77,7 +78,7 @@ public final class OwnersObjects {
 
   public void delete() throws IOException {
     for (List<String> step : List.of(keys, bridges, List.of(cluster.metadata() + owner.name()))) {
-      SideBySide.map(step, this::delete);
+      ParallelCalls.map(step, this::delete);
     }
   }
 

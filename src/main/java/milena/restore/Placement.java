@@ -17,7 +17,7 @@ import milena.metadata.TopicEvent.TopicCreated;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** Gives restored partitions their brokers, and copies their logs into this node's directories. */
+/** Assigns restored partitions to brokers, and copies their logs into this node's directories. */
 public final class Placement {
   private final int own;
   private final List<Integer> brokers;

@@ -8,8 +8,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import milena.broker.tier.upkeep.ClusterFolder;
-import milena.broker.tier.upkeep.PositionCopies;
+import milena.broker.tier.upkeep.ClusterDirectory;
+import milena.broker.tier.upkeep.OffsetUploads;
 import milena.broker.tier.upkeep.StoredImage;
 import milena.common.TopicIdPartition;
 import milena.common.config.BrokerConfig;
@@ -31,7 +31,7 @@ import milena.store.BucketSegments;
 import milena.tier.Resumption;
 import milena.tier.StoredLog;
 import milena.tier.TieredPartition;
-import milena.tier.upkeep.Owner;
+import milena.tier.upkeep.StorageOwner;
 import milena.tier.upkeep.UnusedMark;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -39,22 +39,23 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * Makes the metadata and the logs of a stored cluster. It only reads remote storage; the {@link
- * StoreTakeover} comes afterwards.
+ * Reconstructs a cluster's metadata and logs from remote storage. It only reads there; the {@link
+ * StoreTakeover} writes afterwards.
  *
- * <p>Offsets, leader epochs and producer ids go on far above the known ones, since the last ones
- * are lost. Each restore that has begun with the same metadata may have used that room, too.
+ * <p>Offsets, leader epochs and producer ids continue far above the known values, since the latest
+ * values are lost. They also skip the ranges that earlier restores from the same metadata may have
+ * used.
  */
 public final class Rebuild {
   private static final int EPOCHS_SKIPPED = 1_000;
   private static final long PRODUCER_IDS_SKIPPED = 1_000_000_000_000L;
 
   private final StoredCluster stored;
-  private final ClusterFolder cluster;
+  private final ClusterDirectory cluster;
   private final BucketSegments segments;
   private final LogDirectory into;
   private final long nowMs;
-  private final Owner owner;
+  private final StorageOwner owner;
   private final int restoresSinceImage;
   private final RestoreReport report;
   private final Map<TopicIdPartition, RestoredPartition> partitions = new HashMap<>();
@@ -75,7 +76,7 @@ public final class Rebuild {
     this.into = into;
     this.nowMs = nowMs;
     int listed = stored.owner().number();
-    this.owner = new Owner(Math.max(listed, stored.copy().owner()) + 1, nowMs);
+    this.owner = new StorageOwner(Math.max(listed, stored.copy().owner()) + 1, nowMs);
     this.restoresSinceImage = owner.number() - stored.copy().owner();
     this.report = new RestoreReport(nowMs);
   }
@@ -95,8 +96,8 @@ public final class Rebuild {
                     .map(UnusedMark::topicId)
                     .collect(Collectors.toSet()))
             .read(report);
-    StoredPositions positions = new StoredPositions(cluster, node.groups().offsets(), report);
-    positions.read(PositionCopies.all(stored.image()), into.path().resolve("copy"));
+    RemoteGroupOffsets positions = new RemoteGroupOffsets(cluster, node.groups().offsets(), report);
+    positions.read(OffsetUploads.all(stored.image()), into.path().resolve("copy"));
     KeptRetention retention =
         new KeptRetention(stored.retention(), node, stored.image(), keepsExpired, nowMs);
     ClusterImage image =
@@ -173,7 +174,7 @@ public final class Rebuild {
   }
 
   private void plan(StoredTopic topic, Map<TopicIdPartition, Long> furthest) {
-    // A bridge tells where an earlier restore went on. A topic without tiering has none.
+    // A bridge tells where an earlier restore continued. A topic without tiering has none.
     long skipped = Resumption.OFFSETS_SKIPPED * (topic.isTiered() ? 1 : owner.number());
     for (int index = 0; index < topic.logs().size(); index++) {
       TopicIdPartition id = new TopicIdPartition(topic.id(), index);
@@ -212,7 +213,7 @@ public final class Rebuild {
         }
       }
     }
-    SideBySide.map(List.copyOf(tiered.keySet()), this::writeTiered);
+    ParallelCalls.map(List.copyOf(tiered.keySet()), this::writeTiered);
     return tiered;
   }
 

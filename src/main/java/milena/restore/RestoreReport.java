@@ -12,7 +12,7 @@ import milena.tier.StoredSegment;
 import milena.tier.TieredPartition;
 import org.apache.kafka.common.internals.Topic;
 
-/** Tells an operator what came back and what is lost. */
+/** Builds the operator's report of the restored and the lost data. */
 final class RestoreReport {
   private static final int NAMES_MAX = 50;
 
@@ -26,7 +26,7 @@ final class RestoreReport {
   }
 
   void damaged(String key) {
-    warn("The object %s is damaged, and was passed over.", key);
+    warn("The object %s is damaged, and was skipped.", key);
   }
 
   void positionsCopiedAt(long timeMs) {
@@ -34,7 +34,7 @@ final class RestoreReport {
   }
 
   void positionsLost(TieredPartition partition) {
-    warn("No copy of %s is sound: the positions in it are lost.", partition);
+    warn("All copies of %s are damaged: its committed offsets are lost.", partition);
   }
 
   void leftOut(StoredTopic topic) {
@@ -104,12 +104,11 @@ final class RestoreReport {
       }
     }
     lines.addAll(deleted);
-    lines.add(
-        "Topics, settings, access rules and quotas were copied %s ago.".formatted(age(imageMs)));
+    lines.add("Topics, settings, ACLs and quotas were uploaded %s ago.".formatted(age(imageMs)));
     lines.add(
         groups == 0
-            ? "The store has no positions of groups."
-            : "The positions of %d groups were last copied %s ago."
+            ? "Remote storage has no committed offsets."
+            : "The committed offsets of %d groups were last uploaded %s ago."
                 .formatted(groups, age(positionsMs)));
     lines.add(
         "All later records and changes are lost. So are SCRAM users, delegation tokens,"
@@ -128,7 +127,7 @@ final class RestoreReport {
             .filter(ms -> ms >= 0)
             .summaryStatistics();
     if (newest.getCount() == 0) {
-      return "empty, since the store has none of its records";
+      return "empty, since remote storage has none of its records";
     }
     long bytes =
         topic.logs().stream()
@@ -151,15 +150,16 @@ final class RestoreReport {
   private void addWarnings(StoredTopic topic) {
     if (topic.isYounger()) {
       warn(
-          "The topic %s was created or tiered after the last copy of the metadata. It now keeps"
-              + " its records for ever. Check its partitions and settings, its key too.",
+          "The topic %s was created or tiered after the last upload of the metadata. It"
+              + " now keeps its records forever. Check its partitions and settings, its key"
+              + " too.",
           topic.name());
     }
     for (int index = 0; index < topic.logs().size(); index++) {
       for (StoredLog.Gap gap : topic.logs().get(index).gaps()) {
         warn(
-            "The store lacks the offsets %d to %d of %s. Consumers wait there"
-                + " until the objects are back or you run 'milena topics skip-gap'.",
+            "Remote storage lacks the offsets %d to %d of %s. Consumers wait there until"
+                + " the objects are back or you run 'milena topics skip-gap'.",
             gap.from(), gap.to() - 1, topic.partition(index));
       }
     }

@@ -17,13 +17,13 @@ import milena.metadata.ClusterImage;
 import milena.metadata.HiddenConfig;
 import milena.metadata.TieredTopics;
 import milena.record.KeyId;
-import milena.tier.upkeep.Owner;
+import milena.tier.upkeep.StorageOwner;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * The metadata of a cluster that is restored from a backup.
+ * Builds the metadata of a cluster that is restored from a backup.
  *
  * @param report lines for the operator
  */
@@ -40,7 +40,7 @@ public record RestoredBackup(ClusterImage image, List<String> report) {
     Map<String, String> notes = HiddenConfig.BACKUP.in(old);
     // The old cluster's remote storage has other records than the backup, and stays the old one's.
     ClusterImage image =
-        old.apply(StoredImage.ownedBy(new Owner(0, nowMs)))
+        old.apply(StoredImage.ownedBy(new StorageOwner(0, nowMs)))
             .apply(HiddenConfig.BACKUP.replacedBy(Map.of()));
     if (!node.tier().isEnabled()) {
       image = TieredTopics.switchedOff(image); // else the node would not start
@@ -73,7 +73,7 @@ public record RestoredBackup(ClusterImage image, List<String> report) {
       report.add(
           "Warning: The restored records of these encrypted topics are %s: %s. Erasing %s won't erase them."
               .formatted(
-                  backupKeyId.map(id -> "under the backup's key " + id).orElse("in clear"),
+                  backupKeyId.map(id -> "under the backup's key " + id).orElse("unencrypted"),
                   String.join(", ", withoutOwnKey),
                   backupKeyId.isPresent() ? "any other key, even the topic's own," : "a key"));
     }
@@ -111,7 +111,7 @@ public record RestoredBackup(ClusterImage image, List<String> report) {
   }
 
   /**
-   * @param keyId empty for records in clear
+   * @param keyId empty for records in plaintext
    */
   private static boolean hasRecordsWith(
       Optional<String> keyId, List<List<BackupSegment>> partitions) {

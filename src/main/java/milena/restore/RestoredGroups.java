@@ -33,8 +33,9 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * The groups of a restored cluster, as batches of the internal topics. They have positions and no
- * members, so a client that has kept running must join again, and can't commit a lost offset.
+ * Writes the groups of a restored cluster as batches of the internal topics. The groups have
+ * committed offsets but no members, so a client that kept running must rejoin, and can't commit a
+ * lost offset.
  */
 final class RestoredGroups {
   private final ClusterImage image;
@@ -46,10 +47,10 @@ final class RestoredGroups {
   /**
    * @param image of the restored cluster
    * @param partitions all but those of internal topics
-   * @param nowMs the positions' retention begins anew then
+   * @param nowMs offset retention restarts then
    */
   RestoredGroups(
-      StoredPositions stored,
+      RemoteGroupOffsets stored,
       ClusterImage image,
       Map<TopicIdPartition, RestoredPartition> partitions,
       long nowMs) {
@@ -93,7 +94,7 @@ final class RestoredGroups {
 
   /**
    * The copies of the two topics are of different moments. So a share group is made from its
-   * states: it would wait for ever for one that is missing, and reset one that it doesn't know.
+   * states: it would wait forever for one that is missing, and reset one that it doesn't know.
    */
   private void addShareGroups(Map<SharePartitionKey, ShareState> states) {
     Map<String, List<TopicIdPartition>> byGroup = new HashMap<>();

@@ -19,9 +19,9 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Backups of earlier releases skip offsets between batches, such as those of transaction markers. A
- * restored replica that rolled a segment there would report them as missing, so empty batches take
- * their place.
+ * Fills offset gaps with empty batches. Backups of earlier releases skip offsets between batches,
+ * such as those of transaction markers. A restored replica that rolled a segment there would report
+ * the offsets as missing.
  */
 final class SkippedOffsets {
   private SkippedOffsets() {}

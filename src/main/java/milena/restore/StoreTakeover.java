@@ -4,16 +4,16 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import milena.broker.tier.upkeep.ClusterFolder;
+import milena.broker.tier.upkeep.ClusterDirectory;
 import milena.common.FileErrors;
 import milena.common.StartFailure;
 import milena.store.BucketSegments;
 import milena.tier.TieredPartition;
-import milena.tier.upkeep.Owner;
+import milena.tier.upkeep.StorageOwner;
 
 /**
- * The only step of a restore that writes to remote storage: it uploads the new owner, which stops
- * the old cluster, and then a bridge for each tiered partition.
+ * Performs the only step of a restore that writes to remote storage: it uploads the new owner,
+ * which stops the old cluster, and then a bridge for each tiered partition.
  */
 public final class StoreTakeover {
   /** The step that makes the restored node startable. */
@@ -21,12 +21,14 @@ public final class StoreTakeover {
     void run() throws IOException;
   }
 
-  private final ClusterFolder cluster;
-  private final Owner owner;
+  private final ClusterDirectory cluster;
+  private final StorageOwner owner;
   private final Map<TieredPartition, RestoredPartition> tiered;
 
   StoreTakeover(
-      ClusterFolder cluster, Owner owner, Map<TieredPartition, RestoredPartition> tiered) {
+      ClusterDirectory cluster,
+      StorageOwner owner,
+      Map<TieredPartition, RestoredPartition> tiered) {
     this.cluster = cluster;
     this.owner = owner;
     this.tiered = tiered;
@@ -41,7 +43,7 @@ public final class StoreTakeover {
     BucketSegments segments = new BucketSegments(cluster.objects(), cluster::clusterId);
     try {
       cluster.note(owner.name());
-      SideBySide.map(new ArrayList<>(tiered.keySet()), name -> bridge(segments, name));
+      ParallelCalls.map(new ArrayList<>(tiered.keySet()), name -> bridge(segments, name));
       commit.run();
     } catch (IOException | RuntimeException failure) {
       giveBack(failure);

@@ -9,7 +9,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import milena.broker.tier.upkeep.ClusterFolder;
+import milena.broker.tier.upkeep.ClusterDirectory;
 import milena.common.Amounts;
 import milena.common.StartFailure;
 import milena.log.RetentionDefaults;
@@ -20,29 +20,30 @@ import milena.store.ObjectStore;
 import milena.tier.ObjectName;
 import milena.tier.TieredPartition;
 import milena.tier.upkeep.NodeRecord;
-import milena.tier.upkeep.Owner;
-import milena.tier.upkeep.WholeCopy;
+import milena.tier.upkeep.SnapshotObject;
+import milena.tier.upkeep.StorageOwner;
 
 /**
- * A cluster in a store, with its newest sound metadata. Finding one changes nothing in the store.
+ * Finds a cluster in remote storage, and reads its newest valid metadata snapshot. It changes
+ * nothing there.
  *
- * @param names those in the folder of its metadata
- * @param copy the one that has the image
- * @param damaged the keys of newer copies
+ * @param names the object names in the cluster's metadata directory
+ * @param copy the snapshot that the image was read from
+ * @param damaged the keys of newer snapshots, which are damaged
  */
 public record StoredCluster(
-    ClusterFolder folder,
+    ClusterDirectory folder,
     List<String> names,
-    WholeCopy copy,
+    SnapshotObject copy,
     ClusterImage image,
     List<String> damaged) {
   private static final int IMAGE_BYTES_MAX = 1 << 30;
   private static final int NODE_BYTES_MAX = 1 << 20;
 
-  private record Candidate(ClusterFolder folder, List<String> names) {}
+  private record Candidate(ClusterDirectory folder, List<String> names) {}
 
   /**
-   * @param clusterId needed if the store has several clusters
+   * @param clusterId needed if remote storage has several clusters
    * @throws StartFailure if there is no such cluster, or its metadata can't be read
    */
   public static StoredCluster find(ObjectStore objects, Optional<String> clusterId, long nowMs)
@@ -50,7 +51,8 @@ public record StoredCluster(
     List<Candidate> all = candidates(objects, clusterId);
     if (all.isEmpty()) {
       throw new StartFailure(
-          "There is nothing to restore in %s: it is no backup, and has no cluster's metadata."
+          ("There is nothing to restore in %s: it is not a backup, and has no cluster's"
+                  + " metadata.")
               .formatted(objects));
     }
     List<Candidate> meant =
@@ -69,12 +71,12 @@ public record StoredCluster(
     return read(meant.get(0).folder(), meant.get(0).names());
   }
 
-  /** The cluster that may write to the store now. */
-  public Owner owner() {
-    return Owner.among(names).orElse(Owner.FIRST);
+  /** The cluster that may write to remote storage now. */
+  public StorageOwner owner() {
+    return StorageOwner.among(names).orElse(StorageOwner.FIRST);
   }
 
-  /** What the nodes of that {@link Owner#number} have recorded, by node id. */
+  /** Reads the node records of that {@link StorageOwner#number}, by node id. */
   Map<Integer, NodeRecord> nodes(int owner) throws IOException {
     Map<Integer, NodeRecord> nodes = new TreeMap<>();
     for (String name : names) {
@@ -101,45 +103,46 @@ public record StoredCluster(
         .orElse(RetentionDefaults.UNKNOWN);
   }
 
-  /** All partitions that have a directory in the store now. */
-  public static List<TieredPartition> partitions(ClusterFolder cluster) throws IOException {
+  /** All partitions that have a directory in remote storage now. */
+  public static List<TieredPartition> partitions(ClusterDirectory cluster) throws IOException {
     List<TieredPartition> topics =
         cluster.names().stream().flatMap(name -> ObjectName.parseTopic(name).stream()).toList();
-    return SideBySide.map(topics, cluster::partitionsBeside).stream()
+    return ParallelCalls.map(topics, cluster::partitionsBeside).stream()
         .flatMap(List::stream)
         .toList();
   }
 
-  /** Other folders, such as lost+found, may not be readable. */
+  /** Other directories, such as lost+found, may not be readable. */
   private static List<Candidate> candidates(ObjectStore objects, Optional<String> clusterId)
       throws IOException {
-    List<ClusterFolder> folders =
+    List<ClusterDirectory> folders =
         objects.list("").stream()
             .filter(
                 name ->
                     name.matches("[\\w-]+/")
                         || name.equals(clusterId.map(id -> id + "/").orElse("")))
-            .map(name -> new ClusterFolder(objects, name.replace("/", "")))
+            .map(name -> new ClusterDirectory(objects, name.replace("/", "")))
             .toList();
-    return SideBySide.map(folders, each -> new Candidate(each, objects.list(each.metadata())))
+    return ParallelCalls.map(folders, each -> new Candidate(each, objects.list(each.metadata())))
         .stream()
-        .filter(each -> !WholeCopy.among(each.names()).isEmpty())
+        .filter(each -> !SnapshotObject.among(each.names()).isEmpty())
         .toList();
   }
 
-  /** A cluster that has begun anew on empty disks is the younger and the smaller one. */
+  /** Shows age and size, since a cluster that was recreated on empty disks is newer and smaller. */
   private static String described(Candidate cluster, long nowMs) {
-    WholeCopy newest = WholeCopy.among(cluster.names()).get(0);
-    return "%s (%s of metadata, copied %s ago)"
+    SnapshotObject newest = SnapshotObject.among(cluster.names()).get(0);
+    return "%s (%s of metadata, uploaded %s ago)"
         .formatted(
             cluster.folder().clusterId(),
             Amounts.bytes(newest.sizeInBytes()),
             Amounts.time(Math.max(0, nowMs - newest.timeMs())));
   }
 
-  private static StoredCluster read(ClusterFolder folder, List<String> names) throws IOException {
+  private static StoredCluster read(ClusterDirectory folder, List<String> names)
+      throws IOException {
     List<String> damaged = new ArrayList<>();
-    for (WholeCopy copy : WholeCopy.among(names)) {
+    for (SnapshotObject copy : SnapshotObject.among(names)) {
       String key = folder.metadata() + copy.name();
       try {
         ClusterImage image = ImageCodec.decode(folder.objects().get(key, 0, IMAGE_BYTES_MAX));
@@ -147,7 +150,7 @@ public record StoredCluster(
           return new StoredCluster(folder, names, copy, image, damaged);
         }
         throw new StartFailure(
-            "The object %s belongs to another cluster: give its folder the name that it had."
+            "The object %s belongs to another cluster: give its directory the name that it had."
                 .formatted(key));
       } catch (LaterReleaseException e) {
         throw new StartFailure("The cluster can't be restored: " + e.getMessage() + ".");

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import milena.broker.tier.upkeep.ClusterFolder;
+import milena.broker.tier.upkeep.ClusterDirectory;
 import milena.metadata.ClusterImage;
 import milena.metadata.decision.DeletedTopic;
 import milena.store.SegmentStore;
@@ -24,7 +24,7 @@ import org.apache.kafka.common.internals.Topic;
  * @param image the newest copy of the metadata
  */
 record StoredDeletions(
-    ClusterFolder cluster, SegmentStore segments, ClusterImage image, KeptRetention retention) {
+    ClusterDirectory cluster, SegmentStore segments, ClusterImage image, KeptRetention retention) {
 
   /**
    * @param restored the ids of the topics that come back
@@ -38,7 +38,7 @@ record StoredDeletions(
             .filter(folder -> !restored.contains(folder.topicId()))
             .filter(folder -> DeletedTopic.find(image, folder.topicId()).isEmpty())
             .toList();
-    SideBySide.map(unrecorded, this::fromObjects).forEach(each -> each.ifPresent(found::add));
+    ParallelCalls.map(unrecorded, this::fromObjects).forEach(each -> each.ifPresent(found::add));
     return found.stream()
         .filter(topic -> !restored.contains(topic.id()))
         .map(

@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
 import milena.store.SegmentStore;
-import milena.tier.Fit;
+import milena.tier.EpochMatch;
 import milena.tier.Listing;
 import milena.tier.StartNote;
 import milena.tier.StoredLog;
@@ -14,7 +14,7 @@ import milena.tier.StoredSegment;
 import milena.tier.TieredPartition;
 
 /**
- * What a restore takes from a partition's objects, and what it leaves out.
+ * Sorts a partition's remote segments into those that a restore uses and those that it skips.
  *
  * @param conflicting segments with other records than the log has at their offsets
  * @param damaged truncated or corrupt segments above the log start
@@ -67,9 +67,9 @@ record StoredPartition(
 
   private static long reach(StoredSegment segment, StoredLog log, StoredLog.Trailers trailers)
       throws IOException {
-    OptionalLong reach = Fit.reach(segment, log.epochs());
+    OptionalLong reach = EpochMatch.reach(segment, log.epochs());
     return reach.isPresent()
         ? reach.getAsLong()
-        : Fit.reach(segment, log.epochs(), trailers.epochsOf(segment));
+        : EpochMatch.reach(segment, log.epochs(), trailers.epochsOf(segment));
   }
 }

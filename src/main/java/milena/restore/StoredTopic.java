@@ -9,9 +9,9 @@ import milena.tier.TieredPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What a store has of a topic.
+ * Describes a topic as found in remote storage.
  *
- * @param partitions as the metadata had them; the store may have more
+ * @param partitions as the metadata had them; remote storage may have more
  * @param logs one for each partition
  * @param isYounger whether the topic, or its tiering, came after the copy of the metadata
  */

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import milena.broker.tier.upkeep.ClusterFolder;
+import milena.broker.tier.upkeep.ClusterDirectory;
 import milena.common.config.LogConfig;
 import milena.metadata.ClusterImage;
 import milena.metadata.TopicImage;
@@ -24,20 +24,20 @@ import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * Finds the topics to restore: those of the metadata, and those whose records were copied before
- * their metadata.
+ * Finds the topics to restore: those in the metadata snapshot, and those whose segments were
+ * uploaded before their metadata.
  *
  * @param image the newest copy of the metadata, made at {@code imageMs}
- * @param unused the ids of the topics whose folders are marked
+ * @param unused the ids of the topics whose directories are marked
  */
 record StoredTopics(
-    ClusterFolder cluster,
+    ClusterDirectory cluster,
     SegmentStore segments,
     ClusterImage image,
     long imageMs,
     Set<Uuid> unused) {
 
-  /** Of a topic that the metadata doesn't know, if there are so many brokers. */
+  /** The replication factor of a topic that the metadata lacks, if there are enough brokers. */
   static final int UNKNOWN_REPLICAS = 3;
 
   /** The settings of such a topic are lost, so these let no record expire. */
@@ -97,9 +97,11 @@ record StoredTopics(
   private Map<Uuid, SortedMap<Integer, StoredLog>> logs(
       List<TieredPartition> folders, RestoreReport report) throws IOException {
     List<TieredPartition> partitions =
-        SideBySide.map(folders, cluster::partitionsBeside).stream().flatMap(List::stream).toList();
+        ParallelCalls.map(folders, cluster::partitionsBeside).stream()
+            .flatMap(List::stream)
+            .toList();
     List<StoredPartition> read =
-        SideBySide.map(partitions, each -> StoredPartition.read(segments, each));
+        ParallelCalls.map(partitions, each -> StoredPartition.read(segments, each));
     Map<Uuid, SortedMap<Integer, StoredLog>> logs = new HashMap<>();
     for (int i = 0; i < read.size(); i++) {
       report.read(partitions.get(i), read.get(i));

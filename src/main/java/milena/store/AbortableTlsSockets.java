@@ -6,8 +6,8 @@ import java.net.Socket;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * TLS sockets that can be closed while a write hangs. Without a time to linger, closing waits for
- * that write.
+ * Creates TLS sockets that can be closed while a write hangs. Without {@code SO_LINGER}, closing
+ * would wait for that write.
  */
 final class AbortableTlsSockets extends SSLSocketFactory {
   private final SSLSocketFactory plain;

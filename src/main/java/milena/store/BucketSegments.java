@@ -18,8 +18,8 @@ import milena.tier.TieredPartition;
 import milena.tier.TrailerFormat;
 
 /**
- * Milena's own store: each segment is one object, with its batches as they are and a trailer. The
- * objects' names are the list of segments ({@link ObjectName}). Other names are left alone.
+ * Stores each segment as one object, with its unchanged batches and a trailer. The object names
+ * form the list of segments ({@link ObjectName}). Objects with other names are ignored.
  */
 public final class BucketSegments implements SegmentStore {
   /** Holds more than two million aborted transactions. A segment that needs more stays on disk. */
@@ -60,7 +60,7 @@ public final class BucketSegments implements SegmentStore {
 
   @Override
   public StoredSegment copy(
-      TieredPartition partition, ClosedSegment segment, int leaderEpoch, Pace pace)
+      TieredPartition partition, ClosedSegment segment, int leaderEpoch, TransferThrottle pace)
       throws IOException {
     requireReadAccess();
     StoredSegment stored = upload(partition, segment, leaderEpoch, pace);
@@ -87,10 +87,10 @@ public final class BucketSegments implements SegmentStore {
   }
 
   private StoredSegment upload(
-      TieredPartition partition, ClosedSegment segment, int leaderEpoch, Pace pace)
+      TieredPartition partition, ClosedSegment segment, int leaderEpoch, TransferThrottle pace)
       throws IOException {
     try (SegmentFile file = segment.open()) {
-      Courtesy courtesy = new Courtesy(System::nanoTime, Thread::yield);
+      UploadYield courtesy = new UploadYield(System::nanoTime, Thread::yield);
       SegmentTrailer trailer = SegmentTrailer.of(segment, courtesy::betweenPieces);
       byte[] trailerBytes = TrailerFormat.encode(trailer);
       if (trailerBytes.length > TRAILER_BYTES_MAX) {
@@ -105,7 +105,7 @@ public final class BucketSegments implements SegmentStore {
               trailer.epochs().checksum(segment.baseOffset(), segment.nextOffset()),
               !trailer.aborted().isEmpty(),
               leaderEpoch);
-      Pace courteous =
+      TransferThrottle courteous =
           bytes -> {
             courtesy.betweenPieces();
             pace.await(bytes);

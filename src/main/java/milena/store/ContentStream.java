@@ -6,8 +6,9 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * Reads exactly the bytes that a content has announced. The content's failures leave as a {@link
- * Failure}, so that no code between here and the caller takes them for the store's.
+ * Reads exactly the announced number of bytes from an upload's content. It wraps the content's
+ * errors in a {@link Failure}, so that no code in between mistakes them for errors of remote
+ * storage.
  */
 class ContentStream extends InputStream {
   /** The caller's own content has failed. */
@@ -58,7 +59,8 @@ class ContentStream extends InputStream {
       }
       int count = opened.read(into, offset, (int) Math.min(length, bytesLeft));
       bytesLeft -= Math.max(count, 0);
-      // The last bytes wait for the end: a store keeps what it has got completely.
+      // The last bytes are held back until the end is checked, since a complete upload would be
+      // kept.
       if (count < 0 || bytesLeft == 0 && opened.read() >= 0) {
         throw new IOException("An object doesn't have its " + content.sizeInBytes() + " bytes.");
       }

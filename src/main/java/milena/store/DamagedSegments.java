@@ -13,9 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The remote segments that a listing or a read has shown to be damaged. A listing alone misses a
- * corrupt trailer, so each listing verifies these segments again: one bad response condemns no
- * segment, and an object that the operator has put back counts again. Thread-safe.
+ * Tracks the remote segments that a listing or a read has shown to be damaged. A listing alone
+ * misses a corrupt trailer, so each listing verifies these segments again: one bad response
+ * condemns no segment, and an object that the operator has put back counts again. This class is
+ * thread-safe.
  */
 final class DamagedSegments {
   /** Beyond this the oldest entry is dropped. The next read of that segment adds it again. */

@@ -1,6 +1,9 @@
 package milena.store;
 
-/** Checks keys, so that none leaves its store's root. Each check returns its argument. */
+/**
+ * Validates object keys, so that no key escapes the object store's root. Each check returns its
+ * argument.
+ */
 final class ObjectKeys {
   private ObjectKeys() {}
 
@@ -22,7 +25,7 @@ final class ObjectKeys {
   static String folder(String folder) {
     if (!folder.isEmpty()) {
       if (!folder.endsWith("/")) {
-        throw new IllegalArgumentException("A folder's name ends with a slash: " + folder);
+        throw new IllegalArgumentException("A directory's name ends with a slash: " + folder);
       }
       object(folder.substring(0, folder.length() - 1));
     }

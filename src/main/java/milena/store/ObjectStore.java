@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * Named, unchangeable objects below one root: a folder, or a prefix in a bucket. Keys have "/"
- * between their parts. Thread-safe. Each call blocks, and throws a {@link StoreException} if the
- * store fails or stays silent; any other {@link IOException} is the caller's own. {@code toString}
- * names the root for operators.
+ * An object store keeps named, immutable objects below one root: a directory, or a prefix in a
+ * bucket. Keys use "/" as the separator. Implementations are thread-safe. Each call blocks, and
+ * throws a {@link StoreException} if remote storage fails or times out; any other {@link
+ * IOException} is a local failure. {@code toString} names the root for operators.
  */
 public interface ObjectStore extends AutoCloseable {
   /** An object's bytes, which may be read more than once. */
@@ -54,8 +54,8 @@ public interface ObjectStore extends AutoCloseable {
   void read(String key, long position, long length, FileChannel into) throws IOException;
 
   /**
-   * The sorted names in a folder, without its path; none if it doesn't exist. Those of folders end
-   * with "/".
+   * The sorted names in a directory, without its path; none if it doesn't exist. Those of
+   * directories end with "/".
    *
    * @param folder empty for the root, else it ends with "/"
    */
@@ -65,7 +65,8 @@ public interface ObjectStore extends AutoCloseable {
 
   /**
    * The names of {@link #list}, each with its size in bytes; 0 for a directory. A server that
-   * crashed during an upload, or an interrupted copy of the store, can leave a truncated object.
+   * crashed during an upload, or an interrupted copy of remote storage, can leave a truncated
+   * object.
    */
   SortedMap<String, Long> sizes(String folder) throws IOException;
 

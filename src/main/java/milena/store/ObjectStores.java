@@ -10,20 +10,20 @@ public final class ObjectStores {
   private ObjectStores() {}
 
   /**
-   * The objects of a folder or a bucket, which the caller closes.
+   * The objects of a directory or a bucket, which the caller closes.
    *
-   * @throws StartFailure if a library is missing, or the store is one of plug-ins
+   * @throws StartFailure if a library is missing, or remote storage is one of plugins
    */
   public static ObjectStore open(TierStore store) {
     if (store instanceof TierStore.Folder folder) {
-      return new FolderObjects(folder.path());
+      return new DirectoryObjects(folder.path());
     }
     if (store instanceof TierStore.Bucket bucket) {
       requireSdk(bucket, ObjectStores.class.getClassLoader());
       return new S3Objects(bucket);
     }
     throw new StartFailure(
-        "The plug-in %s keeps only segments: this needs a folder or a bucket in %s."
+        "The plugin %s keeps only segments: this needs a directory or a bucket in %s."
             .formatted(store, TierConfig.STORE));
   }
 
@@ -36,10 +36,10 @@ public final class ObjectStores {
         .anyMatch(
             name -> loader.getResource("software/amazon/awssdk/" + name + ".class") == null)) {
       throw new StartFailure(
-          "The store "
+          "Remote storage "
               + bucket
               + " needs the AWS SDK 2.30 or later: add the artifacts s3, sts and"
-              + " url-connection-client of software.amazon.awssdk to this program.");
+              + " url-connection-client of software.amazon.awssdk to this application.");
     }
   }
 }

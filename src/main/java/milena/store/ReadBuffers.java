@@ -5,8 +5,9 @@ import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
 /**
- * Direct buffers of a MiB for reads from the store: one for each read that has ever run at a time.
- * Threads come and go too often to own one, since only a collection frees it. Thread-safe.
+ * Pools direct buffers of 1 MiB for downloads, one for each concurrent download. Thread-local
+ * buffers would pile up, since threads are short-lived and only GC frees a buffer. This class is
+ * thread-safe.
  */
 public final class ReadBuffers {
   /** A read past the page cache must begin at a block of the disk, and fill whole ones. */

@@ -23,11 +23,12 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
 /**
- * Sets up the SDK's client and the JDK's connections below it. Only silence has a time limit: a
- * paced PUT may take hours, and the SDK's own limits interrupt a thread that reads a log's file.
+ * Sets up the AWS SDK client and its JDK connections. There is only an inactivity timeout: a
+ * throttled PUT may take hours, and the SDK's own timeouts would interrupt a thread that reads a
+ * segment file.
  */
 final class S3Connections {
-  /** The second is for a connection that has died at rest. Callers try again later anyway. */
+  /** The second attempt covers a connection that died while idle. Callers retry later anyway. */
   private static final int ATTEMPTS = 2;
 
   /** After "Expect: 100-continue", the JDK drops the body of an error response, with its code. */
@@ -57,7 +58,7 @@ final class S3Connections {
         S3Client.builder()
             .httpClient(UrlConnectionHttpClient.create(uri -> open(uri, tls)))
             .forcePathStyle(bucket.pathStyle())
-            // Many servers refuse the checksums that the SDK would add; all take Content-MD5.
+            // Many servers reject the checksums that the SDK would add; all take Content-MD5.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .overrideConfiguration(

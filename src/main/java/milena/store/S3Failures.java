@@ -12,8 +12,8 @@ import milena.common.config.TierStore;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * Turns the SDK's exceptions into reasons for operators. Of a server's words only the code is
- * shown: the rest may repeat a key or a token.
+ * Turns the SDK's exceptions into error messages. Only the server's error code is shown, since the
+ * rest of its response may repeat a key or a token.
  */
 final class S3Failures {
   private S3Failures() {}
@@ -34,9 +34,9 @@ final class S3Failures {
       } else if (each instanceof UnknownHostException) {
         return new StoreException("the host " + each.getMessage() + " is unknown", failure);
       } else if (each instanceof ConnectException) {
-        return new StoreException(server + " takes no connection", failure);
+        return new StoreException(server + " accepts no connections", failure);
       } else if (each instanceof SocketTimeoutException) {
-        return new StoreException(server + " doesn't answer", failure);
+        return new StoreException(server + " doesn't respond", failure);
       } else if (each instanceof SSLHandshakeException tls) {
         return new StoreException("TLS with %s fails (%s)".formatted(server, why(tls)), failure);
       }
@@ -54,7 +54,7 @@ final class S3Failures {
         failure);
   }
 
-  /** The JDK's words for an unknown issuer are only names of its classes. */
+  /** Explains an unknown issuer, for which the JDK's message has only class names. */
   private static String why(SSLHandshakeException failure) {
     for (Throwable each = failure; each != null; each = each.getCause()) {
       if (each instanceof CertPathBuilderException) {

@@ -22,17 +22,17 @@ import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
- * Objects below a prefix in a bucket, reached by the AWS SDK. Each is put with one request, and
- * passes the heap only in small pieces.
+ * Stores objects below a prefix in an S3 bucket, through the AWS SDK. Each object is uploaded with
+ * one request, and streams through small buffers.
  */
 public final class S3Objects implements ObjectStore {
-  /** A request fails when the server neither takes nor gives a byte for so long. */
+  /** A request fails when the server neither takes nor gives a byte for this long. */
   private static final Duration SILENCE = Duration.ofSeconds(20);
 
-  /** A list fails that has more pages: up to ten million names in one folder. */
+  /** A list fails that has more pages: up to ten million names in one directory. */
   private static final int PAGES_MAX = 10_000;
 
-  private static final String NO_S3 = "its server doesn't answer as S3 does (check the endpoint)";
+  private static final String NO_S3 = "its server doesn't respond as S3 does (check the endpoint)";
 
   private static final Logger LOG = LoggerFactory.getLogger(S3Objects.class);
 
@@ -42,7 +42,9 @@ public final class S3Objects implements ObjectStore {
   private S3Client client;
   private volatile boolean isClosed;
 
-  /** Asks nobody: the first call makes the client, and finds region and credentials. */
+  /**
+   * Sends no request. The first call creates the client, and finds the region and the credentials.
+   */
   public S3Objects(TierStore.Bucket bucket) {
     this(bucket, SILENCE);
   }
@@ -71,7 +73,7 @@ public final class S3Objects implements ObjectStore {
                 throw upload.explain(e);
               }
             });
-    // A proxy's page may come with 200, too. A store names what it has stored.
+    // A proxy's page may come with 200, too. Remote storage names what it has stored.
     if (answer.eTag() == null) {
       throw new StoreException(NO_S3);
     }
@@ -124,18 +126,20 @@ public final class S3Objects implements ObjectStore {
     return s3.getObject(request -> request.bucket(bucket.name()).key(name).range(range));
   }
 
-  /** How many bytes the answer has, which must begin where they were asked for. */
+  /** How many bytes the response has, which must begin where they were asked for. */
   private static long lengthOf(String key, GetObjectResponse answer, long position)
       throws StoreException {
     Long length = answer.contentLength();
     if (length == null || length < 0) {
-      throw new StoreException("it doesn't say how many bytes of the object " + key + " it gives");
+      throw new StoreException(
+          "it doesn't report how many bytes of the object " + key + " it returns");
     }
     String range = answer.contentRange();
     if (range == null
         ? position > 0
         : !range.startsWith("bytes " + position + "-" + (position + length - 1) + "/")) {
-      throw new StoreException("it gives other bytes of the object " + key + " than it was asked");
+      throw new StoreException(
+          "it returns other bytes of the object " + key + " than were requested");
     }
     return length;
   }
@@ -174,7 +178,7 @@ public final class S3Objects implements ObjectStore {
       }
       request.continuationToken(next);
     }
-    throw new StoreException("its list of " + prefix + " has no end");
+    throw new StoreException("its listing of " + prefix + " has no end");
   }
 
   @Override
@@ -204,7 +208,7 @@ public final class S3Objects implements ObjectStore {
   }
 
   /**
-   * A call that fails loses its connection, and with it what is left of the answer.
+   * A call that fails loses its connection, and with it what is left of the response.
    *
    * @param key null for a list
    */

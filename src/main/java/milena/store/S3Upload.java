@@ -11,11 +11,11 @@ import java.util.concurrent.TimeUnit;
 import milena.threads.Threads;
 
 /**
- * The body of one PUT. The JDK's writes have no time limit, so this cuts the connection when the
- * server takes no more. Time that the content itself takes doesn't count.
+ * Supplies the body of one PUT. The JDK has no write timeout, so this class closes the connection
+ * when the server stops reading. Time spent producing the content doesn't count.
  */
 final class S3Upload implements AutoCloseable {
-  /** The SDK has had a piece of the content since then, and hasn't asked for the next. */
+  /** Records when the SDK took its last buffer of content, while it hasn't asked for the next. */
   private record Sending(HttpURLConnection connection, long sinceNanos) {}
 
   private final ObjectStore.Content content;
@@ -64,7 +64,9 @@ final class S3Upload implements AutoCloseable {
         .execute(this::watch);
   }
 
-  /** What to throw for the SDK's failure, which knows only that its socket was closed. */
+  /**
+   * Turns the SDK's error about a closed socket into a timeout, if this class closed the socket.
+   */
   RuntimeException explain(RuntimeException failure) {
     return cut != null && cut == sending
         ? new UncheckedIOException(new SocketTimeoutException("Write timed out"))

@@ -8,8 +8,11 @@ import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
-/** The content of a segment's object: the batches from their file, at a pace, then the trailer. */
-record SegmentObject(FileChannel file, int logBytes, byte[] trailer, Pace pace)
+/**
+ * Supplies the content of a segment's object: the throttled batches from its file, then the
+ * trailer.
+ */
+record SegmentObject(FileChannel file, int logBytes, byte[] trailer, TransferThrottle pace)
     implements ObjectStore.Content {
   /** Small enough that a quota holds within each second. */
   private static final int READ_BYTES_MAX = 256 << 10;
@@ -48,7 +51,7 @@ record SegmentObject(FileChannel file, int logBytes, byte[] trailer, Pace pace)
       pace.await(wanted);
       int read = file.read(ByteBuffer.wrap(into, offset, wanted), position);
       if (read < 0) {
-        throw new EOFException("The segment was truncated during its copy");
+        throw new EOFException("The segment was truncated during its upload");
       }
       position += read;
       return read;

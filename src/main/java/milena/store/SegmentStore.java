@@ -11,20 +11,21 @@ import milena.tier.StoredSegment;
 import milena.tier.TieredPartition;
 
 /**
- * Keeps copies of segments, and knows which there are. Thread-safe. Each call blocks, and may be
- * repeated after a {@link StoreException}; any other {@link IOException} is this node's own. Nobody
- * interrupts a call. {@code toString} names the store for operators.
+ * Uploads, lists, downloads and deletes remote segments. Implementations are thread-safe. Each call
+ * blocks, and may be retried after a {@link StoreException}; any other {@link IOException} is a
+ * local failure. Calls are never interrupted. {@code toString} names the storage for operators.
  */
 public interface SegmentStore extends AutoCloseable {
-  /** What the store holds. The newest objects may be missing for some minutes. */
+  /** Lists a partition's objects. The newest objects may be missing for some minutes. */
   Listing list(TieredPartition partition) throws IOException;
 
   /**
-   * Copies a segment that ends at or below the last stable offset, and verifies the upload.
+   * Uploads a segment that ends at or below the last stable offset, and verifies the upload.
    *
    * @throws milena.log.segment.DamagedLogException if one of its batches is damaged
    */
-  StoredSegment copy(TieredPartition partition, ClosedSegment segment, int leaderEpoch, Pace pace)
+  StoredSegment copy(
+      TieredPartition partition, ClosedSegment segment, int leaderEpoch, TransferThrottle pace)
       throws IOException;
 
   /**
@@ -50,7 +51,10 @@ public interface SegmentStore extends AutoCloseable {
     return false;
   }
 
-  /** Notes that the log starts here or later. Call it before the first copy and each deletion. */
+  /**
+   * Records that the log starts here or later. Call it before the first upload and before each
+   * deletion.
+   */
   void noteLogStart(TieredPartition partition, StartNote note) throws IOException;
 
   /** Deletes a segment, if it is there. */

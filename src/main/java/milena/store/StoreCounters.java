@@ -10,17 +10,19 @@ import milena.metrics.Family;
 import milena.metrics.Metrics;
 import milena.metrics.Samples;
 
-/** What a broker has asked of its store, by topic and in all. Thread-safe. */
+/**
+ * Counts a broker's requests to remote storage, by topic and in total. This class is thread-safe.
+ */
 public final class StoreCounters implements Metrics.Source {
   enum Count {
-    COPY_BYTES("CopyBytes", "Bytes of segments copied to the tiered store."),
-    COPY_REQUESTS("CopyRequests", "Copies of segments that were begun."),
-    COPY_ERRORS("CopyErrors", "Copies of segments that failed in the store."),
-    FETCH_BYTES("FetchBytes", "Bytes of records read from the tiered store."),
-    FETCH_REQUESTS("FetchRequests", "Reads from the tiered store."),
-    FETCH_ERRORS("FetchErrors", "Reads that failed in the store."),
-    DELETE_REQUESTS("DeleteRequests", "Deletions of segments in the tiered store."),
-    DELETE_ERRORS("DeleteErrors", "Deletions of segments that failed in the store.");
+    COPY_BYTES("CopyBytes", "Bytes of segments uploaded to remote storage."),
+    COPY_REQUESTS("CopyRequests", "Segment uploads started."),
+    COPY_ERRORS("CopyErrors", "Segment uploads that failed in remote storage."),
+    FETCH_BYTES("FetchBytes", "Bytes of records downloaded from remote storage."),
+    FETCH_REQUESTS("FetchRequests", "Downloads from remote storage."),
+    FETCH_ERRORS("FetchErrors", "Downloads that failed in remote storage."),
+    DELETE_REQUESTS("DeleteRequests", "Segment deletions in remote storage."),
+    DELETE_ERRORS("DeleteErrors", "Segment deletions that failed in remote storage.");
 
     private final Family family;
 

@@ -15,21 +15,25 @@ import milena.metrics.Metrics;
 import milena.metrics.Samples;
 
 /**
- * Makes one problem of all the calls that fail in a store. It begins when the same work has failed
- * twice, or a call is overdue. It ends when all such work has succeeded or is no longer tried. So
- * neither a single failure nor other work that succeeds makes it come and go. Thread-safe.
+ * Combines all failing calls to remote storage into one health problem. The problem is raised when
+ * the same operation has failed twice, or a call is overdue. It clears when all such operations
+ * have succeeded or are no longer retried. Neither a single failure nor an unrelated success
+ * therefore makes it flap. This class is thread-safe.
  */
 public final class StoreHealth implements Metrics.Source {
-  /** A call that the store keeps waiting for so long counts as failed, however it ends. */
+  /** A call that remote storage keeps waiting for this long counts as failed, however it ends. */
   static final long OVERDUE_MS = 30_000;
 
   /** The problem outlasts its last failure by this. */
   static final long QUIET_MS = 2_000;
 
-  /** A standing problem changes its words, which are logged, no more often. */
+  /** The shortest interval between changes of the problem's message, each of which is logged. */
   static final long RETELL_MS = 15_000;
 
-  /** Work that hasn't failed again for so long is no longer tried. Leaders pause for less. */
+  /**
+   * An operation without a new failure for this long is no longer retried. Leaders back off for
+   * less.
+   */
   private static final long FORGET_MS = 120_000;
 
   /** Failures of further work aren't noted until some of these have ended. */
@@ -39,14 +43,14 @@ public final class StoreHealth implements Metrics.Source {
       Family.own(
           Family.Kind.GAUGE,
           "milena_tier_store_failing",
-          "1 while this node reports that its calls to the tiered store fail.");
+          "1 while this node reports that its calls to remote storage fail.");
 
   private static final String KEY = "tiered store";
   private static final String LOST_ADVICE =
       " (put it back, or delete its records with 'milena topics skip-gap', which keeps all others)";
   private static final String SLOW = "it is too slow, or hangs: a call has taken more than 30 s";
 
-  /** What a call is for. */
+  /** The kind of operation. */
   enum Work {
     LIST("lists"),
     COPY("writes"),
@@ -84,7 +88,7 @@ public final class StoreHealth implements Metrics.Source {
     this.clockMs = clockMs;
   }
 
-  /** One call to the store, for the thread that makes it. */
+  /** One call to remote storage, for the thread that makes it. */
   final class Call {
     private static final long PAUSED = Long.MAX_VALUE;
 
@@ -95,8 +99,10 @@ public final class StoreHealth implements Metrics.Source {
       this.task = task;
     }
 
-    /** The same pace. The store has taken what came before a wait, and doesn't cause the wait. */
-    Pace during(Pace pace) {
+    /**
+     * Wraps a throttle, so that its waits count as progress and not as latency of remote storage.
+     */
+    TransferThrottle during(TransferThrottle pace) {
       return bytes -> {
         sinceMs = PAUSED;
         pace.await(bytes);
@@ -115,7 +121,7 @@ public final class StoreHealth implements Metrics.Source {
   }
 
   /**
-   * Runs a call to the store.
+   * Runs a call to remote storage.
    *
    * @param subject equal in a call that repeats this one
    */
@@ -173,7 +179,7 @@ public final class StoreHealth implements Metrics.Source {
       report(troubled, nowMs);
     } else if (isReported && nowMs - troubledMs >= QUIET_MS) {
       isReported = false;
-      problems.end(KEY, "Calls to the tiered store " + store + " no longer fail.");
+      problems.end(KEY, "Calls to remote storage " + store + " no longer fail.");
     }
   }
 
@@ -181,7 +187,7 @@ public final class StoreHealth implements Metrics.Source {
     Set<Work> works = EnumSet.noneOf(Work.class);
     troubled.keySet().forEach(task -> works.add(task.work()));
     String text =
-        "Node %d can't use the tiered store %s: %s. Its %s fail, and it tries again.%s"
+        "Node %d can't use remote storage %s: %s. Its %s fail, and it retries.%s"
             .formatted(
                 problems.nodeId(),
                 store,
@@ -214,9 +220,9 @@ public final class StoreHealth implements Metrics.Source {
   private static String meaning(Set<Work> works) {
     boolean lists = works.contains(Work.LIST);
     return (lists || works.contains(Work.COPY) || works.contains(Work.VERIFY)
-            ? " Producers go on and nothing uncopied is deleted, so watch its disks."
+            ? " Producers continue and no segment is deleted before its upload, so watch its disks."
             : "")
         + (lists || works.contains(Work.READ) ? " Consumers of old records wait." : "")
-        + (works.contains(Work.DELETE) ? " Expired segments stay in the store." : "");
+        + (works.contains(Work.DELETE) ? " Expired segments stay in remote storage." : "");
   }
 }

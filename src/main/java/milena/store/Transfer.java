@@ -12,7 +12,7 @@ final class Transfer {
   private Transfer() {}
 
   /**
-   * Writes so many bytes of an object to the caller's file.
+   * Writes this many bytes of an object to the caller's file.
    *
    * @throws StoreException if the object ends early or can't be read; other errors are the file's
    */
@@ -26,13 +26,13 @@ final class Transfer {
     }
   }
 
-  /** Reads exactly so many bytes of an object. */
+  /** Reads exactly this many bytes of an object. */
   static void fill(String key, InputStream object, byte[] into, int count) throws StoreException {
     int found;
     try {
       found = object.readNBytes(into, 0, count);
     } catch (IOException e) {
-      throw new StoreException("a read broke off (" + e.getMessage() + ")", e);
+      throw new StoreException("a download was cut off (" + e.getMessage() + ")", e);
     }
     if (found < count) {
       throw StoreException.tooShort(key);

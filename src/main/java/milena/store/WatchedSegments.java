@@ -14,7 +14,7 @@ import milena.tier.StoredSegment;
 import milena.tier.TieredPartition;
 
 /**
- * Counts the calls to a store, and reports their outcomes to {@link StoreHealth} and {@link
+ * Counts the calls to remote storage, and reports their outcomes to {@link StoreHealth} and {@link
  * DamagedSegments}.
  */
 public final class WatchedSegments implements SegmentStore {
@@ -43,7 +43,7 @@ public final class WatchedSegments implements SegmentStore {
 
   @Override
   public StoredSegment copy(
-      TieredPartition partition, ClosedSegment segment, int leaderEpoch, Pace pace)
+      TieredPartition partition, ClosedSegment segment, int leaderEpoch, TransferThrottle pace)
       throws IOException {
     StoredSegment copy =
         counted(

@@ -1,5 +1,6 @@
 /**
- * Where tiered segments lie: a {@link milena.store.SegmentStore}, which Milena's own store makes of
- * plain objects in a folder or a bucket. All calls block.
+ * Provides the clients of remote storage. Brokers use a {@link milena.store.SegmentStore}. The
+ * built-in implementation keeps segments in an {@link milena.store.ObjectStore}, which is a
+ * directory or an S3 bucket. All calls block.
  */
 package milena.store;

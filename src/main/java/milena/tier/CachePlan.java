@@ -8,36 +8,37 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Decides which pieces of stored segments stay in a node's cache, and how much is loaded ahead.
+ * Decides which chunks stay in a broker's cache, and how much is prefetched.
  *
- * <p>Most old records are read once. So a piece goes soon after a reader has passed its end: the
- * kernel then never writes it to the disk, and the next piece gets its memory. Only a piece that is
- * wanted a second time stays until the cache is full, or it has had no reader for an hour.
+ * <p>Most old records are read once, so a chunk is evicted soon after a reader has passed its end.
+ * The kernel then never writes it to disk, and the next chunk reuses its memory. Only a chunk that
+ * is requested a second time stays until the cache is full, or until it has had no reader for an
+ * hour.
  *
- * <p>Loading ahead stops when half of the cache is in use, so that it never drives out a piece that
- * another reader still needs. Times are milliseconds of a monotonic clock.
+ * <p>Prefetching stops when half of the cache is in use, so that it never evicts a chunk that
+ * another reader needs. Times are milliseconds of a monotonic clock.
  *
- * @param <P> a piece
+ * @param <P> a chunk
  */
 public final class CachePlan<P> {
-  public static final int PIECE_BYTES_MAX = 16 << 20;
+  public static final int CHUNK_BYTES_MAX = 16 << 20;
 
-  /** Further pieces drive out the oldest, however small they are. */
-  static final int PIECES_MAX = 4096;
+  /** Further chunks drive out the oldest, however small they are. */
+  static final int CHUNKS_MAX = 4096;
 
   /** Readers that are less far apart share one download. */
   static final long PASSED_BYTES_MAX = 128 << 20;
 
-  /** After this time, a piece has no reader any more, and may have left the page cache. */
+  /** After this time, a chunk has no reader any more, and may have left the page cache. */
   static final long IDLE_MS = 30_000;
 
-  /** No piece outlasts its last reader for longer, since its records may have been deleted. */
+  /** No chunk outlasts its last reader for longer, since its records may have been deleted. */
   static final long UNUSED_MS_MAX = 3_600_000;
 
-  /** A new piece stays so long for its reader, even beyond the limit. */
+  /** A new chunk stays so long for its reader, even beyond the limit. */
   static final long ARRIVED_MS = 1_000;
 
-  /** Pieces in one state, the least recently used first. */
+  /** Chunks in one state, the least recently used first. */
   private final class Shelf {
     private final Set<Entry> entries = new LinkedHashSet<>();
     private long bytes;
@@ -48,14 +49,14 @@ public final class CachePlan<P> {
   }
 
   private final class Entry {
-    private final P piece;
+    private final P chunk;
     private final int bytes;
     private final boolean isWantedAgain;
     private Shelf shelf;
     private long usedMs;
 
-    Entry(P piece, int bytes, boolean isWantedAgain) {
-      this.piece = piece;
+    Entry(P chunk, int bytes, boolean isWantedAgain) {
+      this.chunk = chunk;
       this.bytes = bytes;
       this.isWantedAgain = isWantedAgain;
     }
@@ -93,7 +94,7 @@ public final class CachePlan<P> {
     this.limitBytes = limitBytes;
   }
 
-  /** The size of all pieces, including those that are being loaded. */
+  /** The size of all chunks, including those that are being downloaded. */
   public long bytes() {
     return loading.bytes + arrived.bytes + inUse.bytes + passed.bytes + kept.bytes;
   }
@@ -104,85 +105,86 @@ public final class CachePlan<P> {
   }
 
   /**
-   * Adds a piece that is being loaded.
+   * Adds a chunk that is being downloaded.
    *
-   * @param lastLoad what this method returned when its first bytes were last loaded; 0 for never
-   * @return a positive number for this load
+   * @param lastLoad what this method returned when its first bytes were last downloaded; 0 for
+   *     never
+   * @return a positive number for this download
    */
-  public long add(P piece, int bytes, long lastLoad) {
+  public long add(P chunk, int bytes, long lastLoad) {
     // A reader that goes round and round through more than the cache holds gains nothing from it.
     boolean isWantedAgain = lastLoad > 0 && loadedBytes - lastLoad < limitBytes;
-    entries.put(piece, new Entry(piece, bytes, isWantedAgain));
-    loading(piece);
+    entries.put(chunk, new Entry(chunk, bytes, isWantedAgain));
+    loading(chunk);
     loadedBytes += bytes;
     return loadedBytes;
   }
 
-  /** The piece stays until it has {@link #arrived} or is removed. */
-  public void loading(P piece) {
-    entries.get(piece).moveTo(loading);
+  /** The chunk stays until it has {@link #arrived} or is removed. */
+  public void loading(P chunk) {
+    entries.get(chunk).moveTo(loading);
   }
 
-  /** The piece has been loaded. */
-  public void arrived(P piece, long nowMs) {
-    used(piece, nowMs);
-    entries.get(piece).moveTo(arrived);
+  /** The chunk has been downloaded. */
+  public void arrived(P chunk, long nowMs) {
+    used(chunk, nowMs);
+    entries.get(chunk).moveTo(arrived);
   }
 
-  /** A reader is in the piece, or about to be. */
-  public void used(P piece, long nowMs) {
-    Entry entry = entries.get(piece);
+  /** A reader is in the chunk, or about to be. */
+  public void used(P chunk, long nowMs) {
+    Entry entry = entries.get(chunk);
     entry.usedMs = nowMs;
     entry.moveTo(inUse);
   }
 
-  /** A reader has reached the piece's end. Ignores one that is removed or loading meanwhile. */
-  public void passed(P piece) {
-    Entry entry = entries.get(piece);
+  /** A reader has reached the chunk's end. Ignores one that is removed or downloading meanwhile. */
+  public void passed(P chunk) {
+    Entry entry = entries.get(chunk);
     if (entry != null && entry.shelf == inUse) {
       entry.retire();
     }
   }
 
   /** Whether a thread that must not wait for the disk has to keep away from it. */
-  public boolean isCold(P piece, long nowMs) {
-    return nowMs - entries.get(piece).usedMs >= IDLE_MS;
+  public boolean isCold(P chunk, long nowMs) {
+    return nowMs - entries.get(chunk).usedMs >= IDLE_MS;
   }
 
   /** Returns whether it was there. */
-  public boolean remove(P piece) {
-    Entry entry = entries.remove(piece);
+  public boolean remove(P chunk) {
+    Entry entry = entries.remove(chunk);
     if (entry != null) {
       entry.moveTo(null);
     }
     return entry != null;
   }
 
-  /** How much to load for a reader after a piece of this size; 0 for nothing until it asks. */
+  /** How much to download for a reader after a chunk of this size; 0 for nothing until it asks. */
   public int aheadBytes(int lastBytes, long nowMs) {
     retireIdle(nowMs);
     long doubled = 2L * Math.max(lastBytes, SegmentTrailer.MARK_BYTES);
     long room = (limitBytes / 2 - loading.bytes - arrived.bytes - inUse.bytes) / 2;
     boolean isCrowded =
-        entries.size() - passed.entries.size() - kept.entries.size() >= PIECES_MAX / 2;
+        entries.size() - passed.entries.size() - kept.entries.size() >= CHUNKS_MAX / 2;
     return room < SegmentTrailer.MARK_BYTES || isCrowded
         ? 0
-        : (int) Math.min(room, Math.min(doubled, PIECE_BYTES_MAX));
+        : (int) Math.min(room, Math.min(doubled, CHUNK_BYTES_MAX));
   }
 
-  /** Removes and returns the pieces that must go. Those that readers wait for stay. */
+  /** Removes and returns the chunks that must go. Those that readers wait for stay. */
   public List<P> evict(long nowMs) {
     retireIdle(nowMs);
     List<P> evicted = new ArrayList<>();
     for (Shelf shelf : List.of(passed, kept, inUse)) {
       while (shelf.oldest() != null
           && (bytes() > limitBytes
-              || entries.size() > PIECES_MAX
+              || entries.size() > CHUNKS_MAX
               || passed.bytes > PASSED_BYTES_MAX
               || nowMs - shelf.oldest().usedMs >= UNUSED_MS_MAX)) {
-        P piece = shelf.oldest().piece;
-        remove(piece);
-        evicted.add(piece);
+        P chunk = shelf.oldest().chunk;
+        remove(chunk);
+        evicted.add(chunk);
       }
     }
     return evicted;

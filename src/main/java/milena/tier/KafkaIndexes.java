@@ -12,8 +12,8 @@ import milena.record.RecordBatch;
 import milena.tier.SegmentTrailer.Mark;
 
 /**
- * The indexes that Kafka's plug-ins store beside a segment, in the formats of a log's own. They are
- * made from the batches, since the files on disk may be missing or torn.
+ * Builds and reads the indexes that Kafka's plugins store beside a segment, in the log's index
+ * formats. They are built from the batches, since the files on disk may be missing or torn.
  */
 public final class KafkaIndexes {
   private static final int INTERVAL_BYTES = 4096;
@@ -112,7 +112,7 @@ public final class KafkaIndexes {
     return entries;
   }
 
-  /** The marks of a stored segment. Entries that can't be right are passed over. */
+  /** The marks of a remote segment. Entries that can't be right are skipped. */
   public static List<Mark> marks(StoredSegment segment, ByteBuffer offsets, ByteBuffer times) {
     List<Mark> marks = new ArrayList<>();
     long markOffset = segment.baseOffset();

@@ -1,11 +1,12 @@
 package milena.tier;
 
 /**
- * When a leader lists the store: at first, once more to confirm its announcement, soon after a list
- * that leaves doubts, and else each hour. That finds lost objects and deposed leaders' late copies.
+ * Decides when a leader lists remote storage: at its start, once more to confirm its announcement,
+ * soon after an inconclusive listing, and otherwise every hour. The listings find lost objects and
+ * late uploads of deposed leaders.
  *
- * <p>A leader <i>announces</i> itself with a note, waits until lists show that, and lists again. Of
- * two leaders that do so, at least one sees the other's note.
+ * <p>A leader <i>announces</i> itself by uploading a marker object, waiting until listings show it,
+ * and listing again. If two leaders do so, at least one sees the other's marker.
  */
 final class ListSchedule {
   static final long INTERVAL_MS = 3_600_000;
@@ -52,7 +53,7 @@ final class ListSchedule {
     confirmed = false;
   }
 
-  /** Whether a list has shown all that was in the store when this schedule began. */
+  /** Whether a listing has shown all that was in remote storage when this schedule began. */
   boolean hasSeenAll() {
     return seenAll;
   }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a store holds of one partition.
+ * Holds the result of listing one partition in remote storage.
  *
  * @param segments in any order; those of different leaders may overlap or contradict each other
  * @param notes in any order
@@ -24,7 +24,7 @@ public record Listing(
     this(segments, notes, Set.of());
   }
 
-  /** What the leaders up to this epoch have put there. */
+  /** Keeps only the objects of the leaders up to this epoch. */
   Listing upTo(int leaderEpoch) {
     return new Listing(
         segments.stream().filter(each -> each.leaderEpoch() <= leaderEpoch).toList(),

@@ -4,9 +4,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The followers that are about to discard their logs because remote storage has the records. Each
- * waits for a new listing, since it may have the last copy of an object that was lost after the
- * previous one. Thread-safe.
+ * Tracks the followers that are about to discard their logs because remote storage has the records.
+ * Each waits for a new listing, since it may have the last copy of an object that was lost after
+ * the previous one. This class is thread-safe.
  */
 public final class ListingWaits {
   /** Remote storage that is slow or down must not keep a follower out of the ISR for longer. */

@@ -6,7 +6,7 @@ import milena.common.config.LogConfig.Tiering;
 import milena.log.segment.LeaderEpochs;
 
 /**
- * A leader's own log at one moment, with its topic's settings.
+ * Holds a snapshot of a leader's local log, with its topic's settings.
  *
  * @param epochs including the leader's own, even if that has no records yet
  * @param closed all segments but the last, oldest first. The first may lie below the log start
@@ -81,7 +81,7 @@ public record LocalLog(
     return end;
   }
 
-  /** The segment to copy now, so that the store goes on at this offset; null for none. */
+  /** The segment to upload now, so that the remote data continues at this offset; null for none. */
   Segment toCopy(long tieredEnd, long nowMs) {
     Segment due = due(tieredEnd, nowMs);
     return due != null && due.nextOffset() <= offsets.stable ? due : null;

@@ -7,8 +7,9 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The names of a partition's objects. They say all that a leader must know of a segment, so that a
- * list of names is the list of segments, and nothing else can disagree with it.
+ * Formats and parses the names of a partition's objects. A name has everything that a leader must
+ * know about a segment, so a listing is the list of segments, and nothing else can disagree with
+ * it.
  *
  * <pre>
  *   CLUSTER/TOPIC.TOPIC_ID/PARTITION/BASE-NEXT-NEWEST_MS-BYTES-EPOCHS_CRC-ABORTED-LEADER_EPOCH
@@ -30,7 +31,7 @@ public final class ObjectName {
 
   private ObjectName() {}
 
-  /** The folder of a partition's objects, with a "/" at its end. */
+  /** The directory of a partition's objects, with a "/" at its end. */
   public static String folder(String clusterId, TieredPartition partition) {
     String topic = partition.topic();
     String shown = topic.substring(0, Math.min(topic.length(), TOPIC_CHARS_MAX));
@@ -38,7 +39,8 @@ public final class ObjectName {
   }
 
   /**
-   * The first partition of the topic that has this folder, whose name may be cut short; else empty.
+   * The first partition of the topic that has this directory, whose name may be cut short; else
+   * empty.
    */
   public static Optional<TieredPartition> parseTopic(String folderName) {
     Matcher name = TOPIC.matcher(folderName);

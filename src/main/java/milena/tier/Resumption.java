@@ -7,9 +7,9 @@ import milena.log.TieredHistory;
 import milena.log.segment.LeaderEpochs;
 
 /**
- * How a leader whose log ends before the remote data continues after them, as when all replicas
- * were lost. As in a restore, a bridge skips many offsets, so that no client takes a new record for
- * a lost one that it has seen.
+ * Plans how a leader whose log ends before the remote data continues after them, as when all
+ * replicas were lost. As in a restore, a bridge skips many offsets, so that no client takes a new
+ * record for a lost one that it has seen.
  *
  * @param remoteEnd the records from here on were never uploaded. The bridge starts here
  * @param bridgeEnd where the log continues if there is a bridge
@@ -57,9 +57,9 @@ public record Resumption(long logStart, long remoteEnd, long bridgeEnd, LeaderEp
   }
 
   /**
-   * What the log restarts with. The producers' states were lost with the disks.
+   * Returns the history with which the log restarts. The producer state was lost with the disks.
    *
-   * @param isBridged false for a store that has no bridges: the log continues at its end
+   * @param isBridged false for remote storage that has no bridges: the log continues at its end
    */
   public TieredHistory history(boolean isBridged) {
     return new TieredHistory(logStart, isBridged ? bridgeEnd : remoteEnd, epochs, List.of());

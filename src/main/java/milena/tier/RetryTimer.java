@@ -22,12 +22,12 @@ final class RetryTimer {
     pauseMs = 0;
   }
 
-  /** Also if the clock was set back, which would otherwise revive an old pause. */
+  /** Also true if the clock was set back, which would otherwise revive an old backoff. */
   boolean isOver(long nowMs) {
     return nowMs >= untilMs || untilMs - nowMs > BACKOFF_MS.max();
   }
 
-  /** When the pause ends; MAX_VALUE if there is none. */
+  /** When the backoff ends; MAX_VALUE if there is none. */
   long endMs(long nowMs) {
     return isOver(nowMs) ? Long.MAX_VALUE : untilMs;
   }

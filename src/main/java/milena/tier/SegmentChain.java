@@ -6,12 +6,12 @@ import java.util.Optional;
 import milena.common.OffsetRange;
 
 /**
- * The stored segments that count for a partition, as its leader has published them.
+ * Lists the remote segments that serve a partition's offsets, as published by its leader.
  *
  * @param links ascending, and without overlaps.
  * @param gaps ascending: the offsets of the log that neither a link nor the leader's disk has
  * @param tieredEnd where the links end that follow each other from the leader's local start, so
- *     where uploads continue; -1 if the store has not been listed
+ *     where uploads continue; -1 if remote storage has not been listed
  * @param settledEnd at most the tiered end: any later leader will find the records below it. It may
  *     fall; -1 if there is none
  * @param verifiedEnd at most the settled end: replicas may delete the records below it from their
@@ -25,7 +25,9 @@ public record SegmentChain(
     long settledEnd,
     long verifiedEnd,
     long bytes) {
-  /** Of a follower, a topic without tiering, and a leader that hasn't listed the store yet. */
+  /**
+   * The chain of a follower, an untiered topic, or a leader that hasn't listed remote storage yet.
+   */
   public static final SegmentChain UNLISTED = new SegmentChain(List.of(), -1);
 
   /** A segment, and the offsets {@code from} (inclusive) {@code to} (exclusive) that it serves. */
@@ -114,7 +116,7 @@ public record SegmentChain(
   }
 
   /**
-   * Passes over the links from this offset on whose records are all older than the time.
+   * Skips the links from this offset on whose records are all older than the time.
    *
    * @return where a newer link or a gap begins, or the links end
    */

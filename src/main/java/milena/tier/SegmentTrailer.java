@@ -8,7 +8,7 @@ import milena.log.LogView.AbortedTransaction;
 import milena.log.segment.LeaderEpochs;
 
 /**
- * What a reader must know of a stored segment besides its batches.
+ * Holds the data that a reader needs about a remote segment besides its batches.
  *
  * @param epochs the log's leader epochs up to the segment's end; at least those within it
  * @param aborted the aborted transactions with records in it

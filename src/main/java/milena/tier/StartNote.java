@@ -3,9 +3,9 @@ package milena.tier;
 import milena.log.segment.LeaderEpochs;
 
 /**
- * What a leader notes beside a partition's segments: that the log starts at this offset or later.
+ * Represents the marker object by which a leader records that the log starts at an offset or later.
  *
- * @param logStart {@link Long#MAX_VALUE} if the leader is about to empty the store
+ * @param logStart {@link Long#MAX_VALUE} if the leader is about to empty remote storage
  */
 public record StartNote(long logStart, int leaderEpoch) {
   /** Warns later leaders that all segments of this epoch and earlier ones may be deleted. */
@@ -22,6 +22,6 @@ public record StartNote(long logStart, int leaderEpoch) {
    * given offsets below the noted one to new records, and those stay.
    */
   long logStartIn(LeaderEpochs history) {
-    return Math.min(logStart, Fit.endOf(leaderEpoch, history));
+    return Math.min(logStart, EpochMatch.endOf(leaderEpoch, history));
   }
 }

@@ -13,9 +13,9 @@ import java.util.Set;
 import milena.log.segment.LeaderEpochs;
 
 /**
- * What a leader knows to be in the store, from its lists and its own tasks, and the chain that
- * follows from it. It leaves out what later leaders have put there: that is not its to delete. Only
- * {@link TierState} looks inside.
+ * Tracks the remote objects that a leader knows from its listings and its own tasks, and derives
+ * the chain from them. It excludes the objects of later leaders, which this leader must not delete.
+ * Only {@link TierState} reads its contents.
  */
 public final class StoreContents {
   private final int leaderEpoch;
@@ -26,7 +26,7 @@ public final class StoreContents {
   /** Each with the time since which it is known. */
   private final Map<StartNote, Long> notes = new LinkedHashMap<>();
 
-  /** The listed segments whose {@link Fit} only their trailers tell. */
+  /** The listed segments whose {@link EpochMatch} needs their trailers. */
   private final Deque<StoredSegment> doubtful = new ArrayDeque<>();
 
   /** How far each segment fits. That never changes, since a leader's log is not truncated. */
@@ -35,8 +35,8 @@ public final class StoreContents {
   private boolean hasLaterLeader;
   private boolean hasLost;
 
-  /** Null from a list until its doubts are settled. */
-  private Links links;
+  /** Null from a listing until its doubts are settled. */
+  private ChainBuilder links;
 
   private SegmentChain chain = SegmentChain.UNLISTED;
 
@@ -53,9 +53,9 @@ public final class StoreContents {
   }
 
   /**
-   * The contents after a list that was asked for at {@code askedMs}, with this log. Many segments
-   * take long, so the thread that has listed calls this. It only reads what a task's result alone
-   * changes, and a leader has one task at a time.
+   * The contents after a listing that was asked for at {@code askedMs}, with this log. Many
+   * segments take long, so the thread that has listed calls this. It only reads what a task's
+   * result alone changes, and a leader has one task at a time.
    */
   StoreContents after(Listing listing, long askedMs, LocalLog log) {
     Listing ours = listing.upTo(leaderEpoch);
@@ -75,7 +75,7 @@ public final class StoreContents {
     return next;
   }
 
-  /** What was found, and what is known but so new that lists may lag behind it. */
+  /** Merges the listed objects with the known objects that are too new to appear in a listing. */
   private <T> Map<T, Long> merged(Map<T, Long> known, List<T> found, long askedMs) {
     Set<T> present = new HashSet<>(found);
     Map<T, Long> merged = new LinkedHashMap<>(known);
@@ -98,7 +98,7 @@ public final class StoreContents {
       if (known != null) {
         reaches.put(each, known);
       } else if (log.tiering().enabled() && each.nextOffset() > logStart) {
-        Fit.reach(each, log.epochs())
+        EpochMatch.reach(each, log.epochs())
             .ifPresentOrElse(reach -> reaches.put(each, reach), () -> doubtful.add(each));
       }
     }
@@ -117,10 +117,10 @@ public final class StoreContents {
 
   void onEpochsRead(LeaderEpochs epochs, LeaderEpochs history) {
     StoredSegment segment = doubtful.remove();
-    reaches.put(segment, Fit.reach(segment, history, epochs));
+    reaches.put(segment, EpochMatch.reach(segment, history, epochs));
   }
 
-  /** The segment doesn't count until the next list. */
+  /** The segment doesn't count until the next listing. */
   void onEpochsUnread() {
     doubtful.remove();
   }
@@ -145,11 +145,11 @@ public final class StoreContents {
     notes.remove(note);
   }
 
-  /** The chain for this log. While a list has doubtful segments, the chain before it stays. */
+  /** The chain for this log. While a listing has doubtful segments, the chain before it stays. */
   SegmentChain chain(LocalLog log) {
     if (listed && links == null && doubtful.isEmpty()) {
       int emptied = emptiedEpoch();
-      links = new Links(segments.all(), each -> reach(each, log, emptied));
+      links = new ChainBuilder(segments.all(), each -> reach(each, log, emptied));
       chainStart = -1;
     }
     long localStart = log.offsets().localStart();
@@ -170,7 +170,7 @@ public final class StoreContents {
         : Math.min(reach, log.offsets().localStart());
   }
 
-  /** The newest earlier epoch whose leader has begun to empty the store; -1 for none. */
+  /** The newest earlier epoch whose leader has begun to empty remote storage; -1 for none. */
   private int emptiedEpoch() {
     return notes.keySet().stream()
         .filter(note -> note.isEmptying() && note.leaderEpoch() < leaderEpoch)
@@ -205,7 +205,7 @@ public final class StoreContents {
         && segments().stream().allMatch(each -> each.leaderEpoch() > note.leaderEpoch());
   }
 
-  /** Duplicates and misfits, too; ascending by their ends. */
+  /** Returns all segments by ascending end offset, including duplicates and divergent ones. */
   Collection<StoredSegment> segments() {
     return segments.all();
   }
@@ -214,7 +214,9 @@ public final class StoreContents {
     return TierSizes.of(segments, published, log);
   }
 
-  /** Whether the last list lacked a known segment that is too old for a list that merely lags. */
+  /**
+   * Whether the last listing lacked a known segment that is too old for a listing that merely lags.
+   */
   boolean hasLost() {
     return hasLost;
   }
@@ -231,7 +233,7 @@ public final class StoreContents {
     return listed;
   }
 
-  /** Whether a list has shown that this leader is deposed. */
+  /** Whether a listing has shown that this leader is deposed. */
   boolean hasLaterLeader() {
     return hasLaterLeader;
   }

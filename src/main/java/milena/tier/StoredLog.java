@@ -13,7 +13,7 @@ import milena.log.segment.LeaderEpochs;
 import milena.tier.SegmentChain.Link;
 
 /**
- * A partition's log as the store alone tells it, after all its replicas are lost.
+ * Reconstructs a partition's log from remote storage alone, after all its replicas are lost.
  *
  * @param epochs the history that the links fit
  * @param links ascending, with the bridges of earlier restores
@@ -23,7 +23,7 @@ import milena.tier.SegmentChain.Link;
 public record StoredLog(
     long logStart, LeaderEpochs epochs, List<Link> links, long highestOffset, int highestEpoch) {
 
-  /** Of a partition without objects. */
+  /** The log of a partition without objects. */
   public static final StoredLog NONE = new StoredLog(0, LeaderEpochs.EMPTY, List.of(), 0, -1);
 
   /** Reads the leader epochs in a segment's trailer. */
@@ -56,17 +56,17 @@ public record StoredLog(
     Map<StoredSegment, Long> reaches = new HashMap<>();
     for (StoredSegment each : segments) {
       OptionalLong reach =
-          each.nextOffset() > logStart ? Fit.reach(each, history) : OptionalLong.of(0);
+          each.nextOffset() > logStart ? EpochMatch.reach(each, history) : OptionalLong.of(0);
       reaches.put(
           each,
           reach.isPresent()
               ? reach.getAsLong()
-              : Fit.reach(each, history, trailers.epochsOf(each)));
+              : EpochMatch.reach(each, history, trailers.epochsOf(each)));
     }
     return new StoredLog(
         logStart,
         history,
-        new Links(segments, reaches::get).from(logStart).links(),
+        new ChainBuilder(segments, reaches::get).from(logStart).links(),
         listing.segments().stream()
             .mapToLong(StoredSegment::nextOffset)
             .reduce(logStart, Math::max),
@@ -81,8 +81,8 @@ public record StoredLog(
   }
 
   /**
-   * The epochs of the newest leader's last segment. An earlier leader may have copied more, if the
-   * newest one was repeating that work: its epochs count if they only continue these.
+   * The epochs of the newest leader's last segment. An earlier leader may have uploaded more, if
+   * the newest one was repeating that work: its epochs count if they only continue these.
    */
   private static LeaderEpochs history(List<StoredSegment> segments, Trailers trailers)
       throws IOException {
@@ -106,7 +106,7 @@ public record StoredLog(
   static boolean agree(LeaderEpochs one, LeaderEpochs other, long below) {
     return Stream.concat(one.starts().stream(), other.starts().stream())
         .map(LeaderEpochs.Start::offset)
-        .noneMatch(at -> at < below && Fit.differ(one.epochOf(at), other.epochOf(at)));
+        .noneMatch(at -> at < below && EpochMatch.differ(one.epochOf(at), other.epochOf(at)));
   }
 
   /** Where the last link ends, and a bridge can begin. */

@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import milena.tier.TierSizes.Amount;
 
 /**
- * The segments that a leader knows to be in the store, duplicates and misfits, too. It keeps their
- * sums, since a leader asks for those at each step.
+ * Holds the remote segments that a leader knows, including duplicates and divergent ones. It
+ * maintains their totals, which the leader needs at each step.
  */
 final class StoredSegments {
   /** Each with the time since which it is known. */

@@ -3,7 +3,7 @@ package milena.tier;
 import milena.log.TieredHistory;
 import milena.log.segment.LeaderEpochs;
 
-/** How a {@link TierTask} has ended. */
+/** Reports the outcome of a {@link TierTask}. */
 public sealed interface TierResult {
   record Listed(Listing listing, StoreContents contents) implements TierResult {}
 

@@ -3,11 +3,11 @@ package milena.tier;
 import java.util.List;
 
 /**
- * How much a leader has in the store, and how far its tasks lag behind.
+ * Holds a partition's remote size, and its upload and deletion lag.
  *
- * @param stored all segments in the store, duplicates included
- * @param toCopy the closed local segments past the tiered end; none if copying is disabled
- * @param toDelete the stored segments below the log start; all if tiering is off
+ * @param stored all segments in remote storage, duplicates included
+ * @param toCopy the closed local segments past the tiered end; none if uploading is disabled
+ * @param toDelete the remote segments below the log start; all if tiering is off
  * @param retentionPercent how much of {@code retention.bytes} the log uses; 0 without a limit
  * @param localRetentionPercent the same for its part on disk and {@code local.retention.bytes}
  */
@@ -34,7 +34,7 @@ public record TierSizes(
     }
   }
 
-  /** Until the store is listed, all closed segments count as not copied. */
+  /** Until remote storage is listed, all closed segments count as not uploaded. */
   static TierSizes of(StoredSegments stored, SegmentChain chain, LocalLog log) {
     long logStart = log.offsets().logStart();
     List<LocalLog.Segment> uncopied = log.closedFrom(Math.max(logStart, chain.tieredEnd()));

@@ -14,25 +14,25 @@ import milena.tier.TierTask.ReadEpochs;
 import milena.tier.TierTask.Verify;
 
 /**
- * A leader's decisions about the store in one leader epoch. It has one task at a time. A leader
- * that doesn't know yet that it is deposed can do no harm:
+ * Makes a leader's tiering decisions in one leader epoch. It has one task at a time. A leader that
+ * doesn't know yet that it is deposed can do no harm:
  *
  * <ul>
  *   <li>It lists first.
  *   <li>It expires and deletes nothing while its settings may be outdated.
- *   <li>It copies only records below the last stable offset, so leaders' copies agree.
+ *   <li>It uploads only records below the last stable offset, so leaders' uploads agree.
  *   <li>It deletes a segment only after the log start has passed it, and is saved on disk, taken by
- *       the ISR and noted in the store. A replica that leads later takes its log start from that
- *       note.
- *   <li>It tells replicas that records may leave their disks only when lists show the copies, and
- *       it has read them back.
- *   <li>When tiering is off, it announces that it will empty the store ({@link ListSchedule}).
+ *       the ISR and noted in remote storage. A replica that leads later takes its log start from
+ *       that note.
+ *   <li>It tells replicas that records may leave their disks only when listings show the uploads,
+ *       and it has read them back.
+ *   <li>When tiering is off, it announces that it will empty remote storage ({@link ListSchedule}).
  *       Either it then sees a later leader and stops, or that one sees the announcement.
  * </ul>
  *
  * <p>The caller raises the log start to {@link #logStart} and then runs the {@link #next} task. It
  * does so at each tick, after each result, when the log start is saved or the settings change, and
- * at {@link #wakeAtMs}. Plain and single-threaded; the replica's actor owns it.
+ * at {@link #wakeAtMs}. This class is not thread-safe; the replica's actor owns it.
  */
 public final class TierState {
   /** How long a live replica that doesn't raise its log start holds up deletions, at least. */
@@ -50,7 +50,7 @@ public final class TierState {
   private final RetryTimer copying = new RetryTimer();
   private final RetryTimer deleting = new RetryTimer();
 
-  /** The last local segment that was found damaged, or null; and when it is tried again. */
+  /** The last local segment that was found damaged, or null; and when it is retried. */
   private LocalLog.Segment damaged;
 
   private long damagedUntilMs = Long.MIN_VALUE;
@@ -61,7 +61,7 @@ public final class TierState {
   private StoreContents runningFor;
   private long runningSinceMs;
 
-  // What follows begins anew when tiering is switched on or off.
+  // The following fields are reset when tiering is switched on or off.
 
   private boolean enabled;
   private StoreContents contents;
@@ -74,13 +74,13 @@ public final class TierState {
   /** The log start that this leader has noted; -1 for none. */
   private long noted;
 
-  private Delayed settledNote;
-  private Delayed overdueNote;
-  private Delayed settledEnd;
+  private DelayedOffset settledNote;
+  private DelayedOffset overdueNote;
+  private DelayedOffset settledEnd;
   private Verification verification;
 
   /**
-   * @param settleMs how long a new object may be missing in the store's lists
+   * @param settleMs how long a new object may be missing in remote storage's lists
    */
   public TierState(int leaderEpoch, long settleMs) {
     this.leaderEpoch = leaderEpoch;
@@ -92,9 +92,9 @@ public final class TierState {
     contents = new StoreContents(leaderEpoch, settleMs);
     lists = new ListSchedule(settleMs, nowMs);
     noted = -1;
-    settledNote = new Delayed(settleMs);
-    overdueNote = new Delayed(Math.max(settleMs, PATIENCE_MS));
-    settledEnd = new Delayed(settleMs);
+    settledNote = new DelayedOffset(settleMs);
+    overdueNote = new DelayedOffset(Math.max(settleMs, PATIENCE_MS));
+    settledEnd = new DelayedOffset(settleMs);
     verification = new Verification();
   }
 
@@ -114,7 +114,7 @@ public final class TierState {
     chain = chain.withVerifiedEnd(verification.verifiedEnd(log));
   }
 
-  /** Whether the leader knows the store well enough to change it. */
+  /** Whether the leader knows remote storage well enough to change it. */
   private boolean isReady(LocalLog log, long nowMs) {
     boolean disbelieves = blankSinceMs >= 0 && Math.abs(nowMs - blankSinceMs) < DISBELIEF_MS;
     return contents.isListed() && !disbelieves && !lagsNote(log);
@@ -231,7 +231,7 @@ public final class TierState {
     TierTask task = running;
     running = null;
     if (runningFor != contents) {
-      return; // tiering was switched meanwhile, and the next list shows what the task did
+      return; // tiering was switched meanwhile, and the next listing shows what the task did
     }
     if (result instanceof Failed failed) {
       onFailed(task, failed, nowMs);
@@ -240,7 +240,7 @@ public final class TierState {
       lists.onListed(runningSinceMs, nowMs);
       contents = listed.contents().succeeding(contents);
       if (contents.hasLost()) {
-        // One wrong list should not make the leader copy all again.
+        // One wrong listing should not make the leader upload everything again.
         lists.listSoon(nowMs);
         copying.pauseUntil(nowMs + ListSchedule.SOON_MS);
       }
@@ -309,23 +309,23 @@ public final class TierState {
     lists.listNow();
   }
 
-  /** When the next pause after a failure ends; MAX_VALUE if there is none. */
+  /** When the next backoff after a failure ends; MAX_VALUE if there is none. */
   public long wakeAtMs(long nowMs) {
     long readsAtMs = Math.min(listing.endMs(nowMs), verification.wakeAtMs(nowMs));
     return Math.min(readsAtMs, Math.min(copying.endMs(nowMs), deleting.endMs(nowMs)));
   }
 
-  /** What readers may use; it is unlisted at first, and while tiering is off. */
+  /** Returns the chain for readers. It is unlisted at first, and while tiering is off. */
   public SegmentChain chain() {
     return chain;
   }
 
-  /** Whether some offsets of the log are neither in the store nor on this disk. */
+  /** Whether some offsets of the log are neither in remote storage nor on this disk. */
   public boolean hasGap() {
     return !chain.gaps().isEmpty();
   }
 
-  /** Whether tiering is off and the store is empty, so that no more ticks are needed. */
+  /** Whether tiering is off and remote storage is empty, so that no more ticks are needed. */
   public boolean isDone() {
     return !enabled && lists.hasSeenAll() && contents.isEmpty();
   }

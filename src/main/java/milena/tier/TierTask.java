@@ -2,11 +2,14 @@ package milena.tier;
 
 import java.util.function.Function;
 
-/** A call to the store that a {@link TierState} asks for. Its {@link TierResult} must follow. */
+/**
+ * Describes a call to remote storage that {@link TierState} requests. A {@link TierResult} must
+ * follow.
+ */
 public sealed interface TierTask {
   /**
-   * @param digest makes the answer. It takes long for many segments, so the thread that lists calls
-   *     it, and not the replica's actor
+   * @param digest makes the response. It takes long for many segments, so the thread that lists
+   *     calls it, and not the replica's actor
    */
   record ListAll(Function<Listing, TierResult.Listed> digest) implements TierTask {}
 

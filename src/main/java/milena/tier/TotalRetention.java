@@ -6,10 +6,10 @@ import milena.common.config.LogConfig.Retention;
 import milena.tier.SegmentChain.Link;
 
 /**
- * Applies {@code retention.ms} and {@code retention.bytes} to a tiered log: to the store's segments
- * below those on the leader's disk, and to the local ones. So each offset counts once. A stored
- * segment of which only some offsets count has their share of its bytes. A gap expires with the
- * segment after it.
+ * Applies {@code retention.ms} and {@code retention.bytes} to a tiered log: to remote storage's
+ * segments below those on the leader's disk, and to the local ones. So each offset counts once. A
+ * remote segment of which only some offsets count has their share of its bytes. A gap expires with
+ * the segment after it.
  */
 final class TotalRetention {
   /** Offsets that expire together. */
@@ -19,7 +19,7 @@ final class TotalRetention {
   private final LocalLog log;
   private final List<LocalLog.Segment> local;
 
-  /** The store's offsets count from the log start up to here. */
+  /** Remote storage's offsets count from the log start up to here. */
   private final long onDisk;
 
   TotalRetention(SegmentChain chain, LocalLog log) {
@@ -65,7 +65,7 @@ final class TotalRetention {
     return Stream.concat(stored, own)::iterator;
   }
 
-  /** Where the log starts without what has expired. What still must be copied doesn't expire. */
+  /** Returns the log start after retention. Segments that still await their upload don't expire. */
   long logStart(long nowMs) {
     Retention limits = log.retention();
     long committed = log.offsets().highWatermark();

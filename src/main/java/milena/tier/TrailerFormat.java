@@ -11,7 +11,8 @@ import milena.log.segment.LeaderEpochs;
 import milena.tier.SegmentTrailer.Mark;
 
 /**
- * The bytes that follow a segment's batches in its object. Each list begins with its length (4).
+ * Encodes and decodes the trailer that follows a segment's batches in its object. Each list begins
+ * with its length (4).
  *
  * <pre>
  *   { leader epoch (4) | its first offset (8) } ...

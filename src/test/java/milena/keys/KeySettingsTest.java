@@ -90,10 +90,10 @@ public class KeySettingsTest extends JUnitSuite {
             "config.providers.file.class",
                 "org.apache.kafka.common.config.provider.FileConfigProvider");
     assertEquals(key(1), open(given, "a = ${file:" + values + ":good}").join());
-    assertFails("has not given 32 bytes", open(given, "a = ${file:" + values + ":bad}"));
+    assertFails("did not return 32 bytes", open(given, "a = ${file:" + values + ":bad}"));
     assertFails("has no value", open(given, "a = ${file:" + values + ":none}"));
-    assertFails("${env:PATH} has not given 32 bytes", open(given, "a = ${env:PATH}"));
-    assertFails("${env:PATH} has not given 32 bytes", open(Map.of(), "a = ${env:PATH}"));
+    assertFails("${env:PATH} did not return 32 bytes", open(given, "a = ${env:PATH}"));
+    assertFails("${env:PATH} did not return 32 bytes", open(Map.of(), "a = ${env:PATH}"));
   }
 
   @Test
@@ -103,7 +103,7 @@ public class KeySettingsTest extends JUnitSuite {
     Map<String, String> given = Map.of(UNWRAP, "exec:sh " + script + " -d");
     assertEquals(key(1), open(given, "a = wrapped one two").join());
     assertFails("exit code 1", open(given, "a = wrapped " + SECRET));
-    assertFails("has not given", open(Map.of(UNWRAP, "exec:cat #"), "a = wrapped " + SECRET));
+    assertFails("did not return", open(Map.of(UNWRAP, "exec:cat #"), "a = wrapped " + SECRET));
     assertFails("not found", open(Map.of(UNWRAP, "exec:" + script + "x"), "a = wrapped x"));
     assertFails(UNWRAP + " is not set", open(Map.of(), "a = wrapped " + SECRET));
   }
@@ -119,7 +119,7 @@ public class KeySettingsTest extends JUnitSuite {
             ended.countDown();
           }
         };
-    assertFails("no answer within", KeySettings.redacted(KeySettings.guard(100), silent));
+    assertFails("no response within", KeySettings.redacted(KeySettings.guard(100), silent));
     assertTrue(ended.await(1, TimeUnit.MINUTES));
   }
 
@@ -138,7 +138,7 @@ public class KeySettingsTest extends JUnitSuite {
     Map<String, String> given = Map.of(UNWRAP, Plugin.class.getName());
     assertEquals(key(7), open(given, "a = wrapped 7").join());
     assertFails("has thrown java.lang.NumberFormatException", open(given, "a = wrapped " + SECRET));
-    assertFails("has not given 32 bytes", open(given, "b = wrapped 7"));
+    assertFails("did not return 32 bytes", open(given, "b = wrapped 7"));
   }
 
   @Test

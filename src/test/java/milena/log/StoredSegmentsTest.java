@@ -21,10 +21,10 @@ import milena.log.segment.LeaderEpochs;
 import milena.record.AppendOrigin;
 import milena.record.ControlRecord;
 import milena.store.BucketSegments;
-import milena.store.FolderObjects;
-import milena.store.Pace;
+import milena.store.DirectoryObjects;
 import milena.store.SegmentStore;
 import milena.store.StoreException;
+import milena.store.TransferThrottle;
 import milena.tier.Listing;
 import milena.tier.ObjectName;
 import milena.tier.SegmentTrailer;
@@ -60,7 +60,7 @@ public class StoredSegmentsTest extends JUnitSuite {
   public void write() throws Exception {
     Path root = folder.newFolder("store").toPath();
     objects = root.resolve(ObjectName.folder("cluster", PARTITION));
-    store = new BucketSegments(new FolderObjects(root), () -> "cluster");
+    store = new BucketSegments(new DirectoryObjects(root), () -> "cluster");
     log =
         PartitionLog.open(
             folder.getRoot().toPath().resolve("t-0"),
@@ -84,7 +84,7 @@ public class StoredSegmentsTest extends JUnitSuite {
   }
 
   private StoredSegment copy() throws IOException {
-    return store.copy(PARTITION, log.view().closedSegments().get(0), 3, Pace.FREE);
+    return store.copy(PARTITION, log.view().closedSegments().get(0), 3, TransferThrottle.FREE);
   }
 
   private Path segmentFile() {

@@ -85,7 +85,8 @@ public class CredentialsCheckTest extends JUnitSuite {
   public void refusesACertificateForAnotherHost() {
     settings.put("advertised.listeners", "CLIENTS://a.b.shop.test:9092");
     assertOne(
-        check().problems(), "is for *.shop.test, 127.0.0.1, but other brokers dial a.b.shop.test");
+        check().problems(),
+        "is for *.shop.test, 127.0.0.1, but other brokers connect to a.b.shop.test");
     settings.put("ssl.endpoint.identification.algorithm", "");
     assertEquals(List.of(), check().problems());
   }
@@ -93,7 +94,7 @@ public class CredentialsCheckTest extends JUnitSuite {
   @Test
   public void refusesOneAtTheControllerPort() {
     settings.put("controller.quorum.voters", "1@localhost:9093,2@127.0.0.1:9094");
-    assertOne(check().problems(), "other nodes dial localhost");
+    assertOne(check().problems(), "other nodes connect to localhost");
   }
 
   @Test
@@ -107,7 +108,7 @@ public class CredentialsCheckTest extends JUnitSuite {
   @Test
   public void warnsOfAPasswordThatItsOwnListenerRefuses() {
     settings.put(JAAS, LOGIN + "mistyped;");
-    assertOne(check().warnings(), "refuses this broker's own user and password");
+    assertOne(check().warnings(), "rejects this broker's own user and password");
   }
 
   @Test

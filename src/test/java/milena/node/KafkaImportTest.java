@@ -96,7 +96,7 @@ public class KafkaImportTest extends JUnitSuite {
           "was not closed cleanly: start Kafka once more",
           "Replicas of orders are being moved",
           "orders-0 has records in the format of Kafka 0.10",
-          "tiered has segments in tiered storage, which only Kafka's plug-ins can read");
+          "tiered has segments in tiered storage, which only Kafka's plugins can read");
       refuses(found::run, "was not closed cleanly");
     }
     assertFalse(Files.exists(data.resolve(RaftSettings.DIRECTORY)));

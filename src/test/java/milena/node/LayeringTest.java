@@ -12,10 +12,15 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.BeforeClass;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -27,7 +32,7 @@ import org.scalatestplus.junit.JUnitSuite;
 public class LayeringTest extends JUnitSuite {
 
   /** From the lowest layer up; packages of one layer don't import each other. */
-  private static final List<List<String>> FLOORS =
+  private static final List<List<String>> LAYERS =
       List.of(
           List.of("common", "threads"),
           List.of("record", "metrics"),
@@ -77,10 +82,10 @@ public class LayeringTest extends JUnitSuite {
   }
 
   @Test
-  public void packagesSeeOnlyLowerFloors() {
-    for (int floor = 0; floor < FLOORS.size(); floor++) {
-      for (String name : FLOORS.get(floor)) {
-        String[] hidden = hiddenFrom(floor, name);
+  public void packagesSeeOnlyLowerLayers() {
+    for (int layer = 0; layer < LAYERS.size(); layer++) {
+      for (String name : LAYERS.get(layer)) {
+        String[] hidden = hiddenFrom(layer, name);
         if (hidden.length > 0) {
           noClasses()
               .that()
@@ -91,8 +96,8 @@ public class LayeringTest extends JUnitSuite {
               .because(
                   "milena."
                       + name
-                      + " stands on floor "
-                      + floor
+                      + " is in layer "
+                      + layer
                       + ": it must be usable, testable and readable without what is above and"
                       + " beside it; hand in what it needs as a value or an interface of its own")
               .allowEmptyShould(true)
@@ -120,6 +125,34 @@ public class LayeringTest extends JUnitSuite {
             .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting()));
     files.values().removeIf(count -> count <= 40);
     assertEquals(Map.of(), files);
+  }
+
+  @Test
+  public void topLevelClassesHaveUniqueNames() {
+    Map<String, List<String>> packagesByName =
+        classes.stream()
+            .filter(JavaClass::isTopLevelClass)
+            .collect(
+                Collectors.groupingBy(
+                    JavaClass::getSimpleName,
+                    Collectors.mapping(JavaClass::getPackageName, Collectors.toList())));
+    packagesByName.remove("package-info");
+    packagesByName.values().removeIf(packages -> packages.size() == 1);
+    assertEquals(Map.of(), packagesByName);
+  }
+
+  @Test
+  public void noJavaFileHasMoreThan500Lines() throws IOException {
+    Map<Path, Integer> lines = new TreeMap<>();
+    for (String root : List.of("src", "bench", "examples")) {
+      try (Stream<Path> files = Files.walk(Path.of(root))) {
+        for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
+          lines.put(file, Files.readAllLines(file).size());
+        }
+      }
+    }
+    lines.values().removeIf(count -> count <= 500);
+    assertEquals(Map.of(), lines);
   }
 
   @Test
@@ -268,10 +301,10 @@ public class LayeringTest extends JUnitSuite {
                         + "|[A-Za-z]*Exception))"));
   }
 
-  private static String[] hiddenFrom(int floor, String name) {
+  private static String[] hiddenFrom(int layer, String name) {
     List<String> hidden = new ArrayList<>();
-    for (int other = floor; other < FLOORS.size(); other++) {
-      for (String neighbour : FLOORS.get(other)) {
+    for (int other = layer; other < LAYERS.size(); other++) {
+      for (String neighbour : LAYERS.get(other)) {
         if (!neighbour.equals(name)) {
           hidden.add("milena." + neighbour + "..");
         }

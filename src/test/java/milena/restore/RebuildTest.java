@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import milena.broker.tier.upkeep.ClusterFolder;
+import milena.broker.tier.upkeep.ClusterDirectory;
 import milena.broker.tier.upkeep.StoredImage;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
@@ -47,7 +47,7 @@ import milena.record.ControlRecord;
 import milena.record.RecordBatch;
 import milena.record.RecordBatches;
 import milena.record.RecordCursor;
-import milena.store.FolderObjects;
+import milena.store.DirectoryObjects;
 import milena.store.ObjectStore;
 import milena.store.ObjectStore.Content;
 import milena.tier.ObjectName;
@@ -56,9 +56,9 @@ import milena.tier.StartNote;
 import milena.tier.TieredPartition;
 import milena.tier.TrailerFormat;
 import milena.tier.upkeep.NodeRecord;
-import milena.tier.upkeep.Owner;
+import milena.tier.upkeep.SnapshotObject;
+import milena.tier.upkeep.StorageOwner;
 import milena.tier.upkeep.UnusedMark;
-import milena.tier.upkeep.WholeCopy;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -85,7 +85,7 @@ public class RebuildTest extends JUnitSuite {
 
   private final ByteArrayOutputStream commits = new ByteArrayOutputStream();
   private ObjectStore store;
-  private ClusterFolder cluster;
+  private ClusterDirectory cluster;
   private ClusterImage image = ClusterImage.EMPTY.apply(new ClusterNamed("shop"));
   private Path logs;
   private String report;
@@ -95,8 +95,8 @@ public class RebuildTest extends JUnitSuite {
 
   @Before
   public void haveACluster() throws IOException {
-    store = new FolderObjects(folder.newFolder().toPath());
-    cluster = new ClusterFolder(store, "shop");
+    store = new DirectoryObjects(folder.newFolder().toPath());
+    cluster = new ClusterDirectory(store, "shop");
     PartitionImage partition =
         new PartitionImage(
             List.of(1, 2), Collections.nCopies(2, Uuid.ZERO_UUID), List.of(1), List.of(), 1, 3, 0);
@@ -305,9 +305,9 @@ public class RebuildTest extends JUnitSuite {
     restore();
     segment(ORDERS, BILLION + 200, BILLION + 210, NOW_MS, 1006);
     List<Path> before = objects();
-    Owner second = StoredImage.owner(restore(NOW_MS + 1));
+    StorageOwner second = StoredImage.owner(restore(NOW_MS + 1));
     segment(ORDERS, 2 * BILLION + 210, 2 * BILLION + 220, NOW_MS, 3007);
-    cluster.note(new WholeCopy(2, 0, 1, NOW_MS, 0).name());
+    cluster.note(new SnapshotObject(2, 0, 1, NOW_MS, 0).name());
     OwnersObjects added = OwnersObjects.find(cluster, second, StoredCluster.partitions(cluster));
     assertEquals(1, added.recordBytes());
     added.delete();
@@ -319,7 +319,7 @@ public class RebuildTest extends JUnitSuite {
     try (ServerSocket node = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       Address address = new Address(node.getInetAddress().getHostAddress(), node.getLocalPort());
       recordNode(1, store.toString(), List.of(address), "1");
-      assertEquals(Optional.of("a node answers at " + address), signOfLife());
+      assertEquals(Optional.of("a node responds at " + address), signOfLife());
       recordNode(1, "/the/original", List.of(address), "1");
       assertEquals(Optional.empty(), signOfLife());
     }
@@ -329,11 +329,11 @@ public class RebuildTest extends JUnitSuite {
   public void aStoreWithSeveralClustersOrNoneIsRefused() throws IOException {
     put("other/metadata/", 1, new byte[40]);
     assertTrue(
-        refusal(null).contains("--cluster: other (40 B of metadata, copied 10 min ago), shop"));
+        refusal(null).contains("--cluster: other (40 B of metadata, uploaded 10 min ago), shop"));
     assertTrue(refusal("third").contains("Name one of the clusters"));
     assertTrue(refusal("other").contains("All copies of the metadata are damaged"));
     assertEquals(image, StoredCluster.find(store, Optional.of("shop"), NOW_MS).image());
-    store = new FolderObjects(folder.newFolder().toPath());
+    store = new DirectoryObjects(folder.newFolder().toPath());
     assertTrue(refusal(null).contains("nothing to restore"));
   }
 
@@ -383,7 +383,7 @@ public class RebuildTest extends JUnitSuite {
   }
 
   private Optional<String> signOfLife() throws IOException {
-    return SignsOfLife.find(StoredCluster.find(store, Optional.empty(), NOW_MS), node());
+    return LivenessCheck.find(StoredCluster.find(store, Optional.empty(), NOW_MS), node());
   }
 
   private List<Path> objects() throws IOException {
@@ -445,7 +445,8 @@ public class RebuildTest extends JUnitSuite {
   }
 
   private void put(String into, long end, byte[] bytes) throws IOException {
-    store.put(into + new WholeCopy(0, 0, end, IMAGE_MS, bytes.length).name(), Content.of(bytes));
+    store.put(
+        into + new SnapshotObject(0, 0, end, IMAGE_MS, bytes.length).name(), Content.of(bytes));
   }
 
   /** One byte stands for its batches, which a restore doesn't read. */

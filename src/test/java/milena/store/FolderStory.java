@@ -16,11 +16,11 @@ public final class FolderStory {
   private FolderStory() {}
 
   public static void run(Disk disk, Random random) throws IOException {
-    ObjectStore store = new FolderObjects(disk.root());
+    ObjectStore store = new DirectoryObjects(disk.root());
     for (int i = 0; i < KEYS.size(); i++) {
       store.put(KEYS.get(i), ObjectStore.Content.of(KEYS.get(i).getBytes(UTF_8)));
       List<String> stored = KEYS.subList(0, i + 1);
-      disk.promise("the put of " + KEYS.get(i), root -> check(new FolderObjects(root), stored));
+      disk.promise("the put of " + KEYS.get(i), root -> check(new DirectoryObjects(root), stored));
     }
   }
 

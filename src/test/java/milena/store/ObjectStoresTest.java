@@ -15,8 +15,8 @@ public class ObjectStoresTest extends JUnitSuite {
     TierStore.Bucket bucket =
         new TierStore.Bucket("b", "", Optional.empty(), Optional.empty(), false);
     assertEquals(
-        "The store s3://b needs the AWS SDK 2.30 or later: add the artifacts s3, sts and"
-            + " url-connection-client of software.amazon.awssdk to this program.",
+        "Remote storage s3://b needs the AWS SDK 2.30 or later: add the artifacts s3, sts and"
+            + " url-connection-client of software.amazon.awssdk to this application.",
         Assert.assertThrows(
                 StartFailure.class,
                 () -> ObjectStores.requireSdk(bucket, ClassLoader.getPlatformClassLoader()))

@@ -85,14 +85,14 @@ public class OddServersIT extends JUnitSuite {
   @Test
   public void aWebPageIsNeitherAnEmptyListNorARange() throws IOException {
     ObjectStore store = new S3Objects(at("bucket", answering(200, "<html><p>Hello</p></html>")));
-    assertFails("doesn't answer as S3 does", () -> store.list(""));
+    assertFails("doesn't respond as S3 does", () -> store.list(""));
     assertFails("other bytes", () -> store.get("a", 3, 100));
   }
 
   @Test
   public void aWebPageTakesNoObject() throws IOException {
     ObjectStore store = new S3Objects(at("bucket", answering(200, "<html><p>Hello</p></html>")));
-    assertFails("doesn't answer as S3 does", () -> store.put("a", ObjectStoreContract.text("")));
+    assertFails("doesn't respond as S3 does", () -> store.put("a", ObjectStoreContract.text("")));
   }
 
   @Test
@@ -197,7 +197,7 @@ public class OddServersIT extends JUnitSuite {
     HttpsURLConnection.setDefaultSSLSocketFactory(context.getSocketFactory());
     try {
       ObjectStore store = new S3Objects(bucket, Duration.ofMillis(500));
-      assertFails("doesn't answer", () -> store.put("a", S3ObjectsIT.zeros(1 << 30)));
+      assertFails("doesn't respond", () -> store.put("a", S3ObjectsIT.zeros(1 << 30)));
     } finally {
       HttpsURLConnection.setDefaultSSLSocketFactory(usual);
     }

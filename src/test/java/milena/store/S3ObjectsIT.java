@@ -123,7 +123,7 @@ public class S3ObjectsIT extends ObjectStoreContract {
     assertRefusal(Fault.DENIED, "403 AccessDenied (check the credentials, and that they may");
     assertRefusal(Fault.FULL, "507 XMinioStorageFull (it is full)");
     proxy.refuse();
-    assertFails(proxy.endpoint() + " takes no connection", () -> proxied.list(""));
+    assertFails(proxy.endpoint() + " accepts no connections", () -> proxied.list(""));
     proxy.heal();
     assertEquals(List.of(), proxied.list(""));
   }
@@ -164,8 +164,8 @@ public class S3ObjectsIT extends ObjectStoreContract {
   public void silenceEndsAListAndAPutWhoseBytesAreNotTaken() {
     ObjectStore impatient = new S3Objects(at(bucket, proxy.endpoint()), Duration.ofMillis(300));
     proxy.spoil(Fault.SILENT, any -> true);
-    assertFails(" doesn't answer", () -> impatient.list(""));
-    assertFails(" doesn't answer", () -> impatient.put("a", zeros(1 << 30)));
+    assertFails(" doesn't respond", () -> impatient.list(""));
+    assertFails(" doesn't respond", () -> impatient.put("a", zeros(1 << 30)));
   }
 
   @Test

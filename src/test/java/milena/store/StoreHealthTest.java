@@ -64,15 +64,15 @@ public class StoreHealthTest extends JUnitSuite {
       after(TICK_MS);
     }
     String text =
-        "Node 7 can't use the tiered store s3://b: it is away. Its writes fail, and it tries again."
-            + " Producers go on and nothing uncopied is deleted, so watch its disks.";
+        "Node 7 can't use remote storage s3://b: it is away. Its writes fail, and it retries."
+            + " Producers continue and no segment is deleted before its upload, so watch its disks.";
     assertEquals(List.of(text), after(0));
     assertEquals(Map.of("milena_tier_store_failing", 1.0), ShownMetrics.by(health));
     for (int partition = 0; partition < 3_000; partition++) {
       succeeds(Work.COPY, partition);
     }
     assertEquals(List.of(), after(StoreHealth.QUIET_MS));
-    assertEquals(List.of(text, "Calls to the tiered store s3://b no longer fail."), log.all());
+    assertEquals(List.of(text, "Calls to remote storage s3://b no longer fail."), log.all());
   }
 
   @Test
@@ -137,7 +137,7 @@ public class StoreHealthTest extends JUnitSuite {
         Work.COPY,
         1,
         call -> {
-          Pace pace = call.during(bytes -> after(3_600_000));
+          TransferThrottle pace = call.during(bytes -> after(3_600_000));
           for (int i = 0; i < 3; i++) {
             pace.await(1);
             after(StoreHealth.OVERDUE_MS);

@@ -11,20 +11,20 @@ public class CachePlanTest extends JUnitSuite {
 
   private final CachePlan<String> plan = new CachePlan<>(1024L * MIB);
 
-  private long use(String piece, int megabytes, long lastLoad) {
-    long load = plan.add(piece, megabytes * MIB, lastLoad);
-    plan.used(piece, 0);
+  private long use(String chunk, int megabytes, long lastLoad) {
+    long load = plan.add(chunk, megabytes * MIB, lastLoad);
+    plan.used(chunk, 0);
     return load;
   }
 
-  private long pass(String piece, int megabytes, long lastLoad) {
-    long load = use(piece, megabytes, lastLoad);
-    plan.passed(piece);
+  private long pass(String chunk, int megabytes, long lastLoad) {
+    long load = use(chunk, megabytes, lastLoad);
+    plan.passed(chunk);
     return load;
   }
 
   @Test
-  public void aPieceGoesSoonAfterItWasReadUnlessItIsWantedAgain() {
+  public void aChunkGoesSoonAfterItWasReadUnlessItIsWantedAgain() {
     long load = pass("a", 100, 0);
     assertEquals(List.of(), plan.evict(0));
     pass("b", 100, 0);
@@ -45,7 +45,7 @@ public class CachePlanTest extends JUnitSuite {
   }
 
   @Test
-  public void piecesWithReadersGoLastAndAwaitedOnesNever() {
+  public void chunksWithReadersGoLastAndAwaitedOnesNever() {
     use("in use", 500, 0);
     pass("kept", 400, 1);
     pass("passed", 100, 0);
@@ -60,7 +60,7 @@ public class CachePlanTest extends JUnitSuite {
 
   @Test
   public void loadingAheadLeavesHalfOfTheCacheAlone() {
-    assertEquals(CachePlan.PIECE_BYTES_MAX, plan.aheadBytes(12 * MIB, 0));
+    assertEquals(CachePlan.CHUNK_BYTES_MAX, plan.aheadBytes(12 * MIB, 0));
     use("a", 504, 0);
     assertEquals(4 * MIB, plan.aheadBytes(12 * MIB, 0));
     use("b", 7, 0);
@@ -77,8 +77,8 @@ public class CachePlanTest extends JUnitSuite {
   }
 
   @Test
-  public void tinyPiecesAreBoundedByTheirNumber() {
-    for (int i = 0; i <= CachePlan.PIECES_MAX; i++) {
+  public void tinyChunksAreBoundedByTheirNumber() {
+    for (int i = 0; i <= CachePlan.CHUNKS_MAX; i++) {
       plan.add("p" + i, 100, 0);
       plan.used("p" + i, 0);
     }

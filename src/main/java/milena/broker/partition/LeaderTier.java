@@ -7,7 +7,7 @@ import milena.broker.partition.PartitionReplica.SkipGap;
 import milena.broker.partition.PartitionReplica.StoreAnswered;
 import milena.broker.partition.PartitionReplica.Tick;
 import milena.broker.tier.work.StoreCall;
-import milena.broker.tier.work.TierTroubles;
+import milena.broker.tier.work.TierAlerts;
 import milena.broker.tier.work.TierWork;
 import milena.common.OffsetRange;
 import milena.common.config.LogConfig;
@@ -38,7 +38,7 @@ final class LeaderTier implements LeaderRole.Tier {
   private final TierWork work;
   private final TieredPartition partition;
   private final TierState state;
-  private final TierTroubles troubles;
+  private final TierAlerts troubles;
   private final RemoteEndCheck endCheck;
   private final UploadStall stall = new UploadStall();
   private final ListingWaits listingWaits = new ListingWaits();

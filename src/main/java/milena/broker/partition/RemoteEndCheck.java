@@ -3,7 +3,7 @@ package milena.broker.partition;
 import java.io.IOException;
 import milena.broker.partition.PartitionReplica.StoreAnswered;
 import milena.broker.tier.work.StoreCall;
-import milena.broker.tier.work.TierTroubles;
+import milena.broker.tier.work.TierAlerts;
 import milena.broker.tier.work.TierWork;
 import milena.common.OffsetRange;
 import milena.log.PartitionLog;
@@ -25,7 +25,7 @@ import milena.tier.TierResult;
 final class RemoteEndCheck {
   private final LeaderRole role;
   private final TierWork work;
-  private final TierTroubles troubles;
+  private final TierAlerts troubles;
   private final int leaderEpoch;
   private final boolean isUnchecked;
   private boolean isDone;
@@ -38,7 +38,7 @@ final class RemoteEndCheck {
 
   private TierResult.Listed listed;
 
-  RemoteEndCheck(LeaderRole role, int leaderEpoch, TierWork work, TierTroubles troubles)
+  RemoteEndCheck(LeaderRole role, int leaderEpoch, TierWork work, TierAlerts troubles)
       throws IOException {
     this.role = role;
     this.leaderEpoch = leaderEpoch;

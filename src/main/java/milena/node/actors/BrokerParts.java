@@ -14,7 +14,7 @@ import milena.keys.NodeKeys;
 import milena.store.SegmentStore;
 
 /**
- * The parts of a running broker.
+ * Holds the components of a running broker.
  *
  * @param throttle limits what followers fetch from this broker
  */

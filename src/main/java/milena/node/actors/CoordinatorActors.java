@@ -17,7 +17,7 @@ import milena.common.config.BrokerConfig;
 import milena.group.GroupPlugins;
 import org.apache.kafka.common.utils.Time;
 
-/** A broker's coordinators of groups, of transactions and of share groups' states. */
+/** Starts a broker's group, transaction and share coordinators. */
 public record CoordinatorActors(
     NodeCore core,
     PartitionRegistry replicas,
@@ -30,7 +30,7 @@ public record CoordinatorActors(
   private static final DispatcherSelector WAITING =
       DispatcherSelector.fromConfig("milena.waiting-coordinator-dispatcher");
 
-  /** The scheduler takes no interval of any length. */
+  /** Akka's scheduler rejects very long intervals. */
   private static final long CLEAN_UP_MAX_MS = 86_400_000;
 
   static CoordinatorActors of(NodeCore core, PartitionRegistry replicas, GroupPlugins plugins) {

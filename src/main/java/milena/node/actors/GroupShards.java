@@ -11,9 +11,9 @@ import milena.metadata.ImageSource;
 import milena.metadata.decision.ReadableMetadata;
 
 /**
- * Lets brokers of the first release work in the same cluster. They run the coordinators of their
- * groups with Cluster Sharding, and its shard coordinator is on the oldest broker. So this broker
- * takes part in that, as soon as such a broker is there, but runs no group in this way.
+ * Lets brokers of release 0.1 run in the same cluster. They run group coordinators with Cluster
+ * Sharding, whose shard coordinator is on the oldest broker. This broker therefore joins that
+ * sharding when such a broker appears, but hosts no group through it.
  */
 final class GroupShards {
   private static final EntityTypeKey<Object> GROUP = EntityTypeKey.create(Object.class, "group");

@@ -218,7 +218,7 @@ final class MetadataActors {
 
   /**
    * Completes with the cluster's id when the metadata contains this run. Before that the cluster
-   * may refuse the node, which must not change its directories yet.
+   * may reject the node, which must not change its directories yet.
    */
   static CompletableFuture<String> clusterJoined(NodeCore core) {
     MemberNode run = core.run();

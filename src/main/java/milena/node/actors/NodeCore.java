@@ -25,12 +25,12 @@ import org.apache.kafka.server.authorizer.Authorizer;
 import org.slf4j.LoggerFactory;
 
 /**
- * The parts that every node has, whatever its roles.
+ * Holds the components that every node has, whatever its roles.
  *
  * @param controller the gateway to the controller
  * @param blocking runs blocking tasks
  * @param refusing the ids of the brokers whose port refuses connections
- * @param metrics where each part adds what it knows
+ * @param metrics the registry to which each component adds its metrics
  * @param taskAssignor the name of the default assignor of streams groups
  */
 public record NodeCore(
@@ -61,9 +61,9 @@ public record NodeCore(
   }
 
   /**
-   * What the handlers of APIs share.
+   * Returns the dependencies that all API handlers share.
    *
-   * @param authorizer empty if everybody may do everything
+   * @param authorizer empty if no authorizer is configured
    * @param slow runs the slow parts of requests
    */
   public ApiParts apiParts(
@@ -89,7 +89,7 @@ public record NodeCore(
               try {
                 task.run();
               } catch (Throwable e) {
-                FAILURES.error("Work for a client has failed", e);
+                FAILURES.error("A task for a client request failed", e);
               }
             });
   }

@@ -8,9 +8,13 @@ import milena.metrics.Family.Kind;
 import milena.metrics.Metrics;
 import milena.metrics.Samples;
 
-/** Shows what any node tells of itself: its version of Kafka, its start, and its metadata. */
+/**
+ * Publishes the metrics that every node has: its Kafka version, its start time and its metadata
+ * state.
+ */
 record NodeGauges(MetadataLog log, long startMs) implements Metrics.Source {
-  private static final String NO_ERRORS = "0: a node ends when it can't apply its metadata.";
+  private static final String NO_ERRORS =
+      "Always 0: a node shuts down when it can't apply its metadata.";
 
   private static final Family VERSION =
       Family.state(
@@ -30,7 +34,7 @@ record NodeGauges(MetadataLog log, long startMs) implements Metrics.Source {
   private static final Family VOTERS =
       attribute("raft-metrics", "number-of-voters", "The voters that this node knows.");
 
-  /** Alerts for Kafka ask for these. No running node has such an error to count. */
+  /** Alert rules for Kafka expect these counters. They are always 0 on a running node. */
   private static final List<Family> ERRORS =
       List.of(
           Family.gauge("kafka.controller", "KafkaController", "MetadataErrorCount", NO_ERRORS),

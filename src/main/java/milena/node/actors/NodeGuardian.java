@@ -44,8 +44,8 @@ import milena.streams.link.StreamGateway;
 import milena.streams.link.StreamLink;
 
 /**
- * The root of a node's actors. It starts each when its dependencies exist, and stops the node when
- * one ends. The messages of a start:
+ * This actor is the root of a node's actors. It starts each child when its dependencies exist, and
+ * stops the node when a child terminates. A start has these messages:
  *
  * <pre>
  *   (created)        on a broker: sharding starts
@@ -362,7 +362,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private Behavior<Command> onPartStopped(Terminated terminated) {
     getContext()
         .getLog()
-        .error("The part {} has ended; this node stops.", terminated.getRef().path().name());
+        .error("The actor {} has terminated; this node stops.", terminated.getRef().path().name());
     setup.endListener().broken();
     return Behaviors.stopped();
   }

@@ -17,11 +17,11 @@ import milena.common.config.QuorumConfig.Address;
 import milena.metadata.MemberNode;
 
 /**
- * Tells the other nodes this one's problems, every second while it has some, and hears theirs. So
- * each node knows all of them without a controller, and a healthy cluster sends nothing.
+ * Sends this node's problems to the other nodes every second, and receives theirs. Each node
+ * therefore knows all problems without a controller, and a healthy cluster sends nothing.
  *
- * <p>A message is a string: the sender's id in the first line, then {@link Problem#encode}. Nodes
- * of earlier releases can read that type, and drop it without a word.
+ * <p>A message is a string: the sender's id on the first line, then {@link Problem#encode}. Nodes
+ * of earlier releases can deserialize that type, and drop the message silently.
  */
 final class ProblemExchange extends AbstractBehavior<Object> {
   static final String NAME = "problems";

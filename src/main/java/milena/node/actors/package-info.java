@@ -1,5 +1,2 @@
-/**
- * Starts a node's actors in the order in which they need each other, and hands on the parts that
- * they share.
- */
+/** Starts a node's actors in dependency order, and exposes the components that they share. */
 package milena.node.actors;

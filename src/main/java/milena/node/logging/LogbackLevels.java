@@ -43,7 +43,7 @@ public final class LogbackLevels implements LogLevels {
     return factory.getClass().getName().equals("ch.qos.logback.classic.LoggerContext");
   }
 
-  /** Silences Ratis's settings and recovered errors, unless the program has set its level. */
+  /** Silences Ratis's settings and recovered errors, unless the application has set its level. */
   public static void quietRatis() {
     ILoggerFactory factory = LoggerFactory.getILoggerFactory();
     if (isLogback(factory)) {

@@ -7,9 +7,9 @@ import akka.event.slf4j.Slf4jLoggingFilter;
 import java.util.Set;
 
 /**
- * For internal use: an Akka logging filter that drops Akka's warnings about nodes that are down or
- * slow, which Milena reports itself. The test kit's nodes use it, because a test often has a
- * logging setup of its own, such as Spring Boot's.
+ * This internal logging filter drops Akka's warnings about nodes that are down or slow, which
+ * Milena reports itself. The test kit's nodes use it, because a test often has a logging setup of
+ * its own, such as Spring Boot's.
  */
 public final class QuietOutages implements LoggingFilter {
   /** The setting that names a node's filter. */
@@ -22,14 +22,17 @@ public final class QuietOutages implements LoggingFilter {
           "akka.cluster.Cluster",
           "akka.remote.artery.Association",
           "akka.remote.artery.ArteryTransport",
-          // It warns of each connection that fails.
+          // This logger warns of each failed connection.
           "akka.stream.Materializer",
           // The node itself logs what a start waits for.
           "akka.cluster.sharding.ShardRegion",
-          // It warns of each retry while a node is slow or has just died.
+          // This logger warns of each retry while a node is slow or has just died.
           "akka.cluster.sharding.DDataShardCoordinator");
 
-  /** It warns after a node's own pause, which is worth knowing unless a test has ordered it. */
+  /**
+   * This logger warns after a node's own pause, which is worth knowing unless a test has ordered
+   * it.
+   */
   private static final String HEARTBEATS = "akka.cluster.ClusterHeartbeat";
 
   private final Slf4jLoggingFilter usual;

@@ -1,2 +1,2 @@
-/** The form of a node's log lines, and their levels. */
+/** Formats a node's log lines and sets their levels. */
 package milena.node.logging;

@@ -78,7 +78,7 @@ public final class KafkaListeners {
         config.network().sockets());
   }
 
-  /** The line about a listener that can't be secured, with its likely cause. */
+  /** Builds the error for a listener that can't be secured, with its likely cause. */
   public static StartFailure refusal(BrokerConfig config, SettingsException cause) {
     String hint = SimilarNames.ofStrayPrefix(config);
     return hint.isEmpty()

@@ -32,9 +32,9 @@ import milena.threads.Threads;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
- * The port at which other nodes reach this one. On a controller it is the controller listener,
- * which Kafka's tools use, too. The port secures all connections between nodes, and Akka's remoting
- * runs inside them ({@link RemotingMailbox}). Thread-safe.
+ * Runs the port at which other nodes connect to this node. On a controller it is the controller
+ * listener, which Kafka's tools also use. The port secures all connections between nodes, and
+ * Akka's remoting runs inside them ({@link RemotingMailbox}). This class is thread-safe.
  */
 public final class NodePort implements NodeConnections, AutoCloseable {
   /** Tools send small requests; those to the controller have at most 4 MiB. */
@@ -102,7 +102,7 @@ public final class NodePort implements NodeConnections, AutoCloseable {
     return bound;
   }
 
-  /** Whether connections between nodes use TLS or a login. */
+  /** Whether connections between nodes use TLS or SASL. */
   boolean isSecure() {
     return security.isSecure();
   }
@@ -143,7 +143,7 @@ public final class NodePort implements NodeConnections, AutoCloseable {
   }
 
   /**
-   * Opens a connection to another node. A refusal by either side goes to the board of problems.
+   * Opens a connection to another node. A refusal by either side goes to the health report.
    *
    * @param check as in {@link NodeDialer#connect}
    */
@@ -160,7 +160,7 @@ public final class NodePort implements NodeConnections, AutoCloseable {
         });
   }
 
-  /** Asks who listens at an address; the answer is as {@link #name}. */
+  /** Asks who listens at an address; the response is as {@link #name}. */
   CompletionStage<String> identify(Address address) {
     return server.thenCompose(bound -> dialer(bound).identify(address));
   }

@@ -25,11 +25,14 @@ import milena.node.settings.AclSettings;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
- * Secures the connections between nodes by the settings of the controller listener, and decides who
- * is a node. Thread-safe.
+ * Secures the connections between nodes with the controller listener's settings, and decides which
+ * principals are nodes. This class is thread-safe.
  */
 public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
-  /** The refusal of a peer without a login, by a node that can't tell how its cluster began. */
+  /**
+   * The error for an unauthenticated peer, while this node can't know whether its cluster allows
+   * one.
+   */
   static final String UNDECIDED =
       "a node must log in at this port until this node has its metadata";
 
@@ -45,7 +48,10 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
 
   private final CompletableFuture<MetadataLog> log;
 
-  /** Before the metadata, only this shows that the cluster began without logins. */
+  /**
+   * Until the metadata is known, only this shows that the cluster was created without SASL between
+   * nodes.
+   */
   private volatile boolean hasMetEarlierRelease;
 
   /**
@@ -83,13 +89,14 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
   private static String advice(ListenerSecurity settings) {
     String mechanism = settings.text(ListenerSecurity.TO_CONTROLLERS).orElse("");
     return settings.usesSasl() && !mechanism.equals("PLAIN")
-        ? ". Nodes log in with %s; for a password, write %s=PLAIN."
+        ? ". Nodes authenticate with %s; for a password, write %s=PLAIN."
             .formatted(mechanism, ListenerSecurity.TO_CONTROLLERS)
         : "";
   }
 
   /**
-   * The SCRAM users of tools. A login doesn't wait for them, since the metadata wait for logins.
+   * The SCRAM users of tools. Authentication doesn't wait for them, since the metadata waits for
+   * authentication.
    */
   CompletableFuture<ImageSource> users() {
     return CompletableFuture.completedFuture(
@@ -101,7 +108,7 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
 
           @Override
           public Subscription subscribe(Listener changes) {
-            throw new UnsupportedOperationException("Logins only read the present image");
+            throw new UnsupportedOperationException("Authentication only reads the current image");
           }
         });
   }
@@ -114,7 +121,7 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
     return isLogOpen() ? log.join().image() : ClusterImage.EMPTY;
   }
 
-  /** Whether connections between nodes use TLS or a login. */
+  /** Whether connections between nodes use TLS or SASL. */
   public boolean isSecure() {
     return settings.usesTls() || settings.usesSasl();
   }
@@ -129,7 +136,7 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
     return isSecure() ? listener.client() : null;
   }
 
-  /** What a new cluster stores about its nodes' logins. */
+  /** Returns the events that record whether a new cluster's nodes authenticate. */
   public List<MetadataEvent> founding() {
     return settings.usesSasl() && settings.usesTls()
         ? List.of(Flag.NODE_AUTHENTICATION.event())

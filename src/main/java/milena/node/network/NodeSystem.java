@@ -38,7 +38,7 @@ public final class NodeSystem {
   /**
    * Lets Akka read its main settings, without starting anything.
    *
-   * @throws StartFailure when it refuses one
+   * @throws StartFailure when it rejects one
    */
   public static void check(Config config, Remoting remoting) {
     try {

@@ -16,11 +16,11 @@ import milena.kafka.authentication.SecurityValues;
 import org.apache.kafka.common.errors.ApiException;
 
 /**
- * Puts on the board that this node and another don't trust each other. A node that is merely down
- * is reported elsewhere. Used on one event loop.
+ * Reports TLS and authentication failures between this node and another. A node that is merely down
+ * is reported elsewhere. Only one event loop uses this class.
  */
 final class RefusedLinks {
-  /** Remoting tries again every second for as long as it needs a connection. */
+  /** Remoting retries every second for as long as it needs a connection. */
   private static final long FORGET_S = 30;
 
   private static final String KEPT_OUT = "node kept out";
@@ -28,7 +28,7 @@ final class RefusedLinks {
 
   private final Problems problems;
 
-  /** What ends each key's problem unless it occurs again. */
+  /** The timers that clear each problem unless it occurs again. */
   private final Map<String, Future<?>> expiries = new HashMap<>();
 
   RefusedLinks(Problems problems) {
@@ -60,15 +60,15 @@ final class RefusedLinks {
   }
 
   /**
-   * This node has refused another. Once is no problem: the other may have stopped during its login.
-   * Anybody can cause this, so all peers share one entry and one line in the log, and it fails no
-   * check of health. A member that is kept out counts as down.
+   * Records that this node rejected a peer. One rejection is not reported, since the peer may have
+   * stopped while authenticating. Any host can cause rejections, so all peers share one entry and
+   * one log line, and no health check fails. A rejected member counts as down.
    */
   void keptOut(InetAddress peer, String why, ScheduledExecutorService loop) {
     if (expiries.containsKey(KEPT_OUT)) {
       problems.update(
           KEPT_OUT,
-          problem(Problem.Kind.CLIENT, "refuses a node at " + peer.getHostAddress(), why, LOGIN));
+          problem(Problem.Kind.CLIENT, "rejects a node at " + peer.getHostAddress(), why, LOGIN));
     }
     endLater(KEPT_OUT, loop);
   }
@@ -93,7 +93,7 @@ final class RefusedLinks {
     }
   }
 
-  /** The settings to compare; null if the failure is no refusal. */
+  /** Names the settings to compare; null unless TLS or authentication failed. */
   private static String suspects(Throwable cause) {
     if (cause instanceof ApiException) {
       return LOGIN;
@@ -101,7 +101,7 @@ final class RefusedLinks {
     boolean isSilence =
         cause instanceof SslHandshakeTimeoutException || cause instanceof SslClosedEngineException;
     return cause instanceof SSLException && !isSilence
-        ? "the protocol, the certificates and the trusted ones"
+        ? "the protocol, the certificates and the truststores"
         : null;
   }
 }

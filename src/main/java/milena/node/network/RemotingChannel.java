@@ -13,9 +13,8 @@ import java.util.function.Consumer;
 import milena.kafka.authentication.SecurityValues;
 
 /**
- * A connection between two nodes, as a stream of Akka's remoting sees it: bytes come when the
- * stream asks, and the end comes after the last of them. Its state belongs to the channel's event
- * loop.
+ * Adapts a Netty channel between two nodes to a stream of Akka's remoting. It delivers bytes on
+ * demand, and signals the close after the last byte. The channel's event loop owns its state.
  */
 final class RemotingChannel extends ChannelInboundHandlerAdapter {
   /** With more than this waiting for the stream, the socket is read no further. */

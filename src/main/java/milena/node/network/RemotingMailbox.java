@@ -15,7 +15,7 @@ import scala.Option;
 /**
  * Lets a {@link NodePort} carry Akka's remoting, for which Akka has no setting: this mailbox passes
  * remoting's requests for sockets to the {@link RemotingSockets}. So remoting opens no port by
- * which a peer could avoid authentication. Public only for Akka.
+ * which a peer could avoid authentication. The class is public only so that Akka can load it.
  */
 public final class RemotingMailbox extends DialingMailbox {
   private final NodePort port;

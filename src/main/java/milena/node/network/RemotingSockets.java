@@ -15,7 +15,7 @@ import milena.common.config.QuorumConfig.Address;
 
 /** Serves Akka's remoting with the sockets of a {@link NodePort}, as Akka's TCP manager would. */
 final class RemotingSockets extends AbstractActor {
-  /** Where remoting runs. Whoever blocks it cuts the node off, as test kits do. */
+  /** The dispatcher of remoting. The test kit blocks it to disconnect the node. */
   static final String DISPATCHER = "akka.remote.default-remote-dispatcher";
 
   private record Dialled(RemotingChannel channel, ActorRef stream) {}

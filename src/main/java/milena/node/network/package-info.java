@@ -1,5 +1,5 @@
 /**
- * How a node reaches other nodes and is reached: its ports, their security, and the actor system
- * whose remoting they carry.
+ * Connects a node to other nodes: it opens and secures the ports, and starts the actor system whose
+ * remoting they carry.
  */
 package milena.node.network;

@@ -17,9 +17,9 @@ public record ControllerPolicies(Policies policies) implements NodeFeature {
     return new ControllerPolicies(
         config.isController()
             ? new Policies(
-                PolicyPlugins.load(
+                ConfiguredPlugins.load(
                     config, "create.topic.policy.class.name", CreateTopicPolicy.class),
-                PolicyPlugins.load(
+                ConfiguredPlugins.load(
                     config, "alter.config.policy.class.name", AlterConfigPolicy.class))
             : Policies.NONE);
   }

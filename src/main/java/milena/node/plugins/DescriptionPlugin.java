@@ -29,12 +29,12 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescriptionPlugin;
 import org.apache.kafka.coordinator.group.api.streams.StreamsTopologyDescriptionPermanentFailureException;
 
-/** Lets a plug-in with Kafka's interface store the descriptions of topologies. */
+/** Lets a plugin with Kafka's interface store the descriptions of topologies. */
 @SinceKafka("4.4")
 record DescriptionPlugin(StreamsGroupTopologyDescriptionPlugin plugin, GuardedCalls calls)
     implements DescriptionStore {
 
-  static DescriptionStore load(PluginLoader loader, String className) {
+  static DescriptionStore load(GroupPluginLoader loader, String className) {
     var plugin = loader.load(className, StreamsGroupTopologyDescriptionPlugin.class);
     return new DescriptionPlugin(plugin, loader.guard(plugin));
   }
@@ -46,7 +46,7 @@ record DescriptionPlugin(StreamsGroupTopologyDescriptionPlugin plugin, GuardedCa
         .handle((done, failure) -> failure == null ? null : failure(failure));
   }
 
-  /** As in Kafka, a plug-in that throws or returns no future isn't asked again. */
+  /** As in Kafka, a plugin that throws or returns no future isn't asked again. */
   private CompletionStage<Void> beginSet(String groupId, int topologyEpoch, byte[] description) {
     try {
       return Objects.requireNonNull(

@@ -32,7 +32,10 @@ import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The authorizer that a broker's settings name: Milena's own for Kafka's names, or a plug-in. */
+/**
+ * Loads and starts the configured authorizer. Kafka's own class names select Milena's built-in
+ * authorizer; any other name is a plugin.
+ */
 public final class NodeAuthorizer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("milena.node");
 
@@ -41,28 +44,28 @@ public final class NodeAuthorizer implements AutoCloseable {
   private final Optional<Authorizer> plugin;
 
   /**
-   * @throws StartFailure when the plug-in can't be loaded, or when nobody could ever add a rule
+   * @throws StartFailure when the plugin can't be loaded, or when nobody could ever add an ACL
    */
   public NodeAuthorizer(BrokerConfig config) {
     this.config = config;
     this.own = AclSettings.of(config);
     if (AclSettings.isOld(config)) {
       LOG.warn(
-          "{} kept its rules in ZooKeeper. They don't come along: add them anew.",
+          "{} kept its ACLs in ZooKeeper. They are not imported: create them again.",
           config.layers().text(AclSettings.CLASS_NAME));
     }
     this.plugin =
         own.isPresent()
             ? Optional.empty()
-            : PolicyPlugins.load(config, AclSettings.CLASS_NAME, Authorizer.class);
+            : ConfiguredPlugins.load(config, AclSettings.CLASS_NAME, Authorizer.class);
   }
 
   /**
-   * Starts the authorizer when the metadata is there; empty if everybody may do everything.
+   * Starts the authorizer when the metadata is there; empty if no authorizer is configured.
    *
    * @param advertised the node's listeners, by name
    * @param ofNodes the one among them for other nodes
-   * @throws StartFailure when the plug-in doesn't start
+   * @throws StartFailure when the plugin doesn't start
    */
   public Optional<Authorizer> start(
       NodeCore core, Map<String, BrokerImage.Endpoint> advertised, String ofNodes) {
@@ -81,15 +84,15 @@ public final class NodeAuthorizer implements AutoCloseable {
           .forEach(ready -> ready.toCompletableFuture().join());
       return Optional.of(asked);
     } catch (RuntimeException | LinkageError e) {
-      throw PolicyPlugins.failure(AclSettings.CLASS_NAME, plugin.get().getClass().getName(), e);
+      throw ConfiguredPlugins.failure(AclSettings.CLASS_NAME, plugin.get().getClass().getName(), e);
     }
   }
 
   /**
    * Without the right to replicate, followers would fall out of sync and acks=all would stop.
    *
-   * @param self this broker's name for other brokers
-   * @throws StartFailure when Milena's own authorizer would refuse it
+   * @param self this broker's principal for other brokers
+   * @throws StartFailure when Milena's own authorizer would deny it
    */
   public void requireReplication(ClusterImage image, KafkaPrincipal self) {
     if (own.isEmpty() || image.brokers().size() < 2) {
@@ -103,7 +106,7 @@ public final class NodeAuthorizer implements AutoCloseable {
     }
   }
 
-  /** Why Milena's own authorizer would refuse this broker's fetches; empty if it wouldn't. */
+  /** Why Milena's own authorizer would deny this broker's fetches; empty if it wouldn't. */
   public static Optional<String> whyNoReplication(
       BrokerConfig config, ClusterImage image, KafkaPrincipal self, String host) {
     AclImage acls = image.security().acls();
@@ -125,7 +128,7 @@ public final class NodeAuthorizer implements AutoCloseable {
                         .formatted(config.listeners().interBroker(), self)
                     + " replication would stop. Add it there"
                     + (self.equals(KafkaPrincipal.ANONYMOUS)
-                        ? ", or let the listener ask brokers for a login or a certificate."
+                        ? ", or make the listener authenticate brokers with SASL or a certificate."
                         : "."));
   }
 

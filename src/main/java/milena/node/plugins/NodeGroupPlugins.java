@@ -16,12 +16,12 @@ import milena.group.streams.TaskAssignor;
 import milena.node.actors.NodeFeature;
 
 /**
- * The assignors and the store of topology descriptions that a node's settings name. Kafka's
- * interfaces for them are loaded only if there is a plug-in. A controller loads only the assignors
- * of streams groups, whose names it checks in groups' settings.
+ * Loads the configured assignors and the topology description plugin. Kafka's plugin interfaces are
+ * loaded only if a plugin is configured. A controller loads only the assignors of streams groups,
+ * whose names it validates in group configs.
  */
 public final class NodeGroupPlugins implements NodeFeature {
-  /** Kafka's plug-in for tests. A node does the same without it. */
+  /** Kafka's plugin for tests. A node does the same without it. */
   private static final String IN_MEMORY =
       "org.apache.kafka.server.streams.InMemoryTopologyDescriptionPlugin";
 
@@ -55,7 +55,7 @@ public final class NodeGroupPlugins implements NodeFeature {
   }
 
   private Assignors<ShareAssignor> forShareGroups() {
-    PluginLoader ofSetting = loader("group.share.assignors");
+    GroupPluginLoader ofSetting = loader("group.share.assignors");
     Assignors<ShareAssignor> all =
         ofSetting.assignors(
             BUILT_IN.share(), (loader, name) -> PartitionPlugin.forShareGroups(loader, name));
@@ -71,7 +71,7 @@ public final class NodeGroupPlugins implements NodeFeature {
   }
 
   private Optional<DescriptionStore> descriptions() {
-    PluginLoader loader = loader("group.streams.topology.description.plugin.class");
+    GroupPluginLoader loader = loader("group.streams.topology.description.plugin.class");
     return config
         .layers()
         .optional(loader.setting())
@@ -79,8 +79,8 @@ public final class NodeGroupPlugins implements NodeFeature {
         .map(name -> loader.starting(name, () -> DescriptionPlugin.load(loader, name)));
   }
 
-  private PluginLoader loader(String setting) {
-    return new PluginLoader(config, setting, closers);
+  private GroupPluginLoader loader(String setting) {
+    return new GroupPluginLoader(config, setting, closers);
   }
 
   public GroupPlugins plugins() {

@@ -24,10 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What takes the metrics that clients push: plug-ins of {@code metric.reporters}, and the node
- * itself if it has an HTTP port that shows them. Without either, clients are not asked for any.
+ * Sets up the receivers of client telemetry: the plugins in {@code metric.reporters}, and the node
+ * itself if it has an HTTP port. Without a receiver, clients are not asked to push metrics.
  */
-@SuppressWarnings("removal") // Plug-ins for Kafka before 4.2 have only the older interface.
+@SuppressWarnings("removal") // Plugins for Kafka before 4.2 have only the older interface.
 public final class NodeTelemetry implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("milena.node");
   private static final String SETTING = "metric.reporters";
@@ -37,7 +37,7 @@ public final class NodeTelemetry implements AutoCloseable {
   private final List<MetricsReporter> plugins = new ArrayList<>();
 
   /**
-   * Loads the plug-ins. A warning names those that can't be used.
+   * Loads the plugins. A warning names those that can't be used.
    *
    * @param isShown whether the node shows clients' metrics itself
    */
@@ -47,9 +47,9 @@ public final class NodeTelemetry implements AutoCloseable {
     for (String name : config.layers().list(SETTING)) {
       if (!name.equals(JmxReporter.class.getName())) {
         try {
-          add(PolicyPlugins.load(config, SETTING, name, MetricsReporter.class));
+          add(ConfiguredPlugins.load(config, SETTING, name, MetricsReporter.class));
         } catch (StartFailure e) {
-          LOG.warn("{} The node goes on without it.", e.getMessage());
+          LOG.warn("{} The node continues without it.", e.getMessage());
         }
       }
     }
@@ -78,7 +78,7 @@ public final class NodeTelemetry implements AutoCloseable {
     return shown.isPresent() || !plugins.isEmpty();
   }
 
-  /** Starts the plug-ins and returns the APIs that feed them; none if nothing takes metrics. */
+  /** Starts the plugins and returns the APIs that feed them; none if nothing takes metrics. */
   public List<Api<?>> start(ApiParts parts, Metrics metrics) {
     if (!isTaken()) {
       return List.of();

@@ -23,7 +23,7 @@ import milena.group.message.GroupTopics;
 import milena.group.message.GroupTopics.GroupTopic;
 import milena.group.sharemembers.ShareAssignor;
 import milena.group.sharemembers.ShareAssignor.Reader;
-import milena.node.plugins.PluginLoader.Loaded;
+import milena.node.plugins.GroupPluginLoader.Loaded;
 import milena.threads.GuardedCalls;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.coordinator.group.api.assignor.ConsumerGroupPartitionAssignor;
@@ -35,21 +35,21 @@ import org.apache.kafka.coordinator.group.api.assignor.ShareGroupPartitionAssign
 import org.apache.kafka.coordinator.group.api.assignor.SubscribedTopicDescriber;
 import org.apache.kafka.coordinator.group.api.assignor.SubscriptionType;
 
-/** Lets a plug-in with Kafka's interface assign the partitions of consumer or share groups. */
+/** Lets a plugin with Kafka's interface assign the partitions of consumer or share groups. */
 record PartitionPlugin(PartitionAssignor plugin, GuardedCalls calls) {
 
-  static Loaded<Assignor> forConsumers(PluginLoader loader, String className) {
+  static Loaded<Assignor> forConsumers(GroupPluginLoader loader, String className) {
     PartitionPlugin its = load(loader, className, ConsumerGroupPartitionAssignor.class);
     return new Loaded<>(its.plugin.name(), its::assignConsumers);
   }
 
-  static Loaded<ShareAssignor> forShareGroups(PluginLoader loader, String className) {
+  static Loaded<ShareAssignor> forShareGroups(GroupPluginLoader loader, String className) {
     PartitionPlugin its = load(loader, className, ShareGroupPartitionAssignor.class);
     return new Loaded<>(its.plugin.name(), its::assignReaders);
   }
 
   private static PartitionPlugin load(
-      PluginLoader loader, String className, Class<? extends PartitionAssignor> type) {
+      GroupPluginLoader loader, String className, Class<? extends PartitionAssignor> type) {
     PartitionAssignor plugin = loader.load(className, type);
     return new PartitionPlugin(plugin, loader.guard(plugin));
   }
@@ -67,7 +67,8 @@ record PartitionPlugin(PartitionAssignor plugin, GuardedCalls calls) {
               each.previous()));
     }
     Spec spec = Spec.of(members, topics, partition -> true);
-    return PluginLoader.awaitAssignment(plugin, calls.call(() -> withOneReaderEach(assign(spec))));
+    return GroupPluginLoader.awaitAssignment(
+        plugin, calls.call(() -> withOneReaderEach(assign(spec))));
   }
 
   private Map<String, Set<TopicIdPartition>> assignReaders(
@@ -85,7 +86,7 @@ record PartitionPlugin(PartitionAssignor plugin, GuardedCalls calls) {
               each.previous()));
     }
     Spec spec = Spec.of(members, topics, readable::contains);
-    return PluginLoader.awaitAssignment(plugin, calls.call(() -> assign(spec)));
+    return GroupPluginLoader.awaitAssignment(plugin, calls.call(() -> assign(spec)));
   }
 
   /** Partitions that a member may not read, or not yet, are left out. */
@@ -124,7 +125,7 @@ record PartitionPlugin(PartitionAssignor plugin, GuardedCalls calls) {
   }
 
   /**
-   * A member as the plug-in sees it.
+   * A member as the plugin sees it.
    *
    * @param partitions its part of the last target; Kafka's assignors insist on an unmodifiable map
    */
@@ -150,7 +151,7 @@ record PartitionPlugin(PartitionAssignor plugin, GuardedCalls calls) {
     }
   }
 
-  /** A group as the plug-in sees it. It shares nothing that changes with the group itself. */
+  /** A group as the plugin sees it. It shares nothing that changes with the group itself. */
   private record Spec(
       Map<String, Member> members,
       SubscriptionType subscriptionType,

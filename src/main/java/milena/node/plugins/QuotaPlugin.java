@@ -24,9 +24,7 @@ import org.apache.kafka.server.quota.ClientQuotaCallback;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The plug-in that chooses clients' quotas ({@code client.quota.callback.class}), if there is one.
- */
+/** Runs the client quota callback ({@code client.quota.callback.class}), if one is configured. */
 public final class QuotaPlugin implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("milena.node");
 
@@ -38,11 +36,11 @@ public final class QuotaPlugin implements AutoCloseable {
    */
   public QuotaPlugin(BrokerConfig config) {
     this.plugin =
-        PolicyPlugins.load(config, "client.quota.callback.class", ClientQuotaCallback.class);
+        ConfiguredPlugins.load(config, "client.quota.callback.class", ClientQuotaCallback.class);
     this.listener = config.listeners().interBroker();
   }
 
-  /** Lets the plug-in choose the quotas of a server's clients, and tells it of the cluster. */
+  /** Lets the plugin choose the quotas of a server's clients, and tells it of the cluster. */
   public void start(KafkaServer server, ImageSource images) {
     plugin.ifPresent(
         choosing -> {
@@ -56,13 +54,13 @@ public final class QuotaPlugin implements AutoCloseable {
         });
   }
 
-  /** Runs in the actor that publishes the metadata, which a plug-in's failure must not stop. */
-  @SuppressWarnings("removal") // Plug-ins of today need it, and Kafka 4.4 still calls it.
+  /** Runs in the actor that publishes the metadata, which a plugin's failure must not stop. */
+  @SuppressWarnings("removal") // Plugins of today need it, and Kafka 4.4 still calls it.
   private static void tell(ClientQuotaCallback plugin, Cluster cluster) {
     try {
       plugin.updateClusterMetadata(cluster);
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
-      LOG.error("The quota plug-in has failed to take the cluster's metadata.", e);
+      LOG.error("The quota plugin failed to update its cluster metadata.", e);
     }
   }
 
@@ -100,6 +98,6 @@ public final class QuotaPlugin implements AutoCloseable {
 
   @Override
   public void close() {
-    plugin.ifPresent(each -> Utils.closeQuietly(each::close, "quota plug-in"));
+    plugin.ifPresent(each -> Utils.closeQuietly(each::close, "quota plugin"));
   }
 }

@@ -19,7 +19,7 @@ import milena.group.streams.Task;
 import milena.group.streams.Task.Role;
 import milena.group.streams.TaskAssignor;
 import milena.group.streams.Topology.Subtopology;
-import milena.node.plugins.PluginLoader.Loaded;
+import milena.node.plugins.GroupPluginLoader.Loaded;
 import milena.threads.GuardedCalls;
 import org.apache.kafka.coordinator.group.api.streams.assignor.AssignmentConfigs;
 import org.apache.kafka.coordinator.group.api.streams.assignor.GroupAssignment;
@@ -29,13 +29,13 @@ import org.apache.kafka.coordinator.group.api.streams.assignor.MemberAssignmentM
 import org.apache.kafka.coordinator.group.api.streams.assignor.MemberAssignmentState;
 import org.apache.kafka.coordinator.group.api.streams.assignor.TopologyDescriber;
 
-/** Lets a plug-in with Kafka's interface assign the tasks of streams groups. */
+/** Lets a plugin with Kafka's interface assign the tasks of streams groups. */
 @SinceKafka("4.4")
 record TaskPlugin(
     org.apache.kafka.coordinator.group.api.streams.assignor.TaskAssignor plugin, GuardedCalls calls)
     implements TaskAssignor {
 
-  static Loaded<TaskAssignor> load(PluginLoader loader, String className) {
+  static Loaded<TaskAssignor> load(GroupPluginLoader loader, String className) {
     var plugin =
         loader.load(
             className, org.apache.kafka.coordinator.group.api.streams.assignor.TaskAssignor.class);
@@ -46,7 +46,7 @@ record TaskPlugin(
   @Override
   public Map<String, Set<Task>> assign(Application application) {
     Spec spec = new Spec(application);
-    return PluginLoader.awaitAssignment(
+    return GroupPluginLoader.awaitAssignment(
         plugin, calls.call(() -> checked(plugin.assign(spec, spec), spec)));
   }
 
@@ -86,7 +86,7 @@ record TaskPlugin(
     }
   }
 
-  /** A group as the plug-in sees it. */
+  /** A group as the plugin sees it. */
   private record Spec(Application application)
       implements GroupSpec, AssignmentConfigs, TopologyDescriber {
 
@@ -147,7 +147,7 @@ record TaskPlugin(
     }
   }
 
-  /** A member as the plug-in sees it. */
+  /** A member as the plugin sees it. */
   private record MemberSpec(Member member)
       implements MemberAssignmentMetadata, MemberAssignmentState {
 

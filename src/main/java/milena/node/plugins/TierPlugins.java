@@ -29,8 +29,8 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 
 /**
- * A broker's two plug-ins of tiered storage, with the settings that Apache Kafka gives them. Each
- * method throws a {@link StartFailure} when one can't be used.
+ * Loads a broker's two tiered storage plugins, and configures them as Apache Kafka does. Each
+ * method throws a {@link StartFailure} when a plugin can't be used.
  */
 public final class TierPlugins {
   private static final String STORAGE = "remote.log.storage.manager.";
@@ -45,7 +45,7 @@ public final class TierPlugins {
   private final TierPlugin<RemoteLogMetadataManager> metadata;
   private PluginSegments segments;
 
-  /** What is known once the broker serves. */
+  /** The metadata plugin's settings, which are known once the broker serves clients. */
   private volatile Map<String, Object> ofMetadata;
 
   /** Finds the classes that a broker's settings name, and runs none of their code. */
@@ -58,8 +58,8 @@ public final class TierPlugins {
       return Optional.of(new TierPlugins(config, it));
     } catch (NoClassDefFoundError e) {
       throw new StartFailure(
-          "Plug-ins of tiered storage need org.apache.kafka:kafka-storage-api: add it to this"
-              + " program.",
+          "Tiered storage plugins need org.apache.kafka:kafka-storage-api: add it to"
+              + " this application.",
           e);
     }
   }
@@ -95,7 +95,7 @@ public final class TierPlugins {
     }
   }
 
-  /** Milena's archive has the jars of Kafka's broker, with its topic-based plug-in, for tools. */
+  /** Milena's archive has the jars of Kafka's broker, with its topic-based plugin, for tools. */
   private static String kafkasJars() throws URISyntaxException {
     CodeSource own = TierPlugins.class.getProtectionDomain().getCodeSource();
     boolean isFile = own != null && own.getLocation().getProtocol().equals("file");
@@ -108,7 +108,7 @@ public final class TierPlugins {
       T plugin, String setting, Supplier<Map<String, Object>> given) {
     try {
       plugin.configure(new HashMap<>(given.get()));
-      PolicyPlugins.showMetrics(plugin, setting);
+      ConfiguredPlugins.showMetrics(plugin, setting);
       return plugin;
     } catch (Throwable e) {
       Utils.closeQuietly(plugin, setting);
@@ -134,7 +134,7 @@ public final class TierPlugins {
                     METADATA + "listener.name: this broker advertises no listener " + name + "."));
   }
 
-  /** Starts the storage plug-in. The caller closes the store, and both plug-ins with it. */
+  /** Starts the storage plugin. The caller closes remote storage, and both plugins with it. */
   public SegmentStore open() {
     try {
       segments =
@@ -154,7 +154,7 @@ public final class TierPlugins {
   }
 
   /**
-   * Starts the metadata plug-in, once the broker serves clients.
+   * Starts the metadata plugin, once the broker serves clients.
    *
    * @param advertised the broker's listeners, by name
    */
@@ -174,7 +174,7 @@ public final class TierPlugins {
   }
 
   /**
-   * Kafka's own plug-in gets two defaults that it lacks there: the brokers' own listener, and as
+   * Kafka's own plugin gets two defaults that it lacks there: the brokers' own listener, and as
    * many replicas as the groups' offsets have, so that it starts on a single node, too.
    */
   private Map<String, Object> metadataSettings(String clusterId, Map<String, Endpoint> advertised) {

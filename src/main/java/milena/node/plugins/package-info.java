@@ -1,5 +1,5 @@
 /**
- * Loads, starts and closes the plug-ins that a node's settings name: policies, the authorizer,
- * quotas, reporters of metrics, those of groups, and those of tiered storage.
+ * Loads, starts and closes a node's plugins: policies, the authorizer, the quota callback, metrics
+ * reporters, group plugins and tiered storage plugins.
  */
 package milena.node.plugins;

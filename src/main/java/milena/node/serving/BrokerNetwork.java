@@ -37,9 +37,9 @@ import milena.node.actors.BrokerParts;
 import milena.node.actors.NodeCore;
 import milena.node.network.KafkaListeners;
 import milena.node.network.StartupThread;
+import milena.node.plugins.ConfiguredPlugins;
 import milena.node.plugins.NodeAuthorizer;
 import milena.node.plugins.NodeTelemetry;
-import milena.node.plugins.PolicyPlugins;
 import milena.node.plugins.QuotaPlugin;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.LocalBroker;
@@ -51,7 +51,7 @@ import org.apache.kafka.server.authorizer.Authorizer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A broker's listeners and its connections to other brokers. */
+/** Owns a broker's listeners and its connections to other brokers. */
 public final class BrokerNetwork {
   private static final Logger LOG = LoggerFactory.getLogger("milena.node");
 
@@ -86,12 +86,12 @@ public final class BrokerNetwork {
    * Starts to bind the ports on another thread.
    *
    * @param showsClients whether the node shows the metrics that clients push
-   * @throws StartFailure when a plug-in can't be loaded
+   * @throws StartFailure when a plugin can't be loaded
    */
   public BrokerNetwork(BrokerConfig config, boolean showsClients) {
     this.config = config;
     this.quotas = new QuotaPlugin(config);
-    this.selector = PolicyPlugins.replicaSelector(config);
+    this.selector = ConfiguredPlugins.replicaSelector(config);
     this.authorizer = new NodeAuthorizer(config);
     this.telemetry = new NodeTelemetry(config, showsClients);
     this.server =
@@ -112,7 +112,7 @@ public final class BrokerNetwork {
             this::clientSecurity);
   }
 
-  /** This broker's name for other brokers; empty if a plug-in gives names. */
+  /** This broker's principal on other brokers; empty with a custom principal builder. */
   private Optional<KafkaPrincipal> ownPrincipal() {
     SecureListener listener = server().security(config.listeners().interBroker());
     return listener == null ? Optional.of(KafkaPrincipal.ANONYMOUS) : listener.ownPrincipal();
@@ -212,7 +212,7 @@ public final class BrokerNetwork {
     return new InProcessConnection(id, config.listeners().interBroker(), requester, eventLoop());
   }
 
-  /** What this broker serves; null before it is open. */
+  /** The APIs of this broker; null before it is open. */
   ApiTable apis() {
     return apis;
   }
@@ -242,7 +242,7 @@ public final class BrokerNetwork {
     return server.join();
   }
 
-  /** Judges clients; empty if they may do everything, or before the node is up. */
+  /** The authorizer; empty if none is configured, or before the node is up. */
   Optional<Authorizer> authorizer() {
     return started;
   }

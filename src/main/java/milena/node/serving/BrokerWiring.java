@@ -64,11 +64,13 @@ import org.apache.kafka.common.replica.ReplicaSelector;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.authorizer.Authorizer;
 
-/** Joins the APIs of all subjects for a broker's listeners, and makes what several subjects use. */
+/**
+ * Assembles the APIs of a broker's listeners, and creates the components that their handlers share.
+ */
 public final class BrokerWiring {
   private static final String READ_AHEAD = "milena.read-ahead-dispatcher";
 
-  /** Share groups are spread over so many connections to each broker. */
+  /** Share groups are spread over this many connections to each broker. */
   private static final int SHARE_STATE_CONNECTIONS = 4;
 
   private final BrokerParts node;
@@ -80,7 +82,7 @@ public final class BrokerWiring {
   private final WriteTxnMarkersHandler markers;
 
   /**
-   * @param authorizer empty if everybody may do everything
+   * @param authorizer empty if no authorizer is configured
    */
   BrokerWiring(BrokerParts node, BrokerConnections connections, Optional<Authorizer> authorizer) {
     this.node = node;

@@ -28,8 +28,8 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.server.authorizer.Authorizer;
 
 /**
- * The cluster as a user of the console may see it. Requests go to brokers inside the cluster, where
- * nobody is refused, so they pass the checks of Kafka's APIs here first.
+ * Gives a console user authorized access to the cluster. The console's requests travel over
+ * internal links without authorization, so this class first applies the checks of Kafka's APIs.
  *
  * @param authorizer empty if the user may do everything
  * @param connection stands for the user's, which has none
@@ -85,7 +85,7 @@ record ConsoleAccess(
   }
 
   /**
-   * The checks take refused items out of a request's lists, so they get a request as the network
+   * The checks take denied items out of a request's lists, so they get a request as the network
    * would bring it. {@code duplicate()} would lose its tags.
    */
   private static ApiHandler<ApiMessage> onCopies(ApiHandler<ApiMessage> checked) {

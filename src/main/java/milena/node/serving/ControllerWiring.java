@@ -34,7 +34,7 @@ import milena.node.settings.Remoting;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.server.authorizer.Authorizer;
 
-/** Joins the APIs that a controller listener serves, for {@code --bootstrap-controller}. */
+/** Assembles the APIs that a controller listener serves, for {@code --bootstrap-controller}. */
 final class ControllerWiring {
   /** The controller listener follows its files, but no settings that change. */
   private static final Certificates UNCHANGED =
@@ -49,7 +49,7 @@ final class ControllerWiring {
   private ControllerWiring() {}
 
   /**
-   * Tools wait until the node is up. The port of a broker serves only the authentications of nodes.
+   * Tools wait until the node is up. The port of a broker serves only the authentication of nodes.
    */
   static ApiRegistry atStart(BrokerConfig config, CompletionStage<ApiRegistry> open) {
     return config.isController()
@@ -63,13 +63,13 @@ final class ControllerWiring {
             .withApiVersions(() -> new ServedFeatures(List.of(), -1));
   }
 
-  /** Returns the APIs that Kafka's admin client sends to controllers. */
+  /** Lists the APIs that Kafka's admin client sends to controllers. */
   private static Set<ApiKeys> announced() {
     return ApiSpec.keys(Set.of(ApiSpec.Scope.CONTROLLER_TOO));
   }
 
   /**
-   * @param authorizer empty if everybody may do everything
+   * @param authorizer empty if no authorizer is configured
    */
   static ApiRegistry of(
       NodeCore core, QuorumPeers peers, NodePort port, Optional<Authorizer> authorizer) {

@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Stands for the connection of requests from inside this JVM.
+ * Acts as the connection for requests from inside this JVM.
  *
  * @param id also names the client's software
  * @param closed its owner completes it on the event loop, if ever

@@ -15,7 +15,7 @@ import milena.node.actors.NodeCore;
 import milena.streams.link.BrokerLink;
 import org.apache.kafka.server.authorizer.Authorizer;
 
-/** Sets up the web console of a broker, for whoever its listeners would let in. */
+/** Sets up a broker's web console, for the users who could authenticate on its listeners. */
 public final class NodeConsole {
   private NodeConsole() {}
 
@@ -35,8 +35,8 @@ public final class NodeConsole {
     if (!secured.isEmpty() && withPasswords.isEmpty() && authorizer.isEmpty()) {
       return HttpHandler.text(
           403,
-          "The console lets nobody in: clients of this cluster log in, but none with a password."
-              + " Offer SCRAM-SHA-512 on a listener.");
+          "Nobody can log in to the console: this cluster authenticates clients, but"
+              + " not with passwords. Enable SCRAM-SHA-512 on a listener.");
     }
     String listener =
         withPasswords

@@ -23,9 +23,7 @@ import org.apache.kafka.server.authorizer.Authorizer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A node's side of the controller listener: its security, its port and the tools that it serves.
- */
+/** Owns a node's controller listener: its security, its port and the APIs for Kafka's tools. */
 public final class NodeNetwork implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("milena.node");
 
@@ -34,7 +32,7 @@ public final class NodeNetwork implements AutoCloseable {
   private final Optional<NodePort> port;
   private final CompletableFuture<ApiRegistry> tools = new CompletableFuture<>();
 
-  /** That of a node that is only a controller, once it is loaded. */
+  /** The authorizer of a node that is only a controller, once it is loaded. */
   private final CompletableFuture<NodeAuthorizer> authorizer = new CompletableFuture<>();
 
   /**
@@ -60,7 +58,7 @@ public final class NodeNetwork implements AutoCloseable {
     return port;
   }
 
-  /** What a new cluster stores about its nodes' logins. */
+  /** Returns the events that record whether a new cluster's nodes authenticate. */
   public List<MetadataEvent> founding() {
     return security.founding();
   }
@@ -87,7 +85,7 @@ public final class NodeNetwork implements AutoCloseable {
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
-                LOG.warn("This controller doesn't answer Kafka's tools: {}", failure.getMessage());
+                LOG.warn("This controller can't serve Kafka's tools: {}", failure.getMessage());
               }
             });
   }

@@ -4,7 +4,7 @@ import milena.common.config.BrokerConfig;
 import milena.kafka.api.admin.config.Certificates;
 import milena.kafka.server.KafkaServer;
 
-/** The certificates of a {@link KafkaServer}. */
+/** Gives config changes access to the certificates of a {@link KafkaServer}. */
 record ServerCertificates(KafkaServer server) implements Certificates {
   @Override
   public void check(BrokerConfig next) {

@@ -1,5 +1,2 @@
-/**
- * What a running node serves at its ports and in its console: joins the APIs of all subjects with
- * the node's parts.
- */
+/** Connects the API handlers and the console to a running node's components and listeners. */
 package milena.node.serving;

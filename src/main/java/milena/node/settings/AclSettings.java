@@ -6,13 +6,13 @@ import milena.access.AclDecisions;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 
-/** The settings of Milena's own authorizer, which stands in for Kafka's. */
+/** Reads the settings of Milena's built-in authorizer, which replaces Kafka's. */
 public final class AclSettings {
   public static final String CLASS_NAME = "authorizer.class.name";
 
   private static final String OF_KAFKA = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
-  /** Those that kept their rules in ZooKeeper. */
+  /** The authorizers that kept their ACLs in ZooKeeper. */
   private static final Set<String> OF_OLD_KAFKA =
       Set.of("kafka.security.authorizer.AclAuthorizer", "kafka.security.auth.SimpleAclAuthorizer");
 
@@ -21,7 +21,7 @@ public final class AclSettings {
   /**
    * Reads the settings; empty if there is no authorizer or another one.
    *
-   * @throws StartFailure when nobody could ever add a rule
+   * @throws StartFailure when nobody could ever add an ACL
    */
   public static Optional<AclDecisions> of(BrokerConfig config) {
     String name = config.layers().text(CLASS_NAME).trim();
@@ -49,8 +49,9 @@ public final class AclSettings {
     boolean allowsWithoutRules = config.layers().flag("allow.everyone.if.no.acl.found");
     if (superUsers.isEmpty() && !allowsWithoutRules) {
       throw new StartFailure(
-          "authorizer.class.name is set, but super.users names nobody: nobody could ever add a"
-              + " rule. Set super.users=User:admin, with the name of an administrator.");
+          "authorizer.class.name is set, but super.users names nobody: nobody could"
+              + " ever add an ACL. Set super.users=User:admin, with the name of an"
+              + " administrator.");
     }
     return new AclDecisions(superUsers, allowsWithoutRules);
   }

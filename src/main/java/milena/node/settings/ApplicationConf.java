@@ -14,8 +14,9 @@ import java.util.TreeMap;
 import milena.common.StartFailure;
 
 /**
- * The {@code application.conf} of an installation, which has what a node's file of settings leaves
- * open. Only the command line names one, so a node inside a program never reads the program's.
+ * Reads an installation's {@code application.conf}, which supplies defaults for the node's settings
+ * file. Only the command line names this file, so an embedded node never reads the application's
+ * own.
  */
 final class ApplicationConf {
   /** The setting or system property with its path. */
@@ -69,7 +70,7 @@ final class ApplicationConf {
     return new SettingsFile(conf.named(), hocon, warnings);
   }
 
-  /** Akka would pass over a wrong level, and meet a wrong dispatcher only within an actor. */
+  /** Akka would ignore a wrong level, and meet a wrong dispatcher only within an actor. */
   private static void requireUsable(Config hocon, String name) {
     try {
       if (name.equals("milena.akka.loglevel")

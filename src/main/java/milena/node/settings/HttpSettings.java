@@ -12,7 +12,7 @@ import milena.http.HostNames;
 import milena.http.Proxies;
 
 /**
- * The settings of a node's HTTP port.
+ * Holds the settings of a node's HTTP port.
  *
  * @param names by which browsers may reach the console, as far as the settings give them
  * @param mayWrite whether the console may change anything

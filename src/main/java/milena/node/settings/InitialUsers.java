@@ -18,9 +18,9 @@ import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
 /**
- * The SCRAM users that a new cluster begins with: where SCRAM is the only login, nobody could add
- * the first. The setting takes what Apache Kafka's {@code kafka-storage format --add-scram} takes,
- * with a semicolon between two.
+ * Parses the initial SCRAM users of a new cluster. Without them, nobody could create the first user
+ * where SCRAM is the only mechanism. The setting has the syntax of {@code kafka-storage format
+ * --add-scram}, with semicolons between users.
  */
 public final class InitialUsers {
   public static final String SETTING = "milena.initial-scram-users";

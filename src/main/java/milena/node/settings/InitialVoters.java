@@ -49,7 +49,7 @@ final class InitialVoters {
         throw new StartFailure(
             "This controller is formatted to join a cluster, but"
                 + " controller.quorum.bootstrap.servers names only itself: add the other"
-                + " controllers there, or format with --standalone to begin a new cluster.");
+                + " controllers there, or format with --standalone to create a new cluster.");
       }
       return alone(config, bootstrap.get(0));
     }
@@ -120,7 +120,7 @@ final class InitialVoters {
   /**
    * Two controllers that both believe to be the only one would form two clusters.
    *
-   * @param ifUnknown the answer for a host that can't be resolved, and for an address of this
+   * @param ifUnknown the response for a host that can't be resolved, and for an address of this
    *     machine at which this node doesn't listen
    */
   private static boolean isOwn(BrokerConfig config, Address address, boolean ifUnknown) {

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's settings, parsed and checked.
+ * Holds a node's parsed and validated settings.
  *
  * @param broker Kafka's settings
  * @param own the settings under {@code milena}, with defaults
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * @param keys where the keys of encrypted topics come from
  * @param stopTimeout the timeout of a clean stop
  * @param remarks logs warnings about the settings
- * @param problems the board of the run with these settings
+ * @param problems the health report of the run with these settings
  */
 public record NodeConfig(
     BrokerConfig broker,
@@ -36,7 +36,7 @@ public record NodeConfig(
     Remoting remoting,
     KeySettings keys,
     Duration stopTimeout,
-    SettingsRemarks remarks,
+    SettingsWarnings remarks,
     Problems problems) {
   public static final String REQUIRE_ENCRYPTED_DISKS = "milena.require-encrypted-disks";
   private static final String JMX = "milena.jmx";
@@ -81,7 +81,7 @@ public record NodeConfig(
           Remoting.of(broker, voters, remotePort),
           new KeySettings(own, broker.layers().given()),
           own.getDuration("milena.stop-timeout"),
-          new SettingsRemarks(),
+          new SettingsWarnings(),
           new Problems(broker.nodeId()));
     } catch (ConfigException e) {
       throw new StartFailure(e.getMessage(), e);

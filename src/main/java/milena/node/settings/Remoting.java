@@ -13,8 +13,8 @@ import milena.common.config.QuorumConfig.Address;
 import milena.common.config.QuorumConfig.Voter;
 
 /**
- * The addresses of a node's remoting: where it listens, and where other nodes connect. They differ
- * behind mapped ports, container networks and proxies.
+ * Holds the addresses of a node's remoting: where it listens, and where other nodes connect. They
+ * differ behind mapped ports, container networks and proxies.
  *
  * @param host with the port, the name by which other nodes know this one
  * @param port the port for other nodes; 0 for the bound port

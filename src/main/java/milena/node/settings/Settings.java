@@ -23,8 +23,7 @@ import milena.common.config.SettingsException;
 import milena.common.config.SimilarNames;
 
 /**
- * The given settings before their interpretation: Kafka's, as in a {@code server.properties}, and
- * Milena's as HOCON.
+ * Holds the raw settings: Kafka's as in a {@code server.properties}, and Milena's as HOCON.
  *
  * @param broker Kafka's settings by name, and {@code milena.*} settings among them
  * @param config the settings under {@code milena}, with the defaults of {@code

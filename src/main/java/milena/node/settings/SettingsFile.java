@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import milena.common.StartFailure;
 
 /**
- * What a file of settings says.
+ * Holds the contents of one settings file.
  *
  * @param named all settings of a properties file, or those under {@code milena.broker} of HOCON
  * @param hocon the rest of a HOCON file

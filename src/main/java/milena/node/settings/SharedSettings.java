@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The settings that say who may do what. Each node goes by its own, so all should have the same:
- * otherwise clients get other answers from other nodes.
+ * Compares a node's security settings with the controller's. Each node applies its own values, so a
+ * difference would make nodes treat the same client differently.
  */
 public final class SharedSettings {
   private static final Logger LOG = LoggerFactory.getLogger("milena.node");
@@ -68,8 +68,8 @@ public final class SharedSettings {
                     .forEach(
                         (name, there) ->
                             LOG.warn(
-                                "{} is not the same as on the controller: here {}, there {}. Each"
-                                    + " node decides by its own, so set the same on all.",
+                                "{} is not the same as on the controller: here {}, there {}. Each node uses"
+                                    + " its own value, so set the same value on all nodes.",
                                 name,
                                 shown(own.get(name)),
                                 shown(there))));

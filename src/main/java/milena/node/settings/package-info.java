@@ -1,5 +1,5 @@
 /**
- * A node's settings: where they come from, and what follows from them before anything starts, such
- * as its addresses and the first voters.
+ * Reads a node's settings, and derives the values that a start needs, such as the node's addresses
+ * and the initial voters.
  */
 package milena.node.settings;

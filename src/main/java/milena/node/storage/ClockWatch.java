@@ -7,7 +7,8 @@ import milena.common.Problems;
 /**
  * Notices that the system clock has jumped forward, which would expire records that are still
  * wanted. Retention ignores the jump for an hour, so that an operator can correct the clock. It
- * can't be ignored for ever: a machine that was suspended looks the same. Not thread-safe.
+ * can't be ignored forever: a machine that was suspended looks the same. This class is not
+ * thread-safe.
  */
 public final class ClockWatch {
   static final long JUMP_MIN_MS = TimeUnit.HOURS.toMillis(1);

@@ -27,11 +27,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's log directories, locked while it runs. The {@code meta.properties} of each names its
- * node and cluster. A new directory gets the node's id at once, and the cluster's when that is
+ * Locks a node's log directories while it runs. The {@code meta.properties} of each directory names
+ * its node and cluster. A new directory gets the node id at once, and the cluster id when that is
  * known.
  *
- * <p>A broker starts without directories that can't be read, if at least one can.
+ * <p>A broker skips unreadable directories, as long as one is readable.
  */
 public final class Directories implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(Directories.class);
@@ -50,7 +50,10 @@ public final class Directories implements Closeable {
 
   private volatile List<DirectoryHistory> histories = List.of();
 
-  /** Those whose boot mark is the evidence of a possible loss, until the controller knows of it. */
+  /**
+   * The directories whose boot marker shows a possible data loss that the controller doesn't know
+   * yet.
+   */
   private volatile List<ReplicaDirectory> inDoubt = List.of();
 
   private Directories(int nodeId) {
@@ -141,7 +144,7 @@ public final class Directories implements Closeable {
               + found.nodeId()
               + ", this is node "
               + nodeId
-              + ": set node.id or log.dirs right.");
+              + ": correct node.id or log.dirs.");
     }
     Identity now =
         new Identity(
@@ -217,7 +220,7 @@ public final class Directories implements Closeable {
               + said
               + ", this node to "
               + clusterId
-              + ": set log.dirs right, or remove what is in it.");
+              + ": correct log.dirs, or empty the directory.");
     }
   }
 
@@ -389,7 +392,8 @@ public final class Directories implements Closeable {
       entry.directory.close();
     } catch (IOException e) {
       LOG.warn(
-          "Can't release the lock of log directory {} ({}); it ends with this process.",
+          "Can't release the lock of log directory {} ({}); it is released when this"
+              + " process exits.",
           entry.directory.path(),
           e.getMessage());
     }

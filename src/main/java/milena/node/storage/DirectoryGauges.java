@@ -10,7 +10,7 @@ import milena.metrics.Family.Kind;
 import milena.metrics.Metrics;
 import milena.metrics.Samples;
 
-/** Shows a broker's log directories, and how much room their disks have. */
+/** Publishes the state and the free space of a broker's log directories as metrics. */
 public record DirectoryGauges(List<ReplicaDirectory> directories) implements Metrics.Source {
   private static final Family OFFLINE_COUNT =
       Family.gauge(
@@ -29,7 +29,7 @@ public record DirectoryGauges(List<ReplicaDirectory> directories) implements Met
       Family.own(
           Kind.GAUGE,
           "milena_log_directory_free_bytes",
-          "Room on the disk of a log directory.",
+          "Free space on the disk of a log directory.",
           "directory");
   private static final Family TOTAL =
       Family.own(

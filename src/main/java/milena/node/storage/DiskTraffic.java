@@ -8,7 +8,7 @@ import milena.metrics.Family;
 import milena.metrics.Metrics;
 import milena.metrics.Samples;
 
-/** Shows what the process has read from disks and written to them, as far as Linux tells. */
+/** Publishes the process's disk I/O counters as metrics, on Linux only. */
 public final class DiskTraffic implements Metrics.Source {
   private static final Path COUNTS = Path.of("/proc/self/io");
 

@@ -10,7 +10,7 @@ import milena.common.Problem;
 import milena.common.Problem.Kind;
 import milena.common.Problems;
 
-/** Reports a node's disks that are nearly full, full, or have failed. Thread-safe. */
+/** Reports a node's disks that are nearly full, full, or have failed. This class is thread-safe. */
 public final class DiskWatch {
   /** A disk is nearly full below this and below {@link #LOW_PERCENT}. */
   private static final long LOW_BYTES = 1L << 30;
@@ -42,8 +42,9 @@ public final class DiskWatch {
           "The disk of node %d is nearly full: %s has less than %d MiB left. Free space, shorten retention or move partitions: a directory on a full disk goes offline."
               .formatted(problems.nodeId(), directory, (lowBytes >> 20) + 1);
       problems.report(key, new Problem(Kind.DISK_LOW, problems.nodeId(), text));
-    } else if (freeBytes > lowBytes + lowBytes / 2) { // so that it doesn't come and go
-      problems.end(key, "The disk of %s has room again.".formatted(directory));
+    } else if (freeBytes
+        > lowBytes + lowBytes / 2) { // hysteresis, so that the warning doesn't flap
+      problems.end(key, "The disk of %s has free space again.".formatted(directory));
     }
   }
 
@@ -69,7 +70,7 @@ public final class DiskWatch {
     String text =
         (isFull
                 ? "The disk of node %d is full. %s: %s. Free space there, and restart the node."
-                : "A disk of node %d has failed. %s: %s. Mend it, and restart the node.")
+                : "A disk of node %d has failed. %s: %s. Repair it, and restart the node.")
             .formatted(problems.nodeId(), effect, reason);
     problems.report("disk " + directory, new Problem(Kind.DISK_FAILED, problems.nodeId(), text));
   }

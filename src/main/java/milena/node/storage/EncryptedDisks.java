@@ -14,13 +14,13 @@ import milena.metrics.Metrics;
 import milena.metrics.Samples;
 import milena.node.settings.NodeConfig;
 
-/** Which of a node's directories are on encrypted disks, as of its start. */
+/** Checks at start-up which of a node's directories are on encrypted disks. */
 public final class EncryptedDisks implements Metrics.Source {
   private static final Family ENCRYPTED =
       Family.own(
           Kind.GAUGE,
           "milena_log_directory_encrypted",
-          "1 if the disk of a log directory is encrypted, 0 if not, -1 if the system doesn't tell.",
+          "1 if the disk of a log directory is encrypted, 0 if not, -1 if unknown.",
           "directory");
 
   private final Map<Path, DiskEncryption> directories = new LinkedHashMap<>();
@@ -29,7 +29,7 @@ public final class EncryptedDisks implements Metrics.Source {
 
   /**
    * Looks at the disks. Call it before anything is written there: the mount point of a volume that
-   * wasn't opened looks like a new disk, and would get all replicas in clear.
+   * wasn't opened looks like a new disk, and would get all replicas in plaintext.
    *
    * @param own the settings under {@code milena}
    * @throws StartFailure when the settings require encrypted disks, and one isn't

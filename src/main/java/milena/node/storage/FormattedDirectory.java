@@ -20,8 +20,8 @@ import milena.metadata.decision.FeatureLevels;
 import milena.metadata.kafka.KafkaCluster;
 
 /**
- * What {@code kafka-storage format} has left in a controller's metadata directory for a new
- * cluster: feature levels, SCRAM users, and the first voters of a dynamic quorum.
+ * Reads the output of {@code kafka-storage format} in a controller's metadata directory: feature
+ * levels, SCRAM users, and the initial voters of a dynamic quorum.
  */
 public final class FormattedDirectory {
   /** Has the levels and users until Kafka 4.3. Later ones write them into the first snapshot. */
@@ -59,7 +59,7 @@ public final class FormattedDirectory {
       throw new StartFailure("Can't read " + file + ": " + FileErrors.reason(e) + ".", e);
     } catch (IllegalArgumentException e) {
       throw new StartFailure(
-          "Can't read " + file + ", format the folder again: " + e.getMessage() + ".", e);
+          "Can't read " + file + ", format the directory again: " + e.getMessage() + ".", e);
     }
   }
 

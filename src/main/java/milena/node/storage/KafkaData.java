@@ -9,7 +9,7 @@ import org.apache.kafka.common.internals.Topic;
 
 /** Recognises log directories that Apache Kafka has used, not only formatted. */
 public final class KafkaData {
-  /** The folder of Kafka's metadata log. */
+  /** The directory of Kafka's metadata log. */
   public static final String METADATA_LOG = Topic.CLUSTER_METADATA_TOPIC_NAME + "-0";
 
   private static final String ZOOKEEPER_VERSION = "version=0";
@@ -24,8 +24,9 @@ public final class KafkaData {
       throw new StartFailure(
           "The log directory "
               + directory
-              + " holds data of Apache Kafka. 'milena import --config FILE --check' says whether"
-              + " Milena can take it over (see docs/moving-in.md); or give log.dirs a new folder.");
+              + " holds data of Apache Kafka. 'milena import --config FILE --check' says"
+              + " whether Milena can take it over (see docs/moving-in.md); or give log.dirs a"
+              + " new directory.");
     }
   }
 

@@ -1,5 +1,5 @@
 /**
- * A node's directories: their locks and owners, what Kafka's tools have left in them, and their
- * disks.
+ * Locks and identifies a node's directories, reads the output of Kafka's format tool, and monitors
+ * the disks.
  */
 package milena.node.storage;

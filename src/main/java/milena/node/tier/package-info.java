@@ -1,2 +1,2 @@
-/** Opens the tiered store that a node's settings name. */
+/** Runs tiered storage as an optional feature of a node. */
 package milena.node.tier;

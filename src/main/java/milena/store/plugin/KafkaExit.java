@@ -8,18 +8,18 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Keeps plug-ins from ending the JVM through Kafka's class {@code Exit}, as Kafka's own does when
- * it can't start. The call throws instead. While no plug-in runs, a program that embeds nodes can
- * use that class as before.
+ * Keeps plugins from exiting the JVM through Kafka's {@code Exit} class, as Kafka's topic-based
+ * plugin does when it can't start. The call throws instead. While no plugin runs, an embedding
+ * application can use that class as usual.
  */
 record KafkaExit(Object before) implements InvocationHandler {
-  /** The class moved in 4.4, and a plug-in may bring the one that the node lacks. */
+  /** The class moved in 4.4, and a plugin may bring the one that the node lacks. */
   private static final List<String> CLASSES =
       List.of("org.apache.kafka.common.utils.internals.Exit", "org.apache.kafka.common.utils.Exit");
 
   private static final AtomicInteger RUNNING = new AtomicInteger();
 
-  /** Call it before a plug-in's first code runs, and {@link #release} after its last. */
+  /** Call it before a plugin's first code runs, and {@link #release} after its last. */
   static synchronized void divert(ClassLoader loader) throws ReflectiveOperationException {
     RUNNING.incrementAndGet();
     for (String name : CLASSES) {
@@ -28,7 +28,7 @@ record KafkaExit(Object before) implements InvocationHandler {
         divert(exit.getDeclaredField("exitProcedure"));
         divert(exit.getDeclaredField("haltProcedure"));
       } catch (ClassNotFoundException absent) {
-        // Then the plug-in can't call it.
+        // Then the plugin can't call it.
       }
     }
   }
@@ -50,12 +50,12 @@ record KafkaExit(Object before) implements InvocationHandler {
 
   @Override
   public Object invoke(Object proxy, Method method, Object[] arguments) throws Exception {
-    // The threads that a plug-in starts inherit its loader.
+    // The threads that a plugin starts inherit its loader.
     if (Thread.currentThread().getContextClassLoader() instanceof PluginClassLoader loader) {
       loader.exited();
     } else if (RUNNING.get() == 0) {
       return method.invoke(before, arguments);
     }
-    throw new IllegalStateException("A plug-in may not end the process.");
+    throw new IllegalStateException("A plugin may not exit the process.");
   }
 }

@@ -14,9 +14,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
- * Loads the classes of one plug-in: from its own class path, else from the node, else from the
+ * Loads the classes of one plugin: from its own class path, else from the node, else from the
  * libraries of Kafka's broker. The node comes first for the classes that both must share. So a
- * kafka-clients among a plug-in's jars does no harm, and supplies only what the node's lacks.
+ * kafka-clients among a plugin's jars does no harm, and supplies only what the node's lacks.
  */
 public final class PluginClassLoader extends URLClassLoader {
   private static final List<String> SHARED =
@@ -36,8 +36,8 @@ public final class PluginClassLoader extends URLClassLoader {
   private final AtomicBoolean hasExited = new AtomicBoolean();
 
   /**
-   * @param classPath as Java's own: {@code folder/*} means its archives. Missing entries are passed
-   *     over
+   * @param classPath as Java's own: {@code folder/*} means its archives. Missing entries are
+   *     skipped
    * @param brokerLibraries the class path of Kafka's broker
    */
   public PluginClassLoader(String classPath, ClassLoader node, String brokerLibraries)
@@ -105,8 +105,8 @@ public final class PluginClassLoader extends URLClassLoader {
   }
 
   /**
-   * Whether this names the providers of an interface that the plug-in brings. The node's providers
-   * implement the node's copy of it, and would make the AWS SDK of a plug-in fail.
+   * Whether this names the providers of an interface that the plugin brings. The node's providers
+   * implement the node's copy of it, and would make the AWS SDK of a plugin fail.
    */
   private boolean isOwnService(String resource) {
     try {
@@ -117,7 +117,7 @@ public final class PluginClassLoader extends URLClassLoader {
     }
   }
 
-  /** Notes that the plug-in has tried to end the JVM. */
+  /** Notes that the plugin has tried to end the JVM. */
   void exited() {
     hasExited.set(true);
   }

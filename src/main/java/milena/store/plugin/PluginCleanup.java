@@ -26,9 +26,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes what no leader counts: the segments of deleted topics, and what failed copies and
- * deletions have left. A deleted partition's last leader begins at once, and its other replicas
- * finish the work if it doesn't. Each notes such partitions in a file, and goes on after a restart.
+ * Deletes the remote segments that no leader tracks: those of deleted topics, and the leftovers of
+ * failed uploads and deletions. A deleted partition's last leader starts at once, and the other
+ * replicas finish the work if it doesn't. Each broker records such partitions in a file, and
+ * resumes after a restart.
  */
 final class PluginCleanup {
   private static final Logger LOG = LoggerFactory.getLogger(PluginCleanup.class);
@@ -39,7 +40,7 @@ final class PluginCleanup {
   /** How many runs a follower leaves to the leader. */
   private static final int RUNS_OF_LEADER = 3;
 
-  /** An unfinished copy may be a deposed leader's that is about to finish. */
+  /** An unfinished upload may be a deposed leader's that is about to finish. */
   private static final Duration UNFINISHED_AGE = Duration.ofHours(1);
 
   private final SegmentCatalog catalog;
@@ -73,11 +74,11 @@ final class PluginCleanup {
         }
       }
     } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException e) {
-      LOG.warn("Can't read {}: segments of deleted topics may stay in the store.", file);
+      LOG.warn("Can't read {}: segments of deleted topics may stay in remote storage.", file);
     }
   }
 
-  /** Notes that a partition's topic is deleted, and returns whether that is news. */
+  /** Notes that a partition's topic is deleted, and returns whether that is new. */
   boolean deleted(TieredPartition partition, boolean wasLeader) {
     boolean isNews = deleted.putIfAbsent(partition, wasLeader ? 0 : RUNS_OF_LEADER) == null;
     if (isNews) {
@@ -86,7 +87,10 @@ final class PluginCleanup {
     return isNews;
   }
 
-  /** Writes the file if it is out of date. It isn't forced: its loss only leaves segments. */
+  /**
+   * Writes the file if it is out of date. It needs no fsync, since its loss only leaves segments
+   * behind.
+   */
   synchronized void save() {
     if (isSaved) {
       return;
@@ -99,7 +103,7 @@ final class PluginCleanup {
     try {
       DurableFiles.replace(file, CheckpointLines.format(entries), false);
     } catch (IOException e) {
-      LOG.warn("Can't write {}: segments of deleted topics may stay in the store.", file);
+      LOG.warn("Can't write {}: segments of deleted topics may stay in remote storage.", file);
     }
   }
 

@@ -11,9 +11,9 @@ import java.util.function.Supplier;
 import milena.log.ClosedSegment;
 import milena.log.LogView;
 import milena.metadata.ClusterImage;
-import milena.store.Pace;
 import milena.store.SegmentStore;
 import milena.store.StoreException;
+import milena.store.TransferThrottle;
 import milena.tier.Listing;
 import milena.tier.SegmentTrailer;
 import milena.tier.StartNote;
@@ -24,13 +24,13 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 
 /**
- * The segments that Kafka's two plug-ins keep, in Kafka's formats. Whatever a plug-in throws, and a
- * call that hangs, is a {@link StoreException}.
+ * Stores segments through Kafka's two plugins, in Kafka's formats. Each exception or timeout of a
+ * plugin becomes a {@link StoreException}.
  */
 public final class PluginSegments implements SegmentStore {
   /**
    * @param directories the log directories
-   * @param callLimit how long a call of a plug-in may take, besides the time for its bytes
+   * @param callLimit how long a call of a plugin may take, besides the time for its bytes
    * @param cleanupInterval the pause between two searches for what must be deleted
    */
   public record Settings(
@@ -49,7 +49,7 @@ public final class PluginSegments implements SegmentStore {
   private volatile Function<TieredPartition, Optional<LogView>> logs = any -> Optional.empty();
 
   /**
-   * Starts the storage plug-in.
+   * Starts the storage plugin.
    *
    * @throws StoreException if it fails or hangs
    */
@@ -67,10 +67,10 @@ public final class PluginSegments implements SegmentStore {
   }
 
   /**
-   * Starts the metadata plug-in, once the broker serves clients. Until then, a listing waits.
+   * Starts the metadata plugin, once the broker serves clients. Until then, a listing waits.
    *
    * @param logs finds the log of a replica on this broker
-   * @throws StoreException if the plug-in fails or hangs
+   * @throws StoreException if the plugin fails or hangs
    */
   public void start(
       Supplier<ClusterImage> images, Function<TieredPartition, Optional<LogView>> logs)
@@ -81,14 +81,14 @@ public final class PluginSegments implements SegmentStore {
   }
 
   /**
-   * The plug-ins have no note of the log start, and a replica's own may be old after a crash. But
-   * segments are copied and deleted in order, so what was copied and lies below the oldest segment
-   * was deleted. No record on this disk is ever given up.
+   * The plugins have no note of the log start, and a replica's own may be old after a crash. But
+   * segments are uploaded and deleted in order, so what was uploaded and lies below the oldest
+   * segment was deleted. No record on this disk is ever given up.
    */
   @Override
   public Listing list(TieredPartition partition) throws IOException {
     LogView log = logs.apply(partition).orElse(null);
-    // Before the list: a plug-in that is catching up may learn of copies while it lists.
+    // Before the list: a plugin that is catching up may learn of uploads while it lists.
     long start =
         log == null || log.localStartOffset() <= log.logStartOffset()
             ? -1
@@ -103,7 +103,7 @@ public final class PluginSegments implements SegmentStore {
 
   @Override
   public StoredSegment copy(
-      TieredPartition partition, ClosedSegment segment, int leaderEpoch, Pace pace)
+      TieredPartition partition, ClosedSegment segment, int leaderEpoch, TransferThrottle pace)
       throws IOException {
     return SegmentRecords.stored(changes.copy(partition, segment, pace));
   }
@@ -115,7 +115,7 @@ public final class PluginSegments implements SegmentStore {
 
   @Override
   public void noteLogStart(TieredPartition partition, StartNote note) {
-    // The segments that are left tell it.
+    // The remaining segments imply the log start.
   }
 
   @Override

@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the cluster's metadata for the plug-ins. One thread tells the metadata plug-in which
+ * Follows the cluster's metadata for the plugins. One thread tells the metadata plugin which
  * partitions this broker leads and follows, so that a new leader finds its list loaded. Another
- * runs the {@link PluginCleanup}, which may wait long for the store.
+ * runs the {@link PluginCleanup}, which may wait long for remote storage.
  */
 final class PluginUpkeep implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PluginUpkeep.class);
@@ -52,8 +52,9 @@ final class PluginUpkeep implements AutoCloseable {
 
   void start(Supplier<ClusterImage> images, Function<TieredPartition, Optional<LogView>> logs) {
     Runnable clean =
-        new Chore("Deleting leftovers from the store", () -> cleanup.run(images.get(), logs));
-    Runnable tell = new Chore("Telling the plug-in of partitions", () -> tell(images, clean));
+        new Chore("Deleting leftovers from remote storage", () -> cleanup.run(images.get(), logs));
+    Runnable tell =
+        new Chore("Notifying the plugin of leadership changes", () -> tell(images, clean));
     cleanup.resume(images.get());
     repeat(teller, tell, LOOK_INTERVAL);
     repeat(cleaner, clean, settings.cleanupInterval());
@@ -140,7 +141,7 @@ final class PluginUpkeep implements AutoCloseable {
         isFailing = false;
       } catch (IOException | RuntimeException e) {
         if (!isFailing && !teller.isShutdown()) {
-          LOG.warn("{} has failed, and is tried again: {}.", name, e.getMessage());
+          LOG.warn("{} failed, and will be retried: {}.", name, e.getMessage());
         }
         isFailing = true;
       }

@@ -20,14 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An instance of a plug-in. Its calls run on threads of their own, with its class loader as their
- * context, so that a caller can stop waiting. A late call is not interrupted, since some plug-ins
- * answer an interrupt with an empty stream: its result is dropped. Thread-safe.
+ * Runs one instance of a plugin. Calls run on separate threads with the plugin's context class
+ * loader, so that a caller can time out. A late call is not interrupted, since some plugins react
+ * with an empty stream; its result is dropped instead. This class is thread-safe.
  */
 final class RunningPlugin<T extends Closeable> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RunningPlugin.class);
 
-  /** While so many calls have not returned, further ones fail at once. */
+  /** While this many calls have not returned, further ones fail at once. */
   private static final int CALLS_MAX = 256;
 
   private static final int SLOWEST_BYTES_PER_SECOND = 256 << 10;
@@ -84,11 +84,11 @@ final class RunningPlugin<T extends Closeable> implements AutoCloseable {
   }
 
   /**
-   * Makes a call that moves bytes. A plug-in shows no progress, so the limit begins only after the
+   * Makes a call that moves bytes. A plugin shows no progress, so the limit begins only after the
    * time that they take at the slowest rate.
    *
    * @param meanwhile runs each second of that time
-   * @throws StoreException with what the plug-in has thrown as its cause; without one if the call
+   * @throws StoreException with what the plugin has thrown as its cause; without one if the call
    *     has not run or may still run
    */
   <R> R call(int bytes, Runnable meanwhile, Call<T, R> call) throws StoreException {
@@ -149,10 +149,10 @@ final class RunningPlugin<T extends Closeable> implements AutoCloseable {
   }
 
   private StoreException timedOut() {
-    return new StoreException(name + " doesn't answer");
+    return new StoreException(name + " doesn't respond");
   }
 
-  /** The first cause says most: the others only wrap it. */
+  /** Describes the root cause, since the other exceptions only wrap it. */
   private static String describe(Throwable failure) {
     Throwable first = failure;
     for (int i = 0; i < CAUSES_MAX && first.getCause() != null; i++) {
@@ -169,7 +169,7 @@ final class RunningPlugin<T extends Closeable> implements AutoCloseable {
     return new StoreException(name + " is closed");
   }
 
-  /** Fails the calls in progress, and waits a few seconds at most for the plug-in. */
+  /** Fails the calls in progress, and waits a few seconds at most for the plugin. */
   @Override
   public void close() {
     if (isClosed.getAndSet(true)) {
@@ -186,7 +186,7 @@ final class RunningPlugin<T extends Closeable> implements AutoCloseable {
         throw timedOut();
       }
     } catch (StoreException e) {
-      LOG.warn("Closing a plug-in of tiered storage has failed: {}.", e.getMessage());
+      LOG.warn("Closing a tiered storage plugin failed: {}.", e.getMessage());
     }
     end();
   }

@@ -27,8 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the metadata plug-in. It must be told of a partition before anything else, and then takes a
- * while to load its segments. Any thread may want a partition and ask; one thread tells.
+ * Queries and updates the metadata plugin. The plugin must first be notified of a partition, and
+ * then takes a while to load its segments. Any thread may register and query a partition, but only
+ * one thread sends notifications.
  */
 final class SegmentCatalog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentCatalog.class);
@@ -43,7 +44,7 @@ final class SegmentCatalog implements AutoCloseable {
   /** Whether this broker leads a partition, as the running instance was told. */
   private volatile Map<TieredPartition, Boolean> told = Map.of();
 
-  /** The finished copies by their ids, as last listed. A read need not list them again. */
+  /** The finished uploads by their ids, as last listed. A read need not list them again. */
   private final Map<TieredPartition, Map<String, RemoteLogSegmentMetadata>> listed =
       new ConcurrentHashMap<>();
 
@@ -61,7 +62,7 @@ final class SegmentCatalog implements AutoCloseable {
     this.limit = limit;
   }
 
-  /** Makes an instance. The broker must serve clients, since Kafka's own plug-in is one. */
+  /** Makes an instance. The broker must serve clients, since Kafka's own plugin is one. */
   void start() throws StoreException {
     nextStartNanos = System.nanoTime() + limit.toNanos() / 2;
     var started = new RunningPlugin<>(plugin, limit);
@@ -100,14 +101,17 @@ final class SegmentCatalog implements AutoCloseable {
   }
 
   /**
-   * Tells what has changed. An instance that has tried to end the JVM is replaced first.
+   * Notifies the plugin of leadership changes. An instance that tried to exit the JVM is replaced
+   * first.
    *
-   * @param roles whether this broker leads, for all partitions that the plug-in is to know
+   * @param roles whether this broker leads, for all partitions that the plugin is to know
    */
   void tell(Map<TieredPartition, Boolean> roles) throws StoreException {
     if (plugin.loader().takeExit() && running != null) {
       LOG.warn(
-          "{} has given up, for the reason in the lines above. It starts anew.", plugin.name());
+          "{} tried to exit the process, for the reason in the lines above. Restarting"
+              + " the plugin.",
+          plugin.name());
       var ended = running;
       running = null;
       told = Map.of();
@@ -148,7 +152,7 @@ final class SegmentCatalog implements AutoCloseable {
     return told.containsKey(partition) && call(instance -> instance.isReady(id(partition)));
   }
 
-  /** Waits while the partition is new to the plug-in. */
+  /** Waits while the partition is new to the plugin. */
   private void awaitReady(TieredPartition partition) throws StoreException {
     long since = wanted.computeIfAbsent(partition, first -> System.nanoTime());
     while (!isReady(partition)) {
@@ -170,7 +174,7 @@ final class SegmentCatalog implements AutoCloseable {
         });
   }
 
-  /** A partition's finished copies, by their ids. */
+  /** A partition's finished uploads, by their ids. */
   Map<String, RemoteLogSegmentMetadata> copies(TieredPartition partition) throws StoreException {
     Map<String, RemoteLogSegmentMetadata> copies = new ConcurrentHashMap<>();
     for (RemoteLogSegmentMetadata each : list(partition)) {
@@ -182,14 +186,14 @@ final class SegmentCatalog implements AutoCloseable {
     return copies;
   }
 
-  /** A finished copy, which may have been deleted since the last listing. */
+  /** A finished upload, which may have been deleted since the last listing. */
   Optional<RemoteLogSegmentMetadata> find(TieredPartition partition, String id)
       throws StoreException {
     RemoteLogSegmentMetadata known = listed.getOrDefault(partition, Map.of()).get(id);
     return Optional.ofNullable(known != null ? known : copies(partition).get(id));
   }
 
-  /** The finished copy with this offset; of several, the one with the newest leader epoch. */
+  /** The finished upload with this offset; of several, the one with the newest leader epoch. */
   Optional<RemoteLogSegmentMetadata> holding(TieredPartition partition, long offset)
       throws StoreException {
     return list(partition).stream()
@@ -198,12 +202,14 @@ final class SegmentCatalog implements AutoCloseable {
         .max(Comparator.comparing(each -> each.segmentLeaderEpochs().lastKey()));
   }
 
-  /** Makes {@link #find} ask the plug-in about this segment again. */
+  /** Makes {@link #find} ask the plugin about this segment again. */
   void forget(TieredPartition partition, String id) {
     Optional.ofNullable(listed.get(partition)).ifPresent(copies -> copies.remove(id));
   }
 
-  /** Where the copies of the newest epoch that has had any end, deleted ones too; -1 if unknown. */
+  /**
+   * Where the uploads of the newest epoch that has had any end, deleted ones too; -1 if unknown.
+   */
   long copiedEnd(TieredPartition partition, LeaderEpochs epochs) throws StoreException {
     awaitReady(partition);
     return call(
@@ -227,7 +233,7 @@ final class SegmentCatalog implements AutoCloseable {
     store(instance -> instance.updateRemoteLogSegmentMetadata(update));
   }
 
-  /** The plug-in's thread waits a little longer than the caller, but not for ever. */
+  /** The plugin's thread waits a little longer than the caller, but not forever. */
   private void store(Call<RemoteLogMetadataManager, CompletableFuture<Void>> change)
       throws StoreException {
     call(instance -> change.on(instance).get(2 * limit.toMillis(), TimeUnit.MILLISECONDS));
@@ -236,7 +242,7 @@ final class SegmentCatalog implements AutoCloseable {
   private <R> R call(Call<RemoteLogMetadataManager, R> call) throws StoreException {
     var instance = running;
     if (instance == null) {
-      throw new StoreException(plugin.name() + " doesn't run");
+      throw new StoreException(plugin.name() + " is not running");
     }
     return instance.call(call);
   }

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import milena.log.ClosedSegment;
-import milena.store.Pace;
 import milena.store.StoreException;
+import milena.store.TransferThrottle;
 import milena.tier.TieredPartition;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.log.remote.storage.LogSegmentData;
@@ -24,12 +24,12 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 import org.apache.kafka.server.log.remote.storage.RetriableRemoteStorageException;
 
 /**
- * Copies and deletes segments in Kafka's three steps: the metadata plug-in stores that the change
- * has started, the storage plug-in makes it, and the first stores that it has finished. {@link
- * PluginCleanup} deletes what stays in between. Thread-safe.
+ * Uploads and deletes segments in Kafka's three steps: the metadata plugin records the start, the
+ * storage plugin makes the change, and the metadata plugin records the finish. {@link
+ * PluginCleanup} deletes the leftovers of unfinished changes. This class is thread-safe.
  */
 final class SegmentChanges {
-  /** The folder beside a log where the indexes of its copies lie while they are copied. */
+  /** The directory beside a log where the indexes of its uploads lie while they are uploaded. */
   private static final String STAGING = "tier-staging";
 
   private static final int PACE_BYTES = 64 << 10;
@@ -39,7 +39,9 @@ final class SegmentChanges {
   private final PluginSegments.Settings settings;
   private final Set<RemoteLogSegmentId> changing = ConcurrentHashMap.newKeySet();
 
-  /** Once the storage plug-in has exceeded the bound, each further copy would be in vain. */
+  /**
+   * Set once the plugin's custom metadata exceeded the limit, after which each upload would fail.
+   */
   private volatile String refusal;
 
   /** Deletes the indexes that a crash has left. */
@@ -59,9 +61,9 @@ final class SegmentChanges {
     }
   }
 
-  /** Returns the record of the finished copy. Each attempt has a new id. */
-  RemoteLogSegmentMetadata copy(TieredPartition partition, ClosedSegment segment, Pace pace)
-      throws IOException {
+  /** Returns the record of the finished upload. Each attempt has a new id. */
+  RemoteLogSegmentMetadata copy(
+      TieredPartition partition, ClosedSegment segment, TransferThrottle pace) throws IOException {
     if (refusal != null) {
       throw new StoreException(refusal);
     }
@@ -69,7 +71,7 @@ final class SegmentChanges {
     Path folder = segment.directory().resolveSibling(STAGING).resolve(id.id().toString());
     changing.add(id);
     try (StagedSegment staged = StagedSegment.in(folder, segment)) {
-      // The plug-in reads the file by itself, so the copy waits before it begins.
+      // The plugin reads the file by itself, so the upload waits before it begins.
       for (int left = segment.sizeInBytes(); left > 0; left -= PACE_BYTES) {
         pace.await(Math.min(left, PACE_BYTES));
       }
@@ -85,7 +87,7 @@ final class SegmentChanges {
       } catch (IOException e) {
         throw discard(finished, e);
       }
-      // If this fails, it may still be stored, and a leader may count the copy: it must stay.
+      // If this fails, it may still be stored, and a leader may count the upload: it must stay.
       catalog.update(finish);
       return finished;
     } finally {
@@ -94,7 +96,8 @@ final class SegmentChanges {
   }
 
   private Optional<CustomMetadata> upload(
-      RemoteLogSegmentMetadata started, LogSegmentData files, Pace pace) throws IOException {
+      RemoteLogSegmentMetadata started, LogSegmentData files, TransferThrottle pace)
+      throws IOException {
     try {
       return Optional.ofNullable(
           storage.call(
@@ -108,19 +111,19 @@ final class SegmentChanges {
     }
   }
 
-  /** Keeps a long copy from being reported as one that hangs. */
-  private static void showProgress(Pace pace) {
+  /** Keeps a long upload from being reported as one that hangs. */
+  private static void showProgress(TransferThrottle pace) {
     try {
       pace.await(0);
     } catch (IOException unwanted) {
-      // The copy can't be stopped. It is deleted when it has ended.
+      // The upload can't be stopped. It is deleted when it has ended.
     }
   }
 
   private void requireFits(RemoteLogSegmentMetadata segment) throws StoreException {
     if (!fits(segment)) {
       refusal =
-          ("its plug-in notes %d bytes about a segment. Raise"
+          ("its plugin returned %d bytes of custom metadata for a segment. Raise"
                   + " remote.log.metadata.custom.metadata.max.bytes, and restart the node")
               .formatted(segment.customMetadata().orElseThrow().value().length);
       throw new StoreException(refusal);
@@ -141,7 +144,7 @@ final class SegmentChanges {
     return reason;
   }
 
-  /** Does nothing while this node copies or deletes that segment: the cleanup then sees to it. */
+  /** Does nothing while this node uploads or deletes that segment: the cleanup then sees to it. */
   void delete(RemoteLogSegmentMetadata segment) throws StoreException {
     if (changing.add(segment.remoteLogSegmentId())) {
       try {

@@ -25,7 +25,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 
-/** Reads segments and their indexes from the storage plug-in. Thread-safe. */
+/** Reads segments and their indexes from the storage plugin. This class is thread-safe. */
 record SegmentReads(RunningPlugin<RemoteStorageManager> storage, SegmentCatalog catalog) {
   /** A segment with a larger index can't be read. Kafka's have 10 MiB at most by default. */
   private static final int INDEX_BYTES_MAX = 64 << 20;
@@ -42,7 +42,7 @@ record SegmentReads(RunningPlugin<RemoteStorageManager> storage, SegmentCatalog 
               length,
               () -> {},
               plugin -> {
-                // The end is inclusive, and some plug-ins ignore it.
+                // The end is inclusive, and some plugins ignore it.
                 try (var in = plugin.fetchLogSegment(segment, position, position + length - 1)) {
                   return sink.take(in, length);
                 }
@@ -78,7 +78,8 @@ record SegmentReads(RunningPlugin<RemoteStorageManager> storage, SegmentCatalog 
   }
 
   private static StoreException tooShort(RemoteLogSegmentMetadata segment) {
-    return new StoreException.Damaged("it gives too few bytes of " + SegmentRecords.name(segment));
+    return new StoreException.Damaged(
+        "it returns too few bytes of " + SegmentRecords.name(segment));
   }
 
   static boolean isMissing(StoreException failure) {
@@ -86,7 +87,7 @@ record SegmentReads(RunningPlugin<RemoteStorageManager> storage, SegmentCatalog 
   }
 
   /**
-   * Kafka notes an aborted transaction in the segment with its marker. So the search goes on in
+   * Kafka notes an aborted transaction in the segment with its marker. So the search continues in
    * later segments, until none of this segment's transactions is open.
    */
   SegmentTrailer trailer(TieredPartition partition, RemoteLogSegmentMetadata segment)
@@ -165,7 +166,7 @@ record SegmentReads(RunningPlugin<RemoteStorageManager> storage, SegmentCatalog 
     return ByteBuffer.wrap(bytes);
   }
 
-  /** The caller's file, as the plug-in's thread sees it. That thread may outlive the call. */
+  /** The caller's file, as the plugin's thread sees it. That thread may outlive the call. */
   private static final class Sink implements AutoCloseable {
     private final FileChannel file;
     private boolean isOpen = true;
@@ -202,7 +203,7 @@ record SegmentReads(RunningPlugin<RemoteStorageManager> storage, SegmentCatalog 
     }
 
     /**
-     * @throws IOException if the file has failed, which is not the store's fault
+     * @throws IOException if the file has failed, which is not remote storage's fault
      */
     @Override
     public synchronized void close() throws IOException {

@@ -10,11 +10,11 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 
-/** Translates between Kafka's record of a stored segment and Milena's values. */
+/** Converts between Kafka's {@code RemoteLogSegmentMetadata} and Milena's values. */
 final class SegmentRecords {
   private SegmentRecords() {}
 
-  /** The record of a copy that begins now. */
+  /** The record of an upload that begins now. */
   static RemoteLogSegmentMetadata started(
       RemoteLogSegmentId id, ClosedSegment segment, boolean hasAborted, int brokerId)
       throws IOException {
@@ -42,8 +42,8 @@ final class SegmentRecords {
   }
 
   /**
-   * The record tells neither of transactions that were aborted in later segments, nor of the epoch
-   * in which the segment was copied. Its last own epoch stands in for that.
+   * Converts Kafka's metadata, which lacks the transactions aborted in later segments and the epoch
+   * of the upload. The segment's last epoch replaces the latter.
    */
   static StoredSegment stored(RemoteLogSegmentMetadata segment) {
     LeaderEpochs epochs = epochs(segment);

@@ -16,8 +16,8 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.log.remote.storage.LogSegmentData;
 
 /**
- * The files that a storage plug-in copies: the segment's own, and indexes and a producer snapshot
- * in a folder that {@link #close} deletes.
+ * Prepares the files that a storage plugin uploads: the segment file, plus indexes and a producer
+ * snapshot in a directory that {@link #close} deletes.
  */
 record StagedSegment(Path folder, LogSegmentData files) implements AutoCloseable {
 
@@ -52,7 +52,7 @@ record StagedSegment(Path folder, LogSegmentData files) implements AutoCloseable
   }
 
   /**
-   * A log that was restored, compacted or hit by a loss of power may lack a snapshot. Plug-ins
+   * A log that was restored, compacted or hit by a loss of power may lack a snapshot. Plugins
    * insist on one, and get one without producers: followers take theirs from the leader.
    */
   private static Path snapshot(Path folder, ClosedSegment segment) throws IOException {
@@ -63,7 +63,7 @@ record StagedSegment(Path folder, LogSegmentData files) implements AutoCloseable
         return Files.write(folder.resolve(name), bytes);
       }
     } catch (NoSuchFileException missing) {
-      // As a torn one.
+      // An unreadable snapshot is treated like a torn one.
     }
     new ProducerSnapshots(folder, List.of()).write(segment.nextOffset(), List.of());
     return folder.resolve(name);

@@ -4,7 +4,7 @@ import java.io.Closeable;
 import java.util.concurrent.Callable;
 
 /**
- * One of the two plug-ins, before it runs.
+ * Describes a storage or metadata plugin before it is instantiated.
  *
  * @param name for operators
  * @param creation makes and configures a new instance

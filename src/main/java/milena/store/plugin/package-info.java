@@ -1,7 +1,8 @@
 /**
- * A store made of Apache Kafka's two plug-ins (KIP-405). The storage plug-in moves segments ({@code
- * RemoteStorageManager}), and the metadata plug-in remembers which there are ({@code
- * RemoteLogMetadataManager}). {@link milena.store.plugin.PluginSegments} is the way in. Only a node
- * with such plug-ins loads these classes, which need {@code kafka-storage-api}.
+ * Implements remote storage with Apache Kafka's two plugins (KIP-405). The storage plugin ({@code
+ * RemoteStorageManager}) transfers segments, and the metadata plugin ({@code
+ * RemoteLogMetadataManager}) keeps their list. {@link milena.store.plugin.PluginSegments} is the
+ * entry point; leaders and readers use it like any other {@code SegmentStore}. Only a node with
+ * such plugins loads these classes, which need {@code kafka-storage-api}.
  */
 package milena.store.plugin;

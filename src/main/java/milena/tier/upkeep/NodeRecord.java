@@ -14,8 +14,8 @@ import milena.common.config.QuorumConfig.Address;
 import milena.log.RetentionDefaults;
 
 /**
- * What a restore must know of a node and can't find in the metadata copy. Each node keeps one such
- * object up to date, as lines of {@code NAME=VALUE}.
+ * Holds the facts about a node that a restore needs and the metadata snapshot lacks. Each node
+ * keeps one such object up to date, as lines of {@code NAME=VALUE}.
  *
  * @param store the node's {@code milena.tier.store}, which tells the original from a copy
  * @param addresses where the node accepts connections
@@ -31,7 +31,7 @@ public record NodeRecord(String store, List<Address> addresses, RetentionDefault
   /**
    * The name of its object.
    *
-   * @param owner the {@link Owner#number} of the node's cluster
+   * @param owner the {@link StorageOwner#number} of the node's cluster
    */
   public static String name(int owner, int nodeId) {
     return "node-" + owner + "-" + nodeId;

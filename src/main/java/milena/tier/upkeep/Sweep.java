@@ -10,20 +10,21 @@ import milena.tier.TieredPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What to do about the folders that no topic needs. One sweep marks a folder, and a later one
- * empties it. So no crash leaves objects behind, and a mistake has time to show.
+ * Plans the deletion of remote directories that no topic needs. One sweep marks a directory, and a
+ * later sweep empties it. A crash therefore leaves no objects behind, and an operator has time to
+ * notice a mistake.
  *
  * @param toMark the marks to put
- * @param toUnmark the marks of folders that are needed again, or gone
- * @param toEmpty the folders whose time is over, each as its topic's first partition
+ * @param toUnmark the marks of directories that are needed again, or gone
+ * @param toEmpty the directories whose time is over, each as its topic's first partition
  */
 public record Sweep(
     List<UnusedMark> toMark, List<UnusedMark> toUnmark, List<TieredPartition> toEmpty) {
 
   /**
-   * @param folders the names in the cluster's folder
-   * @param isNeeded must be answered by metadata that are newer than the list of folders
-   * @param delayMs how long a folder stays after it was marked
+   * @param directories the names in the cluster's directory
+   * @param isNeeded must be answered by metadata that are newer than the list of directories
+   * @param delayMs how long a directory stays after it was marked
    */
   public static Sweep plan(
       List<String> folders,
@@ -50,10 +51,10 @@ public record Sweep(
     return sweep;
   }
 
-  /** Whether Milena may have made an object of this name in a partition's folder. */
+  /** Whether Milena may have made an object of this name in a partition's directory. */
   public static boolean isOwn(String name) {
     return ObjectName.parseSegment(name).isPresent()
         || ObjectName.parseNote(name).isPresent()
-        || WholeCopy.parse(name).isPresent();
+        || SnapshotObject.parse(name).isPresent();
   }
 }

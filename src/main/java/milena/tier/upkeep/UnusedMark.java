@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 
-/** An empty object that says since when no topic needs the folder of this topic id. */
+/** Represents the empty object that records since when a topic id's directory has been unused. */
 public record UnusedMark(Uuid topicId, long sinceMs) {
   private static final Pattern NAME = Pattern.compile("unused-(\\d{1,18})-([\\w-]{22})");
 

@@ -1,6 +1,7 @@
 /**
- * The decisions about a store as a whole: which cluster may write there, which copies of the
- * metadata and of the groups' positions stay, and when the objects of a deleted topic go.
+ * Makes the decisions about remote storage as a whole: which cluster may write there, which
+ * snapshots of the metadata and of the committed offsets stay, and when the objects of a deleted
+ * topic are removed.
  *
  * <pre>
  *   CLUSTER/metadata/owner-NUMBER-SINCE_MS

@@ -283,7 +283,8 @@ public class CachedReadsTest extends JUnitSuite {
       fault.accept(wrong);
       Files.write(object, wrong.array());
       Assert.assertThrows(NotLoadedException.class, () -> replica.read(0, MIB));
-      assertTrue(replica.problems.own().get(0).text().contains("offsets 0 to 99 of t-0 is wrong"));
+      assertTrue(
+          replica.problems.own().get(0).text().contains("offsets 0 to 99 of t-0 is damaged"));
       assertEquals(List.of(), replica.cachedFiles());
       replica.nowMs += 5_000;
     }

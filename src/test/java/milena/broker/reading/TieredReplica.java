@@ -33,10 +33,10 @@ import milena.log.TieredHistory;
 import milena.record.BatchBuilder;
 import milena.record.RecordBatches;
 import milena.store.BucketSegments;
-import milena.store.FolderObjects;
-import milena.store.Pace;
+import milena.store.DirectoryObjects;
 import milena.store.SegmentStore;
 import milena.store.StoreException;
+import milena.store.TransferThrottle;
 import milena.tier.SegmentChain;
 import milena.tier.SegmentChain.Link;
 import milena.tier.SegmentTrailer;
@@ -88,7 +88,7 @@ public final class TieredReplica implements AutoCloseable {
     this.valueBytes = valueBytes;
     this.store =
         new BucketSegments(
-            new FolderObjects(Files.createDirectory(root.resolve("store"))), () -> "c");
+            new DirectoryObjects(Files.createDirectory(root.resolve("store"))), () -> "c");
     this.keyed = new KeyedLog(root.resolve("t-0"), topicId);
     keyed.useKey("");
     keyed.set("cleanup.policy", "delete");
@@ -121,7 +121,7 @@ public final class TieredReplica implements AutoCloseable {
   public TieredReplica copy() throws IOException {
     for (ClosedSegment each : log().view().closedSegments()) {
       if (each.baseOffset() >= tieredEnd()) {
-        StoredSegment copy = store.copy(partition, each, 0, Pace.FREE);
+        StoredSegment copy = store.copy(partition, each, 0, TransferThrottle.FREE);
         links.add(new Link(copy, copy.baseOffset(), copy.nextOffset()));
       }
     }

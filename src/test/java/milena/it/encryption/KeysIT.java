@@ -122,14 +122,14 @@ public class KeysIT extends JUnitSuite {
           "both say so",
           () ->
               !warnings.containing("it has no keys").isEmpty()
-                  && !warnings.containing("in clear, but").isEmpty()
+                  && !warnings.containing("unencrypted, but").isEmpty()
                   && !warnings.containing("Broker 2 keeps it in memory").isEmpty());
       assertEquals(0, missingKeys(cluster.node(1)));
       assertEquals(0, missingKeys(cluster.node(2)));
       assertTrue(get(cluster.node(2), "/health/ready").startsWith("200"));
       String health = milena("cluster", "health", "-b", servers).output();
       assertTrue(health, health.contains("is no longer in " + second));
-      assertTrue(health, health.contains("in clear, but broker 1 with the key other"));
+      assertTrue(health, health.contains("unencrypted, but broker 1 with the key other"));
       Files.writeString(second, both);
       write(servers, "cards");
       assertEquals(List.of(CARD, CARD), read(servers, "cards"));
@@ -191,7 +191,7 @@ public class KeysIT extends JUnitSuite {
       write(node.bootstrapServers(), "plain");
       Await.until("the log has the reason", () -> log.text.toString().contains("exit code 3"));
       String ready = get(node, "/health/ready");
-      assertTrue(ready, ready.startsWith("503") && ready.contains("shop-1: the command has ended"));
+      assertTrue(ready, ready.startsWith("503") && ready.contains("shop-1: the command failed"));
       assertEquals(1, missingKeys(node));
 
       Files.writeString(answer, TestKeys.base64(1));

@@ -369,7 +369,7 @@ public class GroupPluginsIT extends JUnitSuite {
   public void aGroupStaysWhileItsDescriptionCannotBeDeleted() throws Exception {
     describeAndLeave("undeletable", true);
     assertEquals(Errors.GROUP_DELETION_FAILED.code(), delete("undeletable", 3).errorCode());
-    assertTrue(delete("undeletable", 3).errorMessage().contains("plug-in"));
+    assertTrue(delete("undeletable", 3).errorMessage().contains("plugin"));
     assertEquals(Errors.UNKNOWN_SERVER_ERROR.code(), delete("undeletable", 2).errorCode());
     assertEquals(Errors.REBALANCE_IN_PROGRESS, joinClassic("undeletable"));
     assertEquals("Empty", describe("undeletable").groupState());

@@ -42,7 +42,7 @@ public class MissingStoreIT extends JUnitSuite {
       cluster.start(2, Map.of("milena.tier.store", other.toString()));
       Await.until(
           "it reports that before it leads",
-          () -> !log.containing("it isn't this cluster's store").isEmpty());
+          () -> !log.containing("it isn't this cluster's remote storage").isEmpty());
     }
     TieredTopic led = TieredTopic.empty(cluster, List.of(2, 1), "retention.bytes", 1);
     led.write(0, 250);

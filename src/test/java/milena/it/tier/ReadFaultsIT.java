@@ -54,8 +54,8 @@ public class ReadFaultsIT extends BehindFaultProxy {
     topic.set("local.retention.bytes", 1);
     topic.write(250, 450);
     KafkaConsumer<String, String> consumer = consumerOf(topic);
-    waits(consumer, () -> !log.containing("takes no connection").isEmpty());
-    awaitTold("takes no connection");
+    waits(consumer, () -> !log.containing("accepts no connections").isEmpty());
+    awaitTold("accepts no connections");
     waits(consumer, () -> metric(1, "copyerrors_total", topic) > 2);
     assertEquals("an upload that can't be read back stays on disk", 100, topic.firstOnDisk(1));
     assertEquals(0, topic.offset(OffsetSpec.earliest()));
@@ -141,8 +141,8 @@ public class ReadFaultsIT extends BehindFaultProxy {
     cluster.kill(2);
     List<String> objects = objectsOf(topic);
     cluster.start(2, settings("wrong"));
-    String line = awaitTold("Node 2 can't use the tiered store s3://wrong");
-    assertTrue(line, line.contains("it isn't this cluster's store"));
+    String line = awaitTold("Node 2 can't use remote storage s3://wrong");
+    assertTrue(line, line.contains("it isn't this cluster's remote storage"));
     KafkaConsumer<String, String> consumer = consumerOf(topic);
     topic.set("retention.bytes", 1);
     topic.write(250, 350);
@@ -150,7 +150,7 @@ public class ReadFaultsIT extends BehindFaultProxy {
     assertEquals(0, topic.offset(OffsetSpec.earliest()));
     assertEquals(100, topic.firstOnDisk(2));
     List<String> warnings = new ArrayList<>(log.containing("s3://wrong"));
-    warnings.removeIf(each -> each.contains("can't copy its addresses")); // a problem of its own
+    warnings.removeIf(each -> each.contains("can't upload its addresses")); // a problem of its own
     assertEquals(List.of(line), warnings);
     assertEquals(objects, objectsOf(topic));
     assertEquals(List.of(), server.keys("wrong"));

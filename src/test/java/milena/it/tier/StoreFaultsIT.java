@@ -39,9 +39,9 @@ public class StoreFaultsIT extends BehindFaultProxy {
     TieredTopic topic = TieredTopic.empty(cluster, List.of(2, 1), "retention.bytes", 1);
     topic.write(0, 250);
 
-    String line = awaitTold("Node 2 can't use the tiered store s3://logs");
-    assertTrue(line, line.contains(proxy.endpoint() + " takes no connection"));
-    assertTrue(line, line.contains("nothing uncopied is deleted"));
+    String line = awaitTold("Node 2 can't use remote storage s3://logs");
+    assertTrue(line, line.contains(proxy.endpoint() + " accepts no connections"));
+    assertTrue(line, line.contains("no segment is deleted before its upload"));
     assertTrue(page(2, "/metrics").contains("milena_tier_store_failing 1"));
     assertEquals(bytes(200), metric(2, "copylagbytes", topic));
     assertEquals(offsets(0, 250), topic.read());
@@ -74,7 +74,7 @@ public class StoreFaultsIT extends BehindFaultProxy {
       rules.put(fault, proxy.spoil(fault, copyOf(topic)));
       topic.write(0, 250);
     }
-    awaitTold("Node 1 can't use the tiered store");
+    awaitTold("Node 1 can't use remote storage");
     for (Fault fault : topics.keySet()) {
       TieredTopic topic = topics.get(fault);
       Await.until(

@@ -221,7 +221,7 @@ public class NodeGroupPluginsTest extends JUnitSuite {
           Assert.assertThrows(
               AssignorFailure.class,
               () ->
-                  PluginLoader.awaitAssignment(
+                  GroupPluginLoader.awaitAssignment(
                       this, calls.call(() -> new CompletableFuture<>().get())));
       assertEquals(TimeoutException.class, failure.getCause().getClass());
     } finally {

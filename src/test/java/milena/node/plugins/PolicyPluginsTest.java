@@ -82,7 +82,7 @@ public class PolicyPluginsTest extends JUnitSuite {
     for (String name : List.of("a.B", KeepsRetention.class.getName())) {
       var config = CombinedNode.config("replica.selector.class=" + name);
       try (Warnings warnings = new Warnings("milena.node")) {
-        assertEquals(Optional.empty(), PolicyPlugins.replicaSelector(config));
+        assertEquals(Optional.empty(), ConfiguredPlugins.replicaSelector(config));
         assertEquals(1, warnings.containing("read from the leader").size());
       }
     }

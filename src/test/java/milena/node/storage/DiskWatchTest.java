@@ -46,6 +46,6 @@ public class DiskWatchTest extends JUnitSuite {
     disks.failed(DATA, "It is offline", new IOException("No space left on device"));
     disks.failed(Path.of("/other"), "It is offline", new IOException("Input/output error"));
     String both = Problem.encode(problems.all());
-    assertTrue(both, both.matches("(?s).*is full.*Free space.*\n.*has failed.*Mend it.*"));
+    assertTrue(both, both.matches("(?s).*is full.*Free space.*\n.*has failed.*Repair it.*"));
   }
 }

@@ -108,7 +108,9 @@ public class PluginFaultsTest extends PluginFixture {
     start();
     writeSegments(1);
     storage.custom = Optional.of(new CustomMetadata(new byte[5]));
-    failsWith("5 bytes about a segment. Raise remote.log.metadata.custom", () -> copy(0));
+    failsWith(
+        "5 bytes of custom metadata for a segment. Raise remote.log.metadata.custom",
+        () -> copy(0));
     assertEquals(Map.of(), storage.copies);
     calls.take();
     failsWith("5 bytes", () -> copy(0));
@@ -141,7 +143,7 @@ public class PluginFaultsTest extends PluginFixture {
     failsWith("Metadata fails with AssertionError: not today", () -> start(PATIENT, PATIENT));
     assertTrue(calls.made.contains("close metadata"));
     calls.hang("start Storage");
-    failsWith("Storage doesn't answer", () -> start(BRIEF, PATIENT));
+    failsWith("Storage doesn't respond", () -> start(BRIEF, PATIENT));
   }
 
   @Test
@@ -183,6 +185,6 @@ public class PluginFaultsTest extends PluginFixture {
     writeSegments(1);
     calls.faults.put("copy", () -> Exit.halt(1));
     store.list(PARTITION);
-    failsWith("may not end the process", () -> copy(0));
+    failsWith("may not exit the process", () -> copy(0));
   }
 }

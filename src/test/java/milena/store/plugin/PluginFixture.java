@@ -24,8 +24,8 @@ import milena.metadata.TopicEvent.TopicCreated;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
 import milena.record.ControlRecord;
-import milena.store.Pace;
 import milena.store.StoreException;
+import milena.store.TransferThrottle;
 import milena.tier.StoredSegment;
 import milena.tier.TieredPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -176,7 +176,7 @@ public abstract class PluginFixture extends JUnitSuite {
   }
 
   StoredSegment copy(int index) throws IOException {
-    return store.copy(PARTITION, log.view().closedSegments().get(index), 9, Pace.FREE);
+    return store.copy(PARTITION, log.view().closedSegments().get(index), 9, TransferThrottle.FREE);
   }
 
   static void failsWith(String reason, ThrowingRunnable call) {

@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.Map;
 import milena.log.segment.DamagedLogException;
 import milena.tier.CachePlan;
-import milena.tier.SegmentPieces;
+import milena.tier.SegmentChunks;
 import milena.tier.SegmentTrailer;
 
-/** The trailers and pieces in the cache, within their bounds. The cache's lock guards it. */
+/** Holds the cached trailers and chunks, and enforces their limits. The cache's lock guards it. */
 final class CacheContents {
-  /** With 1 GiB of heap, the trailers of some 500 GiB. Beyond, the least recently used go. */
+  /** A heap of 1 GiB caches the trailers of about 500 GiB. The least recently used are evicted. */
   private static final long HEAP_BYTES_MAX = Runtime.getRuntime().maxMemory() / 32;
 
-  final CachePlan<Piece> plan;
+  final CachePlan<CachedChunk> plan;
   private final Map<CachedSegment.Key, CachedSegment> segments =
       new LinkedHashMap<>(16, 0.75f, true);
-  private final List<Piece> dropped = new ArrayList<>();
+  private final List<CachedChunk> dropped = new ArrayList<>();
   private long heapBytes;
 
   CacheContents(long limitBytes) {
@@ -37,11 +37,11 @@ final class CacheContents {
     return segment;
   }
 
-  /** A trailer that is loaded again has the same marks, and more aborted transactions. */
+  /** A trailer that is downloaded again has the same marks, and more aborted transactions. */
   void add(CachedSegment segment, SegmentTrailer trailer) throws DamagedLogException {
     try {
-      if (segment.pieces == null) {
-        segment.pieces = new SegmentPieces<>(segment.key.segment(), trailer.marks());
+      if (segment.chunks == null) {
+        segment.chunks = new SegmentChunks<>(segment.key.segment(), trailer.marks());
       }
     } catch (IllegalArgumentException e) {
       throw new DamagedLogException(e.getMessage());
@@ -59,29 +59,29 @@ final class CacheContents {
       if (segment.loads == 0 && segment != wanted) {
         oldest.remove();
         heapBytes -= segment.heapBytes();
-        if (segment.pieces != null) {
-          segment.pieces.all().forEach(this::drop);
+        if (segment.chunks != null) {
+          segment.chunks.all().forEach(this::drop);
         }
       }
     }
   }
 
-  /** Removes a piece, if it is still there. */
-  void drop(Piece piece) {
-    if (plan.remove(piece)) {
-      forget(piece);
+  /** Removes a chunk, if it is still there. */
+  void drop(CachedChunk chunk) {
+    if (plan.remove(chunk)) {
+      forget(chunk);
     }
   }
 
-  private void forget(Piece piece) {
-    piece.segment.pieces.remove(piece.range, piece.index != null);
-    dropped.add(piece);
+  private void forget(CachedChunk chunk) {
+    chunk.segment.chunks.remove(chunk.range, chunk.index != null);
+    dropped.add(chunk);
   }
 
-  /** Makes room, and returns all pieces whose files are to be deleted. */
-  List<Piece> evict(long nowMs) {
+  /** Makes room, and returns all chunks whose files are to be deleted. */
+  List<CachedChunk> evict(long nowMs) {
     plan.evict(nowMs).forEach(this::forget);
-    List<Piece> all = List.copyOf(dropped);
+    List<CachedChunk> all = List.copyOf(dropped);
     dropped.clear();
     return all;
   }

@@ -6,7 +6,7 @@ import milena.tier.SegmentChain;
 import milena.tier.TieredPartition;
 
 /**
- * A partition as one view of its leader shows it to the cache.
+ * Describes a partition to the cache, as of one view of its leader.
  *
  * @param local the rest of the log, which also has the keys
  * @param loaded wakes the partition's readers; called on a thread of the cache

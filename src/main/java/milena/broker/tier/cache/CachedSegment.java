@@ -1,11 +1,14 @@
 package milena.broker.tier.cache;
 
-import milena.tier.SegmentPieces;
+import milena.tier.SegmentChunks;
 import milena.tier.SegmentTrailer;
 import milena.tier.StoredSegment;
 import milena.tier.TieredPartition;
 
-/** What the cache knows of a stored segment. The cache's lock guards it. */
+/**
+ * Holds the cached trailer, chunks and download state of one remote segment. The cache's lock
+ * guards it.
+ */
 final class CachedSegment {
   record Key(TieredPartition partition, StoredSegment segment) {}
 
@@ -14,16 +17,16 @@ final class CachedSegment {
 
   final Key key;
 
-  /** Null until it is loaded, as are the pieces. */
+  /** Null until it is downloaded, as are the chunks. */
   SegmentTrailer trailer;
 
-  SegmentPieces<Piece> pieces;
+  SegmentChunks<CachedChunk> chunks;
   boolean isTrailerLoading;
 
-  /** Its loads that have begun and not ended. */
+  /** The number of downloads in progress. */
   int loads;
 
-  /** Its loads that have failed in a row, and when the last one did. */
+  /** The number of consecutive failed downloads, and the time of the last failure. */
   int failures;
 
   long failedMs;
@@ -32,7 +35,7 @@ final class CachedSegment {
     this.key = key;
   }
 
-  /** The heap that it takes, roughly. */
+  /** Estimates this segment's heap usage. */
   long heapBytes() {
     long entries =
         trailer == null

@@ -3,15 +3,15 @@ package milena.broker.tier.cache;
 import java.io.IOException;
 
 /**
- * The records exist, but are not on this node yet. This is no error: the reader tries again when
- * its partition reports a load or publishes a view, and otherwise after half a second or so.
+ * Signals that the records exist but have not been downloaded yet. This is not an error: the reader
+ * retries when its partition reports a download or publishes a view, or after about half a second.
  */
 public final class NotLoadedException extends IOException {
   public NotLoadedException() {
-    super("the store hasn't delivered the records yet");
+    super("the records have not been downloaded from remote storage yet");
   }
 
-  /** Each fetch that waits meets one, and nobody asks where. */
+  /** Skips the stack trace, because every waiting fetch throws this exception. */
   @Override
   public Throwable fillInStackTrace() {
     return this;

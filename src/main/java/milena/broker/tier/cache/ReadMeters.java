@@ -11,7 +11,9 @@ import milena.metrics.RecentQuantiles;
 import milena.metrics.RecentRate;
 import milena.metrics.Samples;
 
-/** Measures the reads from the store, under Kafka's names. Thread-safe. */
+/**
+ * Measures downloads from remote storage, under Kafka's metric names. This class is thread-safe.
+ */
 public final class ReadMeters {
   private static final String POOL = "RemoteStorageThreadPool";
   private static final String GROUP = "kafka.log.remote";
@@ -21,35 +23,36 @@ public final class ReadMeters {
           GROUP,
           POOL,
           "RemoteLogReaderTaskQueueSize",
-          "Reads from the store that wait for a thread.");
+          "Downloads from remote storage that wait for a thread.");
   private static final Family IDLE =
       Family.gauge(
           GROUP,
           POOL,
           "RemoteLogReaderAvgIdlePercent",
-          "Share of time without work, 0 to 1; of the threads that read from the store.");
+          "Idle fraction of the download threads, 0 to 1.");
   private static final Family LOADS =
       Family.summary(
           GROUP,
           "RemoteLogManager",
           "RemoteLogReaderFetchRateAndTimeMs",
-          "Milliseconds of a read from the store.");
+          "Latency of a download from remote storage, in milliseconds.");
   private static final Family FETCHES_EXPIRED =
       Family.counter(
           "kafka.server",
           "DelayedRemoteFetchMetrics",
           "ExpiresPerSec",
-          "Fetches that have waited for the store in vain.");
+          "Fetches that expired while waiting for remote storage.");
   private static final Family SEARCHES_EXPIRED =
       Family.counter(
           "kafka.server",
           "DelayedRemoteListOffsetsMetrics",
           "ExpiresPerSec",
-          "Searches by time that have waited for the store in vain.");
+          "Offset lookups by timestamp that expired while waiting for remote storage.");
   private static final Family THROTTLE_AVG = throttleTime("avg", "Mean");
   private static final Family THROTTLE_MAX = throttleTime("max", "Longest");
   private static final Family CACHE =
-      Family.own(Kind.GAUGE, "milena_tier_cache_bytes", "Records from the store on this disk.");
+      Family.own(
+          Kind.GAUGE, "milena_tier_cache_bytes", "Bytes of remote segments cached on this disk.");
 
   private final LongSupplier clockMs;
   private final AtomicInteger waiting = new AtomicInteger();
@@ -75,7 +78,7 @@ public final class ReadMeters {
         "kafka.server",
         "RemoteLogManager",
         "remote-fetch-throttle-time-" + kind,
-        word + " wait in milliseconds that the quota has asked of a read from the store.");
+        word + " time in milliseconds that the quota has throttled a download.");
   }
 
   public void fetchExpired() {
@@ -90,7 +93,7 @@ public final class ReadMeters {
     throttleMs.record(waitMs);
   }
 
-  /** The same load, which counts as waiting until it runs. */
+  /** Wraps a download, which counts as queued until it runs. */
   Runnable measured(Runnable load) {
     waiting.incrementAndGet();
     return () -> {
@@ -110,7 +113,7 @@ public final class ReadMeters {
 
   void read(Samples samples, int threads, long cacheBytes) {
     long nowMs = clockMs.getAsLong();
-    // A load counts when it ends, so those that hang would look like idleness.
+    // A download counts when it ends, so those that hang would look like idleness.
     double busyThreads = Math.max(running.get(), busy.perSecond(busyMicros.sum(), nowMs) / 1e6);
     RecentQuantiles.Values throttled = throttles.read(nowMs);
     samples.add(QUEUE, waiting.get());

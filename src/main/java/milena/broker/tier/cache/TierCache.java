@@ -15,28 +15,28 @@ import milena.metrics.Metrics;
 import milena.metrics.Samples;
 import milena.store.SegmentStore;
 import milena.tier.SegmentChain.Link;
-import milena.tier.SegmentPieces;
-import milena.tier.SegmentPieces.Range;
+import milena.tier.SegmentChunks;
+import milena.tier.SegmentChunks.Range;
 import milena.tier.SegmentTrailer;
 
 /**
- * A node's pieces of stored segments, as files that the kernel sends. A reader's first piece has a
- * MiB. Each further one is twice as large, up to 16 MiB, and two are loaded while one is sent.
- * Batches lie here as they do in the store, so encrypted ones stay encrypted.
+ * Caches chunks of remote segments as files, which fetches send with {@code sendfile}. A reader's
+ * first chunk has 1 MiB. Each further chunk is twice as large, up to 16 MiB, and two are prefetched
+ * while one is sent. Batches are cached unchanged, so encrypted batches stay encrypted.
  *
- * <p>Thread-safe. No call waits for the store: it throws {@link NotLoadedException}, whether the
- * store is just busy or has failed.
+ * <p>This class is thread-safe. No call waits for remote storage: it throws {@link
+ * NotLoadedException}, whether the download is still running or has failed.
  */
 public final class TierCache implements Metrics.Source {
-  /** One load at a time would leave a reader with the speed of one connection or one core. */
-  private static final int PIECES_AHEAD = 2;
+  /** One download at a time would leave a reader with the speed of one connection or one core. */
+  private static final int CHUNKS_AHEAD = 2;
 
   /**
-   * What the cache needs of its node.
+   * Holds the cache's dependencies.
    *
-   * @param limits the settings in force
+   * @param limits the current settings
    * @param directories the log directories that are online
-   * @param threads run the loads, which block. The cache bounds how many wait for them
+   * @param threads run the downloads, which block. The cache bounds how many wait for them
    * @param inAMinute runs a task, which may block, a minute later
    * @param clockMs a monotonic clock
    */
@@ -50,13 +50,13 @@ public final class TierCache implements Metrics.Source {
       Problems problems) {}
 
   /**
-   * A piece that somebody wants.
+   * A request for a chunk.
    *
    * @param mark finds its place once the trailer is there
    * @param aheadBytes its size if nobody waits for it yet, else 0
    */
   private record Wish(
-      CachedLog log, Link link, ToIntFunction<SegmentPieces<?>> mark, int aheadBytes) {}
+      CachedLog log, Link link, ToIntFunction<SegmentChunks<?>> mark, int aheadBytes) {}
 
   private interface Cut {
     LogSlice make() throws IOException;
@@ -65,17 +65,17 @@ public final class TierCache implements Metrics.Source {
   private final Setup setup;
   private final ReadMeters meters;
   private final CacheContents contents; // also the lock
-  private final Loads loads;
+  private final Downloads loads;
 
-  /** Has the files of an earlier run deleted. */
+  /** Starts to delete the files of an earlier run. */
   public TierCache(Setup setup) {
     this.setup = setup;
     this.meters = new ReadMeters(setup.clockMs());
     this.contents = new CacheContents(limits().cacheBytes());
-    this.loads = new Loads(setup, contents, meters);
+    this.loads = new Downloads(setup, contents, meters);
   }
 
-  /** The settings in force. */
+  /** The current settings. */
   public TierConfig.Reading limits() {
     return setup.limits().get();
   }
@@ -85,8 +85,8 @@ public final class TierCache implements Metrics.Source {
   }
 
   /**
-   * Returns whole batches from one piece, as {@link milena.log.LogView#read} does from one segment,
-   * and loads what follows them.
+   * Returns whole batches from one chunk, as {@link milena.log.LogView#read} does from one segment,
+   * and downloads what follows them.
    *
    * @param link serves {@code from}
    * @return empty if the link has no batch between the two offsets, as a bridge never has
@@ -98,9 +98,9 @@ public final class TierCache implements Metrics.Source {
       return Optional.empty();
     }
     long end = Math.min(upTo, link.to());
-    Piece piece = require(new Wish(log, link, pieces -> pieces.markOf(from), 0));
-    LogSlice slice = cut(log, piece, () -> piece.slice(from, end, maxBytes, atLeastOne));
-    readOn(log, link, piece, slice == null ? end : slice.nextOffset());
+    CachedChunk chunk = require(new Wish(log, link, chunks -> chunks.markOf(from), 0));
+    LogSlice slice = cut(log, chunk, () -> chunk.slice(from, end, maxBytes, atLeastOne));
+    readOn(log, link, chunk, slice == null ? end : slice.nextOffset());
     return Optional.ofNullable(slice);
   }
 
@@ -109,11 +109,11 @@ public final class TierCache implements Metrics.Source {
    * no next offset.
    */
   public LogSlice afterMark(CachedLog log, Link link, int mark) throws NotLoadedException {
-    Piece piece = require(new Wish(log, link, pieces -> mark, 0));
-    SegmentPieces<Piece> pieces = piece.segment.pieces;
-    int start = pieces.positionOf(mark) - piece.range.position();
-    int stop = pieces.positionOf(mark + 1) - piece.range.position();
-    return cut(log, piece, () -> piece.slice(start, stop, -1));
+    CachedChunk chunk = require(new Wish(log, link, chunks -> mark, 0));
+    SegmentChunks<CachedChunk> chunks = chunk.segment.chunks;
+    int start = chunks.positionOf(mark) - chunk.range.position();
+    int stop = chunks.positionOf(mark + 1) - chunk.range.position();
+    return cut(log, chunk, () -> chunk.slice(start, stop, -1));
   }
 
   /**
@@ -137,69 +137,69 @@ public final class TierCache implements Metrics.Source {
     return contents.segment(new CachedSegment.Key(log.partition(), link.segment()));
   }
 
-  private Piece require(Wish wish) throws NotLoadedException {
+  private CachedChunk require(Wish wish) throws NotLoadedException {
     synchronized (contents) {
       long nowMs = setup.clockMs().getAsLong();
-      Piece piece = request(wish, nowMs);
-      if (piece == null || piece.isLoading || contents.plan.isCold(piece, nowMs)) {
+      CachedChunk chunk = request(wish, nowMs);
+      if (chunk == null || chunk.isLoading || contents.plan.isCold(chunk, nowMs)) {
         throw new NotLoadedException();
       }
-      piece.isPromised = false;
-      return piece;
+      chunk.isPromised = false;
+      return chunk;
     }
   }
 
-  /** Takes the next step towards a piece that can be sent; null while there is none at all. */
-  private Piece request(Wish wish, long nowMs) {
+  /** Takes the next step towards a chunk that can be sent; null while there is none at all. */
+  private CachedChunk request(Wish wish, long nowMs) {
     boolean isAhead = wish.aheadBytes > 0;
     CachedSegment segment = segmentOf(wish.log, wish.link);
-    if (segment.pieces == null) {
+    if (segment.chunks == null) {
       loads.trailer(
           wish.log, segment, 0, isAhead, () -> request(wish, setup.clockMs().getAsLong()));
       return null;
     }
-    int mark = wish.mark.applyAsInt(segment.pieces);
-    Piece piece = segment.pieces.at(mark);
-    if (piece == null) {
-      Range range = segment.pieces.range(mark, wish.aheadBytes, wish.link.to());
-      loads.piece(wish.log, new Piece(segment, range, wish.aheadBytes));
-    } else if (!piece.isLoading && !piece.isPromised && contents.plan.isCold(piece, nowMs)) {
-      loads.warm(wish.log, piece, isAhead);
-    } else if (!piece.isLoading) {
-      contents.plan.used(piece, nowMs);
+    int mark = wish.mark.applyAsInt(segment.chunks);
+    CachedChunk chunk = segment.chunks.at(mark);
+    if (chunk == null) {
+      Range range = segment.chunks.range(mark, wish.aheadBytes, wish.link.to());
+      loads.chunk(wish.log, new CachedChunk(segment, range, wish.aheadBytes));
+    } else if (!chunk.isLoading && !chunk.isPromised && contents.plan.isCold(chunk, nowMs)) {
+      loads.warm(wish.log, chunk, isAhead);
+    } else if (!chunk.isLoading) {
+      contents.plan.used(chunk, nowMs);
     }
-    return segment.pieces.at(mark);
+    return segment.chunks.at(mark);
   }
 
-  /** A piece whose file is gone or fails is loaded again. */
-  private LogSlice cut(CachedLog log, Piece piece, Cut cut) throws NotLoadedException {
+  /** A chunk whose file is gone or fails is downloaded again. */
+  private LogSlice cut(CachedLog log, CachedChunk chunk, Cut cut) throws NotLoadedException {
     try {
       LogSlice slice = cut.make();
-      return slice != null && piece.index.isEncrypted()
+      return slice != null && chunk.index.isEncrypted()
           ? slice.encrypted(log.local().cipher())
           : slice;
     } catch (IOException e) {
       synchronized (contents) {
-        if (!piece.isLoading) {
-          contents.drop(piece);
+        if (!chunk.isLoading) {
+          contents.drop(chunk);
         }
       }
       throw new NotLoadedException();
     }
   }
 
-  /** A reader has come up to an offset in this piece, so it will soon want the next ones. */
-  private void readOn(CachedLog log, Link link, Piece piece, long offset) {
+  /** A reader has come up to an offset in this chunk, so it will soon want the next ones. */
+  private void readOn(CachedLog log, Link link, CachedChunk chunk, long offset) {
     synchronized (contents) {
-      if (offset >= Math.min(link.to(), piece.index.nextOffset())) {
-        contents.plan.passed(piece);
+      if (offset >= Math.min(link.to(), chunk.index.nextOffset())) {
+        contents.plan.passed(chunk);
       }
-      // A reader in its first piece may want no more than that.
-      loadAhead(log, link, piece, piece.aheadBytes == 0 ? 1 : PIECES_AHEAD);
+      // A reader in its first chunk may want no more than that.
+      loadAhead(log, link, chunk, chunk.aheadBytes == 0 ? 1 : CHUNKS_AHEAD);
     }
   }
 
-  private void loadAhead(CachedLog log, Link link, Piece last, int count) {
+  private void loadAhead(CachedLog log, Link link, CachedChunk last, int count) {
     long nowMs = setup.clockMs().getAsLong();
     long next = Math.min(link.to(), last.range.nextOffsetMax());
     Link holding = log.chain().holding(next).orElse(null);
@@ -209,10 +209,10 @@ public final class TierCache implements Metrics.Source {
         && next < log.local().localStartOffset()
         && holding != null
         && holding.segment().logBytes() > 0) {
-      Piece piece =
-          request(new Wish(log, holding, pieces -> pieces.markOf(next), (int) bytes), nowMs);
-      if (piece != null && count > 1) {
-        loadAhead(log, holding, piece, count - 1);
+      CachedChunk chunk =
+          request(new Wish(log, holding, chunks -> chunks.markOf(next), (int) bytes), nowMs);
+      if (chunk != null && count > 1) {
+        loadAhead(log, holding, chunk, count - 1);
       }
     }
   }

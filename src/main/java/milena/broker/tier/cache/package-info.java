@@ -1,6 +1,10 @@
 /**
- * Reads stored segments in pieces, through files on the node's own disk. {@link
- * milena.broker.tier.cache.TierCache} never waits for the store: it begins a load, and tells the
- * partition's readers when that has ended. Readers use it through {@code milena.broker.reading}.
+ * Reads remote segments in chunks, through files on the broker's disk.
+ *
+ * <p>A read takes this path: {@code milena.broker.reading} → {@code TierCache} → {@code Downloads}
+ * → {@code SegmentStore} → {@code CachedChunk}. A chunk is a file, so the kernel sends it like a
+ * local segment. No read blocks: on a miss, the cache starts a download, and wakes the partition's
+ * readers when the download finishes. Fetches, share groups, streams and offset lookups by
+ * timestamp all use this path.
  */
 package milena.broker.tier.cache;

@@ -11,14 +11,14 @@ import milena.log.segment.BatchHeaders;
 import milena.store.ObjectStore;
 
 /**
- * A log's batches up to an offset, as an object. They are read from the segments' files, which stay
- * open until {@link #close}, so that a compaction doesn't change them.
+ * Presents a log's batches up to an offset as the content of one object. The segment files stay
+ * open until {@link #close}, so that compaction doesn't change the content.
  */
 final class CommittedBatches implements ObjectStore.Content, AutoCloseable {
   private final List<LogSlice> slices = new ArrayList<>();
 
   /**
-   * Takes the batches, and checks them: copies of damage would replace the sound ones.
+   * Collects and validates the batches, since a corrupt snapshot would replace the valid ones.
    *
    * @throws IOException also if they are more than 2 GiB
    */
@@ -30,7 +30,7 @@ final class CommittedBatches implements ObjectStore.Content, AutoCloseable {
         break;
       }
       if (sizeInBytes() > Integer.MAX_VALUE) {
-        throw new IOException("it is larger than 2 GiB (see that it is compacted)");
+        throw new IOException("it is larger than 2 GiB (check that it is compacted)");
       }
       int position = (int) slice.position();
       if (!BatchHeaders.areSound(slice.channel(), position, position + slice.sizeInBytes())) {

@@ -56,7 +56,7 @@ final class NodeRecords implements MetadataLog.Observer {
     }
     NodeRecord now = recordOf(image);
     if (!now.equals(uploaded)) {
-      ClusterFolder cluster = new ClusterFolder(objects, image.clusterId().orElseThrow());
+      ClusterDirectory cluster = new ClusterDirectory(objects, image.clusterId().orElseThrow());
       String name = NodeRecord.name(StoredImage.owner(image).number(), run.id());
       objects.put(cluster.metadata() + name, Content.of(now.encode()));
       uploaded = now;

@@ -14,15 +14,16 @@ import milena.metadata.ClusterImage;
 import milena.metadata.TieredTopics;
 import milena.store.ObjectStore;
 import milena.store.StoreException;
-import milena.tier.upkeep.Owner;
+import milena.tier.upkeep.StorageOwner;
 
 /**
- * Keeps a node out of a wrong store: one that belongs to another cluster with the same id ({@link
- * Owner}), or lacks the cluster's seal. Puts and deletions fail then. So do lists, since what a
- * wrong store holds must delete nothing on a disk. Objects that are known stay readable.
+ * Keeps a node from using the wrong remote storage: one that belongs to another cluster with the
+ * same id ({@link StorageOwner}), or lacks the cluster's marker object, the <i>seal</i>. Uploads
+ * and deletions then fail. Listings fail too, so that the wrong contents can't cause a local
+ * deletion. Known objects stay readable.
  *
- * <p>The first node that uses its store while a topic is tiered puts the seal, and then has the
- * controller note its name. So all nodes use one store, and go on using it.
+ * <p>The first node that uses remote storage for a tiered topic uploads the seal, and has the
+ * controller record its name. From then on, all nodes must use the storage with that seal.
  */
 public final class OwnedObjects implements ObjectStore {
   /** Asks the controller to note a seal, and returns the one that counts. Blocks. */
@@ -38,13 +39,14 @@ public final class OwnedObjects implements ObjectStore {
   private final String ownSeal = "seal-" + UUID.randomUUID();
   private volatile Check last;
 
-  private record Check(Optional<Owner> owner, Optional<String> seal, boolean fits, long atMs) {}
+  private record Check(
+      Optional<StorageOwner> owner, Optional<String> seal, boolean fits, long atMs) {}
 
   /**
    * @param objects closed with this store
    * @param image asked at each call, which must come after the node has joined its cluster
    * @param clockMs never goes back
-   * @param checkEveryMs for so long a node may not notice that its cluster was restored elsewhere
+   * @param checkEveryMs for this long a node may not notice that its cluster was restored elsewhere
    */
   public OwnedObjects(
       ObjectStore objects,
@@ -61,8 +63,8 @@ public final class OwnedObjects implements ObjectStore {
 
   private void check(boolean writes) throws IOException {
     ClusterImage now = image.get();
-    ClusterFolder cluster = new ClusterFolder(objects, now.clusterId().orElseThrow());
-    Owner own = StoredImage.owner(now);
+    ClusterDirectory cluster = new ClusterDirectory(objects, now.clusterId().orElseThrow());
+    StorageOwner own = StoredImage.owner(now);
     Optional<String> seal = StoredImage.seal(now);
     Check check = look(cluster, own, seal);
     if (seal.isEmpty() && TieredTopics.first(now).isPresent()) {
@@ -75,14 +77,15 @@ public final class OwnedObjects implements ObjectStore {
     }
   }
 
-  /** Throws if the store is a wrong one. */
-  private Check look(ClusterFolder cluster, Owner own, Optional<String> seal) throws IOException {
+  /** Throws if remote storage is a wrong one. */
+  private Check look(ClusterDirectory cluster, StorageOwner own, Optional<String> seal)
+      throws IOException {
     long nowMs = clockMs.getAsLong();
     Check check = last;
     if (check == null || !check.seal().equals(seal) || nowMs - check.atMs() >= checkEveryMs) {
       List<String> names = objects.list(cluster.metadata());
       boolean fits = seal.isEmpty() || names.contains(seal.get()) || cluster.hasNote(seal.get());
-      check = new Check(Owner.among(names), seal, fits, nowMs);
+      check = new Check(StorageOwner.among(names), seal, fits, nowMs);
       last = check;
     }
     if (check.owner().filter(own::yieldsTo).isPresent()) {
@@ -90,19 +93,20 @@ public final class OwnedObjects implements ObjectStore {
     }
     if (!check.fits()) {
       throw new StoreException(
-          ("it isn't this cluster's store, which has the empty object %s%s (give all nodes that"
-                  + " store, or copy all its objects here; if it is lost, create that object here)")
+          ("it isn't this cluster's remote storage, which has the empty marker object"
+                  + " %s%s (point all nodes at that storage, or copy all its objects here; if it"
+                  + " is lost, create that object here)")
               .formatted(cluster.metadata(), seal.orElseThrow()));
     }
     return check;
   }
 
-  private static String refusal(Owner listed, Owner own) {
+  private static String refusal(StorageOwner listed, StorageOwner own) {
     return listed.number() > own.number()
         ? "it belongs to the cluster that was restored from it at %s (stop this older cluster)"
             .formatted(Instant.ofEpochSecond(listed.sinceMs() / 1000))
-        : "it belongs to another cluster with the same id (bring that back with 'milena restore',"
-            + " or give this one another "
+        : "it belongs to another cluster with the same id (restore that cluster with"
+            + " 'milena restore', or give this one another "
             + TierConfig.STORE
             + ")";
   }

@@ -17,26 +17,31 @@ import milena.metadata.SecurityEvent.QuotaReplaced;
 import milena.metadata.TieredTopics;
 import milena.metadata.TopicEvent;
 import milena.metadata.format.ImageCodec;
-import milena.tier.upkeep.Owner;
+import milena.tier.upkeep.StorageOwner;
 
-/** What a store keeps of the metadata, and what the metadata keep of the store. */
+/**
+ * Encodes the metadata snapshot for remote storage, and reads the storage's owner and seal from the
+ * metadata.
+ */
 public final class StoredImage {
   private StoredImage() {}
 
   /** The cluster as its store knows it. */
-  public static Owner owner(ClusterImage image) {
-    return Owner.parse(HiddenConfig.REMOTE_STORAGE.in(image).getOrDefault("owner", ""))
-        .orElse(Owner.FIRST);
+  public static StorageOwner owner(ClusterImage image) {
+    return StorageOwner.parse(HiddenConfig.REMOTE_STORAGE.in(image).getOrDefault("owner", ""))
+        .orElse(StorageOwner.FIRST);
   }
 
   /** The object that the cluster's store must have. A restore has put one, too: its owner. */
   public static Optional<String> seal(ClusterImage image) {
     return TieredTopics.seal(image)
-        .or(() -> Optional.of(owner(image)).filter(own -> own.number() > 0).map(Owner::name));
+        .or(
+            () ->
+                Optional.of(owner(image)).filter(own -> own.number() > 0).map(StorageOwner::name));
   }
 
   /** The event that gives a new or restored cluster its {@link #owner}, and drops its seal. */
-  public static MetadataEvent ownedBy(Owner owner) {
+  public static MetadataEvent ownedBy(StorageOwner owner) {
     return HiddenConfig.REMOTE_STORAGE.replacedBy(Map.of("owner", owner.name()));
   }
 
@@ -68,7 +73,7 @@ public final class StoredImage {
     };
   }
 
-  /** An unknown setting may be a plug-in's password. */
+  /** An unknown setting may be a plugin's password. */
   private static Map<String, String> withoutSecrets(Map<String, String> settings) {
     Map<String, String> open = new HashMap<>();
     settings.forEach(

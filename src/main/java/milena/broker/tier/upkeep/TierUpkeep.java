@@ -32,13 +32,13 @@ import milena.store.ObjectStore;
 import milena.tier.TieredPartition;
 
 /**
- * Keeps the store fit to restore the cluster from. On the controller's node it copies the metadata
- * and sweeps; on each broker it copies the groups' positions that the broker leads. Each node
- * uploads its own record. One task runs at a time, on a thread of its own, and the metadata go
- * first.
+ * Uploads the state that a restore from remote storage needs. The active controller uploads the
+ * metadata and deletes unused objects, each broker uploads the committed offsets of the partitions
+ * that it leads, and each node uploads its own node record. One task runs at a time, outside the
+ * actor's thread, and the metadata has priority.
  */
 public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
-  /** Changes of the metadata gather for so long, and an unfinished sweep waits for so long. */
+  /** The delay for batching metadata changes, and before an unfinished sweep continues. */
   private static final Duration SOON = Duration.ofSeconds(5);
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
@@ -46,7 +46,7 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
   private static final String UNKNOWN_TOPICS = "unknown remote topics";
 
   /**
-   * What the actor works with.
+   * Holds the actor's dependencies.
    *
    * @param led the committed records of a partition; null unless this node leads it. For any thread
    */
@@ -94,9 +94,9 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
 
   private final Setup setup;
   private final TimerScheduler<Command> timers;
-  private final Leadership leadership;
-  private final MetadataCopies metadata;
-  private final PositionCopies positions;
+  private final MetadataLeadership leadership;
+  private final MetadataUploads metadata;
+  private final OffsetUploads positions;
   private final NodeRecords nodeRecords;
   private final TierConfig.Chores chores;
   private final Set<Task> due = new LinkedHashSet<>();
@@ -115,16 +115,16 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
     this.chores = setup.settings().broker().tier().chores();
     ActorRef<Command> self = context.getSelf();
     this.leadership =
-        new Leadership(
+        new MetadataLeadership(
             setup.problems().nodeId(), setup.log(), () -> self.tell(Event.METADATA_CHANGED));
     this.metadata =
-        new MetadataCopies(
+        new MetadataUploads(
             setup.objects(),
             leadership::newestImage,
             System::currentTimeMillis,
             chores.deletedTopicsMs(),
             this::reportUnknown);
-    this.positions = new PositionCopies(setup.objects(), System::currentTimeMillis);
+    this.positions = new OffsetUploads(setup.objects(), System::currentTimeMillis);
     this.nodeRecords =
         new NodeRecords(
             setup.objects(), setup.run(), setup.settings(), () -> self.tell(Event.NODE_CHANGED));
@@ -148,7 +148,7 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
   }
 
   private Behavior<Command> onIntervalOver() {
-    PositionCopies.all(setup.log().image()).forEach(each -> due.add(Task.of(each)));
+    OffsetUploads.all(setup.log().image()).forEach(each -> due.add(Task.of(each)));
     return onMetadataDue();
   }
 
@@ -191,7 +191,7 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
       later(Event.CHANGES_GATHERED, SOON);
     }
     if (failed.remove(ended.task()) && failed.isEmpty()) {
-      setup.problems().end(PROBLEM, "Copies for a restore no longer fail.");
+      setup.problems().end(PROBLEM, "Uploads of metadata and committed offsets no longer fail.");
     }
     return next(!ended.task().equals(Task.METADATA));
   }
@@ -205,7 +205,8 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
               ? FileErrors.reason(known)
               : failure.cause().toString();
       String text =
-          "Node %d can't copy %s to the tiered store %s: %s. A restore would find an older copy."
+          ("Node %d can't upload %s to remote storage %s: %s. A restore would find an"
+                  + " older copy.")
               .formatted(node, failure.task(), setup.objects(), reason);
       setup.problems().update(PROBLEM, new Problem(Problem.Kind.TIERED_STORE, node, text));
     }
@@ -214,7 +215,7 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
   }
 
   /**
-   * @param isMetadataFirst false after the metadata, which must not crowd out the positions
+   * @param isMetadataFirst false after the metadata, which must not crowd out the committed offsets
    */
   private Behavior<Command> next(boolean isMetadataFirst) {
     isBusy = !due.isEmpty();
@@ -230,7 +231,7 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
     return this;
   }
 
-  /** On the thread. */
+  /** Runs on the upkeep thread. */
   private Command run(Task task) {
     try {
       if (task.equals(Task.METADATA)) {
@@ -256,7 +257,7 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
     }
   }
 
-  /** On the thread. */
+  /** Runs on the upkeep thread. */
   private void reportUnknown(List<TieredPartition> topics) {
     if (topics.isEmpty()) {
       setup.problems().end(UNKNOWN_TOPICS, null);

@@ -6,7 +6,7 @@ import java.util.function.BiConsumer;
 import milena.log.segment.DamagedLogException;
 import milena.tier.TierResult;
 
-/** One task of a leader, from its place in a queue to its result. Thread-safe. */
+/** Tracks one queued or running call of a leader to remote storage. This class is thread-safe. */
 public final class StoreCall {
   interface Action {
     TierResult run(StoreCall call) throws IOException;
@@ -46,8 +46,9 @@ public final class StoreCall {
   }
 
   /**
-   * Keeps the call from beginning, and ends a copy at its next piece. It neither waits nor
-   * interrupts: an interrupt would close the segment's file for all its readers. A result follows.
+   * Removes the call from its queue, or aborts an upload at its next buffer. This method neither
+   * waits nor interrupts, because an interrupt would close the segment file for all its readers.
+   * The call still delivers a result.
    */
   public void cancel() {
     cancelled = true;

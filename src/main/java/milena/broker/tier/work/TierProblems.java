@@ -8,8 +8,9 @@ import milena.common.Problems;
 import milena.tier.TieredPartition;
 
 /**
- * One problem for all partitions that have the same trouble, since a wrong bucket concerns them
- * all. It describes the first of them and counts the others. Thread-safe.
+ * Reports one problem for all partitions with the same kind of failure, since a wrong bucket
+ * affects them all. The report describes the first partition and counts the others. This class is
+ * thread-safe.
  */
 final class TierProblems {
   private final Problems board;
@@ -28,7 +29,7 @@ final class TierProblems {
     this.ended = ended;
   }
 
-  /** Returns whether the text is news. */
+  /** Returns whether the text has changed. */
   synchronized boolean report(TieredPartition partition, String text) {
     boolean isNews = !text.equals(texts.put(partition, text));
     if (isNews) {
@@ -43,7 +44,7 @@ final class TierProblems {
     }
   }
 
-  /** Reports an event, which stays on the board until the executor runs its end. */
+  /** Reports an event, which stays in the health report until the executor clears it. */
   void reportUntil(TieredPartition partition, String text, Executor later) {
     if (report(partition, text)) {
       later.execute(() -> endIfStill(partition, text));
@@ -65,7 +66,7 @@ final class TierProblems {
     String more =
         others == 0
             ? ""
-            : " So it is with %d more partition%s.".formatted(others, others == 1 ? "" : "s");
+            : " The same applies to %d more partition%s.".formatted(others, others == 1 ? "" : "s");
     String text = texts.values().iterator().next() + more;
     board.update(key, new Problem(kind, board.nodeId(), text));
   }

@@ -20,8 +20,8 @@ import milena.metrics.Family;
 import milena.metrics.Metrics;
 import milena.metrics.RecentQuantiles;
 import milena.metrics.Samples;
-import milena.store.Pace;
 import milena.store.SegmentStore;
+import milena.store.TransferThrottle;
 import milena.threads.Threads;
 import milena.tier.Listing;
 import milena.tier.LocalLog;
@@ -32,9 +32,9 @@ import milena.tier.TierTask;
 import milena.tier.TieredPartition;
 
 /**
- * Runs the tasks of a broker's leaders. Copies have threads of their own, so that lists and
- * deletions don't wait behind them. Threads exist only while there is work. A leader has one task
- * at a time and then queues again: that bounds the queues, and partitions take turns. Thread-safe.
+ * Runs the remote storage tasks of a broker's leaders on the {@link TierThreads}. A leader has one
+ * task at a time and then queues again, which limits the queues and lets partitions take turns.
+ * This class is thread-safe.
  */
 public final class TierWork implements Metrics.Source {
   private static final Family IDLE =
@@ -42,7 +42,7 @@ public final class TierWork implements Metrics.Source {
           "kafka.log.remote",
           "RemoteLogManager",
           "RemoteLogManagerTasksAvgIdlePercent",
-          "Share of the threads for copies that are idle, 0 to 1.");
+          "Idle fraction of the upload threads, 0 to 1.");
   private static final Family THROTTLE_AVG = throttle("avg", "Average");
   private static final Family THROTTLE_MAX = throttle("max", "Longest");
 
@@ -56,7 +56,7 @@ public final class TierWork implements Metrics.Source {
       new RateLimiter(() -> copyBytesPerSecond, System::nanoTime, LockSupport::parkNanos);
   private final Distribution throttledMs = new Distribution();
   private final RecentQuantiles recentlyThrottled = new RecentQuantiles(1, throttledMs);
-  private final TierTroubles.Boards boards;
+  private final TierAlerts.Boards boards;
 
   public TierWork(
       SegmentStore store,
@@ -69,7 +69,7 @@ public final class TierWork implements Metrics.Source {
     this.config = config;
     this.nodeId = problems.nodeId();
     this.threads = threads;
-    this.boards = TierTroubles.Boards.on(problems);
+    this.boards = TierAlerts.Boards.on(problems);
     change(config.copying());
   }
 
@@ -80,7 +80,7 @@ public final class TierWork implements Metrics.Source {
         "kafka.server",
         "RemoteLogManager",
         "remote-copy-throttle-time-" + end,
-        which + " time in ms that a recent copy of a segment has waited for the quota.");
+        which + " time in ms that a recent segment upload has waited for the quota.");
   }
 
   /** Applies the settings that may change while the node runs. */
@@ -109,9 +109,9 @@ public final class TierWork implements Metrics.Source {
   }
 
   /**
-   * Starts a copy.
+   * Starts a segment upload.
    *
-   * @param ended is told the result once, on any thread
+   * @param ended receives the result once, on any thread
    */
   public StoreCall copy(
       TieredPartition partition,
@@ -127,11 +127,11 @@ public final class TierWork implements Metrics.Source {
       TieredPartition partition, ClosedSegment segment, int leaderEpoch, StoreCall call)
       throws IOException {
     AtomicLong waitedNanos = new AtomicLong();
-    Pace pace =
+    TransferThrottle pace =
         bytes -> {
           waitedNanos.addAndGet(quota.await(bytes, call::isCancelled));
           if (call.isCancelled()) {
-            throw new IOException("The copy is no longer wanted");
+            throw new IOException("The upload was cancelled");
           }
         };
     TierResult copied = new TierResult.Copied(store.copy(partition, segment, leaderEpoch, pace));
@@ -189,7 +189,7 @@ public final class TierWork implements Metrics.Source {
     return new StoreCall(threads.listings(), action, ended).start();
   }
 
-  /** Bridges a gap. The result is false if the store can't hold bridges. */
+  /** Bridges a gap. The result is false if remote storage can't hold bridges. */
   public CompletableFuture<Boolean> bridge(
       TieredPartition partition, OffsetRange gap, LeaderEpochs epochs, long newestMs) {
     return CompletableFuture.supplyAsync(
@@ -234,8 +234,8 @@ public final class TierWork implements Metrics.Source {
     samples.add(THROTTLE_MAX, throttled.quantile(1));
   }
 
-  /** Where a leader reports what an operator must mend. */
-  public TierTroubles troublesOf(TieredPartition partition) {
-    return new TierTroubles(partition, nodeId, store.toString(), boards);
+  /** Creates the object through which a leader alerts the operator. */
+  public TierAlerts troublesOf(TieredPartition partition) {
+    return new TierAlerts(partition, nodeId, store.toString(), boards);
   }
 }

@@ -14,7 +14,7 @@ import milena.keys.BatchHeads;
 import milena.keys.RemoteBatches;
 import milena.log.segment.DamagedLogException;
 import milena.store.BucketSegments;
-import milena.store.FolderObjects;
+import milena.store.DirectoryObjects;
 import milena.store.ObjectStore;
 import milena.store.SegmentStore;
 import milena.store.StoreException;
@@ -66,7 +66,7 @@ final class RemoteKeyUse {
     for (Path partition : partitions) {
       Path topic = partition.getParent();
       Path cluster = topic.getParent();
-      try (ObjectStore objects = new FolderObjects(cluster.getParent())) {
+      try (ObjectStore objects = new DirectoryObjects(cluster.getParent())) {
         read(objects, nameOf(cluster), nameOf(topic), nameOf(partition));
       }
     }

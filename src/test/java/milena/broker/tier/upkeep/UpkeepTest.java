@@ -38,16 +38,16 @@ import milena.metadata.decision.DeletedTopic;
 import milena.metadata.decision.FeatureLevels;
 import milena.metadata.format.ImageCodec;
 import milena.record.BatchBuilder;
-import milena.store.FolderObjects;
+import milena.store.DirectoryObjects;
 import milena.store.ObjectStore;
 import milena.store.ObjectStore.Content;
 import milena.store.StoreException;
 import milena.tier.ObjectName;
 import milena.tier.StartNote;
 import milena.tier.TieredPartition;
-import milena.tier.upkeep.Owner;
+import milena.tier.upkeep.SnapshotObject;
+import milena.tier.upkeep.StorageOwner;
 import milena.tier.upkeep.UnusedMark;
-import milena.tier.upkeep.WholeCopy;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -74,15 +74,15 @@ public class UpkeepTest extends JUnitSuite {
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 
   private ObjectStore store;
-  private ClusterFolder cluster;
+  private ClusterDirectory cluster;
   private ClusterImage image = ClusterImage.EMPTY;
   private long nowMs = 1_000;
   private List<TieredPartition> unknown;
 
   @Before
   public void haveATieredTopic() throws IOException {
-    store = new FolderObjects(folder.newFolder().toPath());
-    cluster = new ClusterFolder(store, "shop");
+    store = new DirectoryObjects(folder.newFolder().toPath());
+    cluster = new ClusterDirectory(store, "shop");
     apply(
         new ClusterNamed("shop"),
         new TopicCreated(ORDERS.topicId(), "orders", List.of()),
@@ -107,11 +107,11 @@ public class UpkeepTest extends JUnitSuite {
   @Test
   public void aTruncatedCopyOfTheMetadataIsReplaced() throws IOException {
     round();
-    WholeCopy truncated = WholeCopy.among(store.list(cluster.metadata())).get(0);
+    SnapshotObject truncated = SnapshotObject.among(store.list(cluster.metadata())).get(0);
     store.put(cluster.metadata() + truncated.name(), Content.of(new byte[10]));
     nowMs++;
     round();
-    List<WholeCopy> copies = WholeCopy.among(store.list(cluster.metadata()));
+    List<SnapshotObject> copies = SnapshotObject.among(store.list(cluster.metadata()));
     assertEquals(1, copies.size());
     byte[] bytes = store.get(cluster.metadata() + copies.get(0).name(), 0, 1 << 20);
     assertEquals(truncated.sizeInBytes(), bytes.length);
@@ -185,7 +185,7 @@ public class UpkeepTest extends JUnitSuite {
   public void theLastMetadataCopyFromBeforeARestoreStays() throws IOException {
     round();
     for (int i = 0; i < 4; i++) {
-      apply(StoredImage.ownedBy(new Owner(1, 5)));
+      apply(StoredImage.ownedBy(new StorageOwner(1, 5)));
       round();
     }
     assertEquals(List.of(8L, 7L, 6L, 4L), ends(cluster.metadata()));
@@ -215,7 +215,7 @@ public class UpkeepTest extends JUnitSuite {
             cluster.of(ORDERS).replace("/10/", "/old/") + SEGMENT,
             "shop/photos/0/" + SEGMENT,
             ObjectName.folder("other", ORDERS) + SEGMENT,
-            cluster.of(OFFSETS) + new WholeCopy(0, 0, 1, 1, 0).name());
+            cluster.of(OFFSETS) + new SnapshotObject(0, 0, 1, 1, 0).name());
     for (String key : kept) {
       store.put(key, NOTHING);
     }
@@ -236,7 +236,7 @@ public class UpkeepTest extends JUnitSuite {
     nowMs += DAY_MS;
     int[] answers = {2};
     assertFalse(round(() -> answers[0]-- > 0 ? Optional.of(image) : Optional.empty()));
-    store.put(cluster.metadata() + new WholeCopy(0, 0, 99, 1, 0).name(), NOTHING);
+    store.put(cluster.metadata() + new SnapshotObject(0, 0, 99, 1, 0).name(), NOTHING);
     Assert.assertThrows(IOException.class, this::round);
     assertEquals(2, store.list(cluster.of(ORDERS)).size());
   }
@@ -244,7 +244,7 @@ public class UpkeepTest extends JUnitSuite {
   @Test
   public void aLeaderThatHearsNoMajorityIsNotSureOfItsImage() {
     long[] silenceMs = {100};
-    Leadership leadership = new Leadership(1, ledLog(() -> silenceMs[0]), () -> {});
+    MetadataLeadership leadership = new MetadataLeadership(1, ledLog(() -> silenceMs[0]), () -> {});
     assertEquals(Optional.empty(), leadership.newestImage());
     leadership.onLeaderReady(1);
     assertEquals(Optional.of(image), leadership.newestImage());
@@ -292,8 +292,9 @@ public class UpkeepTest extends JUnitSuite {
     ObjectStore owned = owned(store, () -> image);
     String key = cluster.of(ORDERS) + SEGMENT;
     owned.put(key, NOTHING);
-    assertEquals(Optional.of(Owner.FIRST), Owner.among(store.list(cluster.metadata())));
-    Owner restored = new Owner(1, 5_000);
+    assertEquals(
+        Optional.of(StorageOwner.FIRST), StorageOwner.among(store.list(cluster.metadata())));
+    StorageOwner restored = new StorageOwner(1, 5_000);
     cluster.note(restored.name());
     nowMs += CHECK_MS;
     String reason = Assert.assertThrows(StoreException.class, () -> owned.delete(key)).getMessage();
@@ -307,8 +308,8 @@ public class UpkeepTest extends JUnitSuite {
 
   @Test
   public void aNewClusterWithTheOldIdKeepsOut() throws IOException {
-    cluster.note(new Owner(0, 7).name());
-    apply(StoredImage.ownedBy(new Owner(0, 8)), new TopicDeleted(ORDERS.topicId()));
+    cluster.note(new StorageOwner(0, 7).name());
+    apply(StoredImage.ownedBy(new StorageOwner(0, 8)), new TopicDeleted(ORDERS.topicId()));
     store = owned(store, () -> image);
     String reason = Assert.assertThrows(StoreException.class, this::round).getMessage();
     assertTrue(reason, reason.contains("another cluster with the same id"));
@@ -317,7 +318,7 @@ public class UpkeepTest extends JUnitSuite {
 
   @Test
   public void ofTwoStoresOnlyTheFirstInUseCountsUntilItsObjectsAreCopied() throws IOException {
-    ObjectStore other = new FolderObjects(folder.newFolder().toPath());
+    ObjectStore other = new DirectoryObjects(folder.newFolder().toPath());
     String key = cluster.of(ORDERS) + SEGMENT;
     ClusterImage unsealed = image;
     owned(store, () -> image).put(key, NOTHING);
@@ -336,7 +337,7 @@ public class UpkeepTest extends JUnitSuite {
   public void aClusterMayChangeItsStoreBeforeItsFirstTieredTopic() throws IOException {
     apply(tiering(false));
     owned(store, () -> image).put("shop/a", NOTHING);
-    owned(new FolderObjects(folder.newFolder().toPath()), () -> image).put("shop/a", NOTHING);
+    owned(new DirectoryObjects(folder.newFolder().toPath()), () -> image).put("shop/a", NOTHING);
   }
 
   @Test
@@ -347,7 +348,7 @@ public class UpkeepTest extends JUnitSuite {
     apply(tiering(false));
     // A folder that has the next copy's name makes its put fail.
     int bytes = StoredImage.encode(image).length;
-    cluster.note(new WholeCopy(0, 0, image.lastSequence(), nowMs, bytes).name() + "/a");
+    cluster.note(new SnapshotObject(0, 0, image.lastSequence(), nowMs, bytes).name() + "/a");
     Assert.assertThrows(StoreException.class, this::round);
     assertEquals(List.of(), store.list(cluster.of(ORDERS)));
   }
@@ -364,7 +365,7 @@ public class UpkeepTest extends JUnitSuite {
   @Test
   public void onlyCommittedSoundAndNewerPositionsAreCopied() throws IOException {
     Path directory = folder.newFolder().toPath();
-    PositionCopies copies = new PositionCopies(store, () -> nowMs++);
+    OffsetUploads copies = new OffsetUploads(store, () -> nowMs++);
     TopicPartition name = new TopicPartition(OFFSETS.topic(), 0);
     try (PartitionLog log =
         PartitionLog.open(
@@ -388,9 +389,9 @@ public class UpkeepTest extends JUnitSuite {
       for (long highWatermark : new long[] {0, 1, 2, 2, 4, 5}) {
         copies.copy(image, OFFSETS, log.view(), highWatermark);
       }
-      new PositionCopies(store, () -> nowMs).copy(image, OFFSETS, log.view(), 3);
+      new OffsetUploads(store, () -> nowMs).copy(image, OFFSETS, log.view(), 3);
       assertEquals(List.of(5L, 4L, 2L), ends(cluster.of(OFFSETS)));
-      WholeCopy newest = WholeCopy.among(store.list(cluster.of(OFFSETS))).get(0);
+      SnapshotObject newest = SnapshotObject.among(store.list(cluster.of(OFFSETS))).get(0);
       byte[] copy = store.get(cluster.of(OFFSETS) + newest.name(), 0, newest.sizeInBytes());
       Path first = LogFiles.path(directory, 0, LogFiles.LOG);
       byte[] twoBatches = Files.readAllBytes(first);
@@ -421,11 +422,12 @@ public class UpkeepTest extends JUnitSuite {
   }
 
   private boolean round(Supplier<Optional<ClusterImage>> newest) throws IOException {
-    return new MetadataCopies(store, newest, () -> nowMs, DAY_MS, found -> unknown = found).round();
+    return new MetadataUploads(store, newest, () -> nowMs, DAY_MS, found -> unknown = found)
+        .round();
   }
 
   private List<Long> ends(String of) throws IOException {
-    return WholeCopy.among(store.list(of)).stream().map(WholeCopy::end).toList();
+    return SnapshotObject.among(store.list(of)).stream().map(SnapshotObject::end).toList();
   }
 
   private List<UnusedMark> marks() throws IOException {
