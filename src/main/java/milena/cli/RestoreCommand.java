@@ -102,15 +102,13 @@ final class RestoreCommand implements Callable<Integer> {
     Restore.Operator operator =
         new Restore.Operator(
             keepsExpired, effect -> confirmation.require(effect, "yes"), out::println);
+    Restore restore = new Restore(file, settings, undoes ? List.of() : brokers, operator);
     if (undoes) {
-      Restore.undo(source, cluster, file, settings, operator);
+      restore.undo(source, cluster);
       return 0;
     }
     boolean isBackup = BackupDirectory.isAt(folder);
-    ClusterImage image =
-        isBackup
-            ? Restore.run(folder, file, settings, brokers, operator)
-            : Restore.fromStore(source, cluster, file, settings, brokers, operator);
+    ClusterImage image = isBackup ? restore.fromBackup(folder) : restore.fromStore(source, cluster);
     out.printf(
         "Restored %d topics of the cluster %s. Start this node with 'milena start --config"
             + " %s'.%n",
@@ -120,7 +118,7 @@ final class RestoreCommand implements Callable<Integer> {
           "All brokers need a key file with the keys of %s topics.%n",
           isBackup ? "the backup and of its" : "the");
     }
-    if (isBackup && TieredTopics.first(Restore.image(folder)).isPresent()) {
+    if (isBackup && TieredTopics.first(BackupDirectory.image(folder)).isPresent()) {
       out.println(
           TieredTopics.first(image).isPresent()
               ? "Tiered topics will be uploaded again. Don't use the old cluster's remote"

@@ -147,23 +147,14 @@ public final class KeySettings {
    * either.
    *
    * @param command wraps a key, as that of {@code exec:} unwraps it
+   * @param wrappingKey names a key in Vault other than that of {@link #UNWRAP}
    */
-  public CompletableFuture<KeyLine> wrap(String name, byte[] secret, Optional<String> command) {
-    return wrap(name, secret, command, Optional.empty());
-  }
-
-  /** The same with a wrapping key in Vault other than that of {@link #UNWRAP}. */
   public CompletableFuture<KeyLine> wrap(
       String name, byte[] secret, Optional<String> command, Optional<String> wrappingKey) {
     return redacted(calls, () -> wrapped(name, secret, command, wrappingKey));
   }
 
   /** A plain or wrapped line, wrapped by the command or else by Vault. */
-  public CompletableFuture<KeyLine> rewrap(KeyLine line, Optional<String> command) {
-    return rewrap(line, command, Optional.empty());
-  }
-
-  /** The same with another wrapping key in Vault. */
   public CompletableFuture<KeyLine> rewrap(
       KeyLine line, Optional<String> command, Optional<String> wrappingKey) {
     return redacted(

@@ -30,13 +30,8 @@ final class JmxMetrics implements NodeFeature {
               (int) (Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_BEAN),
               !hasAgent());
       var refreshing =
-          core.system()
-              .scheduler()
-              .scheduleWithFixedDelay(
-                  REFRESH_EVERY,
-                  REFRESH_EVERY,
-                  () -> core.blocking().execute(() -> tryTo(beans::refreshIfOld)),
-                  core.system().executionContext());
+          core.every(
+              REFRESH_EVERY, () -> core.blocking().execute(() -> tryTo(beans::refreshIfOld)));
       core.system()
           .getWhenTerminated()
           .thenRun(

@@ -13,6 +13,7 @@ import milena.node.importing.KafkaNode;
 import milena.node.importing.Takeover;
 import milena.node.logging.LogbackLevels;
 import milena.node.settings.Settings;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Imports the log directories of a stopped Apache Kafka node in place. The directories are locked
@@ -49,7 +50,7 @@ public final class KafkaImport implements AutoCloseable {
     } catch (StartFailure e) {
       throw CannotStart.because(e);
     } catch (IOException e) {
-      close(node);
+      Utils.closeQuietly(node, "log directories");
       throw new CannotStart(FileErrors.reason(e) + ".", e);
     }
   }
@@ -95,16 +96,6 @@ public final class KafkaImport implements AutoCloseable {
 
   @Override
   public void close() {
-    close(node);
-  }
-
-  private static void close(KafkaNode node) {
-    try {
-      if (node != null) {
-        node.close();
-      }
-    } catch (IOException e) {
-      // The locks end with this process.
-    }
+    Utils.closeQuietly(node, "log directories");
   }
 }

@@ -3,7 +3,6 @@ package milena.node;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import milena.broker.tier.work.TierWork;
 import milena.common.config.BrokerConfig;
@@ -54,13 +53,5 @@ final class NodeFeatures {
 
   List<NodeFeature> all() {
     return opened;
-  }
-
-  /** Adds a step for each feature, so that a failure of one doesn't skip the others. */
-  void addSteps(ShutdownSequence sequence, Consumer<NodeFeature> step) {
-    for (int i = opened.size() - 1; i >= 0; i--) { // the sequence runs in reverse
-      NodeFeature feature = opened.get(i);
-      sequence.add("feature " + feature.getClass().getSimpleName(), () -> step.accept(feature));
-    }
   }
 }

@@ -17,17 +17,41 @@ import milena.broker.reconciler.ReplicaReconciler;
 import milena.metadata.MemberNode;
 import milena.node.actors.BrokerParts;
 import milena.node.actors.NodeCore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/**
- * Implements the shutdown steps that involve other actors or nodes.
- *
- * @param timeout the timeout of each step
- */
-record NodeShutdown(Duration timeout) {
+/** Runs the steps of one shutdown, and implements those that involve other actors or nodes. */
+final class NodeShutdown {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeShutdown.class);
   private static final Duration WITHDRAW_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration DISCONNECT_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration MARGIN = Duration.ofSeconds(1);
+
+  private final Duration timeout;
+  private boolean isClean = true;
+
+  /**
+   * @param timeout the timeout of each step
+   */
+  NodeShutdown(Duration timeout) {
+    this.timeout = timeout;
+  }
+
+  /** Runs a step. A failure is only logged, so that the remaining steps still run. */
+  void close(String name, AutoCloseable step) {
+    try {
+      step.close();
+    } catch (Exception e) {
+      isClean = false;
+      LOG.warn("Error while closing the {}; closing the rest of the node.", name, e);
+    }
+  }
+
+  /** Returns whether all steps have succeeded. */
+  boolean isClean() {
+    return isClean;
+  }
 
   /** Hands over leadership of all partitions and ends the registration. */
   void deregister(BrokerParts parts) throws Exception {

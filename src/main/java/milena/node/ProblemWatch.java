@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import milena.broker.integrity.StorageWatch;
 import milena.broker.membership.NodeOutages;
 import milena.client.LinkCheck;
@@ -27,6 +26,7 @@ import milena.node.network.NodePort;
 import milena.node.serving.BrokerNetwork;
 import milena.node.storage.ClockWatch;
 import milena.node.storage.DiskWatch;
+import org.apache.kafka.common.utils.Time;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,7 +53,11 @@ final class ProblemWatch {
   private Object checkedSettings;
   private boolean hasFailed;
 
-  private ProblemWatch(
+  /**
+   * @param network empty on a node that is only a controller
+   * @param port for other nodes, if it is not Akka's own
+   */
+  ProblemWatch(
       NodeCore core,
       RunState state,
       List<NodeFeature> features,
@@ -67,7 +71,8 @@ final class ProblemWatch {
     network.ifPresent(each -> clients.add(each.server().failingClients()));
     port.ifPresent(each -> clients.add(each.server().failingClients()));
     this.disks = new DiskWatch(core.problems());
-    this.clock = new ClockWatch(core.problems(), System.currentTimeMillis(), monotonicMs());
+    this.clock =
+        new ClockWatch(core.problems(), System.currentTimeMillis(), Time.SYSTEM.hiResClockMs());
     this.broker = network.map(BrokerNetwork::parts);
     this.storage =
         broker.map(
@@ -80,22 +85,8 @@ final class ProblemWatch {
     }
   }
 
-  /**
-   * Schedules the checks until the node's actor system terminates.
-   *
-   * @param network empty on a node that is only a controller
-   * @param port for other nodes, if it is not Akka's own
-   */
-  static void start(
-      NodeCore core,
-      RunState state,
-      List<NodeFeature> features,
-      Optional<BrokerNetwork> network,
-      Optional<NodePort> port) {
-    ProblemWatch watch = new ProblemWatch(core, state, features, network, port);
-    core.system()
-        .scheduler()
-        .scheduleWithFixedDelay(INTERVAL, INTERVAL, watch::look, core.system().executionContext());
+  void start() {
+    core.every(INTERVAL, this::look);
   }
 
   private synchronized void look() {
@@ -119,7 +110,8 @@ final class ProblemWatch {
             parts
                 .registration()
                 .lease()
-                .ignoreClockJump(clock.look(System.currentTimeMillis(), monotonicMs())));
+                .ignoreClockJump(
+                    clock.look(System.currentTimeMillis(), Time.SYSTEM.hiResClockMs())));
     ClusterImage image = core.images().current();
     absences.look(image, core.log().quorum().leader(), silent(image), Set.copyOf(core.refusing()));
     links.ifPresent(each -> each.look(image));
@@ -137,10 +129,6 @@ final class ProblemWatch {
   private void lookAtDisks() {
     disks.look(directories);
     storage.ifPresent(StorageWatch::look);
-  }
-
-  private static long monotonicMs() {
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
   }
 
   /** Only the controller's store is checked when a topic becomes tiered. */

@@ -1,11 +1,12 @@
 package milena.node;
 
+import static milena.restore.BackupDirectory.IMAGE;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,8 +26,6 @@ import milena.log.disk.LogDirectory;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
 import milena.metadata.SecurityEvent.ScramKeysSet;
-import milena.metadata.TopicEvent.TopicCreated;
-import milena.metadata.format.ImageCodec;
 import milena.node.logging.LogbackLevels;
 import milena.node.settings.NodeConfig;
 import milena.node.settings.Settings;
@@ -51,8 +50,6 @@ import org.apache.kafka.common.utils.Utils;
  * log is moved into place last and atomically, so an interrupted restore can be repeated.
  */
 public final class Restore {
-  /** The file with the metadata in a backup, whose partitions are those of a log directory. */
-  public static final String IMAGE = BackupDirectory.IMAGE;
 
   /** This directory exists in the metadata directory while a restore is in progress. */
   private static final String UNFINISHED = "restore.unfinished";
@@ -61,8 +58,16 @@ public final class Restore {
   private final BrokerConfig config;
   private final List<Integer> brokers;
   private final Path unfinished;
+  private final Operator operator;
 
-  private Restore(Path configFile, Map<String, String> overrides, List<Integer> given) {
+  /**
+   * Reads the node's settings. Like the public methods, it throws {@link CannotStart} on failure.
+   *
+   * @param given the ids of the brokers that get replicas; if there are none, only this node
+   */
+  public Restore(
+      Path configFile, Map<String, String> overrides, List<Integer> given, Operator operator) {
+    this.operator = operator;
     LogbackLevels.quietRatis();
     this.settings = CannotStart.around(() -> Settings.read(configFile, overrides));
     this.config = CannotStart.around(() -> settings.parse().config());
@@ -86,55 +91,23 @@ public final class Restore {
       boolean keepsExpired, Consumer<String> confirmation, Consumer<String> report) {}
 
   /**
-   * Restores a backup. If the node has no store, no topic is tiered any more.
-   *
-   * @param brokers the ids of the brokers that get replicas; if there are none, only this node
-   * @return the cluster's metadata
-   * @throws CannotStart when that is impossible
-   */
-  public static ClusterImage run(
-      Path backup,
-      Path configFile,
-      Map<String, String> overrides,
-      List<Integer> brokers,
-      Operator operator) {
-    return new Restore(configFile, overrides, brokers).fromBackup(backup, operator);
-  }
-
-  /**
-   * Restores a cluster from its tiered store, which belongs to the new cluster from then on. It
-   * needs confirmation if the old cluster seems to be running. The other arguments and the result
-   * are those of {@link #run}.
+   * Restores a cluster from its remote storage, which then belongs to the new cluster, and returns
+   * its metadata. The operator must confirm this if the old cluster seems to be running.
    *
    * @param store a directory, or s3://BUCKET/PREFIX. The node's settings must name it, too
    * @param clusterId needed if remote storage has several clusters
    */
-  public static ClusterImage fromStore(
-      String store,
-      Optional<String> clusterId,
-      Path configFile,
-      Map<String, String> overrides,
-      List<Integer> brokers,
-      Operator operator) {
-    Restore restore = new Restore(configFile, overrides, brokers);
-    return restore.inStore(store, clusterId, cluster -> restore.rebuild(cluster, operator));
+  public ClusterImage fromStore(String store, Optional<String> clusterId) {
+    return inStore(store, clusterId, this::rebuild);
   }
 
-  /**
-   * Gives remote storage back to the cluster that owned it before the last restore. The arguments
-   * are those of {@link #fromStore}.
-   */
-  public static void undo(
-      String store,
-      Optional<String> clusterId,
-      Path configFile,
-      Map<String, String> overrides,
-      Operator operator) {
-    new Restore(configFile, overrides, List.of())
-        .inStore(store, clusterId, cluster -> undo(cluster, operator));
+  /** Gives remote storage back to the cluster that owned it before the last restore. */
+  public void undo(String store, Optional<String> clusterId) {
+    inStore(store, clusterId, this::giveBack);
   }
 
-  private ClusterImage fromBackup(Path path, Operator operator) {
+  /** Restores a backup and returns its metadata. Without remote storage, no topic stays tiered. */
+  public ClusterImage fromBackup(Path path) {
     if (!BackupDirectory.isAt(path)) {
       throw new CannotStart(path + " is not a backup: it has no " + IMAGE + ".");
     }
@@ -182,11 +155,11 @@ public final class Restore {
     }
   }
 
-  private ClusterImage rebuild(StoredCluster found, Operator operator) throws IOException {
+  private ClusterImage rebuild(StoredCluster found) throws IOException {
     try (Directories directories = Directories.of(config)) {
       List<ScramKeysSet> users = NodeConfig.of(config, settings.config()).initialUsers();
       requireEmpty(directories);
-      confirmIfAlive(found, operator);
+      confirmIfAlive(found);
       // A running cluster may have replaced its metadata copy while the operator decided.
       long nowMs = System.currentTimeMillis();
       StoredCluster cluster =
@@ -204,7 +177,7 @@ public final class Restore {
     }
   }
 
-  private void confirmIfAlive(StoredCluster cluster, Operator operator) throws IOException {
+  private void confirmIfAlive(StoredCluster cluster) throws IOException {
     LivenessCheck.find(cluster, config)
         .map(
             sign ->
@@ -215,7 +188,7 @@ public final class Restore {
         .ifPresent(operator.confirmation());
   }
 
-  private static Void undo(StoredCluster cluster, Operator operator) throws IOException {
+  private Void giveBack(StoredCluster cluster) throws IOException {
     ClusterDirectory folder = cluster.folder();
     StorageOwner owner = cluster.owner();
     if (owner.number() == 0) {
@@ -242,10 +215,10 @@ public final class Restore {
     TierStore own = config.tier().store().orElse(null);
     if (own instanceof TierStore.Plugins) {
       throw new CannotStart(
-          ("That is not a backup, which has a file %s. A cluster can't be restored from"
-                      + " the remote storage of")
-                  .formatted(IMAGE)
-              + " Kafka's plugins: it has only segments.");
+          "That is not a backup, which has a file "
+              + IMAGE
+              + ". A cluster can't be restored from the remote storage of Kafka's plugins: it has"
+              + " only segments.");
     }
     boolean isSame =
         own instanceof TierStore.Folder folder
@@ -282,13 +255,9 @@ public final class Restore {
   /** Copies the logs, and writes the metadata log. */
   private void write(Directories directories, ClusterImage image, LogDirectory logs)
       throws IOException {
-    Placement placement =
-        new Placement(config.nodeId(), brokers, directories.all(), directories.ids(), logs);
-    List<MetadataEvent> events = new ArrayList<>();
-    for (MetadataEvent event : ImageCodec.events(image)) {
-      events.add(event instanceof TopicCreated topic ? placement.place(topic) : event);
-    }
-    placement.finish();
+    List<MetadataEvent> events =
+        new Placement(config.nodeId(), brokers, directories.all(), directories.ids())
+            .place(image, logs);
     FoundingLog.write(
         new RaftSettings(config.nodeId(), List.of(config.nodeId()), unfinished), events);
   }
@@ -304,14 +273,5 @@ public final class Restore {
   private void cleanUp() throws IOException {
     DurableFiles.forceDirectory(unfinished.getParent());
     Utils.delete(unfinished.toFile());
-  }
-
-  /**
-   * The metadata of a backup.
-   *
-   * @throws IOException when they can't be read
-   */
-  public static ClusterImage image(Path backup) throws IOException {
-    return BackupDirectory.image(backup);
   }
 }

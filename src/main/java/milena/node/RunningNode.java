@@ -29,7 +29,6 @@ import milena.node.actors.BrokerActors;
 import milena.node.actors.BrokerParts;
 import milena.node.actors.MetadataLogFactory;
 import milena.node.actors.NodeCore;
-import milena.node.actors.NodeFeature;
 import milena.node.actors.NodeGuardian;
 import milena.node.network.QuorumPeers;
 import milena.node.network.StartupThread;
@@ -171,7 +170,7 @@ final class RunningNode implements NodeGuardian.EndListener {
     if (!state.started()) {
       throw removedException(); // after it had joined
     }
-    ProblemWatch.start(core, state, features.all(), network, nodes.port());
+    new ProblemWatch(core, state, features.all(), network, nodes.port()).start();
     SharedSettings.compare(settings, core.controllerClient());
     LOG.info(
         "Node {} of cluster {} is up after {} ms: {}; data in {}.",
@@ -260,17 +259,14 @@ final class RunningNode implements NodeGuardian.EndListener {
     if (!state.isRunning()) {
       return Optional.of("it is " + state.toString().toLowerCase(Locale.ROOT));
     }
-    return broker.flatMap(
-        parts ->
-            parts
-                .keys()
-                .obstacle()
-                .or(
-                    () ->
-                        readiness.obstacle(
-                            core.images().current(),
-                            parts.registration().fenced(),
-                            System.nanoTime())));
+    if (broker.isEmpty()) {
+      return Optional.empty();
+    }
+    boolean isFenced = parts().registration().fenced();
+    return parts()
+        .keys()
+        .obstacle()
+        .or(() -> readiness.obstacle(core.images().current(), isFenced, System.nanoTime()));
   }
 
   /** Returns the reported reason why the start is waiting, if there is one. */
@@ -301,19 +297,17 @@ final class RunningNode implements NodeGuardian.EndListener {
     }
     LOG.info("Node {} is stopping.", config.broker().nodeId());
     system.tell(NodeGuardian.Ending.INSTANCE);
-    ShutdownSequence sequence = lastSteps();
-    sequence.add("metadata log", () -> metadataLog.get().close());
-    sequence.add("membership", () -> shutdown.leave(core));
-    sequence.add("leadership of the metadata log", () -> metadataLog.get().handOver());
-    broker.ifPresent(
-        parts -> {
-          sequence.add("replicas", () -> shutdown.closeReplicas(parts));
-          sequence.add("listeners", network.orElseThrow()::closeServer);
-          sequence.add("registration", () -> shutdown.deregister(parts));
-        });
-    boolean clean = sequence.run();
+    if (broker.isPresent()) {
+      shutdown.close("registration", () -> shutdown.deregister(parts()));
+      shutdown.close("listeners", network.orElseThrow()::closeServer);
+      shutdown.close("replicas", () -> shutdown.closeReplicas(parts()));
+    }
+    shutdown.close("leadership of the metadata log", () -> metadataLog.get().handOver());
+    shutdown.close("membership", () -> shutdown.leave(core));
+    shutdown.close("metadata log", () -> metadataLog.get().close());
+    closeTheRest();
     LOG.info("Node {} has stopped.", config.broker().nodeId());
-    return state.ended(clean);
+    return state.ended(shutdown.isClean());
   }
 
   /** Ends as a crash would: unwritten data and unsent messages are lost. */
@@ -322,10 +316,9 @@ final class RunningNode implements NodeGuardian.EndListener {
       state.awaitEnd();
       return;
     }
-    ShutdownSequence sequence = lastSteps();
-    network.ifPresent(each -> sequence.add("listeners", each::closeServer));
-    sequence.add("metadata log", this::abandonLog);
-    sequence.run();
+    shutdown.close("metadata log", this::abandonLog);
+    network.ifPresent(each -> shutdown.close("listeners", each::closeServer));
+    closeTheRest();
     state.ended(false);
   }
 
@@ -335,33 +328,33 @@ final class RunningNode implements NodeGuardian.EndListener {
       state.awaitEnd();
       return;
     }
-    ShutdownSequence sequence = lastSteps();
-    sequence.add("metadata log", () -> metadataLog.get().close());
-    if (!system.getWhenTerminated().toCompletableFuture().isDone()) {
+    boolean hasActors = !system.getWhenTerminated().toCompletableFuture().isDone();
+    if (hasActors) {
       system.tell(NodeGuardian.Ending.INSTANCE);
-      broker.ifPresent(
-          parts -> sequence.add("replicas", () -> shutdown.closeReplicasIfPossible(parts)));
     }
-    network.ifPresent(each -> sequence.add("listeners", each::closeServer));
-    state.ended(sequence.run());
+    network.ifPresent(each -> shutdown.close("listeners", each::closeServer));
+    if (hasActors && broker.isPresent()) {
+      shutdown.close("replicas", () -> shutdown.closeReplicasIfPossible(parts()));
+    }
+    shutdown.close("metadata log", () -> metadataLog.get().close());
+    closeTheRest();
+    state.ended(shutdown.isClean());
   }
 
-  /** Returns the last steps of every shutdown. Steps run in reverse order of their addition. */
-  private ShutdownSequence lastSteps() {
-    ShutdownSequence sequence = new ShutdownSequence();
-    if (directories != null) {
-      sequence.add("lock of the log directories", directories);
-    }
-    features.addSteps(sequence, NodeFeature::close);
-    network.ifPresent(each -> sequence.add("connections to other brokers", each::closeLinks));
-    features.addSteps(sequence, NodeFeature::stop);
-    if (nodes != null) {
-      sequence.add("controller listener", nodes);
-    }
+  /** Runs the last steps of every shutdown. A failed start may not have opened everything. */
+  private void closeTheRest() {
     if (system != null) {
-      sequence.add("actor system", () -> shutdown.terminate(system));
+      shutdown.close("actor system", () -> shutdown.terminate(system));
     }
-    return sequence;
+    if (nodes != null) {
+      shutdown.close("controller listener", nodes);
+    }
+    features.all().forEach(each -> shutdown.close(each.getClass().getSimpleName(), each::stop));
+    network.ifPresent(each -> shutdown.close("connections to other brokers", each::closeLinks));
+    features.all().forEach(each -> shutdown.close(each.getClass().getSimpleName(), each::close));
+    if (directories != null) {
+      shutdown.close("lock of the log directories", directories);
+    }
   }
 
   /** Closes the log, even if it is still being opened. */

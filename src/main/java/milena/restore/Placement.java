@@ -12,63 +12,51 @@ import milena.log.disk.DurableFiles;
 import milena.log.disk.LogDirectory;
 import milena.log.disk.LogDirectory.Checkpoint;
 import milena.log.disk.LogFiles;
+import milena.metadata.ClusterImage;
+import milena.metadata.MetadataEvent;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicEvent.TopicCreated;
+import milena.metadata.format.ImageCodec;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** Assigns restored partitions to brokers, and copies their logs into this node's directories. */
-public final class Placement {
-  private final int own;
-  private final List<Integer> brokers;
-  private final List<LogDirectory> directories;
-  private final List<Uuid> directoryIds;
-  private final LogDirectory source;
-  private final Map<TopicPartition, Long> allStarts;
-  private final List<Map<TopicPartition, Long>> starts = new ArrayList<>();
-  private int placed;
-
-  /**
-   * @param own this node's id, which is among the brokers
-   */
-  public Placement(
-      int own,
-      List<Integer> brokers,
-      List<LogDirectory> directories,
-      List<Uuid> directoryIds,
-      LogDirectory source)
-      throws IOException {
-    this.own = own;
-    this.brokers = brokers;
-    this.directories = directories;
-    this.directoryIds = directoryIds;
-    this.source = source;
-    this.allStarts = source.readCheckpoint(Checkpoint.LOG_START);
+/**
+ * Assigns restored partitions to brokers, and copies their logs into this node's directories.
+ *
+ * @param own this node's id, which is among the brokers
+ */
+public record Placement(
+    int own, List<Integer> brokers, List<LogDirectory> directories, List<Uuid> directoryIds) {
+  /** Copies the logs to the directories in turn, and returns the new cluster's metadata events. */
+  public List<MetadataEvent> place(ClusterImage image, LogDirectory source) throws IOException {
+    Map<TopicPartition, Long> allStarts = source.readCheckpoint(Checkpoint.LOG_START);
+    List<Map<TopicPartition, Long>> starts = new ArrayList<>();
     directories.forEach(each -> starts.add(new HashMap<>()));
-  }
-
-  /** Copies a topic's partitions, each to the next directory. */
-  public TopicCreated place(TopicCreated topic) throws IOException {
-    List<PartitionImage> partitions = new ArrayList<>();
-    for (PartitionImage partition : topic.partitions()) {
-      TopicPartition name = new TopicPartition(topic.name(), partitions.size());
-      int place = placed++ % directories.size();
-      copy(source.partitionPath(name), directories.get(place).partitionPath(name));
-      if (allStarts.containsKey(name)) {
-        starts.get(place).put(name, allStarts.get(name));
+    List<MetadataEvent> events = new ArrayList<>();
+    int placed = 0;
+    for (MetadataEvent event : ImageCodec.events(image)) {
+      if (!(event instanceof TopicCreated topic)) {
+        events.add(event);
+        continue;
       }
-      partitions.add(restored(partition, name.partition(), directoryIds.get(place)));
+      List<PartitionImage> partitions = new ArrayList<>();
+      for (PartitionImage partition : topic.partitions()) {
+        TopicPartition name = new TopicPartition(topic.name(), partitions.size());
+        int place = placed++ % directories.size();
+        copy(source.partitionPath(name), directories.get(place).partitionPath(name));
+        if (allStarts.containsKey(name)) {
+          starts.get(place).put(name, allStarts.get(name));
+        }
+        partitions.add(restored(partition, name.partition(), directoryIds.get(place)));
+      }
+      events.add(new TopicCreated(topic.topicId(), topic.name(), partitions));
     }
-    return new TopicCreated(topic.topicId(), topic.name(), partitions);
-  }
-
-  /** Writes the directories' checkpoints, after the last topic. */
-  public void finish() throws IOException {
     for (int i = 0; i < starts.size(); i++) {
       LogDirectory directory = directories.get(i);
       directory.writeCheckpoint(Checkpoint.LOG_START, starts.get(i));
       directory.markCleanShutdown(-1);
     }
+    return events;
   }
 
   /** As many replicas as before, if there are as many brokers; only this node's is in sync. */

@@ -8,6 +8,7 @@ import milena.broker.tier.upkeep.ClusterDirectory;
 import milena.common.FileErrors;
 import milena.common.StartFailure;
 import milena.store.BucketSegments;
+import milena.store.StoreAction;
 import milena.tier.TieredPartition;
 import milena.tier.upkeep.StorageOwner;
 
@@ -15,31 +16,16 @@ import milena.tier.upkeep.StorageOwner;
  * Performs the only step of a restore that writes to remote storage: it uploads the new owner,
  * which stops the old cluster, and then a bridge for each tiered partition.
  */
-public final class StoreTakeover {
-  /** The step that makes the restored node startable. */
-  public interface Commit {
-    void run() throws IOException;
-  }
-
-  private final ClusterDirectory cluster;
-  private final StorageOwner owner;
-  private final Map<TieredPartition, RestoredPartition> tiered;
-
-  StoreTakeover(
-      ClusterDirectory cluster,
-      StorageOwner owner,
-      Map<TieredPartition, RestoredPartition> tiered) {
-    this.cluster = cluster;
-    this.owner = owner;
-    this.tiered = tiered;
-  }
+public record StoreTakeover(
+    ClusterDirectory cluster, StorageOwner owner, Map<TieredPartition, RestoredPartition> tiered) {
 
   /**
    * Takes the storage over and commits. If either fails, the storage goes back to its old owner.
    *
+   * @param commit makes the restored node startable
    * @throws StartFailure if that fails, too
    */
-  public void run(Commit commit) throws IOException {
+  public void run(StoreAction commit) throws IOException {
     BucketSegments segments = new BucketSegments(cluster.objects(), cluster::clusterId);
     try {
       cluster.note(owner.name());
@@ -52,15 +38,14 @@ public final class StoreTakeover {
   }
 
   /** A bridge has the owner's time, by which {@link OwnersObjects} finds it. */
-  private Void bridge(BucketSegments segments, TieredPartition name) throws IOException {
+  private boolean bridge(BucketSegments segments, TieredPartition name) throws IOException {
     RestoredPartition partition = tiered.get(name);
-    segments.bridge(
+    return segments.bridge(
         name,
         partition.stored().end(),
         partition.nextOffset(),
         partition.epochs(),
         owner.sinceMs());
-    return null;
   }
 
   private void giveBack(Exception failure) {

@@ -17,7 +17,6 @@ import milena.metadata.ClusterImage;
 import milena.metadata.LaterReleaseException;
 import milena.metadata.format.ImageCodec;
 import milena.store.ObjectStore;
-import milena.tier.ObjectName;
 import milena.tier.TieredPartition;
 import milena.tier.upkeep.NodeRecord;
 import milena.tier.upkeep.SnapshotObject;
@@ -105,9 +104,7 @@ public record StoredCluster(
 
   /** All partitions that have a directory in remote storage now. */
   public static List<TieredPartition> partitions(ClusterDirectory cluster) throws IOException {
-    List<TieredPartition> topics =
-        cluster.names().stream().flatMap(name -> ObjectName.parseTopic(name).stream()).toList();
-    return ParallelCalls.map(topics, cluster::partitionsBeside).stream()
+    return ParallelCalls.map(cluster.topics(), cluster::partitionsBeside).stream()
         .flatMap(List::stream)
         .toList();
   }

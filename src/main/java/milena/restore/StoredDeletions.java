@@ -10,7 +10,6 @@ import milena.metadata.ClusterImage;
 import milena.metadata.decision.DeletedTopic;
 import milena.store.SegmentStore;
 import milena.tier.Listing;
-import milena.tier.ObjectName;
 import milena.tier.StartNote;
 import milena.tier.StoredSegment;
 import milena.tier.TieredPartition;
@@ -32,8 +31,7 @@ record StoredDeletions(
   List<DeletedTopic> read(Set<Uuid> restored, long nowMs) throws IOException {
     List<DeletedTopic> found = new ArrayList<>(DeletedTopic.all(image));
     List<TieredPartition> unrecorded =
-        cluster.names().stream()
-            .flatMap(name -> ObjectName.parseTopic(name).stream())
+        cluster.topics().stream()
             .filter(folder -> Topic.isValid(folder.topic()) && !Topic.isInternal(folder.topic()))
             .filter(folder -> !restored.contains(folder.topicId()))
             .filter(folder -> DeletedTopic.find(image, folder.topicId()).isEmpty())

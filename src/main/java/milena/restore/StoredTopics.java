@@ -15,7 +15,6 @@ import milena.common.config.LogConfig;
 import milena.metadata.ClusterImage;
 import milena.metadata.TopicImage;
 import milena.store.SegmentStore;
-import milena.tier.ObjectName;
 import milena.tier.StoredLog;
 import milena.tier.TieredPartition;
 import org.apache.kafka.common.Uuid;
@@ -50,11 +49,7 @@ record StoredTopics(
 
   /** The topics, sorted by name. */
   List<StoredTopic> read(RestoreReport report) throws IOException {
-    List<TieredPartition> folders =
-        cluster.names().stream()
-            .flatMap(name -> ObjectName.parseTopic(name).stream())
-            .filter(this::mayCount)
-            .toList();
+    List<TieredPartition> folders = cluster.topics().stream().filter(this::mayCount).toList();
     Map<Uuid, SortedMap<Integer, StoredLog>> logs = logs(folders, report);
     SortedMap<String, StoredTopic> topics = new TreeMap<>();
     for (TopicImage known : image.topics().values()) {

@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import milena.common.FileErrors;
 import milena.log.disk.DurableFiles;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Stores objects as files below a directory that all nodes share. The root is never created,
@@ -94,7 +95,7 @@ public final class DirectoryObjects implements ObjectStore {
       if (count < 0) {
         return false;
       }
-      Transfer.write(ByteBuffer.wrap(piece, 0, count), out);
+      Utils.writeFully(out, ByteBuffer.wrap(piece, 0, count));
       written += count;
     }
     return true;

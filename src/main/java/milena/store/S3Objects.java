@@ -73,7 +73,7 @@ public final class S3Objects implements ObjectStore {
                 throw upload.explain(e);
               }
             });
-    // A proxy's page may come with 200, too. Remote storage names what it has stored.
+    // A proxy's page may come with 200, too. An S3 server returns an ETag.
     if (answer.eTag() == null) {
       throw new StoreException(NO_S3);
     }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import org.apache.kafka.common.utils.Utils;
 
 /** Moves bytes through a small buffer. */
 final class Transfer {
@@ -22,7 +23,7 @@ final class Transfer {
     for (long left = length; left > 0; left -= piece.length) {
       int count = (int) Math.min(left, piece.length);
       fill(key, object, piece, count);
-      write(ByteBuffer.wrap(piece, 0, count), into);
+      Utils.writeFully(into, ByteBuffer.wrap(piece, 0, count));
     }
   }
 
@@ -36,12 +37,6 @@ final class Transfer {
     }
     if (found < count) {
       throw StoreException.tooShort(key);
-    }
-  }
-
-  static void write(ByteBuffer bytes, FileChannel into) throws IOException {
-    while (bytes.hasRemaining()) {
-      into.write(bytes);
     }
   }
 }

@@ -62,13 +62,7 @@ public final class WatchedSegments implements SegmentStore {
     health.watch(
         Work.VERIFY,
         partition,
-        suspecting(
-            partition,
-            segment,
-            call -> {
-              store.verify(partition, segment);
-              return null;
-            }));
+        suspecting(partition, segment, action(() -> store.verify(partition, segment))));
   }
 
   @Override
@@ -81,13 +75,7 @@ public final class WatchedSegments implements SegmentStore {
 
   @Override
   public void noteLogStart(TieredPartition partition, StartNote note) throws IOException {
-    health.watch(
-        Work.COPY,
-        partition,
-        call -> {
-          store.noteLogStart(partition, note);
-          return null;
-        });
+    health.watch(Work.COPY, partition, action(() -> store.noteLogStart(partition, note)));
   }
 
   @Override
@@ -105,13 +93,7 @@ public final class WatchedSegments implements SegmentStore {
 
   @Override
   public void forgetLogStart(TieredPartition partition, StartNote note) throws IOException {
-    health.watch(
-        Work.DELETE,
-        partition,
-        call -> {
-          store.forgetLogStart(partition, note);
-          return null;
-        });
+    health.watch(Work.DELETE, partition, action(() -> store.forgetLogStart(partition, note)));
   }
 
   @Override
@@ -135,11 +117,15 @@ public final class WatchedSegments implements SegmentStore {
         suspecting(
             partition,
             segment,
-            call -> {
-              store.read(partition, segment, position, length, into);
-              return null;
-            }));
+            action(() -> store.read(partition, segment, position, length, into))));
     counters.add(Count.FETCH_BYTES, partition.topic(), length);
+  }
+
+  private static StoreHealth.Action<Void> action(StoreAction call) {
+    return watched -> {
+      call.run();
+      return null;
+    };
   }
 
   private <T> StoreHealth.Action<T> suspecting(

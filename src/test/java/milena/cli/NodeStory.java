@@ -23,6 +23,7 @@ import milena.node.KafkaImport;
 import milena.node.MilenaNode;
 import milena.node.Restore;
 import milena.power.Disk;
+import milena.restore.BackupDirectory;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -83,12 +84,12 @@ public final class NodeStory {
               keys.toString()));
       disk.promise("the time after a backup", root -> requireBackup(root.resolve("backup")));
     }
-    Restore.run(
-        backup,
-        settings(disk.root(), "restored", "1@127.0.0.1:1"),
-        Map.of(),
-        List.of(),
-        new Restore.Operator(false, Assert::fail, line -> {}));
+    new Restore(
+            settings(disk.root(), "restored", "1@127.0.0.1:1"),
+            Map.of(),
+            List.of(),
+            new Restore.Operator(false, Assert::fail, line -> {}))
+        .fromBackup(backup);
     disk.promise(
         "the time after a restore", root -> requireNode(root.resolve("restored"), 1, RECORDS));
   }
@@ -140,7 +141,7 @@ public final class NodeStory {
   }
 
   private static void requireBackup(Path backup) throws IOException {
-    assertNotNull(Restore.image(backup).topic(NAME.topic()));
+    assertNotNull(BackupDirectory.image(backup).topic(NAME.topic()));
     requireRecords(backup, 1, RECORDS);
     assertTrue("the next backup takes it for plain", Files.size(backup.resolve("key.id")) > 0);
     try (LogDirectory directory = LogDirectory.open(backup)) {

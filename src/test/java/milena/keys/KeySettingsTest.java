@@ -126,11 +126,12 @@ public class KeySettingsTest extends JUnitSuite {
   @Test
   public void aWrappedKeyIsTriedBeforeItIsKept() {
     KeySettings settings = settings(Map.of(UNWRAP, "exec:rev #"));
-    KeyLine line = settings.wrap("a", TestKeys.secret(1), Optional.of("rev #")).join();
+    KeyLine line =
+        settings.wrap("a", TestKeys.secret(1), Optional.of("rev #"), Optional.empty()).join();
     assertEquals(key(1), settings.open(line).join());
     String other = "echo " + new StringBuilder(base64(2)).reverse() + " #";
-    assertFails("another key", settings.rewrap(line, Optional.of(other)));
-    assertFails("no command that wraps", settings.rewrap(line, Optional.empty()));
+    assertFails("another key", settings.rewrap(line, Optional.of(other), Optional.empty()));
+    assertFails("no command that wraps", settings.rewrap(line, Optional.empty(), Optional.empty()));
   }
 
   @Test

@@ -50,6 +50,7 @@ import milena.record.RecordCursor;
 import milena.store.DirectoryObjects;
 import milena.store.ObjectStore;
 import milena.store.ObjectStore.Content;
+import milena.store.StoreAction;
 import milena.tier.ObjectName;
 import milena.tier.SegmentTrailer;
 import milena.tier.StartNote;
@@ -91,7 +92,7 @@ public class RebuildTest extends JUnitSuite {
   private String report;
   private final Map<String, String> newFile = new HashMap<>();
   private boolean keepsExpired;
-  private StoreTakeover.Commit commit = () -> {};
+  private StoreAction commit = () -> {};
 
   @Before
   public void haveACluster() throws IOException {

@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import milena.broker.controller.BrokerLifecycle;
 import milena.broker.controller.LogDirsAnnouncer;
 import milena.broker.controller.RegistrationState;
@@ -44,6 +43,7 @@ import milena.node.storage.Directories;
 import milena.node.storage.DirectoryGauges;
 import milena.node.storage.DiskWatch;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Time;
 
 /**
  * Starts a broker's actors: replicas, coordinators and registration. They are children of the
@@ -92,9 +92,7 @@ public final class BrokerActors {
     this.upkeep = new UpkeepSettings(broker.upkeep());
     this.throttles =
         new ReplicationThrottles(
-            broker.nodeId(),
-            ThrottleConfig.of(broker.layers()),
-            () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+            broker.nodeId(), ThrottleConfig.of(broker.layers()), Time.SYSTEM::hiResClockMs);
     this.host =
         new ReplicaHost(
             broker.nodeId(),
@@ -139,14 +137,11 @@ public final class BrokerActors {
                 core.metrics(),
                 core.problems())),
         "keys");
-    core.images()
-        .subscribe(
-            (old, now) -> {
-              if (old.configs() != now.configs()) {
-                upkeep.change(core.settings().broker(now).upkeep());
-                throttles.change(now, ThrottleConfig.of(core.settings().broker(now).layers()));
-              }
-            });
+    core.onConfigChange(
+        now -> {
+          upkeep.change(core.settings().broker(now).upkeep());
+          throttles.change(now, ThrottleConfig.of(core.settings().broker(now).layers()));
+        });
   }
 
   /** Called when the log directories belong to this cluster and are loaded. */

@@ -66,13 +66,7 @@ public record CoordinatorActors(
       Duration interval =
           Duration.ofMillis(
               Math.min(config.groups().offsets().retentionCheckIntervalMs(), CLEAN_UP_MAX_MS));
-      core.system()
-          .scheduler()
-          .scheduleWithFixedDelay(
-              interval,
-              interval,
-              () -> groups.descriptions().cleanUp(groups.list()),
-              core.system().executionContext());
+      core.every(interval, () -> groups.descriptions().cleanUp(groups.list()));
     }
   }
 

@@ -1,12 +1,15 @@
 package milena.node.actors;
 
+import akka.actor.Cancellable;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.cluster.typed.Cluster;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import milena.broker.controller.Controller;
 import milena.broker.membership.ClusterMember;
 import milena.broker.partition.PartitionRegistry;
@@ -17,6 +20,7 @@ import milena.kafka.api.ControllerClient;
 import milena.kafka.api.ImageWaits;
 import milena.kafka.api.RateLimitedLog;
 import milena.kafka.api.wiring.ApiParts;
+import milena.metadata.ClusterImage;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
 import milena.metadata.MemberNode;
@@ -92,6 +96,26 @@ public record NodeCore(
                 FAILURES.error("A task for a client request failed", e);
               }
             });
+  }
+
+  /** Repeats a task that doesn't block, until the actor system terminates. */
+  public Cancellable every(Duration interval, Runnable task) {
+    return system
+        .scheduler()
+        .scheduleWithFixedDelay(interval, interval, task, system.executionContext());
+  }
+
+  /**
+   * Passes on each image with changed configs, starting with the current one. The listener must not
+   * block.
+   */
+  public void onConfigChange(Consumer<ClusterImage> listener) {
+    images.subscribe(
+        (old, now) -> {
+          if (old.configs() != now.configs()) {
+            listener.accept(now);
+          }
+        });
   }
 
   public Executor dispatcher(String name) {

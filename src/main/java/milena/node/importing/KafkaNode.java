@@ -114,7 +114,7 @@ public final class KafkaNode implements Closeable {
     Matcher name = SNAPSHOT.matcher(snapshot.getFileName().toString());
     if (!name.matches()) {
       throw new IOException(
-          snapshot + " is not a snapshot: its name is not at an offset and an epoch");
+          snapshot + " is not a snapshot: its name is not an offset and an epoch");
     }
     return new OffsetAndEpoch(Long.parseLong(name.group(1)), Integer.parseInt(name.group(2)));
   }

@@ -51,16 +51,6 @@ public final class NodeSystem {
     }
   }
 
-  /** Starts a system that reaches every node by its name. */
-  public static <T> ActorSystem<T> start(
-      Behavior<T> guardian,
-      Config config,
-      Remoting remoting,
-      List<String> roles,
-      Optional<NodePort> port) {
-    return start(guardian, config, remoting, roles, port, ControllerNames.none());
-  }
-
   /**
    * @param config the settings under {@code milena}, with defaults
    * @param remoting the addresses of Akka's remoting

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.telemetry.ClientMetrics;
@@ -17,6 +16,7 @@ import org.apache.kafka.common.ClusterResourceListener;
 import org.apache.kafka.common.metrics.JmxReporter;
 import org.apache.kafka.common.metrics.KafkaMetricsContext;
 import org.apache.kafka.common.metrics.MetricsReporter;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.telemetry.ClientTelemetryExporter;
 import org.apache.kafka.server.telemetry.ClientTelemetryExporterProvider;
@@ -43,7 +43,8 @@ public final class NodeTelemetry implements AutoCloseable {
    */
   public NodeTelemetry(BrokerConfig config, boolean isShown) {
     this.config = config;
-    this.shown = isShown ? Optional.of(new ClientMetrics(NodeTelemetry::nowMs)) : Optional.empty();
+    this.shown =
+        isShown ? Optional.of(new ClientMetrics(Time.SYSTEM::hiResClockMs)) : Optional.empty();
     for (String name : config.layers().list(SETTING)) {
       if (!name.equals(JmxReporter.class.getName())) {
         try {
@@ -53,10 +54,6 @@ public final class NodeTelemetry implements AutoCloseable {
         }
       }
     }
-  }
-
-  private static long nowMs() {
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
   }
 
   private void add(MetricsReporter plugin) {
@@ -101,7 +98,7 @@ public final class NodeTelemetry implements AutoCloseable {
       }
       receivers.add(exporter(plugin));
     }
-    return TelemetryWiring.apis(parts, receivers, NodeTelemetry::nowMs);
+    return TelemetryWiring.apis(parts, receivers, Time.SYSTEM::hiResClockMs);
   }
 
   private static ClientTelemetryExporter exporter(MetricsReporter plugin) {

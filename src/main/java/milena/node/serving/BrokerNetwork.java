@@ -180,7 +180,7 @@ public final class BrokerNetwork {
     server().show(core.metrics());
     server().serve(forClients);
     open.complete(forClients);
-    DynamicListeners.follow(server(), parts, images);
+    new DynamicListeners(server(), parts, images).follow();
     return localBroker(parts);
   }
 

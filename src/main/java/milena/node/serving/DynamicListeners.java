@@ -20,30 +20,19 @@ import org.slf4j.LoggerFactory;
  * Applies dynamic settings of listeners, connection limits and quotas. An open listener keeps its
  * address until the node restarts.
  */
-final class DynamicListeners {
+record DynamicListeners(
+    KafkaServer server, BrokerParts parts, CompletableFuture<ImageSource> images) {
   private static final Logger LOG = LoggerFactory.getLogger("milena.node");
 
-  private final KafkaServer server;
-  private final BrokerParts parts;
-  private final CompletableFuture<ImageSource> images;
-
-  private DynamicListeners(
-      KafkaServer server, BrokerParts parts, CompletableFuture<ImageSource> images) {
-    this.server = server;
-    this.parts = parts;
-    this.images = images;
-  }
-
   /** Applies the settings to the server from now on. */
-  static void follow(KafkaServer server, BrokerParts parts, CompletableFuture<ImageSource> images) {
-    DynamicListeners listeners = new DynamicListeners(server, parts, images);
+  void follow() {
     parts
         .core()
         .images()
         .subscribe(
             (old, now) -> {
               if (old.configs() != now.configs()) {
-                parts.core().forRequests().execute(listeners::apply);
+                parts.core().forRequests().execute(this::apply);
               }
               if (old.security().quotas() != now.security().quotas()) {
                 server.limitClients(now.security().quotas());

@@ -11,17 +11,11 @@ import milena.common.Problem.Kind;
 import milena.common.Problems;
 
 /** Reports a node's disks that are nearly full, full, or have failed. This class is thread-safe. */
-public final class DiskWatch {
+public record DiskWatch(Problems problems) {
   /** A disk is nearly full below this and below {@link #LOW_PERCENT}. */
   private static final long LOW_BYTES = 1L << 30;
 
   private static final int LOW_PERCENT = 5;
-
-  private final Problems problems;
-
-  public DiskWatch(Problems problems) {
-    this.problems = problems;
-  }
 
   /** Asks the system for the free space, which may block. */
   public void look(Collection<Path> directories) {

@@ -166,13 +166,7 @@ public final class TieredStorage implements NodeFeature {
                 CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES, threads.downloads()),
                 Time.SYSTEM::hiResClockMs,
                 core.problems()));
-    core.images()
-        .subscribe(
-            (old, now) -> {
-              if (old.configs() != now.configs()) {
-                reconfigure(core.settings().broker(now).tier());
-              }
-            });
+    core.onConfigChange(image -> reconfigure(core.settings().broker(image).tier()));
     registry.readThrough(cache);
     core.metrics().add(work);
     core.metrics().add(new TierGauges(registry));

@@ -16,6 +16,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import milena.metadata.TieredTopics;
 import milena.metadata.TopicImage;
+import milena.store.StoreAction;
 import milena.threads.Threads;
 import milena.tier.TieredPartition;
 import org.slf4j.Logger;
@@ -118,18 +119,13 @@ final class PluginUpkeep implements AutoCloseable {
     cleaner.shutdown();
   }
 
-  @FunctionalInterface
-  private interface Step {
-    void run() throws IOException;
-  }
-
   /** Repeated work. A failure is logged when it is the first after a success. */
   private final class Chore implements Runnable {
     private final String name;
-    private final Step step;
+    private final StoreAction step;
     private boolean isFailing;
 
-    Chore(String name, Step step) {
+    Chore(String name, StoreAction step) {
       this.name = name;
       this.step = step;
     }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import milena.broker.membership.ControllerNames;
 import milena.node.network.NodeSystem;
 import milena.node.settings.Remoting;
 import org.junit.Test;
@@ -43,7 +44,8 @@ public class PinnedShardsTest extends JUnitSuite {
             ConfigFactory.defaultReference(),
             new Remoting("127.0.0.1", 0, "127.0.0.1", 0),
             List.of("broker", PinnedShards.role(5)),
-            Optional.empty());
+            Optional.empty(),
+            ControllerNames.none());
     try {
       Cluster cluster = Cluster.get(system);
       cluster.manager().tell(Join.create(cluster.selfMember().address()));

@@ -56,7 +56,8 @@ public class ControllerNamesTest extends JUnitSuite {
             Settings.of(Map.of()).config(),
             new Remoting("127.0.0.1", 0, "127.0.0.1", 0),
             List.of(),
-            Optional.empty());
+            Optional.empty(),
+            ControllerNames.none());
     try {
       Address address = ActorAddresses.nameOf(earlier.address());
       names.confirm(

@@ -22,6 +22,7 @@ import milena.broker.controller.Controller.CreateTopics;
 import milena.broker.controller.Controller.TopicsCreated;
 import milena.broker.controller.ControllerGateway;
 import milena.broker.controller.NodeProbe;
+import milena.broker.membership.ControllerNames;
 import milena.broker.raft.MetadataLog;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
@@ -114,7 +115,12 @@ public class LargeRequestsTest extends JUnitSuite {
   private static ActorSystem<SpawnProtocol.Command> start(int id, String voters) {
     NodeConfig config = config(id, voters);
     return NodeSystem.start(
-        SpawnProtocol.create(), config.own(), config.remoting(), List.of(), Optional.empty());
+        SpawnProtocol.create(),
+        config.own(),
+        config.remoting(),
+        List.of(),
+        Optional.empty(),
+        ControllerNames.none());
   }
 
   private static ActorRef<Command> gateway(

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import milena.broker.membership.ControllerNames;
 import milena.broker.raft.ActorTransport;
 import milena.broker.raft.RaftEndpoint;
 import milena.broker.raft.RaftRpc;
@@ -56,7 +57,8 @@ public class LargeSnapshotIT extends JUnitSuite {
               Settings.of(Map.of()).config(),
               new Remoting("127.0.0.1", 0, "127.0.0.1", 0),
               List.of(),
-              Optional.empty());
+              Optional.empty(),
+              ControllerNames.none());
       systems.put(id, system);
       return new ActorTransport(
           system,

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import milena.broker.membership.ControllerNames;
 import milena.common.StartFailure;
 import milena.node.settings.Remoting;
 import milena.node.settings.Settings;
@@ -38,7 +39,8 @@ public class NodeSystemTest extends JUnitSuite {
                       Settings.of(Map.of()).config(),
                       remoting,
                       List.of(),
-                      Optional.empty()));
+                      Optional.empty(),
+                      ControllerNames.none()));
       assertEquals(
           "This node can't listen for other nodes at 127.0.0.1:"
               + port
@@ -63,7 +65,8 @@ public class NodeSystemTest extends JUnitSuite {
             Settings.of(Map.of()).config(),
             new Remoting("127.0.0.1", 0, "127.0.0.1", 0),
             List.of(),
-            Optional.empty());
+            Optional.empty(),
+            ControllerNames.none());
     try {
       return AskPattern.<ActorRef<String>, String>ask(
               system, replyTo -> replyTo, Duration.ofMinutes(1), system.scheduler())

@@ -35,6 +35,11 @@ public record ClusterDirectory(ObjectStore objects, String clusterId) {
     return objects.list(clusterId + "/");
   }
 
+  /** Lists the topics that have a directory, each as its first partition. */
+  public List<TieredPartition> topics() throws IOException {
+    return names().stream().flatMap(name -> ObjectName.parseTopic(name).stream()).toList();
+  }
+
   /** Lists the partitions of this partition's topic that have a directory. */
   public List<TieredPartition> partitionsBeside(TieredPartition one) throws IOException {
     String folder = of(one);

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Adds one leader's tiering failures to the node's health report. {@code StoreHealth} reports the
  * failures of remote storage itself. The replica's actor owns this object.
  */
-public final class TierAlerts {
+public record TierAlerts(TieredPartition partition, int nodeId, String store, Boards boards) {
   private static final Logger LOG = LoggerFactory.getLogger(TierAlerts.class);
 
   private static final Executor IN_AN_HOUR =
@@ -44,18 +44,6 @@ public final class TierAlerts {
           new TierProblems(board, Kind.UPLOAD_STALLED, "tier fault", null),
           new TierProblems(board, Kind.UPLOAD_STALLED, "tier stall", null));
     }
-  }
-
-  private final TieredPartition partition;
-  private final int nodeId;
-  private final String store;
-  private final Boards boards;
-
-  TierAlerts(TieredPartition partition, int nodeId, String store, Boards boards) {
-    this.partition = partition;
-    this.nodeId = nodeId;
-    this.store = store;
-    this.boards = boards;
   }
 
   /** These offsets are neither in remote storage nor on disk; there may be none. */
