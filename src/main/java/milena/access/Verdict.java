@@ -16,7 +16,7 @@ public record Verdict(boolean isAllowed, Object rule) {
   /** One of the cluster's ACLs. */
   record MatchingRule(ResourcePattern pattern, AccessControlEntry entry) {
 
-    /** In the words of Kafka's audit log, which people parse. */
+    /** Uses the format of Kafka's authorizer log, which tools parse. */
     @Override
     public String toString() {
       return "MatchingAcl(acl=StandardAcl[resourceType=%s, resourceName=%s, patternType=%s"

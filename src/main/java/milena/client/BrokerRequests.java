@@ -29,7 +29,7 @@ public final class BrokerRequests implements RequestSender {
     this(connections, images, listener, connections.clientId());
   }
 
-  /** The same under a client id of its own, for which operators can set quotas. */
+  /** Uses a separate client id, for which operators can set quotas. */
   public BrokerRequests(
       BrokerConnections connections, ImageSource images, String listener, String clientId) {
     this.clientId = clientId;

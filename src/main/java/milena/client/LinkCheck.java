@@ -27,7 +27,7 @@ public final class LinkCheck {
   /** A user that was just added may not be known to the other broker yet. */
   private static final int REFUSALS = 2;
 
-  /** Other failures must last: a broker that starts or dies refuses connections, too. */
+  /** Other failures must persist: a broker that starts or dies refuses connections, too. */
   private static final int FAILURES = 10;
 
   /**

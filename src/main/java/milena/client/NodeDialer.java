@@ -54,12 +54,12 @@ public record NodeDialer(
   private static final int ANSWER_TIMEOUT_MS = 10_000;
   private static final int ANSWER_BYTES_MAX = 512 << 10;
 
-  /** Judges a peer by its certificate alone. */
+  /** Authenticates a peer by its certificate alone. */
   public interface Trust {
     /**
      * Why the peer is no node; empty if it is one.
      *
-     * @param session of TLS, or null
+     * @param session the TLS session, or null
      */
     Optional<String> refusal(SSLSession session);
 

@@ -61,7 +61,7 @@ public record HttpAnswer(int status, Map<String, String> headers, Body body) {
         new Events(begin));
   }
 
-  /** The same with one more header. */
+  /** Returns a copy with one more header. */
   public HttpAnswer with(String header, String value) {
     Map<String, String> all = new LinkedHashMap<>(headers);
     all.put(header, value);

@@ -56,13 +56,13 @@ public final class ClusterOffsets {
   private final RequestSender brokers;
   private final Supplier<ToIntFunction<TopicPartition>> leaders;
 
-  /** For a node, which finds the leaders in its image. */
+  /** Creates an instance for a node, which finds the leaders in its image. */
   public ClusterOffsets(RequestSender brokers, Supplier<ClusterImage> images) {
     this.brokers = brokers;
     this.leaders = () -> leadersIn(images.get());
   }
 
-  /** For a client, which has looked up the leaders. */
+  /** Creates an instance for a client, which has looked up the leaders. */
   public ClusterOffsets(RequestSender brokers, Map<TopicPartition, Node> known) {
     this.brokers = brokers;
     this.leaders = () -> partition -> known.getOrDefault(partition, Node.noNode()).id();
@@ -174,7 +174,7 @@ public final class ClusterOffsets {
   /**
    * The first offsets whose records are at least as new; the end where there is none.
    *
-   * @param ends of the partitions to look at
+   * @param ends the end offsets of the partitions to search
    */
   public CompletionStage<Map<TopicPartition, Long>> since(
       long timestampMs, Map<TopicPartition, Long> ends) {

@@ -10,7 +10,7 @@ import org.apache.kafka.common.requests.ApiError;
  * Represents a group of any type as its coordinator describes it.
  *
  * @param error why there is no description, or NONE
- * @param protocol what the members of a classic group speak, such as {@code connect}; may be empty
+ * @param protocol the protocol type of a classic group, such as {@code connect}; may be empty
  * @param assignor empty if unknown
  */
 public record GroupDescription(

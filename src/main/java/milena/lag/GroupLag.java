@@ -114,7 +114,7 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
         : new ConsumerStatsRequest(partition.position(), reader.client(), reader.host());
   }
 
-  /** The same with the leaders' responses. */
+  /** Returns a copy with the leaders' measurements. */
   public GroupLag with(Map<TopicPartition, ConsumerStats> paces) {
     List<PartitionLag> measured = new ArrayList<>();
     for (PartitionLag each : partitions) {

@@ -70,8 +70,8 @@ public record GroupSurvey(RequestSender brokers, ClusterOffsets offsets) {
   }
 
   /**
-   * Describes a group of any type; one that doesn't exist is a dead classic one, with the
-   * coordinator's words for that if it has any. Empty if the coordinator doesn't respond.
+   * Describes a group of any type. An unknown group is a classic group in state Dead, with the
+   * coordinator's error message if there is one. Empty if the coordinator doesn't respond.
    */
   public CompletionStage<Optional<GroupDescription>> find(int coordinator, String name) {
     CompletionStage<Optional<GroupDescription>> found =

@@ -8,7 +8,7 @@ import milena.kafka.api.data.ConsumerStats;
  * Explains a consumer's lag: the cause is the client, a quota, a disk or remote storage.
  *
  * @param behindMs the age of the next record that it will read; negative if unknown
- * @param pace of all partitions in which it is behind
+ * @param pace the combined measurements of all partitions in which the consumer lags
  */
 public record LagDiagnosis(long behindMs, ConsumerStats pace) {
   /** Rates over a shorter time say little. */

@@ -9,7 +9,7 @@ import org.apache.kafka.common.TopicPartition;
  * Holds a group's lag in one partition.
  *
  * @param position the committed offset; null if the group has none
- * @param end of the committed records; null if the leader hasn't responded
+ * @param end the end offset of the committed records; null if the leader hasn't responded
  * @param readers the members that have the partition; usually one at most, but for share groups
  * @param pace the leader's measurements; null if they were not requested or returned
  */

@@ -6,9 +6,9 @@ import java.util.Locale;
 /**
  * Defines a metric's names and meaning. Its series differ in their labels.
  *
- * @param name for Prometheus; null if only JMX shows it
+ * @param name the Prometheus name; null if only JMX has the metric
  * @param help the help text
- * @param bean for JMX; null if Kafka has no such metric
+ * @param bean the MBean; null if Kafka has no such metric
  * @param labels the names of the labels
  */
 public record Family(String name, Kind kind, String help, Bean bean, List<String> labels) {

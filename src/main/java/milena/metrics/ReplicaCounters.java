@@ -21,7 +21,7 @@ public final class ReplicaCounters implements Metrics.Source {
   private final RecentQuantiles recentFlushes = new RecentQuantiles(1000, flushes);
   private final Map<String, Topic> topics = new TreeMap<>();
 
-  /** The sums of topics that are gone. */
+  /** The totals of topics that no longer have a replica here. */
   private final ReplicaCounter gone = new ReplicaCounter();
 
   /** Returns the topic's counter for one more replica; call {@link #leave} when it is gone. */

@@ -98,7 +98,7 @@ public final class RequestMeters implements Metrics.Source {
     return byApi[api.id];
   }
 
-  /** For Fetch requests of other brokers. */
+  /** Returns the meter for the Fetch requests of followers. */
   public RequestMeter fetchOfFollowers() {
     return fetchOfFollowers;
   }

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  */
 public record ClientUse(
     QuotaType type, String user, String clientId, double perSecond, double pauseMs) {
-  /** As {@link QuotaPrecedence} names them. Plugins may group clients by something else. */
+  /** Matches the keys of {@link QuotaPrecedence}. Plugins may group clients differently. */
   private static final Pattern SHARERS =
       Pattern.compile("(\\S+)(?: user=(\\S*))?(?: client-id=(\\S*))?");
 

@@ -23,7 +23,7 @@ final class Counters<K, C> {
   private record Hour<K, C>(long sinceMs, Map<K, C> used, Map<K, C> before) {}
 
   /**
-   * @param shared the key of the counter that new keys share at the bound
+   * @param shared the key of the counter that new keys share at the limit
    * @param fresh creates a counter
    */
   Counters(K shared, Supplier<C> fresh) {

@@ -33,7 +33,7 @@ public enum QuotaType {
         .findFirst();
   }
 
-  /** Why a value is invalid, in one sentence; empty if it is valid. */
+  /** Returns the error message for an invalid value; empty if the value is valid. */
   public Optional<String> problem(double value) {
     if (!(value > 0)) {
       return Optional.of(key + " must be greater than 0.");

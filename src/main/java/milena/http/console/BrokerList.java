@@ -52,7 +52,7 @@ record BrokerList(Integer controller, List<Voter> voters, List<Row> brokers) {
 
   /**
    * @param error null for a working directory
-   * @param encryption in words
+   * @param encryption the disk's encryption status, as text
    */
   record Disk(String path, String error, long total, long free, String encryption) {}
 

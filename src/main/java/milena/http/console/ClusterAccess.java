@@ -52,7 +52,7 @@ public interface ClusterAccess {
   /**
    * Whole batches, the first of which may begin before the offset asked for.
    *
-   * @param end of the committed records
+   * @param end the end offset of the committed records
    */
   record Chunk(Errors error, long end, ByteBuffer records) {}
 }

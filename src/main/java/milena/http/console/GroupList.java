@@ -19,7 +19,7 @@ final class GroupList {
   /**
    * @param members null if unknown
    * @param lag records to read on all partitions; null if unknown
-   * @param topics that the group has committed offsets in
+   * @param topics the topics in which the group has committed offsets
    */
   record Row(
       String name,

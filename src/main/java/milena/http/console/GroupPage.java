@@ -29,7 +29,7 @@ import org.apache.kafka.common.internals.Topic;
  * @param lag records to read on all partitions
  * @param lostLetters the dead-letter records of a share group that the running brokers have given
  *     up
- * @param topology of a streams group; empty if it has no description
+ * @param topology the topology of a streams group; empty if it has no description
  */
 record GroupPage(
     String name,
@@ -80,7 +80,7 @@ record GroupPage(
   /**
    * A member that is behind.
    *
-   * @param text what holds it up, as half a sentence
+   * @param text the cause of the member's lag
    * @param isHeldBack whether a quota or a disk does
    * @param isLive whether it is only late to commit
    */

@@ -38,7 +38,7 @@ record PagedRows<T>(int total, int page, int pageSize, List<T> rows) {
                 page * PAGE_SIZE, Math.min(sorted.size(), page * PAGE_SIZE + PAGE_SIZE))));
   }
 
-  /** The same page with other rows. */
+  /** Returns a copy with other rows. */
   <R> PagedRows<R> with(List<R> others) {
     return new PagedRows<>(total, page, pageSize, others);
   }

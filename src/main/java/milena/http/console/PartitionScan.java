@@ -44,7 +44,7 @@ final class PartitionScan {
 
   /**
    * @param start the log's first offset
-   * @param end of the committed records
+   * @param end the end offset of the committed records
    * @param at where to go on
    * @param keep the most records found at a time
    */

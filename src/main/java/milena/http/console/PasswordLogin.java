@@ -25,7 +25,7 @@ import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
  * mechanisms.
  */
 public final class PasswordLogin {
-  /** From the strongest on; the others have no passwords. */
+  /** The mechanisms that use passwords, strongest first. */
   private static final List<String> MECHANISMS = List.of("SCRAM-SHA-512", "SCRAM-SHA-256", "PLAIN");
 
   private final SecureListener listener;

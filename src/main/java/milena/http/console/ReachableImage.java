@@ -33,7 +33,7 @@ public final class ReachableImage implements Supplier<ClusterImage> {
     this.isDown = isDown;
   }
 
-  /** The same object until something changes. */
+  /** Returns the same instance until something changes. */
   @Override
   public synchronized ClusterImage get() {
     ClusterImage now = images.get();

@@ -106,7 +106,7 @@ final class Replicas {
     return sizes(BrokerQueries.directories(cluster, brokers, List.of(topic)));
   }
 
-  /** The same of all replicas in the brokers' responses. A copy to another disk doesn't count. */
+  /** Returns the sizes of all replicas in the responses, without future replicas. */
   static Map<TopicPartition, Map<Integer, Long>> sizes(
       Map<Integer, DescribeLogDirsResponseData> answers) {
     Map<TopicPartition, Map<Integer, Long>> sizes = new HashMap<>();

@@ -38,7 +38,7 @@ final class Sessions {
   private final Function<String, ?> passwords;
 
   /**
-   * @param passwords what now checks the password of the user with this name
+   * @param passwords identifies the current credentials of the user with this name
    */
   Sessions(LongSupplier nanos, Function<String, ?> passwords) {
     this.nanos = nanos;

@@ -13,7 +13,7 @@ import java.util.HexFormat;
  *
  * @param text null if the bytes are no text
  * @param hex null if they are
- * @param size of all bytes, of which only the first may be shown
+ * @param size the full size, even if only the first bytes are shown
  */
 record ShownBytes(String text, String hex, int size) {
   static final int TEXT_MAX = 64 << 10;

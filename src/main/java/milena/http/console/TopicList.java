@@ -21,7 +21,7 @@ import org.apache.kafka.common.resource.ResourceType;
 record TopicList(DiskUse disks) {
   /**
    * @param size bytes of one copy; null if unknown
-   * @param health of the worst partition
+   * @param health the health of the worst partition
    * @param affected partitions with that health
    * @param cleanup null if the user may not see settings
    */

@@ -145,7 +145,7 @@ record TopicPage(
     return PartitionHealth.of(cluster, topic, topic.partition(index));
   }
 
-  /** One sentence for each reason, with what to do. */
+  /** Returns a message with a remedy for each reason why writes fail. */
   static List<String> unwritable(ClusterAccess cluster, TopicImage topic, LogConfig settings) {
     List<String> reasons = new ArrayList<>();
     if (Topic.isInternal(topic.name())) {

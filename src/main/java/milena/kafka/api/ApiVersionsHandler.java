@@ -68,7 +68,7 @@ public record ApiVersionsHandler(
                         .setErrorCode(Errors.REBOOTSTRAP_REQUIRED.code()));
   }
 
-  /** The same handler for another addressee. */
+  /** Returns a copy with another identity check. */
   public ApiVersionsHandler as(NodeIdentityCheck other) {
     return new ApiVersionsHandler(others, features, other);
   }
@@ -99,7 +99,9 @@ public record ApiVersionsHandler(
         .data();
   }
 
-  /** As a broker, it lists Produce v0, by which librdkafka tells a broker's age (KAFKA-18659). */
+  /**
+   * Lists the APIs. Produce v0 is included, since librdkafka detects features by it (KAFKA-18659).
+   */
   private ApiVersionCollection apis() {
     ApiVersionCollection apis = new ApiVersionCollection();
     for (ApiKeys api : Stream.concat(others.stream(), Stream.of(ApiKeys.API_VERSIONS)).toList()) {

@@ -16,7 +16,7 @@ public record ControllerClient(ActorRef<Controller.Command> gateway, Scheduler s
   /** The shortest timeout, enough for a healthy controller. */
   private static final int MIN_TIMEOUT_MS = 1000;
 
-  /** For requests that name no timeout. */
+  /** The default for requests without a timeout. */
   public static final int TIMEOUT_MS = 30_000;
 
   /** Fails with Kafka's TimeoutException if no reply comes; the outcome is then unknown. */

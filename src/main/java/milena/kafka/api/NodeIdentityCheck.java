@@ -7,9 +7,7 @@ import milena.metadata.ImageSource;
 /** Checks that a client has reached the cluster and node that it intended (KIP-1242). */
 @FunctionalInterface
 public interface NodeIdentityCheck {
-  /**
-   * For controller listeners and for clients that haven't authenticated, which Kafka doesn't check.
-   */
+  /** Accepts any id. Kafka doesn't check on controller listeners or before authentication. */
   NodeIdentityCheck ANY = (clusterId, nodeId) -> CompletableFuture.completedFuture(true);
 
   /** Completes on any thread. */

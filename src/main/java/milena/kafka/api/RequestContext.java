@@ -23,7 +23,7 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
  * @param clientId null if the client sent none
  * @param receivedNanos {@code System.nanoTime()} when the request had arrived completely
  * @param body to be retained while the request's buffers are used after the response
- * @param quota what the sender may use of this broker
+ * @param quota the sender's quotas on this broker
  */
 public record RequestContext(
     Connection connection,
@@ -58,7 +58,7 @@ public record RequestContext(
         RequestQuota.NONE);
   }
 
-  /** The same in the class that Apache Kafka's broker hands to plugins, which cast to it. */
+  /** Converts this context to the class that Kafka's broker passes to plugins, which cast to it. */
   public AuthorizableRequestContext forPlugins() {
     return new org.apache.kafka.common.requests.RequestContext(
         new RequestHeader(api, apiVersion, clientId == null ? "" : clientId, correlationId),

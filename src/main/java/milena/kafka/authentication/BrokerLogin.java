@@ -20,7 +20,7 @@ public final class BrokerLogin {
     return client.getMechanismName();
   }
 
-  /** The first message; empty if the other broker has the first word. */
+  /** Returns the initial token, which is empty if the mechanism has none. */
   public byte[] first() throws SaslException {
     return client.hasInitialResponse() ? evaluate(new byte[0]) : new byte[0];
   }

@@ -52,7 +52,7 @@ record ClientNames(ListenerSecurity settings, KafkaPrincipalBuilder builder) {
   /**
    * The name of a client that has authenticated.
    *
-   * @param session of TLS, or null
+   * @param session the TLS session, or null
    */
   KafkaPrincipal ofLogin(SaslServer login, InetAddress client, SSLSession session) {
     return name(
@@ -63,7 +63,7 @@ record ClientNames(ListenerSecurity settings, KafkaPrincipalBuilder builder) {
   /**
    * The name of a client of a listener without authentication.
    *
-   * @param session of TLS, or null
+   * @param session the TLS session, or null
    */
   KafkaPrincipal ofConnection(SSLSession session, InetAddress client) {
     return name(

@@ -19,7 +19,7 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
  * stores for {@link SecurityImage#NOBODY}.
  */
 public final class DecoyScramKeys {
-  /** As {@code kafka-configs} makes them. */
+  /** The default of {@code kafka-configs}. */
   static final int ITERATIONS = 4096;
 
   private static final ScramMechanism STORED = ScramMechanism.SCRAM_SHA_512;

@@ -53,7 +53,7 @@ public final class KeyUpdateFiller implements AutoCloseable {
   /** The client's traffic secret, some updates ago; null without TLS 1.3. */
   private volatile byte[] secret;
 
-  /** Begins before the handshake of a listener's engine. */
+  /** Must be called before the handshake of a listener's engine. */
   public KeyUpdateFiller(ReferenceCountedOpenSslEngine engine) {
     this.engine = engine;
     this.address = engine.sslPointer();

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class NativeTls {
   private static final Logger LOG = LoggerFactory.getLogger(NativeTls.class);
 
-  /** These ask for something of Java's own. */
+  /** These settings require Java's TLS implementation. */
   private static final List<String> JAVA_ONLY =
       List.of("ssl.provider", "ssl.secure.random.implementation", "ssl.engine.factory.class");
 

@@ -27,7 +27,7 @@ public final class SaslExchange {
     this.principals = principals;
   }
 
-  /** Judges the client's next token. Plugins may block here. */
+  /** Evaluates the client's next token. Plugins may block here. */
   public SaslOutcome evaluate(byte[] token) {
     try {
       byte[] answer = server.evaluateResponse(token);

@@ -110,7 +110,7 @@ public final class SaslLogin {
   }
 
   /**
-   * The mechanism has judged the client's token.
+   * Continues after the mechanism has evaluated the client's token.
    *
    * @param nowMs the time of day
    */

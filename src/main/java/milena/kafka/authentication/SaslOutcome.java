@@ -24,7 +24,8 @@ public sealed interface SaslOutcome {
   /**
    * The authentication has failed.
    *
-   * @param message for the client; null for the general one, which tells nothing of the reason
+   * @param message the error message for the client; null for the generic one, which hides the
+   *     reason
    */
   record Refused(String message) implements SaslOutcome {}
 }

@@ -184,7 +184,7 @@ public final class SecureListener implements AutoCloseable {
     return state.settings().number("connection.failed.authentication.delay.ms");
   }
 
-  /** Completed when authentications can be judged. */
+  /** Completes when credentials can be verified. */
   public CompletableFuture<?> ready() {
     return images;
   }
@@ -222,7 +222,7 @@ public final class SecureListener implements AutoCloseable {
   /**
    * Begins an exchange with a mechanism that the client has chosen.
    *
-   * @param session of TLS, or null
+   * @param session the TLS session, or null
    */
   public SaslExchange exchange(String mechanism, InetAddress client, SSLSession session)
       throws SaslException {
@@ -234,7 +234,7 @@ public final class SecureListener implements AutoCloseable {
   /**
    * The name of a client that doesn't authenticate. Plugins may block here.
    *
-   * @param session of TLS, or null
+   * @param session the TLS session, or null
    */
   public KafkaPrincipal principal(SSLSession session, InetAddress client) {
     return state.names().ofConnection(session, client);

@@ -30,7 +30,7 @@ public interface NodeConnections {
    * Why a peer is no node; empty if it is one.
    *
    * @param user as whom it has authenticated with SASL; null if it hasn't
-   * @param session of TLS, or null
+   * @param session the TLS session, or null
    */
   Optional<String> refusal(KafkaPrincipal user, SSLSession session);
 

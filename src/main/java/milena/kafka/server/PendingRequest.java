@@ -92,7 +92,7 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
     return buffer.getInt(index + 4);
   }
 
-  /** For log lines. */
+  /** Names the request's API and version for log lines. */
   String describe() {
     if (bytes < RequestReader.HEADER_BYTES_MIN) {
       return "a frame of " + bytes + " bytes";

@@ -44,7 +44,7 @@ final class ReadGate {
   private volatile long lastReadNanos;
   private long readableSinceNanos;
 
-  /** Ends the pause that a quota demands; null for none. */
+  /** The timer that ends throttling; null if the client is not throttled. */
   private Future<?> pause;
 
   private long pausedUntilNanos;

@@ -125,8 +125,8 @@ final class ResponseWriter {
   }
 
   /**
-   * Ends the times of the flushed responses once the system has taken them. Over TLS that moment
-   * isn't known, so the times end now.
+   * Stops timing the flushed responses once the kernel has accepted them. Over TLS that moment is
+   * unknown, so timing stops now.
    */
   private void timeFlushed() {
     ChannelOutboundBuffer unsent = context.channel().unsafe().outboundBuffer();

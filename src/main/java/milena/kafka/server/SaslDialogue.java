@@ -113,7 +113,7 @@ final class SaslDialogue {
     }
   }
 
-  /** Lets the mechanism judge a token; the first one waits if others from its address failed. */
+  /** Evaluates a token. The first token is delayed after failures from the same address. */
   private CompletionStage<Step> judge(byte[] token) {
     long delayMs =
         hasSentToken

@@ -77,13 +77,13 @@ final class SaslRenewal {
     return attempt != null;
   }
 
-  /** Begins another authentication. */
+  /** Starts a re-authentication. */
   CompletionStage<ApiMessage> handshake(SaslHandshakeRequestData request, short version) {
     attempt = new SaslAttempt(listener.renewal(session), listener, client);
     return take(attempt.login().handshake(request, version));
   }
 
-  /** Goes on with the authentication that is under way. */
+  /** Continues the re-authentication in progress. */
   CompletionStage<ApiMessage> authenticate(byte[] token) {
     return attempt.token(token).thenCompose(this::take);
   }

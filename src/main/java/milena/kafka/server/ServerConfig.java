@@ -29,7 +29,7 @@ public record ServerConfig(
   }
 
   /**
-   * The bounds on requests.
+   * Holds the limits on requests.
    *
    * @param maxBytes the largest frame ({@code socket.request.max.bytes})
    * @param queuedMaxBytes bytes of all requests ({@code queued.max.request.bytes})

@@ -125,7 +125,7 @@ public class ConsoleTest extends JUnitSuite {
     cluster.create("late", 1, 2);
     assertEquals(
         "Partitions 0 and 1 have too few replicas in sync: min.insync.replicas is 2, so acks=all is"
-            + " refused. Brokers 1 and 2 are missing.",
+            + " rejected. Brokers 1 and 2 are missing.",
         JSON.readTree(get("/api/topic?name=late").body()).path("unwritable").get(0).asText());
   }
 

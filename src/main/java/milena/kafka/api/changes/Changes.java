@@ -51,7 +51,7 @@ public final class Changes {
   /**
    * Adds one change for all parts that have ended alike, such as a topic's partitions.
    *
-   * @param words the list of the parts follows them
+   * @param words the text before the list of parts
    */
   <P> void addParts(
       String words, Collection<P> parts, Function<P, Short> errorCode, Function<P, ?> text) {
@@ -74,7 +74,7 @@ public final class Changes {
     return text.length() > CHARS_MAX ? text.substring(0, CHARS_MAX) + "..." : text;
   }
 
-  /** The name of a constant as a word in a sentence. */
+  /** Formats a constant's name for a log line. */
   static String word(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }

@@ -48,7 +48,7 @@ public final class CoordinatorTopic {
     return topic.name();
   }
 
-  /** A sentence that says why the topic doesn't exist; empty if unknown. */
+  /** Returns the error message that explains why the topic doesn't exist; empty if unknown. */
   String obstacle() {
     return obstacle;
   }

@@ -89,7 +89,7 @@ record OffsetFetchHandler(GroupCoordinators groups, ImageSource images)
   }
 
   /**
-   * @param ids for the topics' ids; null for a response by name
+   * @param ids resolves topic ids; null for a response by name
    */
   private static OffsetFetchResponseGroup answer(
       OffsetFetchRequestGroup group,

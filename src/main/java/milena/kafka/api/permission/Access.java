@@ -72,7 +72,7 @@ public record Access(Authorizer authorizer, RequestContext context) {
     return ask(operation, type, names, true);
   }
 
-  /** The same for resources that the sender didn't name: a refusal is no event for the log. */
+  /** Authorizes resources that the request didn't name, without logging denials. */
   public Set<String> visible(AclOperation operation, ResourceType type, Collection<String> names) {
     return ask(operation, type, names, false);
   }

@@ -74,7 +74,7 @@ public final class GroupPermissions {
   }
 
   /**
-   * For the APIs that describe groups of one kind.
+   * Authorizes an API that describes groups of one type.
    *
    * @param shown limits a group's description to what the sender may see
    */
@@ -141,7 +141,7 @@ public final class GroupPermissions {
   }
 
   /**
-   * For heartbeats of the newer protocols. A member must be allowed to know of all its topics.
+   * Authorizes a heartbeat of the newer protocols. A member needs DESCRIBE on all its topics.
    *
    * @param topics null if the request names none
    */
@@ -217,8 +217,8 @@ public final class GroupPermissions {
   }
 
   /**
-   * For requests with several groups, each with its own topics. Handlers return groups in order; a
-   * request may name one twice.
+   * Authorizes the topics of each group in a request. Handlers return groups in order; a request
+   * may name one twice.
    *
    * @param check takes the rejected topics out of a group, and returns how to complete its response
    */

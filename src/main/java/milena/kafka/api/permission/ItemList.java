@@ -29,7 +29,7 @@ record ItemList<Q extends ApiMessage, R extends ApiMessage, I, A>(
     Function<R, Collection<A>> answers,
     BiConsumer<R, List<A>> append) {
 
-  /** For a response with a plain list, which its handler may have made immutable. */
+  /** Creates the pair for a response with a plain list, which may be immutable. */
   static <Q extends ApiMessage, R extends ApiMessage, I, A> ItemList<Q, R, I, A> plain(
       Function<Q, Collection<I>> items,
       Function<R, Collection<A>> answers,
@@ -40,7 +40,7 @@ record ItemList<Q extends ApiMessage, R extends ApiMessage, I, A>(
         (response, more) -> setAnswers.accept(response, joined(answers.apply(response), more)));
   }
 
-  /** For a response with one of Kafka's keyed collections. */
+  /** Creates the pair for a response with one of Kafka's keyed collections. */
   static <Q extends ApiMessage, R extends ApiMessage, I, A> ItemList<Q, R, I, A> keyed(
       Function<Q, Collection<I>> items, Function<R, Collection<A>> answers) {
     return new ItemList<>(items, answers, (response, more) -> answers.apply(response).addAll(more));

@@ -58,8 +58,8 @@ interface ItemRule<I> {
   }
 
   /**
-   * The same for topics that a request may name by their ids. An unknown id is rejected here: the
-   * handler could know it a moment later, and would serve a topic that nobody has checked.
+   * Authorizes topics that a request may name by id. An unknown id is rejected here: the handler
+   * could learn it a moment later, and would serve a topic without authorization.
    *
    * @param name an item's topic name, which counts if the id is zero
    */

@@ -53,7 +53,7 @@ final class InternalTopicCreation {
 
   /**
    * @param creator serves CreateTopics
-   * @param creatable those of the topics that a request's sender may create
+   * @param creatable selects the topics that a request's sender may create
    * @param nowMs a monotonic clock
    */
   InternalTopicCreation(

@@ -33,7 +33,7 @@ public final class ClientMetrics implements ClientTelemetryExporter, Metrics.Sou
 
   private static final String PREFIX = "org.apache.kafka.";
 
-  /** By name, without the common prefix. */
+  /** The keys are metric names without the common prefix. */
   private static final Map<String, Family> KEPT = new TreeMap<>();
 
   static {
@@ -72,7 +72,7 @@ public final class ClientMetrics implements ClientTelemetryExporter, Metrics.Sou
 
   private final LongSupplier nowMs;
 
-  /** In the order of their last pushes. */
+  /** The clients are ordered by their last push. */
   private final Map<Uuid, Client> clients = new LinkedHashMap<>(16, 0.75f, true);
 
   /**

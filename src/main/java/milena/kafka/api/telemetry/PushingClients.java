@@ -29,7 +29,7 @@ final class PushingClients {
   private final ImageSource images;
   private final int maxBytes;
 
-  /** In the order of their last requests. */
+  /** The clients are ordered by their last request. */
   private final Map<Uuid, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
   private ClusterImage read = ClusterImage.EMPTY;

@@ -26,7 +26,7 @@ record TokenExpiryHandlers(DelegationTokens tokens, BrokerConfig.Tokens config) 
         .thenApply(new RenewDelegationTokenResponseData()::setExpiryTimestampMs);
   }
 
-  /** Ends a token at once, or after a period. */
+  /** Expires a token immediately or after a period. */
   CompletionStage<ExpireDelegationTokenResponseData> expire(
       RequestContext context, ExpireDelegationTokenRequestData request) {
     return end(context, request.hmac(), request.expiryTimePeriodMs())

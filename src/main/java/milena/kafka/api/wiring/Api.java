@@ -78,12 +78,14 @@ public final class Api<Q extends ApiMessage> {
     return new Api<>(spec, handler, (next, by) -> next);
   }
 
-  /** The same API with lines in the {@link ChangeLog}. */
+  /** Returns a copy that writes to the {@link ChangeLog}. */
   public <R> Api<Q> logged(Changes.Reader<Q, R> changes) {
     return new Api<>(spec, handler, guard, next -> new ChangeLog<>(next, changes, false));
   }
 
-  /** The same for an API that consumers, producers or brokers use, too: only tools are logged. */
+  /**
+   * Returns a copy that logs only tools, for an API that consumers, producers or brokers use, too.
+   */
   public <R> Api<Q> loggedForTools(Changes.Reader<Q, R> changes) {
     return new Api<>(spec, handler, guard, next -> new ChangeLog<>(next, changes, true));
   }
@@ -96,7 +98,7 @@ public final class Api<Q extends ApiMessage> {
     return handler;
   }
 
-  /** The same checks and change log in front of another handler. */
+  /** Returns a copy with another handler. */
   Api<Q> servedBy(ApiHandler<ApiMessage> other) {
     return new Api<>(spec, other::handle, guard, log);
   }

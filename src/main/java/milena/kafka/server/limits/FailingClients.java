@@ -19,7 +19,7 @@ public final class FailingClients {
   /** Failures that make a problem. */
   static final int FAILURES = 5;
 
-  /** The same for rejected requests, which tools meet when they look around. */
+  /** The corresponding value for denied requests, which tools also cause in normal use. */
   static final int DENIALS = 20;
 
   /** A client that hasn't failed for so long is forgotten. */
@@ -80,7 +80,7 @@ public final class FailingClients {
   /**
    * Counts a failure.
    *
-   * @param user who the client is or claims to be; null if unknown
+   * @param user the authenticated or claimed user; null if unknown
    * @param reason such as "its authentication failed"
    * @return whether it is news, and so worth a line in the log
    */

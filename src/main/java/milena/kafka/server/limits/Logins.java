@@ -15,7 +15,7 @@ import milena.threads.Threads;
  * memory budget, so that they can't starve authenticated clients. Thread-safe.
  */
 public final class Logins {
-  /** For partial requests. An authentication fits into less than 1 KiB, so thousands have room. */
+  /** The memory for partial requests. Authentication needs under 1 KiB, so thousands fit. */
   public static final long BYTES_MAX = 16L << 20;
 
   private static final int WAITING_MAX = 10_000;

@@ -176,7 +176,7 @@ public final class FrameReader {
    * Recognises clients of other protocols by their first bytes.
    *
    * @param announced the bytes as a frame's length
-   * @param protocol of the listener
+   * @param protocol the listener's security protocol
    */
   public static Optional<String> otherProtocol(int announced, SecurityProtocol protocol) {
     if (announced == AKKA) {

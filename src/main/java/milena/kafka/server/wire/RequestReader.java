@@ -168,7 +168,7 @@ public final class RequestReader extends ByteBufferAccessor {
     return super.readUnknownTaggedField(read, tag, size);
   }
 
-  /** Goes by the thread's own time, so that a busy machine fails no request. */
+  /** Measures the thread's CPU time, so that a busy machine fails no request. */
   private void checkTime() {
     if (++reads % READS_PER_CHECK == 0) {
       long nanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();

@@ -69,7 +69,10 @@ public final class ConfigDescriptions {
     return ofTopic(own, above -> sinceOwnName(above, broker.sources(above)), broker);
   }
 
-  /** The same for the response to CreateTopics, where such a value counts as the broker's. */
+  /**
+   * Describes a topic's settings for the CreateTopics response, where such a value counts as the
+   * broker's.
+   */
   public static List<Described> ofCreatedTopic(Map<String, String> own, ConfigLayers broker) {
     return ofTopic(own, broker::sources, broker);
   }
