@@ -14,8 +14,9 @@ import java.util.Properties;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import milena.cli.client.DirectBrokerClient;
+import milena.common.TaggedField;
 import milena.it.fixture.Await;
-import milena.kafka.api.admin.cluster.KeyStatusQuery;
+import milena.kafka.api.admin.cluster.LogDirsQueries;
 import milena.metadata.keys.KeyStatus;
 import milena.node.MilenaNode;
 import milena.testing.Slow;
@@ -158,13 +159,14 @@ public class ReleasedDataIT extends JUnitSuite {
     Properties settings = new Properties();
     settings.put("bootstrap.servers", servers);
     try (DirectBrokerClient brokers = new DirectBrokerClient(settings)) {
-      var request = new DescribeLogDirsRequest.Builder(KeyStatusQuery.request());
+      var request =
+          new DescribeLogDirsRequest.Builder(LogDirsQueries.request(TaggedField.KEY_STATUS));
       Await.until(
           "the cluster knows which keys it needs",
           () -> {
             var response = brokers.ask(brokers.first(), request, brokers.timeoutMs()).data();
             KeyStatus status =
-                KeyStatusQuery.in((DescribeLogDirsResponseData) response).orElseThrow();
+                LogDirsQueries.keyStatusIn((DescribeLogDirsResponseData) response).orElseThrow();
             return status.gaps().isEmpty()
                 && status.keys().stream()
                     .anyMatch(

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import milena.common.Problem;
-import milena.kafka.api.admin.cluster.DiskEncryptionQuery;
+import milena.kafka.api.admin.cluster.LogDirsQueries;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
@@ -116,7 +116,7 @@ record BrokerList(Integer controller, List<Voter> voters, List<Row> brokers) {
                         : "This directory has failed. Repair the disk and restart the broker.",
                     disk.totalBytes(),
                     disk.usableBytes(),
-                    DiskEncryptionQuery.in(disk).toString()))
+                    LogDirsQueries.encryptionOf(disk).toString()))
         .toList();
   }
 

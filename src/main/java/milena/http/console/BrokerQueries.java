@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import milena.common.Keyed;
+import milena.common.TaggedField;
 import milena.kafka.api.Answers;
 import milena.kafka.api.RequestSender;
-import milena.kafka.api.admin.cluster.DiskEncryptionQuery;
 import milena.kafka.api.share.group.LostDeadLetters;
 import milena.lag.ClusterOffsets;
 import milena.lag.GroupSurvey;
@@ -73,7 +73,7 @@ final class BrokerQueries {
 
   private static DescribeLogDirsRequestData directoriesRequest(List<TopicImage> topics) {
     DescribeLogDirsRequestData request =
-        DiskEncryptionQuery.addTo(new DescribeLogDirsRequestData());
+        TaggedField.DISK_ENCRYPTION.put(new DescribeLogDirsRequestData());
     if (topics == null) {
       return request.setTopics(null);
     }

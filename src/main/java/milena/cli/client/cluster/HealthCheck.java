@@ -18,7 +18,8 @@ import milena.cli.client.DirectBrokerClient;
 import milena.common.ClientText;
 import milena.common.Problem;
 import milena.common.Problem.Kind;
-import milena.kafka.api.admin.cluster.ProblemsQuery;
+import milena.common.TaggedField;
+import milena.kafka.api.admin.cluster.LogDirsQueries;
 import milena.kafka.authentication.SecurityValues;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
@@ -83,7 +84,11 @@ final class HealthCheck {
     int operations = cluster.clusterAuthorizedOperations();
     boolean mayDescribe = operations < 0 || (operations & 1 << AclOperation.DESCRIBE.code()) != 0;
     if (mayDescribe) {
-      problems = ProblemsQuery.in(ask(new DescribeLogDirsRequest.Builder(ProblemsQuery.request())));
+      problems =
+          LogDirsQueries.problemsIn(
+              ask(
+                  new DescribeLogDirsRequest.Builder(
+                      LogDirsQueries.request(TaggedField.PROBLEMS))));
     }
     nodes(cluster);
     MetadataResponseData metadata = ask(MetadataRequest.Builder.allTopics());

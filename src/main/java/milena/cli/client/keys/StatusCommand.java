@@ -9,7 +9,8 @@ import milena.cli.client.ClientCommand;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.DirectBrokerClient;
 import milena.cli.client.ResultTable;
-import milena.kafka.api.admin.cluster.KeyStatusQuery;
+import milena.common.TaggedField;
+import milena.kafka.api.admin.cluster.LogDirsQueries;
 import milena.metadata.keys.KeyStatus;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -75,12 +76,13 @@ final class StatusCommand extends ClientCommand {
 
   private KeyStatus ask() throws IOException {
     try (DirectBrokerClient brokers = new DirectBrokerClient(cluster.properties())) {
-      var request = new DescribeLogDirsRequest.Builder(KeyStatusQuery.request());
+      var request =
+          new DescribeLogDirsRequest.Builder(LogDirsQueries.request(TaggedField.KEY_STATUS));
       var response =
           (DescribeLogDirsResponseData)
               brokers.ask(brokers.first(), request, brokers.timeoutMs()).data();
       Errors.forCode(response.errorCode()).maybeThrow();
-      return KeyStatusQuery.in(response)
+      return LogDirsQueries.keyStatusIn(response)
           .orElseThrow(
               () ->
                   new CommandFailure(

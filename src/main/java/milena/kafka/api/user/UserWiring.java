@@ -1,24 +1,16 @@
 package milena.kafka.api.user;
 
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import milena.access.TokenPasswords;
 import milena.common.config.BrokerConfig;
-import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ApiSpec;
 import milena.kafka.api.ControllerClient;
-import milena.kafka.api.RequestContext;
 import milena.kafka.api.changes.AccessChanges;
 import milena.kafka.api.permission.TokenPermissions;
 import milena.kafka.api.wiring.Api;
 import milena.kafka.api.wiring.ApiParts;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.errors.SecurityDisabledException;
-import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.server.authorizer.Authorizer;
 
 /** Wires the APIs for ACLs, SCRAM users, quotas and delegation tokens. */
 public final class UserWiring {
@@ -31,20 +23,18 @@ public final class UserWiring {
     BrokerConfig.Tokens settings = parts.config().tokens();
     DelegationTokens tokens =
         new DelegationTokens(
+            settings,
             settings.secret().flatMap(TokenPasswords::of),
             images,
             parts.waits(),
             controller,
             parts.blocking());
-    TokenExpiryHandlers expiry = new TokenExpiryHandlers(tokens, settings);
+    AclHandlers acls = new AclHandlers(parts.authorizer());
     return List.of(
-        Api.onCluster(
-            ApiSpec.DESCRIBE_ACLS, ofRules(parts, DescribeAclsHandler::new), AclOperation.DESCRIBE),
-        Api.onCluster(
-                ApiSpec.CREATE_ACLS, ofRules(parts, CreateAclsHandler::new), AclOperation.ALTER)
+        Api.onCluster(ApiSpec.DESCRIBE_ACLS, acls::describe, AclOperation.DESCRIBE),
+        Api.onCluster(ApiSpec.CREATE_ACLS, acls::create, AclOperation.ALTER)
             .logged(AccessChanges::rulesAdded),
-        Api.onCluster(
-                ApiSpec.DELETE_ACLS, ofRules(parts, DeleteAclsHandler::new), AclOperation.ALTER)
+        Api.onCluster(ApiSpec.DELETE_ACLS, acls::delete, AclOperation.ALTER)
             .logged(AccessChanges::rulesDeleted),
         Api.onCluster(
             ApiSpec.DESCRIBE_USER_SCRAM_CREDENTIALS,
@@ -64,30 +54,13 @@ public final class UserWiring {
                 new AlterClientQuotasHandler(controller),
                 AclOperation.ALTER_CONFIGS)
             .logged(AccessChanges::quotasChanged),
-        Api.of(
-                ApiSpec.CREATE_DELEGATION_TOKEN,
-                new CreateDelegationTokenHandler(tokens, settings),
-                TokenPermissions::create)
+        Api.of(ApiSpec.CREATE_DELEGATION_TOKEN, tokens::create, TokenPermissions::create)
             .logged(AccessChanges::tokenCreated),
-        Api.of(
-            ApiSpec.DESCRIBE_DELEGATION_TOKEN,
-            new DescribeDelegationTokenHandler(tokens),
-            TokenPermissions::describe),
+        Api.of(ApiSpec.DESCRIBE_DELEGATION_TOKEN, tokens::describe, TokenPermissions::describe),
         // A token itself says who may renew it or let it expire.
-        Api.forAll(ApiSpec.RENEW_DELEGATION_TOKEN, expiry::renew)
+        Api.forAll(ApiSpec.RENEW_DELEGATION_TOKEN, tokens::renew)
             .logged(AccessChanges::tokenRenewed),
-        Api.forAll(ApiSpec.EXPIRE_DELEGATION_TOKEN, expiry::expire)
+        Api.forAll(ApiSpec.EXPIRE_DELEGATION_TOKEN, tokens::expire)
             .logged(AccessChanges::tokenExpired));
-  }
-
-  /** A handler for ACLs, or a refusal on a node without an authorizer. */
-  private static <Q extends ApiMessage> ApiHandler<Q> ofRules(
-      ApiParts parts, Function<Authorizer, ApiHandler<Q>> handler) {
-    return parts.authorizer().map(handler).orElse(UserWiring::disabled);
-  }
-
-  private static CompletionStage<ApiMessage> disabled(RequestContext context, ApiMessage request) {
-    return CompletableFuture.failedFuture(
-        new SecurityDisabledException("No authorizer is configured (authorizer.class.name)."));
   }
 }

@@ -81,6 +81,7 @@ public class DelegationTokensTest extends JUnitSuite {
 
   private DelegationTokens tokens(Optional<Password> secret) {
     return new DelegationTokens(
+        CONFIG,
         secret.flatMap(TokenPasswords::of),
         images,
         new ImageWaits(images),
@@ -130,14 +131,11 @@ public class DelegationTokensTest extends JUnitSuite {
           .renewers()
           .add(new CreatableRenewers().setPrincipalType("User").setPrincipalName(renewer));
     }
-    return new CreateDelegationTokenHandler(tokens, CONFIG)
-        .handle(sender, request)
-        .toCompletableFuture()
-        .join();
+    return tokens.create(sender, request).toCompletableFuture().join();
   }
 
   private CompletionStage<Long> renew(RequestContext sender, byte[] password, long periodMs) {
-    return new TokenExpiryHandlers(tokens, CONFIG)
+    return tokens
         .renew(
             sender,
             new RenewDelegationTokenRequestData().setHmac(password).setRenewPeriodMs(periodMs))
@@ -145,7 +143,7 @@ public class DelegationTokensTest extends JUnitSuite {
   }
 
   private CompletionStage<Long> expire(RequestContext sender, byte[] password, long periodMs) {
-    return new TokenExpiryHandlers(tokens, CONFIG)
+    return tokens
         .expire(
             sender,
             new ExpireDelegationTokenRequestData()
@@ -166,11 +164,10 @@ public class DelegationTokensTest extends JUnitSuite {
                             .setPrincipalType("User")
                             .setPrincipalName(name))
                 .toList());
-    return new DescribeDelegationTokenHandler(tokens)
-        .handle(ann, request).toCompletableFuture().join().tokens().stream()
-            .map(DescribedDelegationToken::tokenId)
-            .sorted()
-            .toList();
+    return tokens.describe(ann, request).toCompletableFuture().join().tokens().stream()
+        .map(DescribedDelegationToken::tokenId)
+        .sorted()
+        .toList();
   }
 
   private static Errors error(Supplier<CompletionStage<?>> call) {
@@ -215,7 +212,7 @@ public class DelegationTokensTest extends JUnitSuite {
         Errors.DELEGATION_TOKEN_AUTH_DISABLED,
         error(
             () ->
-                new TokenExpiryHandlers(tokens(Optional.empty()), CONFIG)
+                tokens(Optional.empty())
                     .expire(
                         ann,
                         new ExpireDelegationTokenRequestData()
@@ -227,12 +224,11 @@ public class DelegationTokensTest extends JUnitSuite {
         Errors.INVALID_PRINCIPAL_TYPE,
         error(
             () ->
-                new CreateDelegationTokenHandler(tokens, CONFIG)
-                    .handle(
-                        ann,
-                        new CreateDelegationTokenRequestData()
-                            .setOwnerPrincipalType("Group")
-                            .setOwnerPrincipalName("all"))));
+                tokens.create(
+                    ann,
+                    new CreateDelegationTokenRequestData()
+                        .setOwnerPrincipalType("Group")
+                        .setOwnerPrincipalName("all"))));
     expire(ann, password, -1).toCompletableFuture().join();
     assertEquals(Errors.DELEGATION_TOKEN_NOT_FOUND, error(() -> renew(ann, password, 1)));
   }

@@ -95,10 +95,9 @@ public final class ClusterWiring {
     return List.of(
         Api.onCluster(
             ApiSpec.DESCRIBE_LOG_DIRS,
-            new KeyStatusQuery(
-                new ProblemsQuery(
-                    new DescribeLogDirsHandler(parts.replicas(), directories, isCordoned),
-                    problems),
+            new LogDirsQueries(
+                new DescribeLogDirsHandler(parts.replicas(), directories, isCordoned),
+                problems,
                 parts.images()),
             AclOperation.DESCRIBE),
         Api.onCluster(

@@ -16,8 +16,10 @@ import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.PartitionView;
 import milena.broker.partition.ReplicaDirectory;
+import milena.common.TaggedField;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
+import milena.log.disk.DiskEncryption;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
@@ -66,7 +68,10 @@ record DescribeLogDirsHandler(
       if (result.errorCode() == Errors.NONE.code()) {
         result.topics().addAll(topics.getOrDefault(directory, Map.of()).values());
         result.setIsCordoned(isCordoned.test(directory));
-        DiskEncryptionQuery.answer(request, directory.path(), result);
+        if (TaggedField.DISK_ENCRYPTION.isIn(request)) {
+          DiskEncryption disk = DiskEncryption.of(directory.path());
+          TaggedField.DISK_ENCRYPTION.put(result, (byte) disk.number());
+        }
       }
       response.results().add(result);
     }
