@@ -186,7 +186,7 @@ public final class ReassignCommand extends ClusterCommandGroup {
       name = "cancel",
       description = {
         "Cancels reassignments; replicas stay where they were.",
-        "Rereassignments the throttle, unless it still limits other moves."
+        "Removes the throttle, unless it still limits other reassignments."
       })
   static final class Cancel extends ClientCommand {
     @Parameters(
