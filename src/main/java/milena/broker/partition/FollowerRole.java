@@ -1,5 +1,6 @@
 package milena.broker.partition;
 
+import akka.actor.typed.ActorRef;
 import java.io.IOException;
 import milena.broker.partition.FetcherCommand.Follow;
 import milena.broker.partition.FetcherCommand.Position;
@@ -37,6 +38,9 @@ final class FollowerRole extends ReplicaRole {
 
   /** Null until the leader reports a gap in remote storage that this replica may fill. */
   private GapUpload gapUpload;
+
+  /** The fetcher that waits for this replica's new position; null for none. */
+  private ActorRef<FetcherCommand> waitingFetcher;
 
   /**
    * Begins at the log's end and drops trailing epochs that have no records. A damaged log is
@@ -171,13 +175,31 @@ final class FollowerRole extends ReplicaRole {
     if (joins) {
       handle.counter().add(ReplicaCount.REASSIGNMENT_BYTES_IN, bytes);
     }
-    fetched.fetcher().tell(position());
+    waitingFetcher = fetched.fetcher();
+    acknowledgeWhenFlushed();
     log.lowerRecoveryPoint();
     handle.behind = Math.max(0, fetched.answer().highWatermark() - open.logEndOffset());
     publish();
     log.saveStart();
     log.flushWhenDue();
     fillGap();
+  }
+
+  @Override
+  void onForced() throws IOException {
+    if (waitingFetcher != null) {
+      acknowledgeWhenFlushed();
+    }
+  }
+
+  /** The next fetch offset acknowledges the records, so it waits for a required fsync. */
+  private void acknowledgeWhenFlushed() throws IOException {
+    if (log.needsFlush()) {
+      log.startFlush();
+    } else {
+      waitingFetcher.tell(position());
+      waitingFetcher = null;
+    }
   }
 
   /**

@@ -322,7 +322,7 @@ final class LeaderRole extends ReplicaRole {
   @Override
   void onForced() throws IOException {
     onLogEnd();
-    if (needsFlush()) {
+    if (log.needsFlush()) {
       log.startFlush();
     }
   }
@@ -330,15 +330,11 @@ final class LeaderRole extends ReplicaRole {
   /** More records were written or flushed. */
   private void onLogEnd() {
     safeEnd =
-        needsFlush() ? Math.max(safeEnd, log.get().recoveryPoint()) : log.get().writtenEndOffset();
+        log.needsFlush()
+            ? Math.max(safeEnd, log.get().recoveryPoint())
+            : log.get().writtenEndOffset();
     state.onOwnLog(log.get().writtenEndOffset(), safeEnd, host.nowMs());
     publish();
-  }
-
-  /** Whether {@code flush.messages} asks for a flush before further acknowledgements. */
-  private boolean needsFlush() {
-    long unforced = log.get().writtenEndOffset() - log.get().recoveryPoint();
-    return unforced > 0 && unforced >= log.get().config().flush().messages();
   }
 
   /** Publishes first and responds then, so that a client can read what it was answered. */

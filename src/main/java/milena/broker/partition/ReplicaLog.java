@@ -307,6 +307,12 @@ final class ReplicaLog {
 
   // Flushes.
 
+  /** Whether {@code flush.messages} requires a flush before further acknowledgements. */
+  boolean needsFlush() {
+    long unflushed = log.writtenEndOffset() - log.recoveryPoint();
+    return unflushed > 0 && unflushed >= log.config().flush().messages();
+  }
+
   /** Flushes the records that were just written, now or later. */
   void flushWhenDue() throws IOException {
     if (log.flushDue(host.nowMs())) {

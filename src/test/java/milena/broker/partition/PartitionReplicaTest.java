@@ -319,6 +319,23 @@ public class PartitionReplicaTest extends ReplicaFixture {
   }
 
   @Test
+  public void aFollowerFetchesOnlyAfterARequiredFlush() {
+    LogConfig flushed = TestSettings.topic(Map.of("flush.messages", 1));
+    ActorRef<Command> replica = node.leader(0, flushed);
+    replica.tell(become(Replicas.image(1, 1, 2, 1, 2), flushed));
+    var fetcher = node.kit.<FetcherCommand>createTestProbe();
+    for (int offset = 0; offset < 50; offset++) {
+      ByteBuffer batch = node.batch("v").putLong(0, offset).putInt(12, 1); // in leader epoch 1
+      var answer = new FollowerState.Answer(offset, 0, null, false);
+      replica.tell(
+          new PartitionReplica.Fetched(
+              1, offset, answer, batch, new ResponseMemory(() -> {}), fetcher.ref()));
+      assertEquals(offset + 1, fetcher.expectMessageClass(Position.class).offset());
+      assertEquals(offset + 1, ((ReplicaHandle) node.registry.find(Replicas.id(0))).recoveryPoint);
+    }
+  }
+
+  @Test
   public void aCleanStopKeepsEverything() throws IOException {
     ActorRef<Command> leader = node.leader(0, DEFAULT);
     node.append(leader, 1, node.batch("a", "b")).await();
