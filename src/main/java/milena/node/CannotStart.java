@@ -6,7 +6,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import milena.common.StartFailure;
-import milena.metadata.LaterReleaseException;
+import milena.metadata.format.LaterReleaseException;
 
 /** A node can't start. The message tells an operator in one line why and what to do. */
 public final class CannotStart extends StartFailure {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import milena.metadata.format.EventCodec;
 import milena.metadata.format.ImageCodec;
+import milena.metadata.format.LaterReleaseException;
 import milena.metadata.kafka.KafkaCluster;
 import milena.record.BatchBuilder;
 import milena.record.RecordBatches;

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import milena.metadata.ClusterImage;
-import milena.metadata.LaterReleaseException;
 import milena.metadata.MetadataEvent;
+import milena.metadata.format.LaterReleaseException;
 
 /**
  * Holds the metadata of a broker that is not a voter. A {@link MetadataFollower} fills it. It lives

@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import milena.metadata.ClusterImage;
-import milena.metadata.LaterReleaseException;
 import milena.metadata.MetadataEvent;
 import milena.metadata.format.EventCodec;
 import milena.metadata.format.ImageCodec;
+import milena.metadata.format.LaterReleaseException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**

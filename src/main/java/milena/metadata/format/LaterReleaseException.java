@@ -1,4 +1,4 @@
-package milena.metadata;
+package milena.metadata.format;
 
 /** The metadata contains something that only a later release can read. */
 public final class LaterReleaseException extends IllegalArgumentException {
