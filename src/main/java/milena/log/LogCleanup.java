@@ -73,12 +73,11 @@ public final class LogCleanup {
     dueFrom = Math.min(dueFrom, endOffset);
   }
 
-  /** Selects the segments to delete by time, by size and by log start offset. */
-  public RetentionPlan planRetention(long nowMs, long highWatermark) throws IOException {
-    return planRetention(nowMs, highWatermark, -1);
-  }
-
-  /** The same for a log whose records below {@code tieredEnd} are in remote storage. */
+  /**
+   * Selects the segments to delete by time, by size and by log start offset.
+   *
+   * @param tieredEnd remote storage has the records below this offset; -1 if that is unknown
+   */
   public RetentionPlan planRetention(long nowMs, long highWatermark, long tieredEnd)
       throws IOException {
     // A prepared deletion comes first. Else a log that grows fast would prepare forever.

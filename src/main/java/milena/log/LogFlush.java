@@ -8,64 +8,32 @@ import milena.log.disk.LogFiles;
 import milena.log.segment.LeaderEpochs;
 import milena.log.segment.Segment;
 
-/** Represents a flush that {@link PartitionLog#startFlush} has started. Any thread may run it. */
-public final class LogFlush {
-  private final Path directory;
-  private final List<Segment> segments;
-  private final SegmentList list;
-  private final LeaderEpochs newEpochs;
-  private final TierMark mark;
-  private final TierMark.Version newMark;
-  private final boolean newFiles;
-  private final boolean isFirst;
-  private final long endOffset;
-  private final int truncations;
-
-  /**
-   * @param segments each retained once
-   * @param newEpochs epochs written but not fsynced; null if there are none
-   * @param newFiles whether there are new files since the last flush
-   * @param isFirst whether the log has records, but its directory may not be on disk yet
-   * @param truncations number of truncations before the flush
-   */
-  LogFlush(
-      Path directory,
-      List<Segment> segments,
-      SegmentList list,
-      LeaderEpochs newEpochs,
-      TierMark mark,
-      boolean newFiles,
-      boolean isFirst,
-      long endOffset,
-      int truncations) {
-    this.directory = directory;
-    this.segments = segments;
-    this.list = list;
-    this.newEpochs = newEpochs;
-    this.mark = mark;
-    this.newMark = mark.unwritten();
-    this.newFiles = newFiles;
-    this.isFirst = isFirst;
-    this.endOffset = endOffset;
-    this.truncations = truncations;
-  }
-
-  /** All earlier offsets are on disk after {@link #force}. */
-  public long endOffset() {
-    return endOffset;
-  }
+/**
+ * Represents a flush that {@link PartitionLog#startFlush} has started. Any thread may run it.
+ *
+ * @param segments each retained once
+ * @param newEpochs epochs written but not fsynced; null if there are none
+ * @param newFiles whether there are new files since the last flush
+ * @param isFirst whether the log has records, but its directory may not be on disk yet
+ * @param truncations number of truncations before the flush
+ * @param newMark the version of the tier mark to write; null for none
+ * @param endOffset all earlier offsets are on disk after {@link #force}
+ */
+public record LogFlush(
+    Path directory,
+    List<Segment> segments,
+    SegmentList list,
+    LeaderEpochs newEpochs,
+    TierMark mark,
+    TierMark.Version newMark,
+    boolean newFiles,
+    boolean isFirst,
+    long endOffset,
+    int truncations) {
 
   /** Whether it covers a segment before the active one. */
   public boolean hasRolledSegment() {
     return segments.size() > 1;
-  }
-
-  int truncations() {
-    return truncations;
-  }
-
-  LeaderEpochs newEpochs() {
-    return newEpochs;
   }
 
   /** Flushes the files to disk. Blocks; call it exactly once. */

@@ -21,7 +21,7 @@ import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 public interface LogSlice extends AutoCloseable {
   /** The result of a read that found no batches. */
   static LogSlice empty(long nextOffset) {
-    return SegmentSlice.empty(nextOffset);
+    return new SegmentSlice(null, null, 0, 0, nextOffset, null);
   }
 
   /** A batch without records, as compaction leaves one. It moves a reader past this offset. */

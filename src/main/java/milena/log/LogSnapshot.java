@@ -129,7 +129,7 @@ record LogSnapshot(
         return slice;
       }
     }
-    return SegmentSlice.empty(fromOffset);
+    return LogSlice.empty(fromOffset);
   }
 
   /** Returns null if the segment has no batch that ends at or past the offset. */
@@ -151,7 +151,7 @@ record LogSnapshot(
         }
       } while (headers.header().lastOffset() < from);
       if (headers.header().nextOffset() > end) {
-        return SegmentSlice.empty(from);
+        return LogSlice.empty(from);
       }
       int start = headers.position();
       int firstSize = headers.header().sizeInBytes();
@@ -167,7 +167,7 @@ record LogSnapshot(
         next = firstNext;
       }
       if (stop == start) {
-        return SegmentSlice.empty(from);
+        return LogSlice.empty(from);
       }
       handedOver = true;
       LogSlice slice =

@@ -73,6 +73,7 @@ final class RecoveryPoint {
         segments.list(),
         epochs.unforced(),
         mark,
+        mark.unwritten(),
         newFiles,
         endOffset > 0 && offset <= segments.first().baseOffset(),
         endOffset,

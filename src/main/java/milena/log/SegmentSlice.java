@@ -27,11 +27,6 @@ record SegmentSlice(
     implements LogSlice {
   private static final Path NOWHERE = Path.of("/dev/null");
 
-  /** The result of a read that found no batches. */
-  static SegmentSlice empty(long nextOffset) {
-    return new SegmentSlice(null, null, 0, 0, nextOffset, null);
-  }
-
   @Override
   public void load() throws IOException {
     try (WritableByteChannel nowhere = nowhere()) {

@@ -57,20 +57,9 @@ public final class FollowerState {
       long tieredEnd,
       TieredHistory moved,
       OffsetRange gap) {
-    /** A response without a gap. */
-    public Answer(
-        long highWatermark,
-        long logStart,
-        OffsetAndEpoch diverging,
-        boolean outOfRange,
-        long tieredEnd,
-        TieredHistory moved) {
-      this(highWatermark, logStart, diverging, outOfRange, tieredEnd, moved, null);
-    }
-
     /** The response for a topic without tiering. */
     public Answer(long highWatermark, long logStart, OffsetAndEpoch diverging, boolean outOfRange) {
-      this(highWatermark, logStart, diverging, outOfRange, -1, null);
+      this(highWatermark, logStart, diverging, outOfRange, -1, null, null);
     }
   }
 

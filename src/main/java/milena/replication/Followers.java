@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 
 /**
  * Tracks the progress of all followers in one leader epoch. The leader calls it after every fetch
@@ -111,21 +112,16 @@ final class Followers {
    * yet.
    */
   long lowestLogStart() {
-    long low = Long.MAX_VALUE;
-    for (Map.Entry<Integer, FollowerProgress> follower : followers.entrySet()) {
-      if (brokers.isAlive(follower.getKey())) {
-        low = Math.min(low, follower.getValue().logStart());
-      }
-    }
-    return low;
+    return lowestLogStart(brokers::isAlive);
   }
 
-  /** The same among these followers, alive or not. */
-  long lowestLogStart(Set<Integer> members) {
+  /** Returns the lowest log start among the selected followers. */
+  long lowestLogStart(IntPredicate counts) {
     long low = Long.MAX_VALUE;
-    for (int member : members) {
-      FollowerProgress progress = followers.get(member);
-      low = progress == null ? low : Math.min(low, progress.logStart());
+    for (Map.Entry<Integer, FollowerProgress> follower : followers.entrySet()) {
+      if (counts.test(follower.getKey())) {
+        low = Math.min(low, follower.getValue().logStart());
+      }
     }
     return low;
   }

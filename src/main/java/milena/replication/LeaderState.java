@@ -190,7 +190,7 @@ public final class LeaderState {
 
   /** The same among the ISR. */
   public long inSyncLogStart(long ownLogStart) {
-    return Math.min(ownLogStart, followers.lowestLogStart(inSync.maximal()));
+    return Math.min(ownLogStart, followers.lowestLogStart(inSync.maximal()::contains));
   }
 
   private boolean advance(long nowMs) {

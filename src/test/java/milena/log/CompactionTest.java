@@ -307,7 +307,7 @@ public class CompactionTest extends JUnitSuite {
     try (PartitionLog log = openNew(segmentPerBatch())) { // the segments' files are closed
       Compaction overtaken = log.cleanup().planCompaction(NOW, 4).orElseThrow();
       log.raiseLogStart(1);
-      log.cleanup().delete(log.cleanup().planRetention(NOW, 4), NOW).erase();
+      log.cleanup().delete(log.cleanup().planRetention(NOW, 4, -1), NOW).erase();
       overtaken.run(TestBatches.NO_LIMITS);
       assertTrue(log.cleanup().finishCompaction(overtaken).isEmpty());
 

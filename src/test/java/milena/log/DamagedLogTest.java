@@ -275,7 +275,7 @@ public class DamagedLogTest extends JUnitSuite {
         assertEquals(0, log.logStartOffset());
         assertEquals(2, log.damagedFrom());
         assertTrue("offsets are not reused", log.logEndOffset() >= 100);
-        assertTrue(log.cleanup().planRetention(NOW, log.logEndOffset()).isEmpty());
+        assertTrue(log.cleanup().planRetention(NOW, log.logEndOffset(), -1).isEmpty());
       }
     }
   }
@@ -311,7 +311,7 @@ public class DamagedLogTest extends JUnitSuite {
     Files.write(index, Arrays.copyOf(Files.readAllBytes(index), 12));
     try (PartitionLog log = open(true, 4)) {
       assertEquals(2, log.view().segmentCount());
-      assertTrue(log.cleanup().planRetention(NOW + week + 10, 4).isEmpty());
+      assertTrue(log.cleanup().planRetention(NOW + week + 10, 4, -1).isEmpty());
     }
   }
 

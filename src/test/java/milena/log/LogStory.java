@@ -248,7 +248,7 @@ public final class LogStory {
   private void cleanUp() throws IOException {
     promise("a clean-up");
     LogCleanup cleanup = log.cleanup();
-    cleanup.delete(cleanup.planRetention(NOW, highWatermark), NOW).erase();
+    cleanup.delete(cleanup.planRetention(NOW, highWatermark, -1), NOW).erase();
     Optional<Compaction> due = cleanup.planCompaction(NOW, log.lastStableOffset(highWatermark));
     if (due.isPresent()) {
       due.get().run(TestBatches.NO_LIMITS);

@@ -277,7 +277,7 @@ public class PartitionLogTest extends JUnitSuite {
       log.writeStaged();
       LogView before = log.view();
       LogSlice slice = before.read(0, 1, 100, true);
-      RetentionPlan plan = log.cleanup().planRetention(NOW, 1);
+      RetentionPlan plan = log.cleanup().planRetention(NOW, 1, -1);
       assertEquals(new RetentionPlan(1, RetentionPlan.Reason.TIME), plan);
       DeletedSegments deleted = log.cleanup().delete(plan, NOW);
       assertEquals(List.of("old"), values(before));
@@ -300,7 +300,7 @@ public class PartitionLogTest extends JUnitSuite {
       append(log, TestBatches.plain(NOW - LogConfig.DEFAULT.retention().ms() - 1, "old"));
       log.writeStaged();
       before = log.view();
-      deleted = log.cleanup().delete(log.cleanup().planRetention(NOW, 1), NOW);
+      deleted = log.cleanup().delete(log.cleanup().planRetention(NOW, 1, -1), NOW);
     }
     assertEquals(List.of(), OpenFiles.under(directory));
     Assert.assertThrows(LogClosedException.class, () -> before.read(0, 1, 100, true));

@@ -217,7 +217,7 @@ public class RandomLogTest extends JUnitSuite {
 
   private void retain() throws Exception {
     write();
-    log.cleanup().delete(log.cleanup().planRetention(NOW, twin.end()), NOW).erase();
+    log.cleanup().delete(log.cleanup().planRetention(NOW, twin.end(), -1), NOW).erase();
     twin.raiseStart(log.logStartOffset());
   }
 

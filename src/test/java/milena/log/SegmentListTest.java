@@ -84,7 +84,7 @@ public class SegmentListTest extends JUnitSuite {
   public void whatTheBrokerDeletesIsNotMissing() throws IOException {
     write(PLAIN);
     log.raiseLogStart(4);
-    log.cleanup().delete(log.cleanup().planRetention(NOW, 12), NOW).erase();
+    log.cleanup().delete(log.cleanup().planRetention(NOW, 12, -1), NOW).erase();
     assertAfterKill(3, -1);
 
     log.truncateTo(5);

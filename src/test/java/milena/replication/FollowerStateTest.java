@@ -73,11 +73,12 @@ public class FollowerStateTest extends JUnitSuite {
 
   @Test
   public void theTieredEndCountsOnlyForCommittedRecordsOfALogThatAgrees() {
-    follower.onAnswer(new Answer(30, 0, null, false, 20, null), 30, FollowerStateTest::endOfEpoch);
+    follower.onAnswer(
+        new Answer(30, 0, null, false, 20, null, null), 30, FollowerStateTest::endOfEpoch);
     assertEquals(10, follower.tieredEnd());
     follower.onTaken(30, 30);
     assertEquals(20, follower.tieredEnd());
-    Answer diverging = new Answer(30, 0, new OffsetAndEpoch(5, 0), false, 20, null);
+    Answer diverging = new Answer(30, 0, new OffsetAndEpoch(5, 0), false, 20, null, null);
     follower.onAnswer(diverging, 30, FollowerStateTest::endOfEpoch);
     assertEquals(-1, follower.tieredEnd());
   }

@@ -91,7 +91,8 @@ final class LogCopy {
             agrees || isUnknown ? null : there,
             isUnknown || isOutside,
             -1,
-            isMoved ? source.historyUpTo(localStart) : null);
+            isMoved ? source.historyUpTo(localStart) : null,
+            null);
     return new FollowerState(-1, epoch, end).onAnswer(answer, end, copy::endOffsetForEpoch);
   }
 

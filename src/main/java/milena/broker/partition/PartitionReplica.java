@@ -202,12 +202,7 @@ public final class PartitionReplica {
       LogConfig config,
       ReplicaDirectory directory,
       boolean wasMissing)
-      implements LocalCommand {
-    public BecomeReplica(
-        String topicName, PartitionImage image, LogConfig config, ReplicaDirectory directory) {
-      this(topicName, image, config, directory, false);
-    }
-  }
+      implements LocalCommand {}
 
   public record Reconfigure(LogConfig config) implements LocalCommand {}
 

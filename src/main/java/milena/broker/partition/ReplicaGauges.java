@@ -18,7 +18,9 @@ import org.apache.kafka.common.config.ConfigResource;
  * Exposes the replica metrics of a broker, computed from the published views and the metadata
  * image.
  */
-public final class ReplicaGauges implements Metrics.Source {
+public record ReplicaGauges(
+    ReplicaHost host, ImageSource images, EffectiveSettings settings, Transactions transactions)
+    implements Metrics.Source {
   private static final String MANAGER = "ReplicaManager";
   private static final String[] PARTITION = {"topic", "partition"};
 
@@ -105,20 +107,6 @@ public final class ReplicaGauges implements Metrics.Source {
 
   /** As in Kafka, a transaction is late some time after its longest possible timeout. */
   private static final long LATE_MS = 300_000;
-
-  private final ImageSource images;
-  private final EffectiveSettings settings;
-  private final ReplicaHost host;
-  private final long transactionMaxMs;
-
-  public ReplicaGauges(
-      ReplicaHost host, ImageSource images, EffectiveSettings settings, Transactions transactions) {
-    this.host = host;
-
-    this.images = images;
-    this.settings = settings;
-    this.transactionMaxMs = transactions.maxTimeoutMs();
-  }
 
   private static Family manager(String name, String help) {
     return Family.gauge("kafka.server", MANAGER, name, help);
@@ -253,7 +241,7 @@ public final class ReplicaGauges implements Metrics.Source {
 
     private boolean isLate(ProducerStateView producer) {
       return producer.currentTxnStartOffset() >= 0
-          && nowMs - producer.lastTimestampMs() > transactionMaxMs + LATE_MS;
+          && nowMs - producer.lastTimestampMs() > transactions.maxTimeoutMs() + LATE_MS;
     }
 
     /**

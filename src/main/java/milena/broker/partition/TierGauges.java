@@ -11,7 +11,7 @@ import milena.tier.TierSizes;
 /**
  * Exposes the remote storage metrics of the partitions that a broker leads, as of their last ticks.
  */
-public final class TierGauges implements Metrics.Source {
+public record TierGauges(PartitionRegistry registry) implements Metrics.Source {
   /** The metrics that are summed by topic and over all topics. */
   private enum Sum {
     COPY_BYTES(
@@ -53,12 +53,6 @@ public final class TierGauges implements Metrics.Source {
       partition(
           "LocalRetentionSizeInPercent",
           "Size of a tiered log on disk in percent of local.retention.bytes.");
-
-  private final PartitionRegistry registry;
-
-  public TierGauges(PartitionRegistry registry) {
-    this.registry = registry;
-  }
 
   private static Family partition(String name, String help) {
     return Family.gauge("kafka.log.remote", "RemoteLogManager", name, help, "topic", "partition");

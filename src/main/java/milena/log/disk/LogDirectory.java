@@ -229,21 +229,15 @@ public final class LogDirectory implements Closeable {
    */
   private static TopicPartition partitionOf(String name) {
     int dash = name.lastIndexOf('-');
-    if (dash < 1
-        || dash == name.length() - 1
-        || name.startsWith(Topic.CLUSTER_METADATA_TOPIC_NAME + "-")) {
+    if (dash < 1 || name.startsWith(Topic.CLUSTER_METADATA_TOPIC_NAME + "-")) {
+
       return null;
-    }
-    for (int i = dash + 1; i < name.length(); i++) {
-      if (name.charAt(i) < '0' || name.charAt(i) > '9') {
-        return null;
-      }
     }
     try {
       int partition = Integer.parseInt(name.substring(dash + 1));
       boolean isOurs = name.endsWith("-" + partition); // t-007 is not partition 7
       return isOurs ? new TopicPartition(name.substring(0, dash), partition) : null;
-    } catch (NumberFormatException tooLarge) {
+    } catch (NumberFormatException notAnInt) {
       return null;
     }
   }

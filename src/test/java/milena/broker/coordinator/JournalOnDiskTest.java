@@ -176,7 +176,7 @@ public class JournalOnDiskTest extends JUnitSuite {
                 epoch);
         replica.tell(
             new PartitionReplica.BecomeReplica(
-                Topic.GROUP_METADATA_TOPIC_NAME, image, config(segmentBytes), directory));
+                Topic.GROUP_METADATA_TOPIC_NAME, image, config(segmentBytes), directory, false));
       }
     }
 

@@ -145,7 +145,8 @@ public class LeaderTierTest extends JUnitSuite {
     awaitTieredEnd(3);
     await(3.0, () -> gauge("logmetadatacount"));
 
-    leader.tell(new BecomeReplica("t", Replicas.image(1, 1, SELF, SELF), tiered(), node.directory));
+    leader.tell(
+        new BecomeReplica("t", Replicas.image(1, 1, SELF, SELF), tiered(), node.directory, false));
     await(1, () -> node.view(0).leaderEpoch());
     await(3L, () -> node.view(0).stored().settledEnd());
     assertEquals(List.of(0L, 1L, 2L), store.baseOffsets());
@@ -207,7 +208,8 @@ public class LeaderTierTest extends JUnitSuite {
   @Test
   public void aLeaderThatResignsEndsItsCopyAndShowsNoChain() throws Exception {
     ActorRef<Command> leader = leaderWithAHungCopy();
-    leader.tell(new BecomeReplica("t", Replicas.image(1, 1, 2, SELF, 2), tiered(), node.directory));
+    leader.tell(
+        new BecomeReplica("t", Replicas.image(1, 1, 2, SELF, 2), tiered(), node.directory, false));
     await(false, () -> node.view(0).leading());
     endTheHungCopy();
     assertFalse(node.view(0).stored().isListed());
@@ -273,7 +275,8 @@ public class LeaderTierTest extends JUnitSuite {
     Map<String, byte[]> right = Map.copyOf(store.objects);
     store.objects.clear();
     for (ActorRef<Command> leader : leaders) {
-      leader.tell(new BecomeReplica("t", Replicas.image(1, 1, SELF, SELF), config, node.directory));
+      leader.tell(
+          new BecomeReplica("t", Replicas.image(1, 1, SELF, SELF), config, node.directory, false));
     }
     await(
         List.of(true),
@@ -300,7 +303,8 @@ public class LeaderTierTest extends JUnitSuite {
     store.away = true;
     node = new Replicas(folder.newFolder().toPath(), Optional.of(work));
     ActorRef<Command> leader = node.spawn(0);
-    leader.tell(new BecomeReplica("t", Replicas.image(2, 2, SELF, SELF), tiered(), node.directory));
+    leader.tell(
+        new BecomeReplica("t", Replicas.image(2, 2, SELF, SELF), tiered(), node.directory, false));
     await(List.of(Problem.Kind.UNREADABLE), this::kinds);
     return leader;
   }
@@ -315,7 +319,8 @@ public class LeaderTierTest extends JUnitSuite {
     node.stop(first, true);
     await(null, () -> node.registry.all().stream().findAny().orElse(null));
     ActorRef<Command> leader = node.spawn(0);
-    leader.tell(new BecomeReplica("t", Replicas.image(3, 3, SELF, SELF), tiered(), node.directory));
+    leader.tell(
+        new BecomeReplica("t", Replicas.image(3, 3, SELF, SELF), tiered(), node.directory, false));
     assertEquals(
         Errors.NOT_LEADER_OR_FOLLOWER, node.append(leader, -1, node.batch("x")).await().error());
     assertFalse(node.view(0).leading());
@@ -364,7 +369,7 @@ public class LeaderTierTest extends JUnitSuite {
   public void aFollowerUploadsTheRecordsOfAGapBeforeItDiscardsItsLog() {
     ActorRef<Command> replica = leaderOf(0, 3, tiered("remote.copy.lag.ms", 3_600_000));
     replica.tell(
-        new BecomeReplica("t", Replicas.image(1, 1, 2, SELF, 2), tiered(), node.directory));
+        new BecomeReplica("t", Replicas.image(1, 1, 2, SELF, 2), tiered(), node.directory, false));
     TieredHistory at9 = new TieredHistory(0, 9, LeaderEpochs.EMPTY.with(0, 0), List.of());
     ActorRef<FetcherCommand> fetcher = node.kit.<FetcherCommand>createTestProbe().ref();
     await(
@@ -385,7 +390,8 @@ public class LeaderTierTest extends JUnitSuite {
   public void aPartitionThatWasAlwaysEmptyDoesNotWaitForTheStore() {
     store.away = true;
     ActorRef<Command> leader = leaderOf(0, 0, tiered());
-    leader.tell(new BecomeReplica("t", Replicas.image(1, 1, SELF, SELF), tiered(), node.directory));
+    leader.tell(
+        new BecomeReplica("t", Replicas.image(1, 1, SELF, SELF), tiered(), node.directory, false));
     append(leader);
   }
 
@@ -398,8 +404,10 @@ public class LeaderTierTest extends JUnitSuite {
     leader.tell(new Reconfigure(tiered("remote.storage.enable", false)));
     assertTrue(store.hanging.tryAcquire(60, TimeUnit.SECONDS));
 
-    leader.tell(new BecomeReplica("t", Replicas.image(1, 1, 2, SELF, 2), tiered(), node.directory));
-    leader.tell(new BecomeReplica("t", Replicas.image(2, 2, SELF, SELF), tiered(), node.directory));
+    leader.tell(
+        new BecomeReplica("t", Replicas.image(1, 1, 2, SELF, 2), tiered(), node.directory, false));
+    leader.tell(
+        new BecomeReplica("t", Replicas.image(2, 2, SELF, SELF), tiered(), node.directory, false));
     append(leader);
     leader.tell(Tick.TIER);
     await(3.0, () -> gauge("copylagsegments"));
@@ -414,7 +422,8 @@ public class LeaderTierTest extends JUnitSuite {
     leader.tell(Tick.TIER);
     awaitTieredEnd(2);
     LogConfig off = tiered("remote.storage.enable", false, "remote.log.delete.on.disable", true);
-    leader.tell(new BecomeReplica("t", Replicas.image(1, 1, SELF, SELF), off, node.directory));
+    leader.tell(
+        new BecomeReplica("t", Replicas.image(1, 1, SELF, SELF), off, node.directory, false));
     await(Map.of(), () -> store.objects);
     await(-1.0, () -> gauge("logmetadatacount"));
     assertEquals(0, node.view(0).log().logStartOffset());

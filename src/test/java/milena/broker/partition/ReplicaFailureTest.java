@@ -58,7 +58,11 @@ public class ReplicaFailureTest extends ReplicaFixture {
     ActorRef<Command> replica = node.spawn(0);
     replica.tell(
         new PartitionReplica.BecomeReplica(
-            "t", Replicas.image(0, 0, Replicas.SELF, Replicas.SELF), DEFAULT, node.directory));
+            "t",
+            Replicas.image(0, 0, Replicas.SELF, Replicas.SELF),
+            DEFAULT,
+            node.directory,
+            false));
     assertTrue(node.awaitHandle(0).isOffline());
     assertEquals(
         Errors.KAFKA_STORAGE_ERROR, node.append(replica, 1, node.batch("a")).await().error());
@@ -67,7 +71,11 @@ public class ReplicaFailureTest extends ReplicaFixture {
     ActorRef<Command> neighbour = node.spawn(1);
     neighbour.tell(
         new PartitionReplica.BecomeReplica(
-            "t", Replicas.image(0, 0, Replicas.SELF, Replicas.SELF), DEFAULT, node.directory));
+            "t",
+            Replicas.image(0, 0, Replicas.SELF, Replicas.SELF),
+            DEFAULT,
+            node.directory,
+            false));
     assertTrue("The replica came after the failure", node.awaitHandle(1).isOffline());
     assertFalse(node.stop(neighbour, true).safe());
     assertFalse(node.stop(replica, true).safe());

@@ -74,7 +74,7 @@ public abstract class ReplicaFixture extends JUnitSuite {
   }
 
   BecomeReplica become(milena.metadata.PartitionImage image, LogConfig config) {
-    return new BecomeReplica("t", image, config, node.directory);
+    return new BecomeReplica("t", image, config, node.directory, false);
   }
 
   static List<String> values(PartitionView view, long from) throws IOException {

@@ -80,7 +80,7 @@ public class ReplicaGaugesTest extends JUnitSuite {
     ActorRef<Command> follower = node.spawn(0);
     follower.tell(
         new PartitionReplica.BecomeReplica(
-            "t", Replicas.image(0, 0, 2, 1, 2), LogConfig.DEFAULT, node.directory));
+            "t", Replicas.image(0, 0, 2, 1, 2), LogConfig.DEFAULT, node.directory, false));
     var fetcher = node.kit.<FetcherCommand>createTestProbe();
     follower.tell(
         new PartitionReplica.Fetched(

@@ -39,7 +39,8 @@ public class ReplicaMoveTest extends JUnitSuite {
               "t",
               Replicas.image(3, 1, Replicas.SELF, Replicas.SELF),
               LogConfig.DEFAULT,
-              node.directory));
+              node.directory,
+              false));
       CompletableFuture<Boolean> moved = new CompletableFuture<>();
       node.kit.spawn(
           ReplicaMove.create(

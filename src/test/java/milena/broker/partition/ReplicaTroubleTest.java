@@ -142,7 +142,8 @@ public class ReplicaTroubleTest extends JUnitSuite {
             "t",
             Replicas.image(1, 1, 2, List.of(Replicas.SELF, 2), 2),
             COMPACTED_AND_EXPIRING,
-            node.directory));
+            node.directory,
+            false));
     leader.tell(Tick.REOPEN);
     await(() -> !node.awaitHandle(0).isOffline());
   }
@@ -155,7 +156,8 @@ public class ReplicaTroubleTest extends JUnitSuite {
                 "t".repeat(249),
                 Replicas.image(0, 0, Replicas.SELF, Replicas.SELF),
                 LogConfig.DEFAULT,
-                node.directory));
+                node.directory,
+                false));
     assertTrue(node.awaitHandle(100_000).isOffline());
   }
 

@@ -75,7 +75,7 @@ public final class Replicas implements AutoCloseable {
   /** A leader that has published its first view. */
   ActorRef<Command> leader(int partition, LogConfig config) {
     ActorRef<Command> replica = spawn(partition);
-    replica.tell(new BecomeReplica("t", image(0, 0, SELF, SELF), config, directory));
+    replica.tell(new BecomeReplica("t", image(0, 0, SELF, SELF), config, directory, false));
     awaitHandle(partition);
     return replica;
   }

@@ -149,7 +149,7 @@ public class TieredFollowerTest extends JUnitSuite {
   }
 
   private static Answer told(long tieredEnd) {
-    return new Answer(250, 0, null, false, tieredEnd, null);
+    return new Answer(250, 0, null, false, tieredEnd, null, null);
   }
 
   private static Answer startingAt(long logStart) {
@@ -157,13 +157,14 @@ public class TieredFollowerTest extends JUnitSuite {
   }
 
   private Answer moved() {
-    return new Answer(410, 0, null, false, -1, at400);
+    return new Answer(410, 0, null, false, -1, at400, null);
   }
 
   private void follow(LogConfig config) {
     epoch++;
     replica.tell(
-        new BecomeReplica("t", Replicas.image(epoch, epoch, 2, 1, 2), config, node.directory));
+        new BecomeReplica(
+            "t", Replicas.image(epoch, epoch, 2, 1, 2), config, node.directory, false));
   }
 
   private FetcherCommand hear(Answer answer) {

@@ -2,10 +2,8 @@ package milena.broker.share.state;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
-import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.Receive;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -30,7 +28,7 @@ import org.apache.kafka.common.internals.Topic;
  * snapshot that is still needed, and requests new snapshots of states that hold back much of the
  * log. It also deletes the states of deleted topics.
  */
-public final class ShareStateUpkeep extends AbstractBehavior<ShareStateUpkeep.Tick> {
+public final class ShareStateUpkeep {
   /** The maximum number of new snapshots per partition and tick. */
   private static final int STORE_AGAIN_MAX = 1_000;
 
@@ -41,6 +39,7 @@ public final class ShareStateUpkeep extends AbstractBehavior<ShareStateUpkeep.Ti
   }
 
   private final ShareStateCoordinators coordinators;
+  private final ActorContext<Tick> context;
   private final ImageSource images;
   private final PartitionRegistry replicas;
 
@@ -58,7 +57,9 @@ public final class ShareStateUpkeep extends AbstractBehavior<ShareStateUpkeep.Ti
                     Behaviors.withTimers(
                         timers -> {
                           timers.startTimerWithFixedDelay(Tick.PRUNE, interval);
-                          return new ShareStateUpkeep(context, coordinators, images, replicas);
+                          var upkeep =
+                              new ShareStateUpkeep(context, coordinators, images, replicas);
+                          return Behaviors.receiveMessage(tick -> upkeep.onPrune());
                         })))
         .onFailure(SupervisorStrategy.restart());
   }
@@ -68,15 +69,10 @@ public final class ShareStateUpkeep extends AbstractBehavior<ShareStateUpkeep.Ti
       ShareStateCoordinators coordinators,
       ImageSource images,
       PartitionRegistry replicas) {
-    super(context);
+    this.context = context;
     this.coordinators = coordinators;
     this.images = images;
     this.replicas = replicas;
-  }
-
-  @Override
-  public Receive<Tick> createReceive() {
-    return newReceiveBuilder().onMessageEquals(Tick.PRUNE, this::onPrune).build();
   }
 
   private Behavior<Tick> onPrune() {
@@ -98,7 +94,7 @@ public final class ShareStateUpkeep extends AbstractBehavior<ShareStateUpkeep.Ti
         prune(replica, states, settledBefore);
       }
     }
-    return this;
+    return Behaviors.same();
   }
 
   private void deleteOrphans(Collection<ShareStateView> states, ClusterImage image) {
@@ -121,7 +117,7 @@ public final class ShareStateUpkeep extends AbstractBehavior<ShareStateUpkeep.Ti
               new DeleteRecords(
                   needed,
                   System.nanoTime() + DELETION_TIMEOUT.toNanos(),
-                  getContext().getSystem().ignoreRef()));
+                  context.getSystem().ignoreRef()));
     }
     // Storing all states again pays if that frees more records than it writes.
     if (view.highWatermark() - needed > 2L * states.size()) {

@@ -75,7 +75,7 @@ final class PartitionCopy implements Closeable {
     }
     log.raiseLogStart(extent.start());
     // At time 0 no record has expired, so only segments before the log start are deleted.
-    log.cleanup().delete(log.cleanup().planRetention(0, log.logEndOffset()), nowMs).erase();
+    log.cleanup().delete(log.cleanup().planRetention(0, log.logEndOffset(), -1), nowMs).erase();
     return new PartitionCopy(log, topic, key, extent, nowMs);
   }
 

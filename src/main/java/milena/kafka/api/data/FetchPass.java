@@ -51,7 +51,7 @@ final class FetchPass {
    * @param reader null if this broker has no replica
    * @param records null for none; they enter the data only when the response is sent
    */
-  private record Listed(
+  record Listed(
       FetchPosition position, PartitionReader reader, ReadRecords records, PartitionData data) {}
 
   private final FetchParams params;
@@ -176,11 +176,9 @@ final class FetchPass {
     existing += positions;
   }
 
-  /** The positions whose records are in the response. */
-  List<FetchPosition> served() {
-    List<FetchPosition> positions = new ArrayList<>(served.size());
-    served.forEach(each -> positions.add(each.position));
-    return positions;
+  /** The partitions whose records are in the response. */
+  List<Listed> served() {
+    return served;
   }
 
   /** The positions at the end of their partitions. */

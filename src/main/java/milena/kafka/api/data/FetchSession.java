@@ -156,11 +156,11 @@ final class FetchSession {
   }
 
   /** Served positions are read last next time, so that no partition starves. */
-  private void moveToEnd(List<FetchPosition> served) {
+  private void moveToEnd(List<FetchPass.Listed> served) {
     if (served.size() < active.size()) {
-      for (FetchPosition position : served) {
-        active.remove(position);
-        active.add(position);
+      for (FetchPass.Listed each : served) {
+        active.remove(each.position());
+        active.add(each.position());
       }
     }
   }
