@@ -225,11 +225,15 @@ public record PartitionReader(
     if (cause instanceof NotLoadedException) {
       return Errors.REQUEST_TIMED_OUT;
     }
-    // The log may have been truncated or cleaned under an outdated view, which is not corruption.
-    PartitionView newest = replica.view();
-    if (newest.leaderEpoch() != view.leaderEpoch()
-        || cause instanceof LogClosedException
-        || cause instanceof OffsetOutOfLogException && newest.log() != view.log()) {
+    // The log may have been truncated under an outdated view, which is not corruption.
+    if (replica.view().leaderEpoch() != view.leaderEpoch() || cause instanceof LogClosedException) {
+      return Errors.NOT_LEADER_OR_FOLLOWER;
+    }
+    if (cause instanceof OffsetOutOfLogException) {
+      // Either the next view is about to be published, or a file was shortened. A scan tells.
+      if (replica.view().log() == view.log()) {
+        replica.suspectDamage();
+      }
       return Errors.NOT_LEADER_OR_FOLLOWER;
     }
     if (cause instanceof DamagedLogException) {
