@@ -47,6 +47,7 @@ final class ChangelogClients {
   private final History history;
   private final List<ChangelogHistory> histories;
   private final List<Thread> threads = new ArrayList<>();
+  private final ExpiredBatches expired = new ExpiredBatches();
   private volatile boolean goOn = true;
   private volatile int scans;
   private volatile int compactedScans;
@@ -98,7 +99,7 @@ final class ChangelogClients {
         (sent, problem) -> {
           if (problem == null) {
             changelog.acknowledged(new Entry(sent.offset(), key, number, sent.timestamp()));
-          } else if (!Clients.hasExpired(problem, sentNanos)) {
+          } else if (!expired.hasExpired(PARTITIONS.get(partition), problem, sentNanos)) {
             history.found(Kind.CLIENT_ERROR, "the changelog's producer is told " + problem);
           }
         });

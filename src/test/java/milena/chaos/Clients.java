@@ -23,7 +23,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
-import org.apache.kafka.common.errors.OutOfOrderSequenceException;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -35,9 +34,6 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * the history all they are told.
  */
 final class Clients {
-  /** The default delivery timeout, less the time by which a batch may be older than its record. */
-  private static final Duration EXPIRES_AFTER = Duration.ofSeconds(60);
-
   private static final List<String> CODECS = List.of("none", "lz4", "none", "zstd", "snappy");
   private static final List<String> ASSIGNORS =
       List.of(
@@ -116,6 +112,7 @@ final class Clients {
   private void sendUntilFatal(
       KafkaProducer<byte[], byte[]> producer, int number, Random random, int perSecond) {
     boolean[] fatal = {false};
+    ExpiredBatches expired = new ExpiredBatches();
     for (long n = 1; produce && !fatal[0]; n++) {
       long value = History.value(number, n);
       TopicPartition to = partitions.get(random.nextInt(partitions.size()));
@@ -126,7 +123,7 @@ final class Clients {
           (sent, problem) -> {
             if (problem == null) {
               history.acknowledged(to, sent.offset(), value);
-            } else if (hasExpired(problem, sentNanos)) {
+            } else if (expired.hasExpired(to, problem, sentNanos)) {
               count(PRODUCER, problem);
             } else {
               fatal[0] |= !(problem instanceof RetriableException);
@@ -136,17 +133,6 @@ final class Clients {
       LockSupport.parkNanos(1_000_000_000L / perSecond);
     }
     producer.flush();
-  }
-
-  /**
-   * A batch that is in flight at its delivery timeout fails with its last retried error. That is a
-   * wrong sequence number if the batch before it has just expired.
-   */
-  static boolean hasExpired(Exception problem, long sentNanos) {
-    boolean isRetried =
-        problem instanceof RetriableException || problem instanceof OutOfOrderSequenceException;
-    return problem instanceof TimeoutException
-        || isRetried && System.nanoTime() - sentNanos > EXPIRES_AFTER.toNanos();
   }
 
   /** A time-out is what a fault may do to a client; of anything else the history hears. */
