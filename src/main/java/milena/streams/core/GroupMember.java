@@ -201,7 +201,8 @@ public final class GroupMember {
     if (state != State.DESCRIBING) {
       return List.of();
     }
-    return sync(messages.assign(joined, cluster));
+    // A restarted static leader keeps the assignment, but still watches the topics (KIP-814).
+    return sync(joined.skipAssignment() ? List.of() : messages.assign(joined, cluster));
   }
 
   /** Joins after the given steps. */
@@ -228,7 +229,7 @@ public final class GroupMember {
     joined = answer;
     memberId = answer.memberId();
     generation = answer.generationId();
-    if (isLeader() && !answer.skipAssignment()) {
+    if (isLeader()) {
       state = State.DESCRIBING;
       return describe();
     }

@@ -85,7 +85,7 @@ final class MemberMessages {
             .setProtocolType(ConsumerProtocol.PROTOCOL_TYPE)
             .setProtocols(protocols),
         GroupMember.JOIN_VERSION,
-        self.rebalanceTimeoutMs() + GRACE_MS);
+        responseTimeoutMs());
   }
 
   /**
@@ -102,7 +102,12 @@ final class MemberMessages {
             .setProtocolName(joined.protocolName())
             .setAssignments(assignments),
         GroupMember.SYNC_VERSION,
-        self.rebalanceTimeoutMs() + GRACE_MS);
+        responseTimeoutMs());
+  }
+
+  /** Applications often set {@code max.poll.interval.ms} to the largest integer. */
+  private int responseTimeoutMs() {
+    return (int) Math.min((long) self.rebalanceTimeoutMs() + GRACE_MS, Integer.MAX_VALUE);
   }
 
   Ask beat(String memberId, int generation) {

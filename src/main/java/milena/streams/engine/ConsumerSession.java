@@ -226,7 +226,8 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
       // An assignor is the application's code, and the stage must learn of its failure.
       failed(e);
     }
-    if (end != null && downstream() != before) {
+    boolean isCommit = command instanceof Commit || command instanceof AddOffsets;
+    if (end != null && downstream() != before || end == SourceEnd.COMPLETED && isCommit) {
       limitCommitTime();
     }
     if (phase == Phase.OPEN && end != null && isNothingLeft()) {
@@ -247,9 +248,6 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
       then.work().run();
     } else if (command instanceof Commit commit && hasGroup(commit.done())) {
       offsets.commit(commit.positions(), commit.done());
-      if (end == SourceEnd.COMPLETED) {
-        limitCommitTime();
-      }
     } else if (command instanceof AddOffsets add && hasGroup(add.done())) {
       offsets.add(add.positions(), add.to(), add.done());
     } else if (command instanceof Lease lease) {

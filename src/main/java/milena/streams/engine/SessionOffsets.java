@@ -27,12 +27,16 @@ final class SessionOffsets implements OffsetKeeper {
   /** The actions that complete pending requests if the session stops without responding. */
   private final Set<Runnable> unanswered = ConcurrentHashMap.newKeySet();
 
+  /** The sinks that hold a lease or wait for one. */
+  private final Set<SourceLeases.Holder> holders = ConcurrentHashMap.newKeySet();
+
   SessionOffsets(ActorRef<ConsumerSession.Command> session, ConsumerSession.Parts parts) {
     this.session = session;
     this.closed = parts.closed();
     this.feeds = parts.assigned();
     this.timeout = parts.settings().commitTimeout();
     closed.thenRun(() -> unanswered.forEach(Runnable::run));
+    closed.thenRun(() -> holders.forEach(this::grantIfClosed));
   }
 
   @Override
@@ -90,14 +94,22 @@ final class SessionOffsets implements OffsetKeeper {
 
   /** Requests a lease. When the session is over, it is granted, but no offset is current. */
   void lease(SourceLeases.Holder holder) {
+    holders.add(holder);
     tell(new ConsumerSession.Lease(holder));
-    closed.thenRun(() -> holder.granted(position -> false));
+    grantIfClosed(holder);
+  }
+
+  private void grantIfClosed(SourceLeases.Holder holder) {
+    if (isClosed() && holders.remove(holder)) {
+      holder.granted(position -> false);
+    }
   }
 
   /**
    * @param hasEnded whether the sink takes no more records
    */
   void giveBack(SourceLeases.Holder holder, boolean hasEnded) {
+    holders.remove(holder);
     tell(new ConsumerSession.GiveBack(holder, hasEnded));
   }
 
