@@ -1,6 +1,5 @@
 package milena.tier;
 
-
 import milena.log.segment.LeaderEpochs;
 import org.scalatestplus.junit.JUnitSuite;
 

@@ -1,6 +1,5 @@
 package milena.broker.partition;
 
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;

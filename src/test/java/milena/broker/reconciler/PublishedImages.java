@@ -1,6 +1,5 @@
 package milena.broker.reconciler;
 
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;

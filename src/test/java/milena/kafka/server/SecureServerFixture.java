@@ -1,6 +1,5 @@
 package milena.kafka.server;
 
-
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

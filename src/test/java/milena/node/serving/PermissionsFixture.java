@@ -1,6 +1,5 @@
 package milena.node.serving;
 
-
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.EnumSet;
