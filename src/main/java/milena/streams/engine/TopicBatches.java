@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.utils.Utils;
 
@@ -65,8 +66,15 @@ final class TopicBatches {
     partitions.forEach(PartitionBatches::abandon);
   }
 
+  /** Chooses a random partition, among those with a leader if there are any. */
   private void stick() {
-    stuckTo = ThreadLocalRandom.current().nextInt(topic.partitions());
+    ThreadLocalRandom random = ThreadLocalRandom.current();
+    stuckTo = random.nextInt(topic.partitions());
+    if (topic.leader(stuckTo) < 0) {
+      int[] led =
+          IntStream.range(0, topic.partitions()).filter(p -> topic.leader(p) >= 0).toArray();
+      stuckTo = led.length == 0 ? stuckTo : led[random.nextInt(led.length)];
+    }
     stuckSince = partitions.get(stuckTo).closedBatches();
   }
 }
