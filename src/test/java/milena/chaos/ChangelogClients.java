@@ -124,7 +124,7 @@ final class ChangelogClients {
         try {
           scan(consumer, PARTITIONS.get(turn % PARTITIONS.size()));
         } catch (TimeoutException fault) {
-          // The next scan begins anew.
+          // The next scan starts over.
         }
         LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
       }

@@ -135,7 +135,7 @@ final class Clients {
     producer.flush();
   }
 
-  /** A time-out is what a fault may do to a client; of anything else the history hears. */
+  /** A timeout is what a fault may do to a client; of anything else the history hears. */
   private void failed(String who, Throwable problem) {
     count(who, problem);
     if (!(problem instanceof TimeoutException)) {

@@ -83,7 +83,7 @@ final class Rereaders {
         } catch (OffsetOutOfRangeException refusal) {
           refusal.offsetOutOfRangePartitions().forEach(this::refused);
         } catch (TimeoutException | ExecutionException fault) {
-          // The next read begins anew.
+          // The next read starts over.
         }
         LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
       }

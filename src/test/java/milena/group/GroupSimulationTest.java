@@ -190,7 +190,7 @@ public class GroupSimulationTest extends JUnitSuite {
           pending = -1;
           assignment = null;
         }
-        case 3 -> { // wants to assign anew
+        case 3 -> { // wants to assign again
           pending = -1;
           assignment = null;
         }

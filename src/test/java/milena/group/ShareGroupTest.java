@@ -210,7 +210,7 @@ public class ShareGroupTest extends JUnitSuite {
     assertEquals(partitions("t", 0, 1, 2, 3), join("a", "t").assignment());
   }
 
-  /** A state that is created anew begins with the latest records. */
+  /** A state that is created again begins with the latest records. */
   @Test
   public void aResetThatFailsLosesNothing() {
     joinWithStates("a", "t");

@@ -49,7 +49,7 @@ final class SimulatedClassicConsumer implements SimulatedMember {
   private long hangsUntilMs;
   private boolean isLeader;
 
-  /** The topics as of the last plan of this leader, which must plan anew when they change. */
+  /** The topics as of the last plan of this leader, which must plan again when they change. */
   private long plannedVersion;
 
   /** What the assignor adds to each assignment, for itself; null for nothing. */

@@ -108,7 +108,7 @@ public class StreamsPluginsTest extends JUnitSuite {
     driver.restart();
   }
 
-  /** The group never calls the plug-in itself. */
+  /** The group never calls the plugin itself. */
   private void useDescriptionPlugin() {
     Object store =
         Proxy.newProxyInstance(
@@ -186,7 +186,7 @@ public class StreamsPluginsTest extends JUnitSuite {
     driver.restart();
     assertFalse(isAskedAfter(60_000));
     driver.ask(new Gone());
-    assertTrue("the plug-in has lost it", isAskedAfter(0));
+    assertTrue("the plugin has lost it", isAskedAfter(0));
   }
 
   /** Tags 2 and 3 of the last record, as they are read back. */

@@ -122,7 +122,7 @@ public class TransactionChecksTest extends JUnitSuite {
     VerificationGuard next = guard(2, 1, 0);
     assertEquals(APPENDED, mark(2, 1, 1));
     assertEquals(APPENDED, append(next, 1, 0));
-    assertEquals("after the marker, sequence numbers begin anew", APPENDED, append(null, 1, 1));
+    assertEquals("after the marker, sequence numbers start over", APPENDED, append(null, 1, 1));
   }
 
   @Test

@@ -106,7 +106,7 @@ public class HonouredSettingsTest extends JUnitSuite {
   private static final Set<String> NO_CHOICE =
       Set.of("broker.id", "security.inter.broker.protocol", "listener.security.protocol.map");
 
-  /** Plug-ins get the settings themselves, and look theirs up by name: see their tests. */
+  /** Plugins get the settings themselves, and look theirs up by name: see their tests. */
   private static final Set<String> BY_NAME =
       Set.of(
           "create.topic.policy.class.name",

@@ -14,7 +14,7 @@ import org.apache.kafka.server.quota.ClientQuotaType;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** A plug-in that chooses quotas ({@code client.quota.callback.class}). */
+/** A plugin that chooses quotas ({@code client.quota.callback.class}). */
 public class PluginLimitsTest extends JUnitSuite {
   private final List<String> told = new ArrayList<>();
   private final ClientQuotas quotas = new ClientQuotas(new Windows(11, 1));

@@ -38,7 +38,7 @@ final class Network {
     happenings.in(leastMs + happenings.random().nextInt(late ? 600 : 10), arrives);
   }
 
-  /** What is sent arrives once or never, and may take so long that it is sent anew meanwhile. */
+  /** What is sent arrives once or never, and may take so long that it is sent again meanwhile. */
   void sendSlowly(int from, int to, Runnable arrives) {
     boolean slow = faulty && happenings.random().nextInt(8) == 0;
     int extraMs = slow ? happenings.random().nextInt(2500) : 0;

@@ -81,7 +81,7 @@ final class SimulatedFetcher {
       replica.setHighWatermark(follower.highWatermark());
     } else if (step instanceof FollowerState.StartAt start) {
       log.restartAt(start.offset());
-      world.trace("%s has begun anew", replica);
+      world.trace("%s has started over", replica);
       invariants.truncated(replica);
       follower.onStartedAt(start.offset());
       replica.setHighWatermark(follower.highWatermark());

@@ -93,7 +93,7 @@ public final class TeamClicks {
     config.put("default.key.serde", Serdes.StringSerde.class.getName());
     config.put("default.value.serde", Serdes.StringSerde.class.getName());
     KafkaStreams streams = new KafkaStreams(topology(), config);
-    // A transaction that was held up until its time-out ends its thread.
+    // A transaction that was held up until its timeout ends its thread.
     streams.setUncaughtExceptionHandler(failure -> REPLACE_THREAD);
     streams.start();
     return streams;

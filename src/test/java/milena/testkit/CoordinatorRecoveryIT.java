@@ -73,7 +73,7 @@ public class CoordinatorRecoveryIT extends JUnitSuite {
 
       rebalance(
           cluster,
-          "during-a-time-out",
+          "during-a-timeout",
           () -> {
             cluster.pauseNode(followers.get(0));
             AtomicBoolean hasEnded = new AtomicBoolean();

@@ -204,7 +204,7 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
       spec.responseLimit().dropRepetitions(message);
       answer = handler.handle(context(client, header), message).toCompletableFuture();
       answer.whenComplete(this);
-    } catch (Throwable e) { // an Error too, such as that of a plug-in: it fails only this request
+    } catch (Throwable e) { // an Error too, such as that of a plugin: it fails only this request
       fail(e);
     }
     if (!done) {

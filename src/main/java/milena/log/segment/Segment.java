@@ -254,9 +254,9 @@ public final class Segment implements SegmentFacts {
     boolean hasAborted = Files.exists(aborted.path());
     String name = file.path().getFileName().toString();
     String suffix = name.substring(LogFiles.name(baseOffset, LogFiles.LOG).length());
-    Segment anew = new Segment(directory, baseOffset, suffix, size, hasAborted);
-    anew.sealedOnDisk();
-    return anew;
+    Segment again = new Segment(directory, baseOffset, suffix, size, hasAborted);
+    again.sealedOnDisk();
+    return again;
   }
 
   /** Marks this as a sealed segment found on disk. */

@@ -185,18 +185,18 @@ public final class SegmentIndexes {
     try (SegmentFile used = file.retain()) {
       OffsetIndex newOffsets = new OffsetIndex(besides(offsets), offsets.baseOffset);
       TimeIndex newTimes = new TimeIndex(besides(times), times.baseOffset);
-      SegmentIndexer anew = new SegmentIndexer(newOffsets, newTimes);
+      SegmentIndexer again = new SegmentIndexer(newOffsets, newTimes);
       int size = (int) Math.min(Integer.MAX_VALUE, used.channel().size());
       BatchHeaders headers = new BatchHeaders(used.channel(), 0, size);
       while (headers.next()) {
-        anew.add(
+        again.add(
             headers.header().lastOffset(),
             headers.header().maxTimestamp(),
             headers.position(),
             headers.header().sizeInBytes(),
             REBUILT_INDEX_INTERVAL);
       }
-      anew.finish();
+      again.finish();
       newOffsets.seal();
       newTimes.seal();
       offsets.replaceBy(newOffsets);

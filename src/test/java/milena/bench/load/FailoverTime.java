@@ -45,7 +45,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * </pre>
  *
  * The gap is the longest time between two acknowledgements of that producer. With a leader that
- * stands still or is cut off the producer waits out its own request time-out; so there another is
+ * stands still or is cut off the producer waits out its own request timeout; so there another is
  * made every 200 ms, which knows the other brokers only, and what counts is when the first of them
  * has a record acknowledged. In the end all that was acknowledged is looked for.
  */

@@ -8,7 +8,7 @@ final class LatencySamples {
   private int count;
   private boolean on;
 
-  /** Begins anew, and counts from here on. */
+  /** Begins again, and counts from here on. */
   synchronized void begin() {
     count = 0;
     on = true;

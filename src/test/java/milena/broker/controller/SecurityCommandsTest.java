@@ -21,7 +21,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** Commands about access rules. */
+/** Commands about ACLs. */
 public class SecurityCommandsTest extends JUnitSuite {
 
   private static Proposal<AclsDeleted> deleteAllOf(int rules) {

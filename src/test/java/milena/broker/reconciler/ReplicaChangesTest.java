@@ -88,9 +88,9 @@ public class ReplicaChangesTest extends JUnitSuite {
   @Test
   public void treatsARecreatedTopicAsAnotherOne() {
     ClusterImage before = with(ClusterImage.EMPTY, ORDERS);
-    TopicImage anew = topic(9, "orders", on(SELF));
+    TopicImage again = topic(9, "orders", on(SELF));
     assertEquals(
-        new ReplicaChanges(List.of(ours(anew, 0)), List.of(), List.of(ORDERS)),
-        between(before, with(without(before, ORDERS), anew)));
+        new ReplicaChanges(List.of(ours(again, 0)), List.of(), List.of(ORDERS)),
+        between(before, with(without(before, ORDERS), again)));
   }
 }

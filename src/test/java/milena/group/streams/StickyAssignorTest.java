@@ -23,7 +23,7 @@ import org.junit.Rule;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** Dividing tasks among members, anew and after changes. */
+/** Dividing tasks among members, again and after changes. */
 public class StickyAssignorTest extends JUnitSuite {
   private static final int PARTITIONS = 6;
 

@@ -65,7 +65,7 @@ public class PluginsIT extends JUnitSuite {
   public void strimzisQuotasAndASubclassOfKafkasAuthorizerWork() throws Exception {
     Path target = TestBroker.PROJECT.resolve("target");
     compileAuthorizer(target);
-    // The plug-in demands an address, but doesn't dial it while it checks no disks.
+    // The plugin demands an address, but doesn't dial it while it checks no disks.
     Map<String, String> settings =
         Map.of(
             "authorizer.class.name", "Own",

@@ -289,7 +289,7 @@ public class GroupPluginsIT extends JUnitSuite {
             .errorCode());
   }
 
-  /** Makes an empty group whose description the plug-in has. */
+  /** Makes an empty group whose description the plugin has. */
   private static void describeAndLeave(String group, boolean hasOffset) throws Exception {
     if (hasOffset) {
       admin

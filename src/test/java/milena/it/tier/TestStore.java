@@ -25,7 +25,7 @@ record TestStore(Path root, Map<String, String> settings, Runnable server) {
   enum Kind {
     FOLDER,
     BUCKET,
-    /** Kafka's {@code LocalTieredStorage}, and its plug-in that keeps the list in a topic. */
+    /** Kafka's {@code LocalTieredStorage}, and its plugin that keeps the list in a topic. */
     PLUGINS;
 
     /** Those that the broker under test has. */

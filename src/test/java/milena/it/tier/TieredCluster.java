@@ -61,7 +61,7 @@ final class TieredCluster {
     start(1);
     if (kind == TestStore.Kind.PLUGINS) {
       Await.until(
-          "the plug-in has its topic, on the node that stays",
+          "the plugin has its topic, on the node that stays",
           () -> admin.listTopics().names().get().contains("__remote_log_metadata"));
     }
   }

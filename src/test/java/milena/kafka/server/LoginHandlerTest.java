@@ -126,7 +126,7 @@ public class LoginHandlerTest extends JUnitSuite {
     assertFalse(client.isOpen());
   }
 
-  /** A plug-in may wait for an LDAP server that is slow. */
+  /** A plugin may wait for an LDAP server that is slow. */
   @Test
   public void aLoginIsRefusedWhileTooManyWaitForTheirs() throws Exception {
     EmbeddedChannel client =

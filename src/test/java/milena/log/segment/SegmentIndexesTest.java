@@ -69,8 +69,8 @@ public class SegmentIndexesTest extends JUnitSuite {
     assertEquals(0, position % (written.size() / BATCHES));
     assertTrue(
         "" + position, position > written.size() - 2 * SegmentIndexes.REBUILT_INDEX_INTERVAL);
-    byte[] anew = Files.readAllBytes(path);
+    byte[] again = Files.readAllBytes(path);
     indexes.rebuild();
-    assertArrayEquals(anew, Files.readAllBytes(path));
+    assertArrayEquals(again, Files.readAllBytes(path));
   }
 }

@@ -35,7 +35,7 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** Changes of access rules, users and quotas. */
+/** Changes of ACLs, users and quotas. */
 public class SecurityDecisionsTest extends JUnitSuite {
   private static final ScramKeys KEYS = new ScramKeys("secret");
 

@@ -51,7 +51,7 @@ public class NodeGroupPluginsTest extends JUnitSuite {
   private static final Uuid READ = TOPICS.find("read").id();
   private static final Uuid DELETED = new Uuid(7, 7);
 
-  /** What the plug-ins return next. */
+  /** What the plugins return next. */
   private static volatile Object result;
 
   public static final class OfPartitions implements ConsumerGroupPartitionAssignor, Configurable {

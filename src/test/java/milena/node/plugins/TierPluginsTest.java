@@ -44,7 +44,7 @@ import org.junit.Test;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** How a broker finds Kafka's plug-ins of tiered storage, and what it tells them. */
+/** How a broker finds Kafka's plugins of tiered storage, and what it tells them. */
 public class TierPluginsTest extends JUnitSuite {
   private static final String STORAGE = "remote.log.storage.manager.";
   private static final String METADATA = "remote.log.metadata.manager.";
@@ -137,7 +137,7 @@ public class TierPluginsTest extends JUnitSuite {
     assertEquals(Optional.empty(), TierPlugins.find(BrokerConfig.parse(settings).config()));
   }
 
-  /** Aiven's plug-in uses this class, which has moved in Kafka 4.4. */
+  /** Aiven's plugin uses this class, which has moved in Kafka 4.4. */
   @Test
   public void anOlderKafkaClientsAmongItsJarsSuppliesOnlyWhatTheNodeLacks() throws Exception {
     Path classes =

@@ -15,7 +15,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteMetadata;
 
-/** A metadata plug-in in memory, for one partition. */
+/** A metadata plugin in memory, for one partition. */
 public class MemoryMetadata implements RemoteLogMetadataManager {
   final Map<RemoteLogSegmentId, RemoteLogSegmentMetadata> segments = new ConcurrentHashMap<>();
   final Map<Integer, Long> highestByEpoch = new ConcurrentHashMap<>();

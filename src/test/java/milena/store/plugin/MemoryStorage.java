@@ -17,7 +17,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundExceptio
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 
-/** A storage plug-in in memory. Like Kafka's own for tests, it ignores the end of a range. */
+/** A storage plugin in memory. Like Kafka's own for tests, it ignores the end of a range. */
 public class MemoryStorage implements RemoteStorageManager {
   record Copy(byte[] log, Map<IndexType, byte[]> indexes) {}
 

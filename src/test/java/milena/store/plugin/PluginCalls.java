@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import milena.it.fixture.Await;
 
-/** Notes the calls of a test's plug-ins, and makes those fail or hang that the test names. */
+/** Notes the calls of a test's plugins, and makes those fail or hang that the test names. */
 final class PluginCalls {
   final List<String> made = new CopyOnWriteArrayList<>();
   final Map<String, Runnable> faults = new ConcurrentHashMap<>();
@@ -30,7 +30,7 @@ final class PluginCalls {
   }
 
   void await(String call) {
-    Await.until("the plug-in gets " + call, () -> made.contains(call));
+    Await.until("the plugin gets " + call, () -> made.contains(call));
   }
 
   /** Those made since the last time. */

@@ -22,7 +22,7 @@ import org.apache.kafka.server.log.remote.storage.RetriableRemoteStorageExceptio
 import org.junit.Assert;
 import org.junit.Test;
 
-/** A plug-in that throws, hangs or gives up costs no record, and neither a thread nor the node. */
+/** A plugin that throws, hangs or gives up costs no record, and neither a thread nor the node. */
 public class PluginFaultsTest extends PluginFixture {
   private static final Duration BRIEF = Duration.ofMillis(100);
 

@@ -40,7 +40,7 @@ import org.junit.function.ThrowingRunnable;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** Broker 1 with plug-ins in memory, and the log of a tiered partition that it leads. */
+/** Broker 1 with plugins in memory, and the log of a tiered partition that it leads. */
 public abstract class PluginFixture extends JUnitSuite {
   static final long NOW = 1_700_000_000_000L;
   static final TieredPartition PARTITION = new TieredPartition("t", new Uuid(1, 1), 0);
@@ -85,7 +85,7 @@ public abstract class PluginFixture extends JUnitSuite {
     return folder.getRoot().toPath();
   }
 
-  /** Starts both plug-ins anew, on what they have stored. */
+  /** Starts both plugins again, on what they have stored. */
   void start(Duration callLimit, Duration cleanupInterval) throws IOException {
     if (store != null) {
       store.close();

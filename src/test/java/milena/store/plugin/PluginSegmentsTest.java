@@ -33,7 +33,7 @@ import org.junit.Assert;
 import org.junit.Before;
 import org.junit.Test;
 
-/** What Kafka's plug-ins are given, and what a leader and its readers make of their answers. */
+/** What Kafka's plugins are given, and what a leader and its readers make of their answers. */
 public class PluginSegmentsTest extends PluginFixture {
   @Before
   public void startPlugins() throws IOException {
@@ -242,7 +242,7 @@ public class PluginSegmentsTest extends PluginFixture {
     assertEquals(3, store.list(PARTITION).logStart());
 
     metadata.highestByEpoch.clear();
-    assertEquals("an empty plug-in", -1, store.list(PARTITION).logStart());
+    assertEquals("an empty plugin", -1, store.list(PARTITION).logStart());
   }
 
   @Test

@@ -13,7 +13,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RetriableRemoteStorageException;
 import org.junit.Test;
 
-/** What the plug-ins are told of a partition's life, and what is deleted without its leader. */
+/** What the plugins are told of a partition's life, and what is deleted without its leader. */
 public class PluginUpkeepTest extends PluginFixture {
   private static final Duration OFTEN = Duration.ofMillis(10);
 

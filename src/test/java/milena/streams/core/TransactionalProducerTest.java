@@ -208,7 +208,7 @@ public class TransactionalProducerTest extends JUnitSuite {
     TransactionalProducer failing = in(Reached.FLUSHING);
     failing.fail(Errors.INVALID_PRODUCER_EPOCH.exception(), 0);
     assertEquals(
-        "only the coordinator knows that it isn't a time-out",
+        "only the coordinator knows that it isn't a timeout",
         ProducerFencedException.class,
         failure(failing.answered(ended(Errors.PRODUCER_FENCED, -1), 1)).getClass());
   }

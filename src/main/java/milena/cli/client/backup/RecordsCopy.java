@@ -107,11 +107,11 @@ final class RecordsCopy {
             .filter(name -> !name.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME))
             .toList();
     copy(consumer, patienceS, all);
-    List<TopicPartition> anew = List.copyOf(diverged);
-    for (TopicPartition name : anew) {
+    List<TopicPartition> again = List.copyOf(diverged);
+    for (TopicPartition name : again) {
       backup.erase(backup.markDeleted(name));
     }
-    copy(consumer, patienceS, anew);
+    copy(consumer, patienceS, again);
     backup.writeCheckpoint(Checkpoint.LOG_START, starts);
   }
 

@@ -124,7 +124,7 @@ public final class LocalTopics implements AutoCloseable {
     return new GroupProtocols(partitions().images(), List.of());
   }
 
-  /** Adds an access rule. */
+  /** Adds an ACL. */
   void changeAccessRules() {
     image =
         image.apply(
