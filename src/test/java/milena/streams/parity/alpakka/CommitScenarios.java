@@ -93,10 +93,14 @@ public final class CommitScenarios extends StreamScenario {
   public void oneCommitterServesTwoSources() throws Exception {
     String one = topic(1, 3);
     String other = topic(1, 5);
+    // Two subscribers would rebalance, after which Alpakka Kafka emits records again.
+    ManualSubscription first = Subscriptions.assignment(new TopicPartition(one, 0));
+    ManualSubscription second = Subscriptions.assignment(new TopicPartition(other, 0));
     await(
-        offsets(one)
-            .merge(offsets(other))
+        Consumer.committableSource(consuming(), first)
+            .merge(Consumer.committableSource(consuming(), second))
             .take(8)
+            .map(CommittableMessage::committableOffset)
             .runWith(Committer.sink(committing()), materializer));
     expect(
         "committed",
