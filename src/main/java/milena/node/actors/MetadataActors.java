@@ -16,7 +16,6 @@ import milena.broker.controller.ControllerFactory;
 import milena.broker.controller.ControllerGateway;
 import milena.broker.controller.ControllerGauges;
 import milena.broker.controller.ControllerSettings;
-import milena.broker.controller.ControllerWarmUp;
 import milena.broker.controller.MetadataSubscriber;
 import milena.broker.controller.NodeProbe;
 import milena.broker.membership.PortProbe;
@@ -130,10 +129,6 @@ final class MetadataActors {
     spawn(admission(voter, core), VoterAdmission.NAME);
     spawn(RaftEndpoint.create(voter, setup.directories()::clusterId), RaftEndpoint.NAME);
     spawn(MetadataFeed.create(voter, blocking), MetadataFeed.NAME);
-    if (peers.ids().size() != 1) {
-      // This actor stops by itself, so the node doesn't watch it.
-      context.spawn(ControllerWarmUp.create(setup.ready()), "controller-warm-up");
-    }
   }
 
   private void follow(FollowedMetadataLog followed) {

@@ -4,12 +4,10 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
-import akka.actor.typed.ActorRef;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import milena.broker.raft.InMemoryMetadataLog.Fate;
 import milena.broker.raft.QuorumGauges;
 import milena.metadata.BrokerEvent.BrokerStateChanged;
@@ -156,16 +154,6 @@ public class ControllerBehaviorTest extends ControllerFixture {
     assertEquals("the next controller has the same state", epoch, register().brokerEpoch());
     assertEquals(commits, log.commits().size());
     assertEquals(Errors.NONE, create("t", 1, false));
-  }
-
-  @Test
-  public void theWarmUpEndsWithoutAWrite() {
-    withBroker();
-    int commits = log.commits().size();
-    ActorRef<ControllerWarmUp.Step> warmUp =
-        kit.spawn(ControllerWarmUp.create(CompletableFuture.completedFuture(null)));
-    kit.createTestProbe().expectTerminated(warmUp, Duration.ofSeconds(30));
-    assertEquals(commits, log.commits().size());
   }
 
   @Test
