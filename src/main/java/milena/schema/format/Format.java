@@ -1,0 +1,17 @@
+package milena.schema.format;
+
+/** The parser of one schema type. It never opens a file or a connection. */
+public interface Format {
+
+  /** The deepest nesting in a schema or a record. The limit protects the stack. */
+  int MAX_DEPTH = 100;
+
+  /**
+   * Parses a schema and links it with its references.
+   *
+   * @param isNew whether to apply the checks that another registry may have omitted for a stored
+   *     schema
+   * @throws InvalidSchema if the schema is invalid or exceeds a limit
+   */
+  ParsedSchema parse(SchemaSource source, boolean isNew);
+}
