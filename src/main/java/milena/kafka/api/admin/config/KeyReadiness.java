@@ -15,13 +15,15 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 
 /**
- * Delays the response to a change that names an encryption key until all brokers have applied the
- * change. Records that a client produces after the response are therefore never stored in
- * plaintext.
+ * Delays the response to a change of the encryption key until all brokers have applied the change.
+ * Records that a client produces after the response are therefore neither stored in plaintext by
+ * mistake, nor encrypted with a former key, which the operator may erase next.
  */
 final class KeyReadiness {
   private static final short DESCRIBE_VERSION = 4;
@@ -41,18 +43,16 @@ final class KeyReadiness {
   }
 
   /**
-   * Completes normally when the brokers show the keys, can't be asked, or time is up: the changes
-   * are committed either way.
+   * Completes normally when the brokers show the changes, can't be asked, or time is up: the
+   * changes are committed either way.
    */
   synchronized CompletionStage<Void> await(List<ConfigChange> committed) {
     CompletableFuture<Void> over = new CompletableFuture<>();
     CompletableFuture<Void> before = last;
     for (ConfigChange change : committed) {
       for (ConfigChange.Op op : change.ops()) {
-        if (op.name().equals(LogConfig.ENCRYPTION_KEY)
-            && op.kind() == ConfigChange.Kind.SET
-            && !op.value().isBlank()) {
-          last = last.thenCompose(turn -> askAll(change.resource(), op.value().trim(), over));
+        if (op.name().equals(LogConfig.ENCRYPTION_KEY)) {
+          last = last.thenCompose(turn -> askAll(change.resource(), op, over));
         }
       }
     }
@@ -64,15 +64,15 @@ final class KeyReadiness {
   }
 
   private CompletionStage<Void> askAll(
-      ConfigResource resource, String key, CompletableFuture<Void> over) {
+      ConfigResource resource, ConfigChange.Op op, CompletableFuture<Void> over) {
     return CompletableFuture.allOf(
         images.current().brokers().keySet().stream()
-            .map(broker -> ask(broker, resource, key, over))
+            .map(broker -> ask(broker, resource, op, over))
             .toArray(CompletableFuture<?>[]::new));
   }
 
   private CompletableFuture<Void> ask(
-      int broker, ConfigResource resource, String key, CompletableFuture<Void> over) {
+      int broker, ConfigResource resource, ConfigChange.Op op, CompletableFuture<Void> over) {
     if (over.isDone()) {
       return completedFuture(null);
     }
@@ -87,17 +87,17 @@ final class KeyReadiness {
             new DescribeConfigsRequestData().setResources(List.of(wanted)),
             DESCRIBE_VERSION)
         .toCompletableFuture()
-        .handle((answer, failure) -> failure == null && isBehind(answer, key))
+        .handle((answer, failure) -> failure == null && isBehind(answer, resource, op))
         .thenCompose(
             isBehind ->
                 isBehind
                     ? CompletableFuture.runAsync(() -> {}, AFTER_PAUSE)
-                        .thenCompose(paused -> ask(broker, resource, key, over))
+                        .thenCompose(paused -> ask(broker, resource, op, over))
                     : completedFuture(null));
   }
 
   /** Other errors say that the setting is another broker's, or that this one may not ask. */
-  private static boolean isBehind(ApiMessage answer, String key) {
+  private static boolean isBehind(ApiMessage answer, ConfigResource resource, ConfigChange.Op op) {
     return ((DescribeConfigsResponseData) answer)
         .results().stream()
             .anyMatch(
@@ -105,6 +105,24 @@ final class KeyReadiness {
                     result.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code()
                         || result.errorCode() == Errors.NONE.code()
                             && result.configs().stream()
-                                .noneMatch(each -> key.equals(each.value())));
+                                .findFirst()
+                                .map(shown -> !reflects(shown, resource, op))
+                                .orElse(op.kind() == ConfigChange.Kind.SET));
+  }
+
+  private static boolean reflects(
+      DescribeConfigsResourceResult shown, ConfigResource resource, ConfigChange.Op op) {
+    return op.kind() == ConfigChange.Kind.SET
+        ? op.value().trim().equals(shown.value())
+        : shown.configSource() != source(resource).id();
+  }
+
+  private static ConfigSource source(ConfigResource resource) {
+    if (resource.type() == ConfigResource.Type.TOPIC) {
+      return ConfigSource.TOPIC_CONFIG;
+    }
+    return resource.isDefault()
+        ? ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG
+        : ConfigSource.DYNAMIC_BROKER_CONFIG;
   }
 }

@@ -17,10 +17,11 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** When a change that names an encryption key is answered. */
+/** When a change of the encryption key is answered. */
 public class KeyReadinessTest extends JUnitSuite {
   private final Queue<String> shown = new ConcurrentLinkedQueue<>(List.of("", "old", "new", "x"));
   private final RequestSender broker = (id, request, version) -> completedFuture(showing());
@@ -32,6 +33,19 @@ public class KeyReadinessTest extends JUnitSuite {
   }
 
   @Test
+  public void theAnswerWaitsUntilTheBrokerHasDroppedTheKey() {
+    for (ConfigChange.Op op :
+        List.of(
+            new ConfigChange.Op(LogConfig.ENCRYPTION_KEY, ConfigChange.Kind.SET, ""),
+            new ConfigChange.Op(LogConfig.ENCRYPTION_KEY, ConfigChange.Kind.DELETE, null))) {
+      shown.clear();
+      shown.addAll(List.of("old", "old", "", "x"));
+      change(broker, op).join();
+      assertEquals(op.toString(), List.of("x"), List.copyOf(shown));
+    }
+  }
+
+  @Test
   public void otherSettingsAndBrokersThatAreDownDelayNothing() {
     assertTrue(set(broker, "retention.ms").isDone());
     assertEquals(4, shown.size());
@@ -39,18 +53,25 @@ public class KeyReadinessTest extends JUnitSuite {
   }
 
   private ApiMessage showing() {
+    String key = shown.remove();
+    ConfigSource source = key.isEmpty() ? ConfigSource.DEFAULT_CONFIG : ConfigSource.TOPIC_CONFIG;
     DescribeConfigsResult result =
         new DescribeConfigsResult()
-            .setConfigs(List.of(new DescribeConfigsResourceResult().setValue(shown.remove())));
+            .setConfigs(
+                List.of(
+                    new DescribeConfigsResourceResult()
+                        .setValue(key)
+                        .setConfigSource(source.id())));
     return new DescribeConfigsResponseData().setResults(List.of(result));
   }
 
   private static CompletableFuture<Void> set(RequestSender brokers, String setting) {
+    return change(brokers, new ConfigChange.Op(setting, ConfigChange.Kind.SET, "new"));
+  }
+
+  private static CompletableFuture<Void> change(RequestSender brokers, ConfigChange.Op op) {
     ConfigChange change =
-        new ConfigChange(
-            new ConfigResource(ConfigResource.Type.TOPIC, "t"),
-            false,
-            List.of(new ConfigChange.Op(setting, ConfigChange.Kind.SET, "new")));
+        new ConfigChange(new ConfigResource(ConfigResource.Type.TOPIC, "t"), false, List.of(op));
     return new KeyReadiness(new LocalTopics().partitions().images(), brokers)
         .await(List.of(change))
         .toCompletableFuture();
