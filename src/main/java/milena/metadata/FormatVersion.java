@@ -33,6 +33,9 @@ public final class FormatVersion {
   /** Added the checks of replicas, remote segments and keys against the data, but no events. */
   public static final int WITH_DATA_CHECKS = 9;
 
+  /** Added mirrors, in the same release as the data checks. */
+  public static final int WITH_MIRRORS = 9;
+
   /** The latest version that this release reads. */
   public static final int LATEST = 9;
 

@@ -44,6 +44,9 @@ public record HiddenConfig(String name) {
   /** The brokers' retention defaults and the name of the backup's key; only in backups. */
   public static final HiddenConfig BACKUP = new HiddenConfig("backup");
 
+  /** The cluster id of each mirror source, by the source's name. */
+  public static final HiddenConfig MIRROR_SOURCES = new HiddenConfig("mirror-sources");
+
   private static final String DELETED_TOPIC = "deleted/";
 
   /** The latest {@link FormatVersion} that a node reads, and the incarnation that announced it. */
@@ -71,6 +74,11 @@ public record HiddenConfig(String name) {
     return new HiddenConfig(DELETED_TOPIC + topicId + "/");
   }
 
+  /** The options and promoted topics of one of the {@link #MIRROR_SOURCES}. */
+  public static HiddenConfig mirrorSource(String name) {
+    return new HiddenConfig("mirror/" + name + "/");
+  }
+
   /** A flag is a hidden config with one entry, which is set once and never cleared. */
   public enum Flag {
     /** The cluster has required SASL between nodes since it was created. */
@@ -86,7 +94,10 @@ public record HiddenConfig(String name) {
      * Encrypted batches may exist. Earlier releases would send them to consumers, and write new
      * records in plaintext.
      */
-    ENCRYPTION("encryption", "used", FormatVersion.WITH_ENCRYPTION);
+    ENCRYPTION("encryption", "used", FormatVersion.WITH_ENCRYPTION),
+
+    /** Mirrors may exist. Earlier releases would let producers write to them. */
+    MIRRORS("mirrors", "used", FormatVersion.WITH_MIRRORS);
 
     private final ConfigsReplaced event;
     private final int version;

@@ -120,7 +120,8 @@ final class SimulatedTiering {
         usual.batches(),
         world.minInSync,
         unclean,
-        usual.encryptionKey());
+        usual.encryptionKey(),
+        usual.mirror());
   }
 
   /** Whether tiering is on in the image, and has not been switched off since. */

@@ -11,6 +11,7 @@ import org.apache.kafka.common.record.TimestampType;
  * Kafka's meanings, including -1 for no limit.
  *
  * @param encryptionKey the name of the key for new batches; empty if they are stored unencrypted
+ * @param mirror empty unless the topic is or was a mirror
  */
 public record LogConfig(
     Segments segments,
@@ -21,7 +22,8 @@ public record LogConfig(
     Batches batches,
     int minInSyncReplicas,
     boolean uncleanLeaderElection,
-    Optional<String> encryptionKey) {
+    Optional<String> encryptionKey,
+    Optional<MirrorConfig> mirror) {
 
   /** The topic setting that names a key. The broker setting of the same name is its default. */
   public static final String ENCRYPTION_KEY = "milena.encryption.key";
@@ -40,16 +42,18 @@ public record LogConfig(
    */
   public static LogConfig of(Map<String, String> own, ConfigLayers broker) {
     Topic topic = new Topic(own, broker);
+    Optional<MirrorConfig> mirror = MirrorConfig.in(own);
     return new LogConfig(
         Segments.of(topic),
         new Flush(topic.wide("flush.messages"), topic.wide("flush.ms")),
-        Retention.of(topic),
+        Retention.of(topic, mirror.isPresent() && !mirror.get().isPromoted()),
         Tiering.of(topic),
         Compaction.of(topic),
         Batches.of(topic),
         topic.integer("min.insync.replicas"),
         (Boolean) topic.value("unclean.leader.election.enable"),
-        Optional.of((String) topic.value(ENCRYPTION_KEY)).filter(name -> !name.isEmpty()));
+        Optional.of((String) topic.value(ENCRYPTION_KEY)).filter(name -> !name.isEmpty()),
+        mirror);
   }
 
   /**
@@ -81,9 +85,12 @@ public record LogConfig(
 
   /** The size and the age beyond which old segments are deleted. */
   public record Retention(boolean enabled, long bytes, long ms) {
-    private static Retention of(Topic topic) {
+    /** A mirror has no limits, because its log start offset follows the source. */
+    private static Retention of(Topic topic, boolean isMirror) {
       return new Retention(
-          topic.hasPolicy("delete"), topic.wide("retention.bytes"), topic.wide("retention.ms"));
+          topic.hasPolicy("delete"),
+          isMirror ? -1 : topic.wide("retention.bytes"),
+          isMirror ? -1 : topic.wide("retention.ms"));
     }
   }
 

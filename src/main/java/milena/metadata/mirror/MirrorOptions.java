@@ -1,0 +1,38 @@
+package milena.metadata.mirror;
+
+import com.google.re2j.Pattern;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * Holds the options of {@code milena mirror start}. Patterns have RE2 syntax and match whole names.
+ *
+ * @param topics selects the topics to create; empty for none
+ * @param except excludes topics; empty for none
+ * @param groups selects the groups whose committed offsets are copied
+ * @param bytesPerSecond the limit for each broker, or 0 for none
+ * @param topicSettings further settings of new mirrors
+ */
+public record MirrorOptions(
+    String topics,
+    String except,
+    String groups,
+    boolean acls,
+    long bytesPerSecond,
+    Map<String, String> topicSettings) {
+  public MirrorOptions {
+    topicSettings = Map.copyOf(topicSettings);
+  }
+
+  public Predicate<String> topicFilter() {
+    return filter(topics).and(filter(except).negate()).and(name -> !name.startsWith("__"));
+  }
+
+  public Predicate<String> groupFilter() {
+    return filter(groups);
+  }
+
+  private static Predicate<String> filter(String pattern) {
+    return Pattern.compile(pattern)::matches;
+  }
+}

@@ -1,0 +1,91 @@
+package milena.metadata.mirror;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import milena.metadata.ClusterImage;
+import milena.metadata.HiddenConfig;
+
+/**
+ * Describes a cluster from which topics are mirrored. Its address and credentials are not metadata:
+ * each broker reads them from a file that has the source's name.
+ *
+ * @param clusterId the source's id; a cluster with another id is not followed
+ * @param promoted the topics that were promoted, which are never mirrored again, even if deleted
+ */
+public record MirrorSource(
+    String name, String clusterId, MirrorOptions options, Set<String> promoted) {
+  private static final String SETTING = "config.";
+  private static final String PROMOTED = "promoted.";
+
+  public MirrorSource {
+    promoted = Set.copyOf(promoted);
+  }
+
+  /** All sources, ordered by name. */
+  public static List<MirrorSource> all(ClusterImage image) {
+    return HiddenConfig.MIRROR_SOURCES.in(image).keySet().stream()
+        .sorted()
+        .flatMap(name -> find(image, name).stream())
+        .toList();
+  }
+
+  public static Optional<MirrorSource> find(ClusterImage image, String name) {
+    String clusterId = HiddenConfig.MIRROR_SOURCES.in(image).get(name);
+    if (clusterId == null) {
+      return Optional.empty();
+    }
+    Map<String, String> fields = HiddenConfig.mirrorSource(name).in(image);
+    MirrorOptions options =
+        new MirrorOptions(
+            fields.get("topics"),
+            fields.get("except"),
+            fields.get("groups"),
+            Boolean.parseBoolean(fields.get("acls")),
+            Long.parseLong(fields.get("rate")),
+            withPrefix(SETTING, fields));
+    return Optional.of(
+        new MirrorSource(name, clusterId, options, withPrefix(PROMOTED, fields).keySet()));
+  }
+
+  /** The mirrors of this source and its promoted topics, ordered by name. It reads all topics. */
+  public List<MirrorTopic> topics(ClusterImage image) {
+    return image.topicIds().keySet().stream()
+        .sorted()
+        .flatMap(topic -> topic(image, topic).stream())
+        .toList();
+  }
+
+  /** One of the {@link #topics}. An earlier source of the same name may have promoted others. */
+  public Optional<MirrorTopic> topic(ClusterImage image, String topic) {
+    return MirrorTopic.find(image, topic)
+        .filter(each -> each.config().source().equals(name))
+        .filter(each -> !each.config().isPromoted() || promoted.contains(topic));
+  }
+
+  /** The entries of {@link HiddenConfig#mirrorSource}. */
+  public Map<String, String> fields() {
+    Map<String, String> fields = new HashMap<>();
+    fields.put("topics", options.topics());
+    fields.put("except", options.except());
+    fields.put("groups", options.groups());
+    fields.put("acls", Boolean.toString(options.acls()));
+    fields.put("rate", Long.toString(options.bytesPerSecond()));
+    options.topicSettings().forEach((setting, value) -> fields.put(SETTING + setting, value));
+    promoted.forEach(topic -> fields.put(PROMOTED + topic, ""));
+    return fields;
+  }
+
+  private static Map<String, String> withPrefix(String prefix, Map<String, String> fields) {
+    Map<String, String> found = new HashMap<>();
+    fields.forEach(
+        (field, value) -> {
+          if (field.startsWith(prefix)) {
+            found.put(field.substring(prefix.length()), value);
+          }
+        });
+    return found;
+  }
+}
