@@ -34,7 +34,7 @@ public class LayeringTest extends JUnitSuite {
   /** From the lowest layer up; packages of one layer don't import each other. */
   private static final List<List<String>> LAYERS =
       List.of(
-          List.of("common", "threads"),
+          List.of("common", "threads", "connection"),
           List.of("record", "metrics"),
           List.of("log"),
           List.of(
@@ -45,6 +45,7 @@ public class LayeringTest extends JUnitSuite {
               "transaction",
               "access",
               "quota",
+              "mirror",
               "tier"),
           List.of("store"),
           List.of("broker"),
@@ -66,6 +67,7 @@ public class LayeringTest extends JUnitSuite {
     "milena.transaction..",
     "milena.access..",
     "milena.quota..",
+    "milena.mirror..",
     "milena.tier..",
     "milena.metrics..",
     "milena.streams.core.."
@@ -226,7 +228,12 @@ public class LayeringTest extends JUnitSuite {
         .that()
         .resideInAPackage("milena..")
         .and()
-        .resideOutsideOfPackages("milena.cli.client..", "milena.testkit..", "milena.streams.port")
+        .resideOutsideOfPackages(
+            "milena.cli.client..",
+            "milena.testkit..",
+            "milena.streams.port",
+            "milena.connection",
+            "milena.kafka.mirror..")
         .should()
         .dependOnClassesThat(
             resideInAnyPackage("org.apache.kafka.clients..")

@@ -2,6 +2,7 @@ package milena.streams.port;
 
 import java.util.List;
 import java.util.function.Function;
+import milena.connection.PortConfig;
 import org.apache.kafka.clients.NetworkClient;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.ApiException;

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import milena.common.TopicIdPartition;
+import milena.connection.PortConfig;
 import milena.streams.link.ReadAnswer;
 import milena.streams.port.FetchSchedule.Fetch;
 import milena.streams.port.FetchSchedule.Read;

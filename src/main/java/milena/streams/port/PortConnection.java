@@ -2,6 +2,7 @@ package milena.streams.port;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import milena.connection.PortConfig;
 import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.clients.NetworkClient;
 import org.apache.kafka.common.Node;

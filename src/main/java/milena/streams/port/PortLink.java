@@ -8,6 +8,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import milena.connection.Network;
+import milena.connection.PortConfig;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.ReadAnswer;
 import milena.streams.link.ReadRequest;
@@ -31,6 +33,12 @@ final class PortLink implements BrokerLink {
 
   /** How long calls that were made before {@link #close} may still take. */
   static final int CLOSE_TIMEOUT_MS = 2_000;
+
+  /**
+   * Limit of a response beyond {@code fetch.max.bytes}. It keeps a client without TLS from taking
+   * the alert of a TLS port for the length of a response of 336 MiB.
+   */
+  private static final int OVERSIZE_BYTES_MAX = 256 * 1024 * 1024;
 
   private static final AtomicInteger NUMBERS = new AtomicInteger();
 
@@ -127,7 +135,8 @@ final class PortLink implements BrokerLink {
 
   private void run() {
     Router router = null;
-    try (Network network = Network.create(config, clientId)) {
+    long responseBytesMax = (long) config.getInt("fetch.max.bytes") + OVERSIZE_BYTES_MAX;
+    try (Network network = Network.create(config, clientId, responseBytesMax)) {
       router =
           new Router(
               network.client(),

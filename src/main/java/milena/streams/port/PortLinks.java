@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import milena.connection.PortConfig;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.ReadAnswer;
 import milena.streams.link.ReadRequest;

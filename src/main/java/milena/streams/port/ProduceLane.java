@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import milena.common.Keyed;
 import milena.common.TopicIdPartition;
+import milena.connection.PortConfig;
 import milena.streams.link.WriteAnswer;
 import milena.streams.link.WriteRequest;
 import milena.streams.port.ProduceQueue.Write;

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import milena.connection.PortConfig;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.ReadAnswer;
 import milena.streams.link.WriteAnswer;

@@ -71,7 +71,9 @@ public class LeanStreamsIT extends JUnitSuite {
           List.of(),
           Files.readAllLines(classes).stream()
               .filter(line -> line.startsWith("milena."))
-              .filter(line -> !line.matches("milena\\.(it|streams|common|record|threads)\\..*"))
+              .filter(
+                  line ->
+                      !line.matches("milena\\.(it|streams|common|record|threads|connection)\\..*"))
               .filter(line -> !line.startsWith("milena.log.LogView$AbortedTransaction"))
               .toList());
     }

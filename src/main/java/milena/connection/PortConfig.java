@@ -1,4 +1,4 @@
-package milena.streams.port;
+package milena.connection;
 
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 
@@ -18,7 +18,7 @@ import org.apache.kafka.common.utils.Utils;
  * Parses the client properties that concern connections. Names and defaults are Kafka's, except
  * that the operating system sizes the socket buffers.
  */
-final class PortConfig extends AbstractConfig {
+public final class PortConfig extends AbstractConfig {
   private static final String BOOTSTRAP_SERVERS = "bootstrap.servers";
   private static final ConfigDef DEFINITION =
       new ConfigDef().withClientSslSupport().withClientSaslSupport();
@@ -59,7 +59,7 @@ final class PortConfig extends AbstractConfig {
   /**
    * @throws ConfigException when a value is invalid or there is no bootstrap server
    */
-  PortConfig(Map<String, ?> properties) {
+  public PortConfig(Map<String, ?> properties) {
     super(DEFINITION, properties, false);
     if (bootstrapServers().isEmpty()) {
       throw new ConfigException(
@@ -85,17 +85,17 @@ final class PortConfig extends AbstractConfig {
     }
   }
 
-  List<String> bootstrapServers() {
+  public List<String> bootstrapServers() {
     return getList(BOOTSTRAP_SERVERS).stream().filter(server -> !server.isEmpty()).toList();
   }
 
   /** Whether to return to the bootstrap servers when no known broker responds. */
-  boolean rebootstraps() {
+  public boolean rebootstraps() {
     return getString("metadata.recovery.strategy").equalsIgnoreCase("rebootstrap");
   }
 
   /** Whether to avoid brokers whose cluster id differs from the bootstrap servers'. */
-  boolean checksCluster() {
+  public boolean checksCluster() {
     return rebootstraps() && getBoolean("metadata.cluster.check.enable");
   }
 }

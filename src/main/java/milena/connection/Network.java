@@ -1,4 +1,4 @@
-package milena.streams.port;
+package milena.connection;
 
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
@@ -23,19 +23,14 @@ import org.apache.kafka.common.utils.Time;
  * Holds Kafka's network client and the metrics that it needs. It is built by reflection, because
  * kafka-clients 4.4 has moved LogContext and added parameters to the constructor of 4.3.
  */
-record Network(NetworkClient client, Metrics metrics) implements AutoCloseable {
-  /**
-   * Limit of a response beyond {@code fetch.max.bytes}. It keeps a client without TLS from taking
-   * the alert of a TLS port for the length of a response of 336 MiB.
-   */
-  private static final int OVERSIZE_BYTES_MAX = 256 * 1024 * 1024;
-
+public record Network(NetworkClient client, Metrics metrics) implements AutoCloseable {
   /**
    * May block, to read key stores and to log in to Kerberos or an OAuth server.
    *
+   * @param responseBytesMax a larger response closes its connection
    * @throws KafkaException when that fails
    */
-  static Network create(PortConfig config, String clientId) {
+  public static Network create(PortConfig config, String clientId, long responseBytesMax) {
     Method channelFactory =
         Arrays.stream(ClientUtils.class.getMethods())
             .filter(method -> method.getName().equals("createChannelBuilder"))
@@ -46,7 +41,6 @@ record Network(NetworkClient client, Metrics metrics) implements AutoCloseable {
       Object log = logType.getConstructor(String.class).newInstance("[" + clientId + "] ");
       Object channels = channelFactory.invoke(null, config, Time.SYSTEM, log);
       Metrics metrics = new Metrics();
-      long responseBytesMax = (long) config.getInt("fetch.max.bytes") + OVERSIZE_BYTES_MAX;
       Selector selector =
           Selector.class
               .getConstructor(
@@ -64,7 +58,7 @@ record Network(NetworkClient client, Metrics metrics) implements AutoCloseable {
                   config.getLong("connections.max.idle.ms"),
                   metrics,
                   Time.SYSTEM,
-                  "stream",
+                  "client",
                   Map.of(),
                   false,
                   channels,
