@@ -2,7 +2,12 @@ package milena.schema;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import milena.schema.avro.AvroFormat;
+import milena.schema.format.Format;
 import milena.schema.format.InvalidSchema;
+import milena.schema.format.Nesting;
 import milena.schema.format.ParsedSchema;
 import milena.schema.format.SchemaSource;
 import milena.schema.format.SchemaType;
@@ -36,7 +41,33 @@ public final class Formats {
   }
 
   private static ParsedSchema parse(SchemaSource source, boolean isNew) {
-    throw new InvalidSchema(source.type() + " needs " + missingLibraries(source.type()));
+    if (source.text() == null || source.text().isBlank()) {
+      throw new InvalidSchema("the schema is empty");
+    }
+    try {
+      return formatOf(source.type()).parse(source, isNew);
+    } catch (InvalidSchema e) {
+      throw e;
+    } catch (RuntimeException e) {
+      // The libraries report invalid input with many kinds of exceptions.
+      throw new InvalidSchema(Objects.toString(e.getMessage(), e.toString()));
+    } catch (StackOverflowError e) {
+      // The libraries follow chains of named types recursively, even if the text is flat.
+      throw Nesting.tooDeep();
+    } catch (NoClassDefFoundError e) {
+      throw new InvalidSchema(
+          "%s schemas need a library that is not on the class path: add %s, with dependencies"
+              .formatted(
+                  source.type(),
+                  String.join(", ", new TreeSet<>(librariesOf(source.type()).keySet()))));
+    }
+  }
+
+  private static Format formatOf(SchemaType type) {
+    return switch (type) {
+      case AVRO -> new AvroFormat();
+      case JSON, PROTOBUF -> throw new InvalidSchema(type + " is not supported");
+    };
   }
 
   /** Maps each artifact to one of its classes. */

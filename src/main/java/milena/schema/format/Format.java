@@ -3,9 +3,6 @@ package milena.schema.format;
 /** The parser of one schema type. It never opens a file or a connection. */
 public interface Format {
 
-  /** The deepest nesting in a schema or a record. The limit protects the stack. */
-  int MAX_DEPTH = 100;
-
   /**
    * Parses a schema and links it with its references.
    *

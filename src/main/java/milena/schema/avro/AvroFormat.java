@@ -1,0 +1,69 @@
+package milena.schema.avro;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import milena.schema.format.ExactJson;
+import milena.schema.format.Format;
+import milena.schema.format.InvalidSchema;
+import milena.schema.format.Nesting;
+import milena.schema.format.ParsedSchema;
+import milena.schema.format.SchemaSource;
+import org.apache.avro.NameValidator;
+import org.apache.avro.Schema;
+import org.apache.avro.SchemaParseException;
+
+/** Parses Avro schemas. Invalid defaults are accepted, because many existing schemas have them. */
+public final class AvroFormat implements Format {
+
+  @Override
+  public ParsedSchema parse(SchemaSource source, boolean isNew) {
+    Schema.Parser parser =
+        new Schema.Parser(isNew ? NameValidator.UTF_VALIDATOR : NameValidator.NO_VALIDATION)
+            .setValidateDefaults(false);
+    source.references().values().stream().distinct().forEach(text -> parse(parser, text));
+    Map<String, Schema> referenced = Map.copyOf(parser.getTypes());
+    Schema schema = parse(parser, source.text());
+    checkDepth(schema, new HashSet<>(referenced.keySet()), 0);
+    return new AvroSchema(
+        schema, List.copyOf(parser.getTypes().values()), print(schema, referenced.values()));
+  }
+
+  private static Schema parse(Schema.Parser parser, String text) {
+    Nesting.checkBrackets(text, Nesting.MAX_VALUE_DEPTH);
+    try {
+      return parser.parse(text);
+    } catch (SchemaParseException e) {
+      throw new InvalidSchema(
+          e.getCause() instanceof JsonProcessingException json
+              ? ExactJson.reasonOf(json)
+              : e.getMessage());
+    }
+  }
+
+  // The method's replacement cannot print referenced types by name.
+  @SuppressWarnings("deprecation")
+  private static String print(Schema schema, Collection<Schema> referenced) {
+    return schema.toString(referenced, false);
+  }
+
+  private static void checkDepth(Schema schema, Set<String> seenNames, int depth) {
+    if (depth > Nesting.MAX_SCHEMA_DEPTH) {
+      throw Nesting.tooDeep();
+    }
+    switch (schema.getType()) {
+      case ARRAY -> checkDepth(schema.getElementType(), seenNames, depth + 1);
+      case MAP -> checkDepth(schema.getValueType(), seenNames, depth + 1);
+      case UNION -> schema.getTypes().forEach(branch -> checkDepth(branch, seenNames, depth));
+      case RECORD -> {
+        if (seenNames.add(schema.getFullName())) {
+          schema.getFields().forEach(field -> checkDepth(field.schema(), seenNames, depth + 1));
+        }
+      }
+      default -> {}
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package milena.schema.format;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+
+/** Validates the strings in a payload. */
+public final class Utf8Check {
+
+  private static final long HIGH_BITS = 0x8080808080808080L;
+
+  private Utf8Check() {}
+
+  /** Moves the position past a string, or throws {@link InvalidPayload} if it is not UTF-8. */
+  public static void skipString(ByteBuffer in, int lengthBytes) {
+    int at = in.position();
+    int end = at + lengthBytes;
+    in.position(end);
+    // Most strings are ASCII, which needs no decoder.
+    while (at + Long.BYTES <= end && (in.getLong(at) & HIGH_BITS) == 0) {
+      at += Long.BYTES;
+    }
+    while (at < end && in.get(at) >= 0) {
+      at++;
+    }
+    if (at < end) {
+      try {
+        StandardCharsets.UTF_8.newDecoder().decode(in.slice(at, end - at));
+      } catch (CharacterCodingException e) {
+        throw new InvalidPayload("the string is not valid UTF-8");
+      }
+    }
+  }
+}
