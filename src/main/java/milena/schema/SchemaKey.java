@@ -1,0 +1,64 @@
+package milena.schema;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Optional;
+
+/**
+ * The meaning of a record's key. Registries have spelled the same key in several ways.
+ *
+ * @param subject null for the global config and mode, and for NOOP
+ * @param version 0 unless the type is SCHEMA
+ */
+record SchemaKey(Type type, String subject, int version) {
+
+  /** Starts the subjects of Confluent's contexts, which have separate ids and are not supported. */
+  static final String CONTEXT_PREFIX = ":.";
+
+  /** The names are stored. */
+  enum Type {
+    SCHEMA,
+    DELETE_SUBJECT,
+    CLEAR_SUBJECT,
+    CONFIG,
+    MODE,
+    NOOP
+  }
+
+  SchemaKey(Type type, String subject) {
+    this(type, subject, 0);
+  }
+
+  static Optional<SchemaKey> parse(byte[] bytes) {
+    JsonNode json = RegistryJson.read(bytes);
+    String subject = json.path("subject").textValue();
+    return RegistryJson.constant(Type.values(), json.path("keytype"))
+        .map(
+            type ->
+                new SchemaKey(
+                    type, subject, type == Type.SCHEMA ? json.path("version").asInt() : 0))
+        .filter(key -> key.type != Type.SCHEMA || subject != null && key.version > 0)
+        .filter(key -> key.type != Type.DELETE_SUBJECT || subject != null);
+  }
+
+  /** Returns the standard spelling. */
+  byte[] toBytes() {
+    ObjectNode json = RegistryJson.newObject().put("keytype", type.name());
+    if (type != Type.NOOP) {
+      json.put("subject", subject);
+    }
+    if (type == Type.SCHEMA) {
+      json.put("version", version);
+    }
+    return RegistryJson.write(json.put("magic", type == Type.SCHEMA ? 1 : 0));
+  }
+
+  /** Returns a record whose value has the subject, if any, and then the given fields. */
+  SchemaRecord with(ObjectNode fields) {
+    ObjectNode value = RegistryJson.newObject();
+    if (subject != null) {
+      value.put("subject", subject);
+    }
+    return new SchemaRecord(toBytes(), RegistryJson.write(value.setAll(fields)));
+  }
+}

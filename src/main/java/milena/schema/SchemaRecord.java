@@ -1,0 +1,25 @@
+package milena.schema;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import milena.record.BatchBuilder;
+import org.apache.kafka.common.compress.Compression;
+
+/**
+ * A record of the topic {@code _schemas}.
+ *
+ * @param value null for a tombstone
+ */
+public record SchemaRecord(byte[] key, byte[] value) {
+
+  /** Records the highest id, which compaction would remove together with its deleted schema. */
+  public static SchemaRecord maxId(int id) {
+    return new SchemaKey(SchemaKey.Type.NOOP, null).with(RegistryJson.newObject().put("maxId", id));
+  }
+
+  public static ByteBuffer batchOf(List<SchemaRecord> records, long nowMs) {
+    BatchBuilder batch = new BatchBuilder(Compression.NONE);
+    records.forEach(each -> batch.append(nowMs, each.key, each.value));
+    return batch.build();
+  }
+}
