@@ -579,6 +579,25 @@
                   <outputDirectory>target/oldest-kafka</outputDirectory></jar>
                 <jar><groupId>org.apache.kafka</groupId><artifactId>kafka-storage-api</artifactId><version>${kafka.oldest}</version>
                   <outputDirectory>target/oldest-kafka</outputDirectory></jar>
+                <!-- Kafka 2.4 is the oldest source of a mirror. Its other libraries are those of Kafka's tools. -->
+                <jar><groupId>org.apache.kafka</groupId><artifactId>kafka_2.12</artifactId><version>2.4.1</version>
+                  <outputDirectory>target/kafka-2.4</outputDirectory></jar>
+                <jar><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>2.4.1</version>
+                  <outputDirectory>target/kafka-2.4</outputDirectory></jar>
+                <jar><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><version>3.5.7</version>
+                  <outputDirectory>target/kafka-2.4</outputDirectory></jar>
+                <jar><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper-jute</artifactId><version>3.5.7</version>
+                  <outputDirectory>target/kafka-2.4</outputDirectory></jar>
+                <jar><groupId>org.scala-lang</groupId><artifactId>scala-library</artifactId><version>2.12.10</version>
+                  <outputDirectory>target/kafka-2.4</outputDirectory></jar>
+                <jar><groupId>org.scala-lang</groupId><artifactId>scala-reflect</artifactId><version>2.12.10</version>
+                  <outputDirectory>target/kafka-2.4</outputDirectory></jar>
+                <jar><groupId>org.scala-lang.modules</groupId><artifactId>scala-collection-compat_2.12</artifactId><version>2.1.2</version>
+                  <outputDirectory>target/kafka-2.4</outputDirectory></jar>
+                <jar><groupId>org.scala-lang.modules</groupId><artifactId>scala-java8-compat_2.12</artifactId><version>0.9.0</version>
+                  <outputDirectory>target/kafka-2.4</outputDirectory></jar>
+                <jar><groupId>com.typesafe.scala-logging</groupId><artifactId>scala-logging_2.12</artifactId><version>3.9.2</version>
+                  <outputDirectory>target/kafka-2.4</outputDirectory></jar>
                 <!-- These hold LocalTieredStorage, the remote storage plugin of Kafka's own tests. -->
                 <jar><groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId><version>${kafka.version}</version>
                   <classifier>test-fixtures</classifier><outputDirectory>target/tiered-plugin</outputDirectory></jar>
