@@ -1,13 +1,23 @@
 package milena.common;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
-/** Formats sizes and durations for people: {@code 5.1 MB}, {@code 4 min}. */
+/** Formats sizes, durations and lists for people: {@code 5.1 MB}, {@code 4 min}. */
 public final class Amounts {
   private static final String[] BYTES = {"B", "kB", "MB", "GB", "TB"};
 
+  private static final int LISTED_MAX = 10;
+
   private Amounts() {}
+
+  /** Lists the first items, and counts the others. */
+  public static String firstOf(Collection<?> items) {
+    return items.stream().limit(LISTED_MAX).map(String::valueOf).collect(Collectors.joining(", "))
+        + (items.size() > LISTED_MAX ? " and " + (items.size() - LISTED_MAX) + " more" : "");
+  }
 
   /** Formats a size in the largest decimal unit that fits. */
   public static String bytes(double bytes) {

@@ -5,9 +5,13 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import milena.common.Outcome;
 import milena.common.config.ConfigRules;
 import milena.common.config.LogConfig;
+import milena.common.config.MirrorConfig;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -26,14 +30,28 @@ public record ConfigVerdict(Outcome outcome, Map<String, String> settings) {
       return new ConfigVerdict(exists, Map.of());
     }
     Map<String, String> settings = new HashMap<>(image.config(resource));
+    Optional<MirrorConfig> mirror =
+        resource.type() == ConfigResource.Type.TOPIC ? MirrorConfig.in(settings) : Optional.empty();
+    Set<String> fixed = mirror.map(MirrorConfig::fixedSettings).orElse(Set.of());
     if (change.replace()) {
       // Tools for Kafka don't know this setting, and would switch encryption off by omitting it.
-      settings.keySet().removeIf(name -> !name.equals(LogConfig.ENCRYPTION_KEY));
+      settings
+          .keySet()
+          .removeIf(name -> !name.equals(LogConfig.ENCRYPTION_KEY) && !fixed.contains(name));
     }
     for (ConfigChange.Op op : change.ops()) {
       Outcome applied = apply(rules, settings, resource.type(), op);
       if (!applied.ok()) {
         return new ConfigVerdict(applied, Map.of());
+      }
+    }
+    for (String name : fixed) {
+      if (!Objects.equals(settings.get(name), image.config(resource).get(name))) {
+        Outcome error =
+            name.equals(MirrorConfig.SETTING)
+                ? Outcome.of(Errors.INVALID_CONFIG, "Unknown topic config name: " + name)
+                : mirror.get().readOnlyError(resource.name());
+        return new ConfigVerdict(error, Map.of());
       }
     }
     Outcome outcome = rules.validate(resource, settings, image::config);

@@ -48,6 +48,7 @@ public record HiddenConfig(String name) {
   public static final HiddenConfig MIRROR_SOURCES = new HiddenConfig("mirror-sources");
 
   private static final String DELETED_TOPIC = "deleted/";
+  private static final String MIRROR_SOURCE = "mirror/";
 
   /** The latest {@link FormatVersion} that a node reads, and the incarnation that announced it. */
   public static HiddenConfig nodeVersion(int nodeId) {
@@ -76,7 +77,7 @@ public record HiddenConfig(String name) {
 
   /** The options and promoted topics of one of the {@link #MIRROR_SOURCES}. */
   public static HiddenConfig mirrorSource(String name) {
-    return new HiddenConfig("mirror/" + name + "/");
+    return new HiddenConfig(MIRROR_SOURCE + name + "/");
   }
 
   /** A flag is a hidden config with one entry, which is set once and never cleared. */
@@ -133,6 +134,10 @@ public record HiddenConfig(String name) {
         .filter(each -> each.name().startsWith(DELETED_TOPIC))
         .map(image::config)
         .toList();
+  }
+
+  public boolean isOfMirrorSource() {
+    return equals(MIRROR_SOURCES) || name.startsWith(MIRROR_SOURCE);
   }
 
   public boolean isOfNodeOrPartition() {

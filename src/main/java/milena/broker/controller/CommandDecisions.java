@@ -52,11 +52,13 @@ import milena.metadata.decision.FeatureLevels;
 import milena.metadata.decision.InSyncDecisions;
 import milena.metadata.decision.KeyDecisions;
 import milena.metadata.decision.MembershipDecisions;
+import milena.metadata.decision.MirrorDecisions;
 import milena.metadata.decision.ProducerIds;
 import milena.metadata.decision.Proposal;
 import milena.metadata.decision.Reassignments;
 import milena.metadata.decision.RecoveryDecisions;
 import milena.metadata.decision.SecurityDecisions;
+import milena.metadata.decision.SourceDecisions;
 import milena.metadata.decision.TopicDecisions;
 import milena.quota.MutationQuotas;
 import org.apache.kafka.common.acl.AclBinding;
@@ -246,6 +248,32 @@ final class CommandDecisions {
           outcome -> new StoreSealed(outcome, TieredTopics.seal(image).orElse(c.seal())));
     } else if (command instanceof ClusterCommands.EndGracePeriods c) {
       return reply(c, DeletedTopic.expire(image, c.deletedUpToMs()), GracePeriodsEnded::new);
+    } else if (command instanceof MirrorCommands.MirrorCommand c) {
+      return reply(c, onMirrorCommand(image, c), MirrorCommands.MirrorsChanged::new);
+    }
+    throw new UnsupportedOperationException("No decision handles " + command.getClass());
+  }
+
+  private Proposal<Outcome> onMirrorCommand(
+      ClusterImage image, MirrorCommands.MirrorCommand command) {
+    long nowMs = System.currentTimeMillis();
+    if (command instanceof MirrorCommands.StartSource c) {
+      return SourceDecisions.start(
+          image, topics.rules(), c.source(), c.clusterId(), c.options(), nowMs);
+    } else if (command instanceof MirrorCommands.EndSource c) {
+      return SourceDecisions.end(image, c.source());
+    } else if (command instanceof MirrorCommands.CopyAcls c) {
+      return SourceDecisions.copyAcls(image, c.source(), c.difference());
+    } else if (command instanceof MirrorCommands.ReconcileMirrors c) {
+      return new MirrorDecisions(topics).reconcile(image, c.source(), c.topics(), nowMs, random);
+    } else if (command instanceof MirrorCommands.AdoptTopics c) {
+      return new MirrorDecisions(topics).adopt(image, c.source(), c.topics(), nowMs);
+    } else if (command instanceof MirrorCommands.PromoteMirrors c) {
+      return MirrorDecisions.promote(image, c.source(), c.pattern(), nowMs);
+    } else if (command instanceof MirrorCommands.MarkCaughtUp c) {
+      return MirrorDecisions.markCaughtUp(image, c.topics(), nowMs);
+    } else if (command instanceof MirrorCommands.StopMirrors c) {
+      return MirrorDecisions.stop(image, c.partitions());
     }
     throw new UnsupportedOperationException("No decision handles " + command.getClass());
   }

@@ -2,16 +2,20 @@ package milena.broker.controller;
 
 import akka.actor.typed.ActorRef;
 import java.util.List;
+import java.util.Optional;
 import milena.common.CborSerializable;
 import milena.common.Outcome;
 import milena.metadata.FormatVersion;
+import milena.metadata.mirror.AclDifference;
+import milena.metadata.mirror.MirrorOptions;
+import milena.metadata.mirror.SourceTopic;
 import milena.metadata.mirror.StoppedPartition;
 
-/** Defines the controller's commands about mirrors. Each one can be repeated. */
+/** Defines the controller's commands about mirrors. */
 public final class MirrorCommands {
   private MirrorCommands() {}
 
-  private interface MirrorChange extends DecidingCommand<MirrorsChanged> {
+  interface MirrorCommand extends DecidingCommand<MirrorsChanged> {
     @Override
     default void refuse(Outcome outcome) {
       replyTo().tell(new MirrorsChanged(outcome));
@@ -23,9 +27,41 @@ public final class MirrorCommands {
     }
   }
 
+  /** Adds a source, or replaces its options. */
+  public record StartSource(
+      String source, String clusterId, MirrorOptions options, ActorRef<MirrorsChanged> replyTo)
+      implements MirrorCommand {}
+
+  /** Removes a source that has no mirrors. */
+  public record EndSource(String source, ActorRef<MirrorsChanged> replyTo)
+      implements MirrorCommand {}
+
+  /** Creates or updates the mirrors of these topics. The reply has the first failure. */
+  public record ReconcileMirrors(
+      String source, List<SourceTopic> topics, ActorRef<MirrorsChanged> replyTo)
+      implements MirrorCommand {}
+
+  /** Adds and removes ACLs, if they are still copied from this source. */
+  public record CopyAcls(String source, AclDifference difference, ActorRef<MirrorsChanged> replyTo)
+      implements MirrorCommand {}
+
+  /** Turns existing topics into mirrors. */
+  public record AdoptTopics(
+      String source, List<SourceTopic> topics, ActorRef<MirrorsChanged> replyTo)
+      implements MirrorCommand {}
+
+  /** Promotes the mirrors that match the pattern, or all mirrors if there is none. */
+  public record PromoteMirrors(
+      String source, Optional<String> pattern, ActorRef<MirrorsChanged> replyTo)
+      implements MirrorCommand {}
+
+  /** Records that these compacted mirrors have caught up. */
+  public record MarkCaughtUp(List<String> topics, ActorRef<MirrorsChanged> replyTo)
+      implements MirrorCommand {}
+
   /** Stops partitions permanently. Reports from earlier leader epochs are ignored. */
   public record StopMirrors(List<StoppedPartition> partitions, ActorRef<MirrorsChanged> replyTo)
-      implements MirrorChange {}
+      implements MirrorCommand {}
 
   public record MirrorsChanged(Outcome outcome) implements CborSerializable {}
 }

@@ -46,6 +46,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
+import milena.metadata.mirror.MirrorTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -169,7 +170,7 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
       onDisk.sortOut(now);
       if (firstEpoch.get() < brokerEpoch) {
         ours.stream()
-            .filter(each -> !onDisk.has(each.id()) && !isNew(each.partition()))
+            .filter(each -> !onDisk.has(each.id()) && !isNew(each.topic(), each.partition()))
             .forEach(each -> missing.add(each.id()));
       }
       // New replicas come last, when the others count for their directories.
@@ -186,8 +187,10 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
   }
 
   /** A partition that was created after this broker registered has had no election. */
-  private static boolean isNew(PartitionImage partition) {
-    return partition.leaderEpoch() == 0 && partition.elr().isEmpty();
+  private boolean isNew(String topic, PartitionImage partition) {
+    boolean isNewMirror =
+        partition.partitionEpoch() == 0 && MirrorTopic.find(image, topic).isPresent();
+    return (partition.leaderEpoch() == 0 || isNewMirror) && partition.elr().isEmpty();
   }
 
   private void become(TopicIdPartition id, String topicName, PartitionImage partition) {

@@ -2,6 +2,7 @@ package milena.common.config;
 
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -83,6 +84,13 @@ public record MirrorConfig(
     return text == null ? Optional.empty() : Optional.of(parse(text));
   }
 
+  /** Returns the settings of an ordinary topic. */
+  public static Map<String, String> removedFrom(Map<String, String> settings) {
+    Map<String, String> others = new HashMap<>(settings);
+    others.remove(SETTING);
+    return others;
+  }
+
   public boolean isPromoted() {
     return promotionEpoch != NOT_PROMOTED;
   }
@@ -102,6 +110,13 @@ public record MirrorConfig(
   /** The lowest leader epoch that the topic's partitions should have. */
   public int minEpoch() {
     return isPromoted() ? promotionEpoch : firstEpoch;
+  }
+
+  /** The topic settings that clients can neither change nor remove. */
+  public Set<String> fixedSettings() {
+    Set<String> fixed = new HashSet<>(isPromoted() ? Set.of() : COPIED_SETTINGS);
+    fixed.add(SETTING);
+    return fixed;
   }
 
   /** The error for a request that would change the mirror. */

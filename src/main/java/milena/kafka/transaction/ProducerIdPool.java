@@ -38,6 +38,7 @@ public final class ProducerIdPool {
 
   private final ArrayDeque<Long> ids = new ArrayDeque<>();
   private boolean asking;
+  private long minId;
   private final ArrayDeque<CompletableFuture<Long>> waiting = new ArrayDeque<>();
 
   public ProducerIdPool(
@@ -75,6 +76,12 @@ public final class ProducerIdPool {
     return answer;
   }
 
+  /** Discards lower ids, also those of a block that is still on its way. */
+  public synchronized void discardBelow(long id) {
+    minId = id;
+    ids.removeIf(each -> each < id);
+  }
+
   private void ask() {
     CompletionStage<ProducerIdBlock> block =
         AskPattern.ask(
@@ -93,7 +100,9 @@ public final class ProducerIdPool {
     boolean askAgain;
     synchronized (this) {
       if (got) {
-        LongStream.range(block.first(), block.first() + block.count()).forEach(ids::add);
+        LongStream.range(block.first(), block.first() + block.count())
+            .filter(id -> id >= minId)
+            .forEach(ids::add);
         while (!waiting.isEmpty() && !ids.isEmpty()) {
           served.put(ids.remove(), waiting.remove());
         }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import milena.common.Outcome;
+import milena.common.config.MirrorConfig;
 import milena.metadata.ClusterImage;
 import milena.metadata.HiddenConfig;
 import milena.metadata.MetadataEvent;
@@ -42,7 +43,7 @@ public record DeletedTopic(
     settings = Map.copyOf(settings);
   }
 
-  /** The entry for a topic of this image. */
+  /** The entry for a topic of this image. An undeleted mirror is an ordinary topic. */
   public static DeletedTopic of(ClusterImage image, TopicImage topic, long nowMs) {
     return new DeletedTopic(
         topic.id(),
@@ -54,7 +55,8 @@ public record DeletedTopic(
             .mapToInt(each -> Math.max(each.leaderEpoch(), each.partitionEpoch()))
             .max()
             .orElseThrow(),
-        image.config(new ConfigResource(ConfigResource.Type.TOPIC, topic.name())));
+        MirrorConfig.removedFrom(
+            image.config(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()))));
   }
 
   public static Optional<DeletedTopic> find(ClusterImage image, Uuid id) {

@@ -3,6 +3,7 @@ package milena.metadata.decision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import milena.common.Outcome;
 import milena.metadata.ClusterEvent;
@@ -22,6 +23,17 @@ final class MetadataDelta {
 
   MetadataDelta(ClusterImage image) {
     this.image = image;
+  }
+
+  /** Runs a decision. An exception of Kafka's rejects it, and discards its events. */
+  static Proposal<Outcome> allOrNothing(ClusterImage image, Consumer<MetadataDelta> decision) {
+    MetadataDelta delta = new MetadataDelta(image);
+    try {
+      decision.accept(delta);
+      return delta.propose(Outcome.SUCCESS);
+    } catch (ApiException e) {
+      return Proposal.reply(Outcome.of(e));
+    }
   }
 
   ClusterImage image() {

@@ -20,6 +20,7 @@ import milena.metadata.PartitionImage;
 import milena.metadata.TieredTopics;
 import milena.metadata.TopicEvent;
 import milena.metadata.TopicImage;
+import milena.metadata.mirror.MirrorTopic;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
@@ -50,7 +51,7 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
     int made = 0;
     for (NewTopic topic : wanted) {
       try {
-        CreatedTopic created = create(delta, plans, image, topic, random, made);
+        CreatedTopic created = create(delta, plans, image, topic, random, made, 0);
         made += created.partitions();
         answers.add(created);
       } catch (ApiException refusal) {
@@ -60,13 +61,14 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
     return delta.propose(List.copyOf(answers));
   }
 
-  private CreatedTopic create(
+  CreatedTopic create(
       MetadataDelta delta,
       PartitionPlans plans,
       ClusterImage before,
       NewTopic request,
       RandomGenerator random,
-      int madeBefore) {
+      int madeBefore,
+      int leaderEpoch) {
     Optional<Undeletion> undeletion =
         Optional.ofNullable(request.configs().get(DeletedTopic.UNDELETE))
             .map(id -> Undeletion.of(delta.image(), request));
@@ -85,6 +87,7 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
       delta.add(undeletion.get().deleted().removed());
     } else {
       id = newId(delta.image(), random);
+      partitions = startingIn(leaderEpoch, partitions);
     }
     KeyDecisions.prepare(delta, resource(topic.name()), settings);
     delta.add(new TopicEvent.TopicCreated(id, topic.name(), partitions));
@@ -232,6 +235,10 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
     int added = 0;
     for (NewPartitions more : wanted) {
       try {
+        MirrorTopic.find(image, more.topic())
+            .map(MirrorTopic::config)
+            .filter(mirror -> !mirror.isPromoted())
+            .ifPresent(mirror -> mirror.readOnlyError(more.topic()).requireOk());
         added += grow(delta, plans, more, added);
         answers.add(Outcome.SUCCESS);
       } catch (ApiException refusal) {
@@ -241,7 +248,7 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
     return delta.propose(List.copyOf(answers));
   }
 
-  private static int grow(
+  static int grow(
       MetadataDelta delta, PartitionPlans plans, NewPartitions wanted, int addedBefore) {
     TopicImage topic = delta.image().topic(wanted.topic());
     if (topic == null) {
@@ -264,8 +271,28 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
             .assignments()
             .map(lists -> grownByHand(plans, lists, present, added, replicationFactor))
             .orElseGet(() -> plans.placed(topic.partitions(), added, replicationFactor));
-    delta.add(new TopicEvent.PartitionsAdded(topic.id(), partitions));
+    int leaderEpoch =
+        MirrorTopic.find(delta.image(), topic.name())
+            .map(mirror -> mirror.config().minEpoch())
+            .orElse(0);
+    delta.add(new TopicEvent.PartitionsAdded(topic.id(), startingIn(leaderEpoch, partitions)));
     return added;
+  }
+
+  /** Only the partitions of mirrors and promoted topics start in another leader epoch than 0. */
+  private static List<PartitionImage> startingIn(int leaderEpoch, List<PartitionImage> placed) {
+    return placed.stream()
+        .map(
+            each ->
+                new PartitionImage(
+                    each.replicas(),
+                    each.directories(),
+                    each.isr(),
+                    each.elr(),
+                    each.leader(),
+                    leaderEpoch,
+                    each.partitionEpoch()))
+        .toList();
   }
 
   private static List<PartitionImage> grownByHand(
@@ -289,7 +316,7 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
     }
   }
 
-  private static ConfigResource resource(String topic) {
+  static ConfigResource resource(String topic) {
     return new ConfigResource(ConfigResource.Type.TOPIC, topic);
   }
 

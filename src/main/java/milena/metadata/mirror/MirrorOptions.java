@@ -20,6 +20,7 @@ public record MirrorOptions(
     boolean acls,
     long bytesPerSecond,
     Map<String, String> topicSettings) {
+
   public MirrorOptions {
     topicSettings = Map.copyOf(topicSettings);
   }
@@ -32,7 +33,14 @@ public record MirrorOptions(
     return filter(groups);
   }
 
-  private static Predicate<String> filter(String pattern) {
+  /** The options after all mirrors were promoted, when only committed offsets are still copied. */
+  public MirrorOptions withoutTopicsAndAcls() {
+    return new MirrorOptions("", except, groups, false, bytesPerSecond, topicSettings);
+  }
+
+  /** Compiles a pattern, which the broker has validated. */
+  public static Predicate<String> filter(String pattern) {
+
     return Pattern.compile(pattern)::matches;
   }
 }

@@ -5,8 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import milena.metadata.ClusterImage;
 import milena.metadata.HiddenConfig;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Describes a cluster from which topics are mirrored. Its address and credentials are not metadata:
@@ -50,12 +52,34 @@ public record MirrorSource(
         new MirrorSource(name, clusterId, options, withPrefix(PROMOTED, fields).keySet()));
   }
 
+  /** Throws Kafka's exception if there is no such source. */
+  public static MirrorSource require(ClusterImage image, String name) {
+    return find(image, name)
+        .orElseThrow(
+            () ->
+                Errors.RESOURCE_NOT_FOUND.exception(
+                    "There is no source '%s'. 'milena mirror start' adds one.".formatted(name)));
+  }
+
+  /** Selects the source's topics for which a mirror should be created. */
+  public Predicate<String> missingIn(ClusterImage image) {
+    Predicate<String> isSelected = options.topicFilter();
+    return topic ->
+        image.topic(topic) == null && !promoted.contains(topic) && isSelected.test(topic);
+  }
+
   /** The mirrors of this source and its promoted topics, ordered by name. It reads all topics. */
   public List<MirrorTopic> topics(ClusterImage image) {
     return image.topicIds().keySet().stream()
         .sorted()
         .flatMap(topic -> topic(image, topic).stream())
         .toList();
+  }
+
+  /** The {@link #topics} whose names match a pattern. */
+  public List<MirrorTopic> topics(ClusterImage image, String pattern) {
+    Predicate<String> matches = MirrorOptions.filter(pattern);
+    return topics(image).stream().filter(topic -> matches.test(topic.name())).toList();
   }
 
   /** One of the {@link #topics}. An earlier source of the same name may have promoted others. */

@@ -51,6 +51,8 @@ import milena.kafka.transaction.TransactionPartitions;
 import milena.kafka.transaction.TransactionSweeper;
 import milena.kafka.transaction.TransactionVerifier;
 import milena.lag.ClusterOffsets;
+import milena.metadata.ClusterImage;
+import milena.metadata.HiddenConfig;
 import milena.metadata.NewTopic;
 import milena.node.actors.BrokerParts;
 import milena.node.actors.CoordinatorActors;
@@ -92,6 +94,7 @@ public final class BrokerWiring {
     this.ids =
         new ProducerIdPool(
             core.controller(), parts.scheduler(), parts.nodeId(), node.registration()::epoch);
+    parts.images().subscribe(this::discardIdsForNewSource);
     this.transactions = new TransactionAccess(node.coordinators().transactions(), ids::take);
     this.markers =
         new WriteTxnMarkersHandler(
@@ -205,6 +208,14 @@ public final class BrokerWiring {
             LoginWiring.apis(),
             telemetry.start(parts, core.metrics())),
         parts);
+  }
+
+  /** Producers that move over from a mirror source may have the ids of this broker's block. */
+  private void discardIdsForNewSource(ClusterImage old, ClusterImage now) {
+    if (old.configs() != now.configs()
+        && !HiddenConfig.MIRROR_SOURCES.in(old).equals(HiddenConfig.MIRROR_SOURCES.in(now))) {
+      ids.discardBelow(now.nextProducerId());
+    }
   }
 
   /** Starts the actors that finish what requests have left to do. */

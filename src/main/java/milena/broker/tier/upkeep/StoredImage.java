@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import milena.common.config.BrokerSettings;
+import milena.common.config.MirrorConfig;
 import milena.common.config.Setting;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
@@ -47,7 +48,8 @@ public final class StoredImage {
 
   /**
    * The bytes of an image without its nodes and its secrets: users' keys, delegation tokens, and
-   * the settings that no client may read.
+   * the settings that no client may read. Mirrors become ordinary topics, because a restore skips
+   * offsets.
    */
   static byte[] encode(ClusterImage image) {
     List<MetadataEvent> kept = new ArrayList<>();
@@ -68,7 +70,13 @@ public final class StoredImage {
     String name = event.resource().name();
     return switch (event.resource().type()) {
       case BROKER -> name.isEmpty() ? withoutSecrets(event.settings()) : Map.of();
-      case UNKNOWN -> new HiddenConfig(name).isOfNodeOrPartition() ? Map.of() : event.settings();
+      case TOPIC -> MirrorConfig.removedFrom(event.settings());
+      case UNKNOWN -> {
+        HiddenConfig hidden = new HiddenConfig(name);
+        yield hidden.isOfNodeOrPartition() || hidden.isOfMirrorSource()
+            ? Map.of()
+            : event.settings();
+      }
       default -> event.settings();
     };
   }

@@ -1,0 +1,285 @@
+package milena.metadata.decision;
+
+import static milena.metadata.decision.TopicDecisions.resource;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import milena.common.Outcome;
+import milena.common.TopicIdPartition;
+import milena.common.config.LogConfig;
+import milena.common.config.MirrorConfig;
+import milena.common.config.MirrorConfig.StopReason;
+import milena.metadata.ClusterImage;
+import milena.metadata.NewPartitions;
+import milena.metadata.NewTopic;
+import milena.metadata.PartitionImage;
+import milena.metadata.TopicEvent;
+import milena.metadata.TopicImage;
+import milena.metadata.mirror.MirrorOptions;
+import milena.metadata.mirror.MirrorSource;
+import milena.metadata.mirror.MirrorTopic;
+import milena.metadata.mirror.SourceTopic;
+import milena.metadata.mirror.StoppedPartition;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Decides the life of mirrored topics, from their creation or adoption to their promotion. A large
+ * decision may be committed in parts, so a topic's setting always precedes its new leader epochs,
+ * and repeating the command raises the remaining epochs.
+ */
+public record MirrorDecisions(TopicDecisions topics) {
+  /** The source can hold this many elections before its leader epochs reach the mirror's. */
+  static final int EPOCH_GAP = 1_000_000;
+
+  /** The settings of a new mirror whose source does not reveal its own. */
+  static final Map<String, String> KEEP_EVERYTHING =
+      Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1");
+
+  /**
+   * Creates missing mirrors, and gives the others their source's partitions and settings.
+   *
+   * @return the first failure; the other topics are changed nevertheless
+   */
+  public Proposal<Outcome> reconcile(
+      ClusterImage image,
+      String name,
+      List<SourceTopic> found,
+      long nowMs,
+      RandomGenerator random) {
+    MirrorSource source = MirrorSource.find(image, name).orElse(null);
+    if (source == null) {
+      return Proposal.reply(Outcome.SUCCESS);
+    }
+    Predicate<String> isMissing = source.missingIn(image);
+    MetadataDelta delta = new MetadataDelta(image);
+    PartitionPlans plans = new PartitionPlans(image, random.nextInt());
+    Outcome outcome = Outcome.SUCCESS;
+    for (SourceTopic topic : found) {
+      try {
+        if (isMissing.test(topic.name())) {
+          create(delta, plans, source, topic, nowMs, random);
+        } else {
+          source
+              .topic(image, topic.name())
+              .filter(mirror -> mirror.needsUpdate(topic))
+              .ifPresent(mirror -> update(delta, plans, mirror, topic, nowMs));
+        }
+      } catch (ApiException e) {
+        outcome =
+            outcome.ok()
+                ? Outcome.of(Errors.forException(e), topic.name() + ": " + e.getMessage())
+                : outcome;
+      }
+    }
+    return delta.propose(outcome);
+  }
+
+  private void create(
+      MetadataDelta delta,
+      PartitionPlans plans,
+      MirrorSource source,
+      SourceTopic topic,
+      long nowMs,
+      RandomGenerator random) {
+    MirrorConfig config = newConfig(source, topic, 0, nowMs);
+    Map<String, String> settings = merged(source.options().topicSettings(), KEEP_EVERYTHING);
+    settings = merged(settings, topic.settings());
+    if (MirrorTopic.isCompacted(settings)) {
+      settings.remove(LogConfig.Tiering.ENABLE);
+    }
+    NewTopic request =
+        new NewTopic(topic.name(), topic.partitions(), (short) -1, List.of(), settings);
+    topics.create(delta, plans, delta.image(), request, random, 0, config.firstEpoch());
+    store(delta, topic.name(), config);
+  }
+
+  private static MirrorConfig newConfig(
+      MirrorSource source, SourceTopic topic, int ownEpoch, long nowMs) {
+    int highest = Math.max(topic.highestEpoch(), ownEpoch);
+    if (highest > Integer.MAX_VALUE - 2 * EPOCH_GAP) {
+      throw Errors.INVALID_REQUEST.exception(
+          "The leader epoch %d is too high to mirror.".formatted(highest));
+    }
+    return new MirrorConfig(source.name(), topic.id(), nowMs, highest + EPOCH_GAP);
+  }
+
+  private void update(
+      MetadataDelta delta,
+      PartitionPlans plans,
+      MirrorTopic mirror,
+      SourceTopic topic,
+      long nowMs) {
+    raiseEpochs(delta, mirror.topic(), mirror.config());
+    if (topic.partitions() > mirror.topic().partitions().size()) {
+      TopicDecisions.grow(
+          delta, plans, new NewPartitions(topic.name(), topic.partitions(), Optional.empty()), 0);
+    }
+    Map<String, String> settings = merged(mirror.settings(), topic.settings());
+    if (!MirrorTopic.isCompacted(mirror.settings())) {
+      // The time of catching up is only kept current while the topic is compacted.
+      settings.put(MirrorConfig.SETTING, mirror.config().caughtUpAt(nowMs, false).encode());
+    }
+    replaceSettings(delta, topic.name(), settings);
+  }
+
+  private void replaceSettings(MetadataDelta delta, String topic, Map<String, String> settings) {
+    topics
+        .rules()
+        .validate(resource(topic), MirrorConfig.removedFrom(settings), delta.image()::config)
+        .requireOk();
+    delta.replaceConfig(resource(topic), settings);
+  }
+
+  /** Drops a local retention that exceeds the source's total retention, which would be invalid. */
+  private static Map<String, String> merged(Map<String, String> own, Map<String, String> copied) {
+    Map<String, String> settings = new HashMap<>(own);
+    settings.putAll(copied);
+    for (String limit : List.of("retention.ms", "retention.bytes")) {
+      String total = copied.getOrDefault(limit, "");
+      String local = own.get("local." + limit);
+      if (local != null
+          && total.matches("\\d{1,18}")
+          && Long.parseLong(local.trim()) > Long.parseLong(total)) {
+        settings.remove("local." + limit);
+      }
+    }
+    return settings;
+  }
+
+  /** Turns existing topics into mirrors. Their leaders verify the overlap before they copy. */
+  public Proposal<Outcome> adopt(
+      ClusterImage image, String name, List<SourceTopic> found, long nowMs) {
+    return MetadataDelta.allOrNothing(
+        image,
+        delta -> {
+          MirrorSource source = MirrorSource.require(image, name);
+          Set<String> promoted = new HashSet<>(source.promoted());
+          found.forEach(topic -> promoted.remove(topic.name()));
+          SourceDecisions.store(
+              delta, new MirrorSource(name, source.clusterId(), source.options(), promoted));
+          found.forEach(topic -> adopt(delta, source, topic, nowMs));
+        });
+  }
+
+  private void adopt(MetadataDelta delta, MirrorSource source, SourceTopic topic, long nowMs) {
+    TopicImage own = delta.image().topic(topic.name());
+    if (own == null || own.partitions().size() > topic.partitions()) {
+      throw Errors.INVALID_PARTITIONS.exception(
+          "The topic %s must exist here, with at most the source's %d partitions."
+              .formatted(topic.name(), topic.partitions()));
+    }
+    Map<String, String> settings =
+        merged(delta.image().config(resource(own.name())), topic.settings());
+    MirrorConfig config =
+        MirrorConfig.in(settings)
+            .filter(known -> !known.isPromoted())
+            .orElseGet(() -> newConfig(source, topic, highestEpoch(own), nowMs));
+    if (!config.source().equals(source.name())) {
+      config.readOnlyError(own.name()).requireOk();
+    }
+    settings.put(MirrorConfig.SETTING, config.encode());
+    replaceSettings(delta, own.name(), settings);
+    raiseEpochs(delta, own, config);
+  }
+
+  /**
+   * Makes mirrors writable.
+   *
+   * @param pattern empty for all mirrors, which also ends the copying of new topics and ACLs
+   */
+  public static Proposal<Outcome> promote(
+      ClusterImage image, String name, Optional<String> pattern, long nowMs) {
+    return MetadataDelta.allOrNothing(
+        image,
+        delta -> {
+          MirrorSource source = MirrorSource.require(image, name);
+          List<MirrorTopic> selected = source.topics(image, pattern.orElse(".*"));
+          if (selected.isEmpty() && pattern.isPresent()) {
+            throw Errors.INVALID_REQUEST.exception(
+                "No mirror of the source '%s' matches '%s'.".formatted(name, pattern.get()));
+          }
+          Set<String> promoted = new HashSet<>(source.promoted());
+          selected.forEach(mirror -> promoted.add(mirror.name()));
+          MirrorOptions options =
+              pattern.isEmpty() ? source.options().withoutTopicsAndAcls() : source.options();
+          SourceDecisions.store(
+              delta, new MirrorSource(name, source.clusterId(), options, promoted));
+          for (MirrorTopic mirror : selected) {
+            MirrorConfig config = mirror.config();
+            if (!config.isPromoted()) {
+              int epoch = Math.max(highestEpoch(mirror.topic()), config.firstEpoch()) + 1;
+              config =
+                  config
+                      .caughtUpAt(config.caughtUpMs(), mirror.mayLackTombstones(nowMs))
+                      .promotedIn(epoch);
+              store(delta, mirror.name(), config);
+            }
+            raiseEpochs(delta, mirror.topic(), config);
+          }
+        });
+  }
+
+  /** Stops partitions permanently, if their current leaders report them. */
+  public static Proposal<Outcome> stop(ClusterImage image, List<StoppedPartition> reports) {
+    Map<String, Map<Integer, StopReason>> byTopic = new TreeMap<>();
+    for (StoppedPartition report : reports) {
+      PartitionImage partition = image.partition(report.id());
+      if (partition != null && partition.leaderEpoch() == report.leaderEpoch()) {
+        byTopic
+            .computeIfAbsent(image.topic(report.id().topicId()).name(), any -> new HashMap<>())
+            .put(report.id().partition(), report.reason());
+      }
+    }
+    return change(
+        image, byTopic.keySet(), mirror -> mirror.config().withStopped(byTopic.get(mirror.name())));
+  }
+
+  /** Records that these mirrors have just had all records of their source. */
+  public static Proposal<Outcome> markCaughtUp(ClusterImage image, List<String> names, long nowMs) {
+    return change(
+        image, names, mirror -> mirror.config().caughtUpAt(nowMs, mirror.mayLackTombstones(nowMs)));
+  }
+
+  private static Proposal<Outcome> change(
+      ClusterImage image, Collection<String> names, Function<MirrorTopic, MirrorConfig> change) {
+    MetadataDelta delta = new MetadataDelta(image);
+    for (String name : names) {
+      MirrorTopic.find(image, name)
+          .filter(mirror -> !mirror.config().isPromoted())
+          .ifPresent(mirror -> store(delta, name, change.apply(mirror)));
+    }
+    return delta.propose(Outcome.SUCCESS);
+  }
+
+  private static void store(MetadataDelta delta, String topic, MirrorConfig config) {
+    Map<String, String> settings = new HashMap<>(delta.image().config(resource(topic)));
+    settings.put(MirrorConfig.SETTING, config.encode());
+    delta.replaceConfig(resource(topic), settings);
+  }
+
+  private static void raiseEpochs(MetadataDelta delta, TopicImage topic, MirrorConfig config) {
+    for (int index = 0; index < topic.partitions().size(); index++) {
+      PartitionImage partition = topic.partition(index);
+      if (partition.leaderEpoch() < config.minEpoch()) {
+        delta.add(
+            new TopicEvent.PartitionChanged(
+                new TopicIdPartition(topic.id(), index),
+                partition.withLeaderEpoch(config.minEpoch())));
+      }
+    }
+  }
+
+  private static int highestEpoch(TopicImage topic) {
+    return topic.partitions().stream().mapToInt(PartitionImage::leaderEpoch).max().orElseThrow();
+  }
+}
