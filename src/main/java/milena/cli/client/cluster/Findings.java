@@ -2,8 +2,10 @@ package milena.cli.client.cluster;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import milena.cli.client.ResultTable;
@@ -28,7 +30,9 @@ final class Findings {
 
   private record Finding(String severity, String what, String detail) {}
 
-  private final List<Finding> findings = new ArrayList<>();
+  /** A set, because all replicas of a partition may report the same problem. */
+  private final Set<Finding> findings = new LinkedHashSet<>();
+
   private final Map<Finding, List<TopicPartition>> partitions = new LinkedHashMap<>();
 
   void add(String severity, String what, String detail) {
