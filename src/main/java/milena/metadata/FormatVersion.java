@@ -1,6 +1,7 @@
 package milena.metadata;
 
 import java.util.List;
+import milena.common.config.LogConfig;
 
 /**
  * Lists the versions of Milena's metadata format. Each commit and snapshot is written with the
@@ -36,6 +37,9 @@ public final class FormatVersion {
   /** Added mirrors, in the same release as the data checks. */
   public static final int WITH_MIRRORS = 9;
 
+  /** Added the schema registry, in the same release. */
+  public static final int WITH_SCHEMAS = 9;
+
   /** The latest version that this release reads. */
   public static final int LATEST = 9;
 
@@ -52,6 +56,9 @@ public final class FormatVersion {
 
   private static int of(MetadataEvent event) {
     if (event instanceof ClusterEvent.ConfigsReplaced replaced) {
+      if (replaced.settings().containsKey(LogConfig.SCHEMAS_OWNED)) {
+        return WITH_SCHEMAS;
+      }
       return TieredTopics.isTiered(replaced.resource(), replaced.settings())
           ? WITH_TIERING
           : HiddenConfig.Flag.versionOf(replaced);

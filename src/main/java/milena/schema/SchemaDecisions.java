@@ -42,6 +42,15 @@ public final class SchemaDecisions {
     return decision;
   }
 
+  /** Returns the response to a change that registers a schema that its subject already has. */
+  public Optional<SchemaDecision> repeatedRegistration(SchemaImage image, SchemaChange change) {
+    return change.kind() == SchemaChange.Kind.REGISTER
+        ? new SchemaRegistration(
+                image, cache, index, change.subject(), RegistryJson.read(change.body()))
+            .existing(change.flag())
+        : Optional.empty();
+  }
+
   private SchemaDecision decide(SchemaImage image, SchemaChange change) {
     String subject = change.subject();
     JsonNode body = RegistryJson.read(change.body());

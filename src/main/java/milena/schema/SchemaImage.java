@@ -10,6 +10,7 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import milena.common.config.LogConfig;
 import milena.schema.format.Framing;
 
 /**
@@ -19,7 +20,7 @@ import milena.schema.format.Framing;
  */
 public final class SchemaImage {
 
-  public static final String TOPIC = "_schemas";
+  public static final String TOPIC = LogConfig.SCHEMAS_TOPIC;
   public static final SchemaImage EMPTY = new SchemaLoader().image();
 
   /** Counts for each version, config and mode, so that the size limit also bounds their number. */

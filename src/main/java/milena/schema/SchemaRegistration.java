@@ -14,6 +14,9 @@ final class SchemaRegistration {
   private final SchemaComparisons comparisons;
   private final String subject;
   private final JsonNode body;
+  private final RegistryMode mode;
+  private final boolean isImport;
+  private final SchemaDefinition requested;
 
   /** Clients send 0, -1 or nothing to let the registry choose the id or the version. */
   private final int requestedId;
@@ -29,21 +32,24 @@ final class SchemaRegistration {
     this.body = body;
     this.requestedId = RegistryJson.integer(body, "id");
     this.requestedVersion = RegistryJson.integer(body, "version");
+    this.mode = image.effectiveMode(subject);
+    this.isImport = mode == RegistryMode.IMPORT;
+    this.requested = comparisons.read(body, isImport ? Visibility.ALL : Visibility.LIVE);
   }
 
   SchemaDecision decide(boolean normalize) {
-    RegistryMode mode = image.effectiveMode(subject);
-    boolean isImport = mode == RegistryMode.IMPORT;
-    SchemaDefinition requested =
-        comparisons.read(body, isImport ? Visibility.ALL : Visibility.LIVE);
-    Optional<SchemaVersion> existing =
-        comparisons
-            .matching(requested, normalize, Visibility.LIVE)
-            .filter(each -> !isImport || hasRequestedNumbers(each))
-            .findFirst();
-    if (existing.isPresent()) {
-      return new SchemaDecision(List.of(), existing.get().toJson());
-    }
+    return existing(normalize).orElseGet(() -> add(normalize));
+  }
+
+  Optional<SchemaDecision> existing(boolean normalize) {
+    return comparisons
+        .matching(requested, normalize, Visibility.LIVE)
+        .filter(each -> !isImport || hasRequestedNumbers(each))
+        .findFirst()
+        .map(found -> new SchemaDecision(List.of(), found.toJson()));
+  }
+
+  private SchemaDecision add(boolean normalize) {
     mode.requireWritable(subject);
     if (isImport != requestedId > 0) {
       throw new RegistryError(
@@ -53,7 +59,7 @@ final class SchemaRegistration {
               : "Subject '%s' is not in import mode. Omit the id, or set the mode to IMPORT.",
           subject);
     }
-    return store(isImport ? imported(requested) : next(requested, normalize));
+    return store(isImport ? imported() : next(normalize));
   }
 
   /** The source of an import may have several ids for one schema, and records carry all of them. */
@@ -62,7 +68,7 @@ final class SchemaRegistration {
         && (requestedVersion <= 0 || requestedVersion == version.version());
   }
 
-  private SchemaVersion imported(SchemaDefinition requested) {
+  private SchemaVersion imported() {
     int number = requestedVersion > 0 ? requestedVersion : nextNumber();
     if (image.withId(requestedId).isEmpty()) {
       SchemaVersion imported = withNewId(number, requestedId, requested);
@@ -79,7 +85,7 @@ final class SchemaRegistration {
     return withIdOf(number, holder);
   }
 
-  private SchemaVersion next(SchemaDefinition requested, boolean normalize) {
+  private SchemaVersion next(boolean normalize) {
     int number = nextNumber();
     if (requestedVersion > 0 && requestedVersion != number) {
       throw new InvalidSchema(

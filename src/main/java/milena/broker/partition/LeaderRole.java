@@ -18,8 +18,10 @@ import milena.log.producer.AppendOutcome.Duplicate;
 import milena.log.producer.AppendOutcome.Refused;
 import milena.log.segment.MissingKeyException;
 import milena.metadata.PartitionImage;
+import milena.metadata.ownership.TopicOwnership;
 import milena.metrics.ReplicaCount;
 import milena.metrics.ReplicaCounter;
+import milena.record.AppendOrigin;
 import milena.record.BatchValidator;
 import milena.record.BatchValidator.InvalidRecord;
 import milena.replication.FollowerPosition;
@@ -218,6 +220,10 @@ final class LeaderRole extends ReplicaRole {
           null);
       return;
     }
+    if (append.origin() instanceof AppendOrigin.Client && isOwnedByRegistry()) {
+      refuse(append, TopicOwnership.PROTECTED.toError(), TopicOwnership.PROTECTED.message());
+      return;
+    }
     if (append.acks() < 0 && !state.hasEnoughInSync()) {
       refuse(append, Errors.NOT_ENOUGH_REPLICAS, null);
       return;
@@ -260,6 +266,10 @@ final class LeaderRole extends ReplicaRole {
     } else if (outcome instanceof Refused refused) {
       refuse(append, refused.error(), refused.message());
     }
+  }
+
+  private boolean isOwnedByRegistry() {
+    return TopicOwnership.isOwned(host.settings().current().image(), log.get().name().topic());
   }
 
   private static ReplicaCount countOf(BatchValidator.Flaw flaw) {

@@ -28,6 +28,12 @@ public record LogConfig(
   /** The topic setting that names a key. The broker setting of the same name is its default. */
   public static final String ENCRYPTION_KEY = "milena.encryption.key";
 
+  /** The topic in which a schema registry stores its state. */
+  public static final String SCHEMAS_TOPIC = "_schemas";
+
+  /** The topic setting that makes Milena's registry the only writer of that topic. */
+  public static final String SCHEMAS_OWNED = "milena.schema.owned";
+
   /** The pattern of a valid key name. */
   public static final String KEY_NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,99}";
 

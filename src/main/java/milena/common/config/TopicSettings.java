@@ -183,6 +183,9 @@ public final class TopicSettings {
                 .doc("Whether uploads are stopped, while remote segments stay readable."),
             flag("remote.log.delete.on.disable", false)
                 .doc("Whether remote segments are deleted when tiering is turned off."),
+            flag(LogConfig.SCHEMAS_OWNED, false)
+                .doc(
+                    "Only for _schemas: whether Milena's schema registry is the topic's only writer."),
             integer("internal.segment.bytes", null)
                 .internal()
                 .doc("A segment size below the least one of segment.bytes, for tests."));

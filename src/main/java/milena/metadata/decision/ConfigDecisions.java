@@ -11,6 +11,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.ConfigChange;
 import milena.metadata.ConfigVerdict;
 import milena.metadata.TieredTopics;
+import milena.metadata.ownership.TopicOwnership;
 
 /** Decides changes of dynamic settings. Each resource gets all of its changes or none. */
 public record ConfigDecisions(ConfigRules rules, ElectionRules elections, Policies policies) {
@@ -28,6 +29,9 @@ public record ConfigDecisions(ConfigRules rules, ElectionRules elections, Polici
       }
       if (outcome.ok()) {
         outcome = CordonDecisions.check(before, change.resource(), verdict.settings());
+      }
+      if (outcome.ok()) {
+        outcome = TopicOwnership.check(before, change.resource(), verdict.settings());
       }
       if (outcome.ok()) {
         outcome = ReadableMetadata.check(before, change.resource(), verdict.settings());

@@ -90,7 +90,8 @@ public final class ReadableMetadata {
             "Not all nodes support this yet. Upgrade or unregister these first: " + behind + ".");
   }
 
-  private static int readBy(ClusterImage image, int nodeId) {
+  /** Returns the latest version that a node reads. */
+  public static int readBy(ClusterImage image, int nodeId) {
     Map<String, String> settings = HiddenConfig.nodeVersion(nodeId).in(image);
     MemberNode now = image.membership().nodes().get(nodeId);
     // Controllers of earlier releases commit new runs without their versions.

@@ -21,6 +21,7 @@ import milena.metadata.TieredTopics;
 import milena.metadata.TopicEvent;
 import milena.metadata.TopicImage;
 import milena.metadata.mirror.MirrorTopic;
+import milena.metadata.ownership.TopicOwnership;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
@@ -79,6 +80,7 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
     requireRoom(madeBefore + Math.max(asked, 1));
     List<PartitionImage> partitions =
         topic.assignments().isEmpty() ? placed(plans, topic) : byHand(plans, topic);
+    TopicOwnership.check(topic.name(), partitions.size(), settings).requireOk();
     policies.onCreation(topic, partitions).requireOk();
     Uuid id;
     if (undeletion.isPresent()) {
@@ -206,6 +208,9 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
           if (delta.image().topic(id) == null) {
             return Outcome.of(Errors.UNKNOWN_TOPIC_ID);
           }
+          if (TopicOwnership.isOwned(image, image.topic(id).name())) {
+            return TopicOwnership.PROTECTED;
+          }
           delta.add(new TopicEvent.TopicDeleted(id));
           return Outcome.SUCCESS;
         });
@@ -253,6 +258,9 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
     TopicImage topic = delta.image().topic(wanted.topic());
     if (topic == null) {
       throw Errors.UNKNOWN_TOPIC_OR_PARTITION.exception();
+    }
+    if (TopicOwnership.isOwned(delta.image(), topic.name())) {
+      TopicOwnership.PROTECTED.requireOk();
     }
     int present = topic.partitions().size();
     if (wanted.count() == present) {

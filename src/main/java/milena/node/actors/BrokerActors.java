@@ -260,6 +260,7 @@ public final class BrokerActors {
         coordinators,
         loaded.directories(),
         keys,
+        new LazyRegistry(core, registry, config.schemaMaxBytes()),
         registration,
         lifecycle,
         reconciler);

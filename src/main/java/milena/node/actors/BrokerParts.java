@@ -3,11 +3,13 @@ package milena.node.actors;
 import akka.actor.typed.ActorRef;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import milena.broker.controller.BrokerLifecycle;
 import milena.broker.controller.RegistrationState;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.reconciler.ReplicaReconciler;
+import milena.broker.schema.SchemaRegistry;
 import milena.broker.throttle.ReplicationThrottle;
 import milena.keys.KeyScan;
 import milena.keys.NodeKeys;
@@ -17,6 +19,7 @@ import milena.store.SegmentStore;
  * Holds the components of a running broker.
  *
  * @param throttle limits what followers fetch from this broker
+ * @param schemas starts the schema registry on its first call
  */
 public record BrokerParts(
     NodeCore core,
@@ -25,6 +28,7 @@ public record BrokerParts(
     CoordinatorActors coordinators,
     List<ReplicaDirectory> directories,
     NodeKeys keys,
+    Supplier<SchemaRegistry> schemas,
     RegistrationState registration,
     ActorRef<BrokerLifecycle.Command> lifecycle,
     ActorRef<ReplicaReconciler.Command> reconciler) {

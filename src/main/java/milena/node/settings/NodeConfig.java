@@ -40,6 +40,7 @@ public record NodeConfig(
     Problems problems) {
   public static final String REQUIRE_ENCRYPTED_DISKS = "milena.require-encrypted-disks";
   private static final String JMX = "milena.jmx";
+  private static final String SCHEMA_MAX_BYTES = "milena.schema.max-bytes";
   private static final String REMOTE_PORT = "milena.remote.port";
   private static final Logger LOG = LoggerFactory.getLogger(NodeConfig.class);
 
@@ -68,6 +69,7 @@ public record NodeConfig(
     HttpSettings.of(own);
     try {
       own.getBoolean(JMX);
+      own.getMemorySize(SCHEMA_MAX_BYTES);
       own.getBoolean(REQUIRE_ENCRYPTED_DISKS);
       int remotePort = own.getInt(REMOTE_PORT);
       if (remotePort < 0 || remotePort > 65535) {
@@ -91,6 +93,12 @@ public record NodeConfig(
   /** Whether JMX shows the node's metrics. */
   public boolean showsJmx() {
     return own.getBoolean(JMX);
+  }
+
+  /** The limit of the schema registry's size. */
+  public long schemaMaxBytes() {
+    long bytes = own.getBytes(SCHEMA_MAX_BYTES);
+    return bytes == 0 ? Runtime.getRuntime().maxMemory() / 10 : bytes;
   }
 
   /** This machine's host name. */
