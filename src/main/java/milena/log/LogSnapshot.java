@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import milena.common.OffsetAndEpoch;
+import milena.common.config.MirrorConfig;
 import milena.log.LogView.AbortedTransaction;
 import milena.log.LogView.ProducerStateView;
 import milena.log.LogView.TimestampAndOffset;
@@ -53,6 +54,7 @@ record LogSnapshot(
     ProducerStates producers,
     RecentWrites recent,
     LogCipher cipher,
+    Optional<MirrorConfig> mirror,
     int decompressedMaxBytes)
     implements LogView {
   private static final Logger LOG = LoggerFactory.getLogger(LogSnapshot.class);
@@ -71,6 +73,7 @@ record LogSnapshot(
           new ProducerStates(),
           new RecentWrites(),
           null,
+          Optional.empty(),
           0);
 
   @Override

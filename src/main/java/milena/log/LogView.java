@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import milena.common.OffsetAndEpoch;
+import milena.common.config.MirrorConfig;
 import milena.log.segment.LeaderEpochs;
 import milena.log.segment.LogCipher;
 import milena.log.segment.OffsetOutOfLogException;
@@ -100,6 +101,11 @@ public interface LogView {
 
   /** Decrypts the log's batches, wherever they lie. */
   LogCipher cipher();
+
+  /** Empty unless the topic is or was a mirror. */
+  default Optional<MirrorConfig> mirror() {
+    return Optional.empty();
+  }
 
   /**
    * The largest known epoch at or below {@code leaderEpoch} and its end offset; (-1, -1) if there

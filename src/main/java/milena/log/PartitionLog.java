@@ -190,6 +190,7 @@ public final class PartitionLog implements Closeable {
         producers,
         tail.recent(),
         cipher,
+        config.mirror(),
         config.batches().decompressedMaxBytes());
   }
 

@@ -35,6 +35,19 @@ public sealed interface AppendOrigin {
     }
   }
 
+  /**
+   * A mirror's fetcher. Its batches have their offsets already, and are not validated.
+   *
+   * @param expectedEnd the log end offset that the batches continue
+   * @param logStart the source's log start offset
+   */
+  record Mirror(long expectedEnd, long logStart) implements AppendOrigin {
+    @Override
+    public VerificationGuard guard() {
+      return null;
+    }
+  }
+
   /** The guard that came with the batches; null for none. */
   VerificationGuard guard();
 }

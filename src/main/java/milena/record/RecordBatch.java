@@ -254,6 +254,26 @@ public final class RecordBatch {
     bytes.putInt(at + LEADER_EPOCH, leaderEpoch);
   }
 
+  /** Whether the attributes have only flags and a codec that Kafka defines. */
+  public boolean hasOnlyKafkaAttributes() {
+    int known =
+        COMPRESSION_MASK
+            | LOG_APPEND_TIME_FLAG
+            | TRANSACTIONAL_FLAG
+            | CONTROL_FLAG
+            | DELETE_HORIZON_FLAG;
+    return (attributes() & ~known) == 0 && compressionId() <= CompressionType.ZSTD.id;
+  }
+
+  /** Removes the producer and the transactional flag, and updates the checksum. */
+  public void dropProducer() {
+    bytes.putShort(at + ATTRIBUTES, (short) (attributes() & ~TRANSACTIONAL_FLAG));
+    bytes.putLong(at + PRODUCER_ID, NO_PRODUCER_ID);
+    bytes.putShort(at + PRODUCER_EPOCH, NO_PRODUCER_EPOCH);
+    bytes.putInt(at + BASE_SEQUENCE, NO_SEQUENCE);
+    renewCrc();
+  }
+
   /** Gives all records this append time, and updates the checksum. */
   public void stampAppendTime(long timestampMs) {
     bytes.putShort(at + ATTRIBUTES, (short) (attributes() | LOG_APPEND_TIME_FLAG));

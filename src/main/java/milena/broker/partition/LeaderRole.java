@@ -98,6 +98,9 @@ final class LeaderRole extends ReplicaRole {
   /** Does nothing unless the node has remote storage, and the topic has or had records there. */
   private Tier tier = Tier.NONE;
 
+  /** Null unless the topic is or was a mirror. */
+  private LeaderMirror mirror;
+
   /** The end of the records that are flushed as far as the topic's settings require. */
   private long safeEnd;
 
@@ -182,6 +185,9 @@ final class LeaderRole extends ReplicaRole {
     if (tier == Tier.NONE && usesTier && host.tier().isPresent()) {
       tier = new LeaderTier(this, state, host.tier().get());
     }
+    if (mirror == null && log.get().config().mirror().isPresent()) {
+      mirror = new LeaderMirror(this, state, unanswered);
+    }
     tier.onReconfigured();
     publish(); // searches by time take their limit from the view
   }
@@ -218,6 +224,9 @@ final class LeaderRole extends ReplicaRole {
               ? Errors.FENCED_LEADER_EPOCH
               : Errors.UNKNOWN_LEADER_EPOCH,
           null);
+      return;
+    }
+    if (mirror != null && mirror.takes(append, nowMs)) {
       return;
     }
     if (append.origin() instanceof AppendOrigin.Client && isOwnedByRegistry()) {
@@ -292,7 +301,7 @@ final class LeaderRole extends ReplicaRole {
   }
 
   /** Encrypts the records if the topic names a key; null if the append had to be rejected. */
-  private ByteBuffer toStored(Append append, ByteBuffer records) {
+  ByteBuffer toStored(Append append, ByteBuffer records) {
     try {
       return log.get().toStored(records);
     } catch (MissingKeyException e) {
@@ -304,10 +313,11 @@ final class LeaderRole extends ReplicaRole {
     return null;
   }
 
-  private AppendOutcome stageInLog(Append append, ByteBuffer records, long nowMs)
-      throws IOException {
+  AppendOutcome stageInLog(Append append, ByteBuffer records, long nowMs) throws IOException {
     try {
-      return log.get().append(records, state.leaderEpoch(), append.origin(), nowMs);
+      return append.origin() instanceof AppendOrigin.Mirror
+          ? log.get().appendAsFollower(records, state.leaderEpoch(), nowMs)
+          : log.get().append(records, state.leaderEpoch(), append.origin(), nowMs);
     } catch (IOException e) {
       refuse(append, Errors.KAFKA_STORAGE_ERROR, null);
       throw e;
@@ -350,6 +360,9 @@ final class LeaderRole extends ReplicaRole {
   /** Publishes first and responds then, so that a client can read what it was answered. */
   @Override
   void publish() {
+    if (mirror != null) {
+      mirror.followLogStart();
+    }
     boolean awaited = unanswered.awaitFollowers() || !deletions.isEmpty() || handle.isAwaited();
     handle.publish(image, log.get(), state.highWatermark(), serves(), awaited);
     unanswered.acknowledge(safeEnd, state.highWatermark());
@@ -449,7 +462,7 @@ final class LeaderRole extends ReplicaRole {
     tier.onAnswered(answered);
   }
 
-  private void refuse(Append append, Errors error, String message) {
+  void refuse(Append append, Errors error, String message) {
     refuse(append, error, message, List.of());
   }
 

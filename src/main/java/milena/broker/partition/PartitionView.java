@@ -1,5 +1,6 @@
 package milena.broker.partition;
 
+import milena.common.OffsetAndEpoch;
 import milena.common.TopicIdPartition;
 import milena.log.LogView;
 import milena.tier.SegmentChain;
@@ -32,6 +33,35 @@ public record PartitionView(
     SegmentChain stored,
     boolean awaited,
     boolean offline) {
+
+  /** Whether the partition is a mirror that is not promoted yet. */
+  public boolean isReadOnly() {
+    return log.mirror().isPresent() && log.mirror().get().isReadOnlyIn(leaderEpoch);
+  }
+
+  /**
+   * The end of a promoted mirror's copied records, or a later log start offset; -1 for any other
+   * partition.
+   */
+  public long promotionOffset() {
+    return log.mirror().isEmpty() || isReadOnly() ? -1 : copiedEnd();
+  }
+
+  private long copiedEnd() {
+    long end = log.endOffsetForEpoch(log.mirror().orElseThrow().promotionEpoch() - 1).offset();
+    return end < 0 ? log.logEndOffset() : end;
+  }
+
+  /**
+   * Returns the end of a leader epoch for a consumer. A consumer that comes from a mirror's source
+   * has one of the source's epochs, which is valid for all copied records. The log's own history
+   * would send that consumer back to the start.
+   */
+  public OffsetAndEpoch consumerEpochEnd(int epoch) {
+    boolean isOfSource =
+        epoch >= 0 && log.mirror().isPresent() && epoch < log.mirror().get().firstEpoch();
+    return isOfSource ? new OffsetAndEpoch(copiedEnd(), epoch) : log.endOffsetForEpoch(epoch);
+  }
 
   /** The same view without leadership; {@code offline} marks a failed replica. */
   PartitionView stepDown(boolean offline) {

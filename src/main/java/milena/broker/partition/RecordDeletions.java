@@ -2,6 +2,7 @@ package milena.broker.partition;
 
 import milena.broker.partition.PartitionReplica.DeleteRecords;
 import milena.broker.partition.PartitionReplica.RecordsDeleted;
+import milena.common.config.LogConfig;
 import milena.replication.DeferredUntil;
 import milena.replication.LeaderState;
 import org.apache.kafka.common.protocol.Errors;
@@ -31,7 +32,10 @@ final class RecordDeletions {
     long highWatermark = state.highWatermark();
     long offset =
         delete.beforeOffset() == TO_HIGH_WATERMARK ? highWatermark : delete.beforeOffset();
-    if (!log.get().config().retention().enabled()) {
+    LogConfig config = log.get().config();
+    boolean isReadOnly =
+        config.mirror().filter(mirror -> mirror.isReadOnlyIn(state.leaderEpoch())).isPresent();
+    if (isReadOnly || !config.retention().enabled()) {
       answer(delete, Errors.POLICY_VIOLATION, -1);
     } else if (offset < 0 || offset > highWatermark) {
       answer(delete, Errors.OFFSET_OUT_OF_RANGE, -1);

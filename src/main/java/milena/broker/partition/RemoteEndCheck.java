@@ -86,7 +86,13 @@ final class RemoteEndCheck {
     boolean mayResume = isUnchecked || role.log.recovery().mayLeadIncomplete(role.image);
     call =
         work.resume(
-            role.handle.tiered(), found.listing(), local, logEnd, mayResume, role.handle::answer);
+            role.handle.tiered(),
+            found.listing(),
+            local,
+            logEnd,
+            mayResume,
+            role.handle.view().isReadOnly(),
+            role.handle::answer);
     return null;
   }
 

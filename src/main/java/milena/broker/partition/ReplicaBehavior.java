@@ -112,6 +112,7 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
     } else if (message instanceof DescribeFollowers asked) {
       asked.answer().complete(role.followers());
     } else if (message instanceof DeleteRecords delete) {
+      followSettings();
       role.deleteRecords(delete);
     } else if (message instanceof StartSaved saved) {
       if (log.startSaved(saved)) {

@@ -13,6 +13,7 @@ import milena.broker.tier.cache.NotLoadedException;
 import milena.log.LogSlice;
 import milena.log.LogView.AbortedTransaction;
 import milena.log.LogView.TimestampAndOffset;
+import milena.log.segment.BatchHeaders;
 import milena.log.segment.DamagedLogException;
 import milena.log.segment.LogClosedException;
 import milena.log.segment.MissingKeyException;
@@ -32,6 +33,7 @@ import org.slf4j.LoggerFactory;
 public record PartitionReader(
     PartitionHandle replica, PartitionView view, FetchIsolation isolation, long end) {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionReader.class);
+  private static final int EMPTY_READS_MAX = 16;
 
   /**
    * A client's use of the {@link ReadAhead}, for reads on threads that must not wait for a disk.
@@ -147,9 +149,53 @@ public record PartitionReader(
 
   private ReadResult read(long offset, long upTo, int maxBytes, boolean minOneBatch) {
     try {
-      return recordsOf(offset, log().read(offset, upTo, maxBytes, minOneBatch));
+      boolean skipsEmpty = isolation != FetchIsolation.FOLLOWER && view.log().mirror().isPresent();
+      return recordsOf(
+          offset,
+          skipsEmpty
+              ? readPastEmptyBatches(offset, upTo, maxBytes, minOneBatch)
+              : log().read(offset, upTo, maxBytes, minOneBatch));
     } catch (IOException e) {
       return loadingOrFailed(offset, e);
+    }
+  }
+
+  /**
+   * A mirror has empty batches in place of transaction markers. Some clients, such as KafkaJS,
+   * never advance past a response that has nothing else, as at the end of a segment.
+   */
+  private LogSlice readPastEmptyBatches(long offset, long upTo, int maxBytes, boolean minOneBatch)
+      throws IOException {
+    long from = offset;
+    for (int i = 0; i < EMPTY_READS_MAX && from < upTo; i++) {
+      LogSlice slice = log().read(from, upTo, maxBytes, minOneBatch);
+      if (!hasOnlyEmptyBatches(slice)) {
+        return slice;
+      }
+      from = slice.nextOffset();
+      slice.close();
+    }
+    return log().read(offset, upTo, maxBytes, minOneBatch);
+  }
+
+  /** Closes the slice on failure. */
+  private static boolean hasOnlyEmptyBatches(LogSlice slice) throws IOException {
+    if (slice.sizeInBytes() == 0 || slice.sizeInBytes() % RecordBatch.HEADER_SIZE != 0) {
+      return false;
+    }
+    try {
+      int start = Math.toIntExact(slice.position());
+      int stop = start + slice.sizeInBytes();
+      BatchHeaders headers = BatchHeaders.forLookup(slice.channel(), start, stop);
+      while (headers.next()) {
+        if (headers.header().recordCount() > 0) {
+          return false;
+        }
+      }
+      return headers.position() == stop;
+    } catch (IOException | RuntimeException e) {
+      slice.close();
+      throw e;
     }
   }
 

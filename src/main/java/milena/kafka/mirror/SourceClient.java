@@ -30,6 +30,7 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.slf4j.Logger;
@@ -110,7 +111,15 @@ public final class SourceClient implements AutoCloseable {
   /** Sends a request in the latest version that both sides support. */
   public <R extends AbstractResponse> CompletableFuture<R> send(
       Node broker, AbstractRequest.Builder<?> request) {
-    Route route = new Route(broker, request instanceof FetchRequest.Builder);
+    return send(new Route(broker, false), request);
+  }
+
+  /** Sends a fetch that may wait at the source. */
+  CompletableFuture<FetchResponse> fetch(Node broker, FetchRequest.Builder request) {
+    return send(new Route(broker, true), request);
+  }
+
+  private <R> CompletableFuture<R> send(Route route, AbstractRequest.Builder<?> request) {
     return submit(
         () -> connection(route).enqueue(request, REQUEST_TIMEOUT_MS, System.currentTimeMillis()));
   }

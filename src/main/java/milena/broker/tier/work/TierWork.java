@@ -169,6 +169,7 @@ public final class TierWork implements Metrics.Source {
       LocalLog log,
       long logEnd,
       boolean mayResume,
+      boolean isMirror,
       BiConsumer<StoreCall, TierResult> ended) {
     StoreCall.Action action =
         call -> {
@@ -182,8 +183,11 @@ public final class TierWork implements Metrics.Source {
             return new TierResult.Ahead(plan.remoteEnd());
           }
           long nowMs = System.currentTimeMillis();
+          // A mirror copies the lost records again, so it must not skip their offsets.
           boolean isBridged =
-              store.bridge(partition, plan.remoteEnd(), plan.bridgeEnd(), plan.epochs(), nowMs);
+              !isMirror
+                  && store.bridge(
+                      partition, plan.remoteEnd(), plan.bridgeEnd(), plan.epochs(), nowMs);
           return new TierResult.Resumed(plan.history(isBridged), plan.remoteEnd());
         };
     return new StoreCall(threads.listings(), action, ended).start();

@@ -236,6 +236,13 @@ final class FetchPass {
   }
 
   private void readRecords(FetchPosition position, PartitionHandle handle, PartitionView view) {
+    if (position.fetchOffset() > view.log().logEndOffset()
+        && view.isReadOnly()
+        && !params.client().isFollower()) {
+      // A consumer that comes from the source may be ahead of the mirror, and must not reset.
+      failLater(position, Errors.OFFSET_NOT_AVAILABLE);
+      return;
+    }
     Errors error = reader.checkOffset(position.fetchOffset());
     if (error != Errors.NONE) {
       fail(position, error);
@@ -306,7 +313,10 @@ final class FetchPass {
     if (position.lastFetchedEpoch() < 0) {
       return false;
     }
-    OffsetAndEpoch end = position.epochEnd(view);
+    OffsetAndEpoch end =
+        params.client().isFollower()
+            ? position.epochEnd(view)
+            : view.consumerEpochEnd(position.lastFetchedEpoch());
     if (end.leaderEpoch() < 0) {
       fail(position, reader.outOfRange(position.fetchOffset()));
       return true;

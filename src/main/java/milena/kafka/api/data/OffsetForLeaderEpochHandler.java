@@ -33,13 +33,14 @@ public record OffsetForLeaderEpochHandler(LocalPartitions partitions)
       Keyed.add(response.topics(), result);
       TopicImage topicImage = image.topic(topic.topic());
       for (OffsetForLeaderPartition wanted : topic.partitions()) {
-        result.partitions().add(answer(topicImage, wanted));
+        result.partitions().add(answer(topicImage, wanted, request.replicaId() >= 0));
       }
     }
     return CompletableFuture.completedFuture(response);
   }
 
-  private EpochEndOffset answer(TopicImage topic, OffsetForLeaderPartition wanted) {
+  private EpochEndOffset answer(
+      TopicImage topic, OffsetForLeaderPartition wanted, boolean isFollower) {
     EpochEndOffset answer = new EpochEndOffset().setPartition(wanted.partition());
     PartitionHandle handle = partitions.find(topic, wanted.partition());
     if (handle == null) {
@@ -56,7 +57,10 @@ public record OffsetForLeaderEpochHandler(LocalPartitions partitions)
     if (error != Errors.NONE) {
       return answer.setErrorCode(error.code());
     }
-    OffsetAndEpoch end = view.log().endOffsetForEpoch(wanted.leaderEpoch());
+    OffsetAndEpoch end =
+        isFollower
+            ? view.log().endOffsetForEpoch(wanted.leaderEpoch())
+            : view.consumerEpochEnd(wanted.leaderEpoch());
     return answer.setLeaderEpoch(end.leaderEpoch()).setEndOffset(end.offset());
   }
 }
