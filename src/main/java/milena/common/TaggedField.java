@@ -43,6 +43,12 @@ public enum TaggedField {
   /** Request and response partition, two longs: the bounds of a remote gap to skip. */
   SKIP_GAP(ApiKeys.DELETE_RECORDS, 10_000),
 
+  /** Request, one long: the offsets are copies, read from a mirror's source at this time. */
+  COPIED_OFFSETS(ApiKeys.OFFSET_COMMIT, 10_000),
+
+  /** Request group, empty: the response marks copied offsets with leader epoch -2. */
+  MARK_COPIES(ApiKeys.OFFSET_FETCH, 10_000),
+
   /** Response member, empty: the rebalance is waiting for this member. */
   AWAITED_MEMBER(ApiKeys.DESCRIBE_GROUPS, 10_000),
 

@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import milena.common.config.GroupsConfig;
 import milena.group.classic.ClassicGroup;
 import milena.group.consumer.ConsumerGroup;
@@ -16,6 +17,7 @@ import milena.group.message.GroupMembers;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.CommitInTransaction;
 import milena.group.message.GroupRequest.CommitOffsets;
+import milena.group.message.GroupRequest.CopyOffsets;
 import milena.group.message.GroupRequest.Delete;
 import milena.group.message.GroupRequest.DeleteOffsets;
 import milena.group.message.GroupRequest.Describe;
@@ -32,6 +34,7 @@ import milena.group.message.GroupTopics;
 import milena.group.message.GroupTurn;
 import milena.group.message.GroupType;
 import milena.group.offsets.CommittedOffsets;
+import milena.group.offsets.CopiedOffsets;
 import milena.group.record.GroupRecords;
 import milena.group.sharemembers.ShareGroup;
 import milena.group.streams.DescriptionRequest.Expire;
@@ -165,6 +168,8 @@ public final class Group<A> {
         && describe.type() == GroupType.CLASSIC
         && !isClassic()) {
       turn.reply(from, NOT_FOUND);
+    } else if (request instanceof CopyOffsets copy) {
+      turn.reply(from, copyOffsets(copy, turn));
     } else if (request instanceof DeleteOffsets delete) {
       turn.reply(from, deleteOffsets(delete, turn));
     } else if (request instanceof Delete && !hasOnlyDescription()) {
@@ -275,6 +280,15 @@ public final class Group<A> {
 
   private static OffsetsCommitted refused(Errors error) {
     return new OffsetsCommitted(error, List.of());
+  }
+
+  private OffsetsCommitted copyOffsets(CopyOffsets copy, GroupTurn<A> turn) {
+    if (members.type() == GroupType.SHARE) {
+      return refused(Errors.INCONSISTENT_GROUP_PROTOCOL);
+    }
+    Predicate<String> isInUse = topic -> hasMembers() && members.isSubscribedTo(topic);
+    return new CopiedOffsets(config.offsets(), offsets, decidedOffsets(), isInUse)
+        .store(copy, turn);
   }
 
   private OffsetsDeleted deleteOffsets(DeleteOffsets delete, GroupTurn<A> turn) {

@@ -21,6 +21,8 @@ public class TaggedFieldTest extends JUnitSuite {
             "ListOffsets CONSUMER_STATS 10000",
             "ListOffsets REMOTE_GAPS 10000",
             "DeleteRecords SKIP_GAP 10000",
+            "OffsetCommit COPIED_OFFSETS 10000",
+            "OffsetFetch MARK_COPIES 10000",
             "DescribeGroups AWAITED_MEMBER 10000",
             "DescribeLogDirs PROBLEMS 10000",
             "DescribeLogDirs DISK_ENCRYPTION 10001",

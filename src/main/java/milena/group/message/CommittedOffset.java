@@ -17,4 +17,16 @@ public record CommittedOffset(
     long expireTimestampMs,
     Uuid topicId) {
   public static final long NEVER = -1;
+
+  /** The leader epoch of an offset that was copied from a mirror's source. */
+  public static final int COPY_EPOCH = -2;
+
+  /** Replaces the mark of a copy with "unknown", because clients may neither see nor set it. */
+  public static int clientEpoch(int leaderEpoch) {
+    return leaderEpoch == COPY_EPOCH ? -1 : leaderEpoch;
+  }
+
+  public boolean isCopy() {
+    return leaderEpoch == COPY_EPOCH;
+  }
 }

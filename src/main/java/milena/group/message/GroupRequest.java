@@ -134,6 +134,16 @@ public interface GroupRequest {
   }
 
   /**
+   * Stores offsets that the group has committed at a mirror's source.
+   *
+   * @param readMs when the sender started to read them there
+   * @param mirroredSinceMs when each of the topics became a mirror
+   */
+  record CopyOffsets(
+      List<CommitOffsets.OffsetToCommit> offsets, long readMs, Map<String, Long> mirroredSinceMs)
+      implements GroupRequest {}
+
+  /**
    * TxnOffsetCommit: the offsets count once the producer's transaction has committed.
    *
    * @param guard from the log of the group's partition; null where none was needed

@@ -82,6 +82,21 @@ public final class CommittedOffsets {
     return all;
   }
 
+  /** Returns null if the partition has no offset, or only one of an earlier topic of that name. */
+  CommittedOffset find(TopicPartition at, Uuid topicId) {
+    PlacedOffset found = committed.get(at);
+    boolean isOfThisTopic =
+        found != null
+            && (found.offset().topicId().equals(Uuid.ZERO_UUID)
+                || topicId.equals(Uuid.ZERO_UUID)
+                || found.offset().topicId().equals(topicId));
+    return isOfThisTopic ? found.offset() : null;
+  }
+
+  boolean isPending(TopicPartition at) {
+    return pending.contains(at);
+  }
+
   /** The producers of pending offsets. */
   public Set<Long> openTransactions() {
     return pending.producers();
@@ -117,7 +132,7 @@ public final class CommittedOffsets {
       CommittedOffset stored =
           new CommittedOffset(
               offset.offset(),
-              offset.leaderEpoch(),
+              CommittedOffset.clientEpoch(offset.leaderEpoch()),
               metadata,
               turn.wallMs(),
               expireMs,
@@ -136,13 +151,7 @@ public final class CommittedOffsets {
     } else {
       for (OffsetQuery query : fetch.partitions()) {
         TopicPartition at = new TopicPartition(query.topic(), query.partition());
-        PlacedOffset found = committed.get(at);
-        boolean isOfThisTopic =
-            found != null
-                && (found.offset().topicId().equals(Uuid.ZERO_UUID)
-                    || query.topicId().equals(Uuid.ZERO_UUID)
-                    || found.offset().topicId().equals(query.topicId()));
-        answers.add(fetched(at, isOfThisTopic ? found.offset() : null, fetch.requireStable()));
+        answers.add(fetched(at, find(at, query.topicId()), fetch.requireStable()));
       }
     }
     return new OffsetsFetched(answers);

@@ -2,6 +2,7 @@ package milena.kafka.api.changes;
 
 import java.util.HashMap;
 import java.util.Map;
+import milena.common.TaggedField;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
@@ -41,7 +42,7 @@ public final class GroupChanges {
 
   public static void offsetsSet(
       OffsetCommitRequestData request, OffsetCommitResponseData response, Changes to) {
-    if (!request.memberId().isEmpty()) {
+    if (!request.memberId().isEmpty() || TaggedField.COPIED_OFFSETS.isIn(request)) {
       return;
     }
     Map<String, Long> offsets = new HashMap<>();

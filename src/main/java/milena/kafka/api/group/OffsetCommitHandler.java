@@ -1,13 +1,21 @@
 package milena.kafka.api.group;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.broker.group.GroupCoordinators;
+import milena.common.TaggedField;
+import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.CommitOffsets;
+import milena.group.message.GroupRequest.CommitOffsets.OffsetToCommit;
+import milena.group.message.GroupRequest.CopyOffsets;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import milena.metadata.ImageSource;
 import milena.metadata.TopicImage;
+import milena.metadata.mirror.MirrorTopic;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
@@ -49,14 +57,30 @@ record OffsetCommitHandler(GroupCoordinators groups, ImageSource images)
     if (accepted.isEmpty()) {
       return CompletableFuture.completedFuture(response);
     }
-    CommitOffsets commit =
-        new CommitOffsets(
-            request.memberId(),
-            request.groupInstanceId(),
-            request.generationIdOrMemberEpoch(),
-            request.retentionTimeMs(),
-            accepted.offsets(),
-            context.apiVersion() >= WITH_GROUP_NOT_FOUND);
+    long[] readMs = TaggedField.COPIED_OFFSETS.getLongs(request);
+    GroupRequest commit =
+        readMs.length == 1
+            ? copy(accepted.offsets(), readMs[0])
+            : new CommitOffsets(
+                request.memberId(),
+                request.groupInstanceId(),
+                request.generationIdOrMemberEpoch(),
+                request.retentionTimeMs(),
+                accepted.offsets(),
+                context.apiVersion() >= WITH_GROUP_NOT_FOUND);
     return accepted.sendTo(groups, request.groupId(), commit).thenApply(done -> response);
+  }
+
+  private CopyOffsets copy(List<OffsetToCommit> offsets, long readMs) {
+    Map<String, Long> sinceMs = new HashMap<>();
+    for (OffsetToCommit offset : offsets) {
+      sinceMs.computeIfAbsent(
+          offset.topic(),
+          name ->
+              MirrorTopic.find(images.current(), name)
+                  .map(topic -> topic.config().sinceMs())
+                  .orElse(null));
+    }
+    return new CopyOffsets(offsets, readMs, sinceMs);
   }
 }

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import milena.broker.group.GroupCoordinators;
+import milena.common.TaggedField;
+import milena.group.message.CommittedOffset;
 import milena.group.message.GroupRequest.FetchOffsets;
 import milena.group.message.GroupRequest.FetchOffsets.OffsetQuery;
 import milena.group.message.GroupResponse.OffsetsFetched;
@@ -97,6 +99,7 @@ record OffsetFetchHandler(GroupCoordinators groups, ImageSource images)
       List<OffsetFetchResponseTopics> unknown,
       ClusterImage ids) {
     Map<String, OffsetFetchResponseTopics> topics = new LinkedHashMap<>();
+    boolean marksCopies = TaggedField.MARK_COPIES.isIn(group);
     for (FetchedOffset offset : fetched.offsets()) {
       Uuid id = ids == null ? Uuid.ZERO_UUID : ids.topicIds().get(offset.topic());
       if (id == null) {
@@ -111,7 +114,10 @@ record OffsetFetchHandler(GroupCoordinators groups, ImageSource images)
               new OffsetFetchResponsePartitions()
                   .setPartitionIndex(offset.partition())
                   .setCommittedOffset(offset.offset())
-                  .setCommittedLeaderEpoch(offset.leaderEpoch())
+                  .setCommittedLeaderEpoch(
+                      marksCopies
+                          ? offset.leaderEpoch()
+                          : CommittedOffset.clientEpoch(offset.leaderEpoch()))
                   .setMetadata(offset.metadata())
                   .setErrorCode(offset.error().code()));
     }

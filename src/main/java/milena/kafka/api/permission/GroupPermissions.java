@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import milena.common.TaggedField;
 import milena.kafka.api.AuthorizedOperations;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.acl.AclOperation;
@@ -203,17 +204,25 @@ public final class GroupPermissions {
 
   public static PermissionCheck<OffsetCommitRequestData, OffsetCommitResponseData> offsetCommit(
       ImageSource images) {
-    return ItemList.plain(
-            OffsetCommitRequestData::topics,
-            OffsetCommitResponseData::topics,
-            OffsetCommitResponseData::setTopics)
-        .refuse(
-            ItemRule.needOnTopic(
-                AclOperation.READ,
-                images,
-                OffsetCommitRequestTopic::name,
-                OffsetCommitRequestTopic::topicId))
-        .after(AclOperation.READ, ResourceType.GROUP, OffsetCommitRequestData::groupId);
+    PermissionCheck<OffsetCommitRequestData, OffsetCommitResponseData> ofClients =
+        ItemList.plain(
+                OffsetCommitRequestData::topics,
+                OffsetCommitResponseData::topics,
+                OffsetCommitResponseData::setTopics)
+            .refuse(
+                ItemRule.needOnTopic(
+                    AclOperation.READ,
+                    images,
+                    OffsetCommitRequestTopic::name,
+                    OffsetCommitRequestTopic::topicId))
+            .after(AclOperation.READ, ResourceType.GROUP, OffsetCommitRequestData::groupId);
+    return (access, request, handler) -> {
+      if (!TaggedField.COPIED_OFFSETS.isIn(request)) {
+        return ofClients.serve(access, request, handler);
+      }
+      access.requireOnCluster(AclOperation.CLUSTER_ACTION);
+      return handler.apply(request);
+    };
   }
 
   /**
