@@ -51,7 +51,7 @@ public final class MirrorSide implements AutoCloseable {
   public StockTool mirror(String... arguments) {
     List<String> command = new ArrayList<>(List.of("mirror"));
     command.addAll(List.of(arguments));
-    command.addAll(List.of("--bootstrap-server", bootstrapServers));
+    command.addAll(List.of("-b", bootstrapServers));
     return ToolProcess.milena("", command.toArray(String[]::new));
   }
 
