@@ -556,6 +556,20 @@
         <version>3.8.1</version>
         <executions>
           <execution>
+            <!-- Protobuf schemas can import these files without registering them. -->
+            <id>built-in-protos</id>
+            <phase>generate-resources</phase>
+            <goals><goal>unpack</goal></goals>
+            <configuration>
+              <artifactItems>
+                <jar><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId><version>2.74.0</version>
+                  <overWrite>true</overWrite></jar>
+              </artifactItems>
+              <includes>google/type/*.proto</includes>
+              <outputDirectory>${project.build.outputDirectory}/milena/schema/protobuf</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
             <!-- These jars are copied, because one class path can't hold several versions of Kafka. -->
             <phase>generate-test-resources</phase>
             <goals><goal>copy</goal></goals>

@@ -11,6 +11,8 @@ import milena.schema.format.Nesting;
 import milena.schema.format.ParsedSchema;
 import milena.schema.format.SchemaSource;
 import milena.schema.format.SchemaType;
+import milena.schema.json.JsonSchemaFormat;
+import milena.schema.protobuf.ProtobufFormat;
 
 /** Parses schemas of any type. A format's optional libraries are loaded on its first use. */
 public final class Formats {
@@ -66,7 +68,8 @@ public final class Formats {
   private static Format formatOf(SchemaType type) {
     return switch (type) {
       case AVRO -> new AvroFormat();
-      case JSON, PROTOBUF -> throw new InvalidSchema(type + " is not supported");
+      case JSON -> new JsonSchemaFormat();
+      case PROTOBUF -> new ProtobufFormat();
     };
   }
 
