@@ -39,13 +39,18 @@ final class DevCluster {
   /** A node's log line with the port that its console has got. */
   private static final Pattern CONSOLE = Pattern.compile(".* the console are on \\S+:(\\d+)\\.");
 
+  /** A node's log line with the URL of its schema registry; it is the last line of the start. */
+  private static final Pattern REGISTRY = Pattern.compile(".* schema registry is on (\\S+), .*");
+
   private final int nodes;
   private final int port;
   private final Path data;
   private final Map<String, String> settings;
-  private final DevConsole console;
+  private final DevPorts console;
+  private final DevPorts registry;
   private final LocalTimeouts timeouts = LocalTimeouts.measure();
   private final Map<Integer, String> consoleUrls = new ConcurrentSkipListMap<>();
+  private final Map<Integer, String> registryUrls = new ConcurrentSkipListMap<>();
   private final List<Process> processes = new CopyOnWriteArrayList<>();
   private final CountDownLatch up;
   private final CountDownLatch allRead;
@@ -57,12 +62,19 @@ final class DevCluster {
    * @param port the first node's; the others use the following ones
    * @param settings override the defaults of every node
    */
-  DevCluster(int nodes, int port, Path data, Map<String, String> settings, DevConsole console) {
+  DevCluster(
+      int nodes,
+      int port,
+      Path data,
+      Map<String, String> settings,
+      DevPorts console,
+      DevPorts registry) {
     this.nodes = nodes;
     this.port = port;
     this.data = data;
     this.settings = settings;
     this.console = console;
+    this.registry = registry;
     this.up = new CountDownLatch(nodes);
     this.allRead = new CountDownLatch(nodes);
     this.over = new CountDownLatch(1);
@@ -97,6 +109,11 @@ final class DevCluster {
   /** The URLs of the consoles of the nodes that are up. */
   List<String> consoles() {
     return List.copyOf(consoleUrls.values());
+  }
+
+  /** The value for {@code schema.registry.url}. */
+  String registries() {
+    return String.join(",", registryUrls.values());
   }
 
   /**
@@ -189,7 +206,7 @@ final class DevCluster {
     lines.add("group.initial.rebalance.delay.ms=0");
     // If a name occurs twice, the later line wins.
     for (Map<String, String> more :
-        List.of(timeouts.settings(), settings, console.settingsOf(id))) {
+        List.of(timeouts.settings(), settings, console.settingsOf(id), registry.settingsOf(id))) {
       more.forEach((name, value) -> lines.add(name + "=" + value));
     }
     return lines;
@@ -205,7 +222,15 @@ final class DevCluster {
         if (!told && bound.matches()) {
           consoleUrls.put(id, console.url(Integer.parseInt(bound.group(1))));
         }
-        if (!told && line.contains("Node " + id + " of cluster ") && line.contains(" is up ")) {
+        Matcher serving = REGISTRY.matcher(line);
+        if (!told && serving.matches()) {
+          registryUrls.put(id, serving.group(1));
+        }
+        boolean isUp =
+            registry.isOn()
+                ? registryUrls.containsKey(id)
+                : line.contains("Node " + id + " of cluster ") && line.contains(" is up ");
+        if (!told && isUp) {
           told = true;
           up.countDown();
         }

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.IntPredicate;
 import milena.cli.client.UsageError;
 import milena.common.FileErrors;
 import milena.common.config.TierConfig;
@@ -22,7 +23,8 @@ import picocli.CommandLine.Option;
       "Runs a cluster on this machine until Ctrl-C (default: one node).",
       "The web console is on http://127.0.0.1:9404, or on a free port if that one is taken;"
           + " more nodes use the following ports. --set milena.http.listener=HOST:PORT moves it,"
-          + " and an empty value turns it off."
+          + " and an empty value turns it off.",
+      "The schema registry is on http://127.0.0.1:8081; milena.rest.listener works the same way."
     },
     mixinStandardHelpOptions = true)
 final class DevCommand implements Callable<Integer> {
@@ -91,23 +93,31 @@ final class DevCommand implements Callable<Integer> {
       settings.computeIfAbsent(TierConfig.STORE, name -> createStore().toString());
       QUICK_TIERING.forEach(settings::putIfAbsent);
     }
-    DevConsole console =
-        DevConsole.of(settings, nodes, each -> DevCluster.usesPort(nodes, port, each));
+    IntPredicate isKafkaPort = each -> DevCluster.usesPort(nodes, port, each);
+    DevPorts console = DevPorts.of(DevPorts.Service.CONSOLE, settings, nodes, isKafkaPort);
+    DevPorts registry = DevPorts.of(DevPorts.Service.REGISTRY, settings, nodes, isKafkaPort);
     if (nodes > 1) {
-      DevCluster cluster = new DevCluster(nodes, port, data, settings, console);
+      DevCluster cluster = new DevCluster(nodes, port, data, settings, console, registry);
       return cluster.run(
-          () -> tell(nodes + " nodes", cluster.bootstrapServers(), cluster.consoles()));
+          () ->
+              tell(
+                  nodes + " nodes",
+                  cluster.bootstrapServers(),
+                  cluster.consoles(),
+                  cluster.registries()));
     }
     MilenaNode.Builder builder = MilenaNode.builder().port(port).dataDir(data);
     settings.forEach(builder::config);
     console.settingsOf(1).forEach(builder::config);
+    registry.settingsOf(1).forEach(builder::config);
     return ProcessNode.run(
         builder,
         node ->
             tell(
                 "one node",
                 node.bootstrapServers(),
-                node.httpAddress().map(bound -> console.url(bound.getPort())).stream().toList()));
+                node.httpAddress().map(bound -> console.url(bound.getPort())).stream().toList(),
+                registry.isOn() ? node.schemaRegistryUrl() : ""));
   }
 
   /** The data directory. Clusters of different sizes can't share one, so each size has its own. */
@@ -147,7 +157,7 @@ final class DevCommand implements Callable<Integer> {
         : List.of();
   }
 
-  private void tell(String size, String servers, List<String> consoles) {
+  private void tell(String size, String servers, List<String> consoles, String registries) {
     String first = servers.split(",")[0];
     String at = first.equals("127.0.0.1:9092") ? "" : " -b " + first;
     System.out.println(
@@ -157,6 +167,7 @@ final class DevCommand implements Callable<Integer> {
             "  Milena is up: " + size + ", no security, for trying things out.",
             "    Kafka clients   " + servers,
             "    console         " + (consoles.isEmpty() ? "off" : String.join("  ", consoles)),
+            "    schema registry " + (registries.isEmpty() ? "off" : registries),
             "    data            " + data.toAbsolutePath().normalize(),
             "",
             "  Try, in another terminal:",

@@ -16,6 +16,11 @@ public final class HostNames {
   /** The setting that lists further names. */
   public static final String SETTING = "milena.http.names";
 
+  static final String REFUSAL =
+      "This node doesn't accept that host name. Use its IP address, or list the name in "
+          + SETTING
+          + ".";
+
   private final Set<String> names;
 
   /**
@@ -27,12 +32,7 @@ public final class HostNames {
 
   /** The response to a request with a foreign name. */
   public static HttpAnswer refusal() {
-    return HttpAnswer.text(
-        421,
-        "This node doesn't accept that host name. Use its IP address, or list the"
-            + " name in "
-            + SETTING
-            + ".");
+    return HttpAnswer.text(421, REFUSAL);
   }
 
   /**

@@ -20,6 +20,7 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.stream.ChunkedInput;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.net.InetSocketAddress;
@@ -49,29 +50,24 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
   private final Routes routes;
   private final HostNames names;
   private final Proxies proxies;
+  private final HttpProfile profile;
   private final OpenConnections connections;
   private boolean sendsEvents;
 
   /** Clients of HTTP/1.0 read until the connection ends. */
   private boolean takesChunks;
 
-  HttpConnection(Routes routes, HostNames names, Proxies proxies, OpenConnections connections) {
+  HttpConnection(
+      Routes routes,
+      HostNames names,
+      Proxies proxies,
+      HttpProfile profile,
+      OpenConnections connections) {
     this.names = names;
     this.proxies = proxies;
+    this.profile = profile;
     this.routes = routes;
     this.connections = connections;
-  }
-
-  @Override
-  public void channelActive(ChannelHandlerContext ctx) {
-    connections.used(ctx.channel());
-    ctx.fireChannelActive();
-  }
-
-  @Override
-  public void channelInactive(ChannelHandlerContext ctx) {
-    connections.closed(ctx.channel());
-    ctx.fireChannelInactive();
   }
 
   @Override
@@ -93,7 +89,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
               HttpAnswer sent =
                   failure == null
                       ? answer
-                      : HttpAnswer.text(500, "The request has failed. The node's log says why.");
+                      : profile
+                          .errors()
+                          .apply(500, "The request has failed. The node's log says why.");
               ctx.executor().execute(() -> send(ctx, sent));
             });
   }
@@ -107,7 +105,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     Optional<String> foreignHost = names.foreign(request.headers().get(HOST));
     // Elsewhere, Prometheus and load balancers come by any name, and only the console refuses.
     if (own.getAddress().isLoopbackAddress() && foreignHost.isPresent()) {
-      return CompletableFuture.completedFuture(HostNames.refusal());
+      return refuse(421, HostNames.REFUSAL);
     }
     HttpRequest whole;
     try {
@@ -119,7 +117,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
               request.headers(),
               ByteBufUtil.getBytes(request.content()),
               proxies.client(peer.getAddress(), request.headers().getAll(Proxies.HEADER)),
-              foreignHost);
+              foreignHost,
+              Optional.ofNullable(ctx.pipeline().get(SslHandler.class))
+                  .map(tls -> tls.engine().getSession()));
     } catch (IllegalArgumentException e) {
       return refuse(400, "The path or the query is wrong: " + e.getMessage());
     }
@@ -133,14 +133,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
   }
 
-  private static CompletionStage<HttpAnswer> refuse(int status, String reason) {
-    return CompletableFuture.completedFuture(HttpAnswer.text(status, reason));
+  private CompletionStage<HttpAnswer> refuse(int status, String reason) {
+    return CompletableFuture.completedFuture(profile.errors().apply(status, reason));
   }
 
   private void send(ChannelHandlerContext ctx, HttpAnswer answer) {
     HttpAnswer.Body body = answer.body();
     if (body instanceof HttpAnswer.Whole whole) {
-      sendWhole(ctx, answer, whole.bytes());
+      readOn(ctx, ctx.writeAndFlush(response(answer, whole.bytes())));
     } else if (body instanceof HttpAnswer.Pieces pieces) {
       sendPieces(ctx, answer, pieces.source());
     } else if (body instanceof HttpAnswer.Events events) {
@@ -149,13 +149,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
   }
 
-  private static void sendWhole(ChannelHandlerContext ctx, HttpAnswer answer, ByteBuf body) {
+  static HttpResponse response(HttpAnswer answer, ByteBuf body) {
     HttpResponse whole =
         new DefaultFullHttpResponse(
             HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()), body);
     whole.headers().set(CONTENT_LENGTH, body.readableBytes());
     addHeaders(whole, answer);
-    readOn(ctx, ctx.writeAndFlush(whole));
+    return whole;
   }
 
   private void sendPieces(

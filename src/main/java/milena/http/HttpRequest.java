@@ -6,26 +6,32 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLSession;
 
 /**
  * Represents a complete HTTP request.
  *
  * @param method such as GET; a HEAD request arrives as GET
  * @param path decoded, without the query
+ * @param rawPath as the client sent it
  * @param query each parameter's values
  * @param headers by names in any case
  * @param body at most {@link HttpServer#MAX_BODY_BYTES}
  * @param client where the request comes from, also behind {@link Proxies}
  * @param foreignHost the name by which the client calls this node, unless {@link HostNames} has it
+ * @param tls empty on a plaintext connection
  */
 public record HttpRequest(
     String method,
     String path,
+    String rawPath,
     Map<String, List<String>> query,
     HttpHeaders headers,
     byte[] body,
     InetAddress client,
-    Optional<String> foreignHost) {
+    Optional<String> foreignHost,
+    Optional<SSLSession> tls) {
 
   /**
    * @throws IllegalArgumentException when the path or the query can't be decoded
@@ -36,10 +42,29 @@ public record HttpRequest(
       HttpHeaders headers,
       byte[] body,
       InetAddress client,
-      Optional<String> foreignHost) {
+      Optional<String> foreignHost,
+      Optional<SSLSession> tls) {
     QueryStringDecoder decoder = new QueryStringDecoder(uri);
     return new HttpRequest(
-        method, decoder.path(), decoder.parameters(), headers, body, client, foreignHost);
+        method,
+        decoder.path(),
+        decoder.rawPath(),
+        decoder.parameters(),
+        headers,
+        body,
+        client,
+        foreignHost,
+        tls);
+  }
+
+  /**
+   * Splits the path before decoding it, so a segment may contain a slash. Ignores a final slash.
+   */
+  public List<String> segments() {
+    return Stream.of(rawPath.split("/"))
+        .skip(1)
+        .map(segment -> new QueryStringDecoder(segment).path())
+        .toList();
   }
 
   /** The first value of a query parameter. */

@@ -16,13 +16,11 @@ import io.netty.handler.timeout.IdleStateHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import milena.common.PortErrors;
 import milena.kafka.server.EventLoops;
 
-/**
- * Serves HTTP on one port with one thread. Silent connections are closed after a minute.
- * Thread-safe.
- */
+/** Serves HTTP on one port. Silent connections are closed after a minute. Thread-safe. */
 public final class HttpServer implements AutoCloseable {
   /** The largest body of a request; larger ones get the status 413. */
   public static final int MAX_BODY_BYTES = 1 << 20;
@@ -33,13 +31,23 @@ public final class HttpServer implements AutoCloseable {
   private static final int TIMEOUT_S = 60;
 
   private final Routes routes = new Routes();
-  private final EventLoopGroup group = EventLoops.group(1, "milena-http");
-  private final OpenConnections connections = new OpenConnections();
+  private final AtomicLong bodyBytes = new AtomicLong();
+  private final HostNames names;
+  private final Proxies proxies;
+  private final HttpProfile profile;
+  private final EventLoopGroup group;
+  private final OpenConnections connections;
   private final Channel socket;
 
-  private HttpServer(InetSocketAddress address, HostNames names, Proxies proxies)
+  private HttpServer(
+      InetSocketAddress address, HostNames names, Proxies proxies, HttpProfile profile)
       throws IOException {
-    ChannelFuture bound = bootstrap(names, proxies).bind(address).awaitUninterruptibly();
+    this.names = names;
+    this.proxies = proxies;
+    this.profile = profile;
+    this.group = EventLoops.group(profile.threads(), profile.threadName());
+    this.connections = new OpenConnections(profile.connectionsMax());
+    ChannelFuture bound = bootstrap().bind(address).awaitUninterruptibly();
     if (!bound.isSuccess()) {
       group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
       throw new IOException(
@@ -59,9 +67,10 @@ public final class HttpServer implements AutoCloseable {
    * @param address port 0 takes any free port
    * @throws IOException when it can't be bound
    */
-  public static HttpServer bind(InetSocketAddress address, HostNames names, Proxies proxies)
+  public static HttpServer bind(
+      InetSocketAddress address, HostNames names, Proxies proxies, HttpProfile profile)
       throws IOException {
-    return new HttpServer(address, names, proxies);
+    return new HttpServer(address, names, proxies, profile);
   }
 
   /**
@@ -84,32 +93,54 @@ public final class HttpServer implements AutoCloseable {
       return;
     }
     socket.close().awaitUninterruptibly();
-    group.next().submit(connections::close).awaitUninterruptibly();
+    connections.close();
     group.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
   }
 
-  private ServerBootstrap bootstrap(HostNames names, Proxies proxies) {
+  private ServerBootstrap bootstrap() {
     return new ServerBootstrap()
         .group(group)
         .channel(EventLoops.serverChannel())
         .option(ChannelOption.SO_REUSEADDR, true)
         .childOption(ChannelOption.TCP_NODELAY, true)
+        .childOption(ChannelOption.AUTO_READ, false)
         .childHandler(
             new ChannelInitializer<Channel>() {
               @Override
               protected void initChannel(Channel channel) {
-                channel
-                    .pipeline()
-                    .addLast(new IdleStateHandler(0, 0, TIMEOUT_S))
-                    .addLast(
-                        new HttpServerCodec(
-                            new HttpDecoderConfig().setMaxInitialLineLength(MAX_LINE_BYTES)))
-                    .addLast(new HttpServerKeepAliveHandler())
-                    .addLast(new HttpObjectAggregator(MAX_BODY_BYTES))
-                    .addLast(new FlowControlHandler()) // keeps what has arrived meanwhile
-                    .addLast(new ChunkedWriteHandler())
-                    .addLast(new HttpConnection(routes, names, proxies, connections));
+                accept(channel);
               }
             });
+  }
+
+  private void accept(Channel channel) {
+    connections.opened(channel);
+    profile
+        .prepare()
+        .apply(channel)
+        .whenCompleteAsync(
+            (prepared, failure) -> {
+              if (failure == null && channel.isOpen()) {
+                startReading(channel);
+              } else {
+                channel.close();
+              }
+            },
+            channel.eventLoop());
+  }
+
+  private void startReading(Channel channel) {
+    channel
+        .pipeline()
+        .addLast(new IdleStateHandler(0, 0, TIMEOUT_S))
+        .addLast(
+            new HttpServerCodec(new HttpDecoderConfig().setMaxInitialLineLength(MAX_LINE_BYTES)))
+        .addLast(new HttpServerKeepAliveHandler())
+        .addLast(new BodyLimits(bodyBytes, profile))
+        .addLast(new HttpObjectAggregator(MAX_BODY_BYTES))
+        .addLast(new FlowControlHandler()) // keeps what has arrived meanwhile
+        .addLast(new ChunkedWriteHandler())
+        .addLast(new HttpConnection(routes, names, proxies, profile, connections));
+    channel.config().setAutoRead(true);
   }
 }

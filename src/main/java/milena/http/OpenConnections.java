@@ -1,38 +1,53 @@
 package milena.http;
 
 import io.netty.channel.Channel;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
  * Tracks the server's connections. Beyond the limit, the one that has been unused for longest is
- * closed, so that health checks always get in. Used on the server's event loop only.
+ * closed, so that health checks always get in. Thread-safe.
  */
 final class OpenConnections {
-  static final int LIMIT = 256;
+  private final int limit;
 
   /** The least recently used first. */
   private final Set<Channel> channels = new LinkedHashSet<>();
 
-  /** A client has connected or sent a request. */
-  void used(Channel channel) {
-    channels.remove(channel);
-    channels.add(channel);
-    if (channels.size() > LIMIT) {
-      Iterator<Channel> oldest = channels.iterator();
-      Channel unused = oldest.next();
-      oldest.remove();
-      unused.close();
+  OpenConnections(int limit) {
+    this.limit = limit;
+  }
+
+  void opened(Channel channel) {
+    add(channel).ifPresent(Channel::close);
+    channel.closeFuture().addListener(closed -> remove(channel));
+  }
+
+  /** A client has sent a request. */
+  synchronized void used(Channel channel) {
+    if (channels.remove(channel)) {
+      channels.add(channel);
     }
   }
 
-  void closed(Channel channel) {
+  /** Returns the connection that must make room, if any. */
+  private synchronized Optional<Channel> add(Channel channel) {
+    channels.add(channel);
+    if (channels.size() <= limit) {
+      return Optional.empty();
+    }
+    Channel unused = channels.iterator().next();
+    channels.remove(unused);
+    return Optional.of(unused);
+  }
+
+  private synchronized void remove(Channel channel) {
     channels.remove(channel);
   }
 
-  void close() {
+  synchronized void close() {
     List.copyOf(channels).forEach(Channel::close);
   }
 }

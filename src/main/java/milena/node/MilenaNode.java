@@ -89,6 +89,16 @@ public final class MilenaNode implements NodeHandle {
     return node.httpAddress();
   }
 
+  /**
+   * This node's URL for {@code schema.registry.url}.
+   *
+   * @throws IllegalStateException unless the node is a broker with {@code milena.rest.listener}
+   */
+  @Override
+  public String schemaRegistryUrl() {
+    return node.schemaRegistryUrl();
+  }
+
   /** The id of the controller, as far as this node knows; -1 if unknown. */
   @Override
   public int controllerId() {

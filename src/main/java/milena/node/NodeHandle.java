@@ -18,6 +18,8 @@ public interface NodeHandle extends AutoCloseable {
 
   Optional<InetSocketAddress> httpAddress();
 
+  String schemaRegistryUrl();
+
   int controllerId();
 
   String memberAddress();
@@ -36,6 +38,13 @@ public interface NodeHandle extends AutoCloseable {
 
   @Override
   void close();
+
+  /** The failure of a call that needs the schema registry. */
+  static IllegalStateException noRegistry() {
+    return new IllegalStateException(
+        "The schema registry is off. Set milena.rest.listener on a broker; in tests, use"
+            + " @MilenaTest(schemas = true) or schemas().");
+  }
 
   /** The failure of a call that needs the node in this JVM. */
   static UnsupportedOperationException outside() {

@@ -2,17 +2,13 @@ package milena.node;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import milena.http.HostNames;
 import milena.http.HttpAnswer;
 import milena.http.HttpHandler;
+import milena.http.HttpProfile;
 import milena.http.HttpRequest;
 import milena.http.HttpServer;
 import milena.http.metrics.MetricsPage;
@@ -59,40 +55,16 @@ final class NodeHttp implements AutoCloseable {
    */
   static NodeHttp open(HttpSettings settings) {
     try {
-      NodeHttp http = new NodeHttp(bind(settings), settings.mayWrite());
+      NodeHttp http =
+          new NodeHttp(settings.port().bind(HttpProfile.MONITORING), settings.mayWrite());
       LOG.info(
           "Health checks, metrics and the console are on http://{}:{}.",
-          settings.address().getHostString(),
+          settings.port().address().getHostString(),
           http.address().getPort());
       return http;
     } catch (IOException e) {
       throw new CannotStart(HttpSettings.LISTENER + ": " + e.getMessage(), e);
     }
-  }
-
-  private static HttpServer bind(HttpSettings settings) throws IOException {
-    try {
-      return HttpServer.bind(settings.address(), names(settings), settings.proxies());
-    } catch (IOException taken) {
-      if (!settings.takesAnyPort() || settings.address().isUnresolved()) {
-        throw taken;
-      }
-      InetSocketAddress any = new InetSocketAddress(settings.address().getAddress(), 0);
-      return HttpServer.bind(any, names(settings), settings.proxies());
-    }
-  }
-
-  private static HostNames names(HttpSettings settings) {
-    List<String> names = new ArrayList<>(settings.names());
-    names.add(settings.address().getHostString());
-    try {
-      // InetAddress would ask a name server, which can hold up the start.
-      String machine = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
-      names.addAll(List.of(machine, machine.replaceFirst("\\..*", "")));
-    } catch (IOException e) {
-      // Only Linux has the host name in this file.
-    }
-    return new HostNames(names);
   }
 
   /** A run begins to start. */

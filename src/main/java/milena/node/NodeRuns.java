@@ -30,6 +30,9 @@ final class NodeRuns implements NodeHandle {
       new Brokers(new CurrentLink(() -> current().streams(), this::hasEnded));
   private RunningNode current;
 
+  /** Null unless the node serves the schema registry. */
+  private volatile NodeRest rest;
+
   /** Readable without the lock, so that a starting run can be stopped. */
   private volatile RunningNode starting;
 
@@ -106,6 +109,14 @@ final class NodeRuns implements NodeHandle {
     return http.map(NodeHttp::address);
   }
 
+  @Override
+  public String schemaRegistryUrl() {
+    if (rest == null) {
+      throw NodeHandle.noRegistry();
+    }
+    return rest.url();
+  }
+
   /** Whether the node was stopped or has ended on its own: no run follows. */
   private boolean hasEnded() {
     return ended;
@@ -131,6 +142,9 @@ final class NodeRuns implements NodeHandle {
       while (true) {
         RunningNode next = new RunningNode(settings, filter, this::ended, this::restart);
         starting = next;
+        if (rest == null && next.config().rest().isPresent()) {
+          rest = new NodeRest(next.config().rest().get());
+        }
         http.ifPresent(port -> port.starting(next));
         if (ended) {
           throw new CannotStart("The node was stopped before it restarted.");
@@ -138,6 +152,9 @@ final class NodeRuns implements NodeHandle {
         try {
           next.start();
           http.ifPresent(port -> port.up(next));
+          if (rest != null) {
+            rest.up(next.network());
+          }
           return next;
         } catch (StartFailure e) {
           if (ended || !next.isRemoved()) {
@@ -177,6 +194,9 @@ final class NodeRuns implements NodeHandle {
 
   private void closeHttp() {
     http.ifPresent(NodeHttp::close);
+    if (rest != null) {
+      rest.close();
+    }
   }
 
   private void endAll() {
@@ -198,6 +218,9 @@ final class NodeRuns implements NodeHandle {
       return;
     }
     http.ifPresent(NodeHttp::down);
+    if (rest != null) {
+      rest.down();
+    }
     current.withdraw();
     try {
       current = startNext();

@@ -277,6 +277,14 @@ final class RunningNode implements NodeGuardian.EndListener {
         .findFirst();
   }
 
+  NodeConfig config() {
+    return config;
+  }
+
+  BrokerNetwork network() {
+    return network.orElseThrow();
+  }
+
   NodeCore core() {
     return core;
   }

@@ -48,6 +48,11 @@ public final class DisposableBroker implements AutoCloseable {
     return node.bootstrapServers(listener);
   }
 
+  /** The value for {@code schema.registry.url}; see {@link MilenaCluster#schemaRegistryUrl}. */
+  public String schemaRegistryUrl() {
+    return cluster.schemaRegistryUrl();
+  }
+
   /** A new map with the properties for Kafka clients: the address, TLS and SASL. */
   public Map<String, Object> clientProperties() {
     return cluster.clientProperties();
@@ -146,6 +151,16 @@ public final class DisposableBroker implements AutoCloseable {
      */
     public Plan sasl(String user, String password) {
       access = access.withUser(user, password);
+      return this;
+    }
+
+    /**
+     * Serves the schema registry on a free port of each broker. {@link
+     * DisposableBroker#clientProperties} has its URL and credentials. A reset keeps the schemas,
+     * because serializers cache their ids.
+     */
+    public Plan schemas() {
+      MilenaCluster.enableRegistry(settings);
       return this;
     }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import milena.node.MilenaNode;
+import milena.node.NodeHandle;
 import milena.streams.Brokers;
 
 /**
@@ -38,6 +39,10 @@ public final class MilenaCluster implements AutoCloseable {
     clientProperties.put("bootstrap.servers", nodes.bootstrapServers());
   }
 
+  static void enableRegistry(Map<String, String> settings) {
+    settings.putIfAbsent("milena.rest.listener", "127.0.0.1:0");
+  }
+
   public static Builder builder() {
     return new Builder();
   }
@@ -45,6 +50,19 @@ public final class MilenaCluster implements AutoCloseable {
   /** The addresses of all brokers, running or not, for Kafka clients. */
   public String bootstrapServers() {
     return nodes.bootstrapServers();
+  }
+
+  /**
+   * The value for {@code schema.registry.url}: the URLs of all brokers, running or not, separated
+   * by commas. {@link MilenaNode#schemaRegistryUrl} is the URL of one broker.
+   *
+   * @throws IllegalStateException when the schema registry is off
+   */
+  public String schemaRegistryUrl() {
+    if (clientProperties.get("schema.registry.url") instanceof String url) {
+      return url;
+    }
+    throw NodeHandle.noRegistry();
   }
 
   /** A new map with the properties for Kafka clients: the addresses, TLS and SASL. */
@@ -211,6 +229,12 @@ public final class MilenaCluster implements AutoCloseable {
     /** Makes clients authenticate; see {@link DisposableBroker.Plan#sasl}. */
     public Builder sasl(String user, String password) {
       access = access.withUser(user, password);
+      return this;
+    }
+
+    /** Serves the schema registry; see {@link DisposableBroker.Plan#schemas}. */
+    public Builder schemas() {
+      enableRegistry(settings);
       return this;
     }
 

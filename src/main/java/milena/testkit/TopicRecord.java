@@ -13,6 +13,8 @@ import java.util.Objects;
  *
  * @param keyBytes null for none
  * @param valueBytes null for a tombstone
+ * @param valueJson the value as JSON, decoded with its schema from the schema registry; null if the
+ *     value is null, names no registered schema or does not match it
  */
 public record TopicRecord(
     int partition,
@@ -20,8 +22,19 @@ public record TopicRecord(
     Instant timestamp,
     byte[] keyBytes,
     byte[] valueBytes,
-    List<Header> headers)
+    List<Header> headers,
+    String valueJson)
     implements Serializable {
+  /** Creates a record without a schema. */
+  public TopicRecord(
+      int partition,
+      long offset,
+      Instant timestamp,
+      byte[] keyBytes,
+      byte[] valueBytes,
+      List<Header> headers) {
+    this(partition, offset, timestamp, keyBytes, valueBytes, headers, null);
+  }
 
   /**
    * A header of a record.

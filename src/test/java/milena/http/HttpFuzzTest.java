@@ -23,7 +23,13 @@ public class HttpFuzzTest extends JUnitSuite {
             List.of("/api/topic?name=a%20b&page=2", "/metrics?name[]=x;y#z"),
             uri ->
                 HttpRequest.of(
-                        "GET", uri, EmptyHttpHeaders.INSTANCE, new byte[0], PEER, Optional.empty())
+                        "GET",
+                        uri,
+                        EmptyHttpHeaders.INSTANCE,
+                        new byte[0],
+                        PEER,
+                        Optional.empty(),
+                        Optional.empty())
                     .parameter("name"));
   }
 

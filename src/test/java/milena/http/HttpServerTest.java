@@ -38,7 +38,8 @@ public class HttpServerTest extends JUnitSuite {
         HttpServer.bind(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             new HostNames(List.of("Console.example")),
-            new Proxies(List.of("127.0.0.1")));
+            new Proxies(List.of("127.0.0.1")),
+            HttpProfile.MONITORING);
   }
 
   @After
@@ -176,7 +177,7 @@ public class HttpServerTest extends JUnitSuite {
     server.serve("/", HttpHandler.text(200, "in"));
     List<Socket> silent = new ArrayList<>();
     try {
-      for (int i = 0; i < OpenConnections.LIMIT + 10; i++) {
+      for (int i = 0; i < HttpProfile.MONITORING.connectionsMax() + 10; i++) {
         silent.add(new Socket(server.address().getAddress(), server.address().getPort()));
       }
       assertEquals("in\n", get("/").body());

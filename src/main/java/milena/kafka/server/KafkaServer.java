@@ -1,5 +1,6 @@
 package milena.kafka.server;
 
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -173,6 +174,15 @@ public final class KafkaServer implements AutoCloseable {
     metrics.add(context.loginCounters());
     metrics.add(new QuotaGauges(context));
     metrics.add(samples -> context.blocked().show(samples, context.nowMs()));
+  }
+
+  /** Adds a listener's TLS, if it has any, to a new connection of another server. */
+  public void encrypt(Channel channel, SecureListener listener) {
+    InetSocketAddress client = (InetSocketAddress) channel.remoteAddress();
+    listener
+        .engine(client.getAddress().getHostAddress(), client.getPort())
+        .ifPresent(
+            engine -> ListenerTls.on(channel.pipeline(), engine, context.logins().handshakes()));
   }
 
   /** The counts of clients that fail. */

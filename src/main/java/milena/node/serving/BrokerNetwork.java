@@ -257,7 +257,7 @@ public final class BrokerNetwork {
   }
 
   /** An event loop for in-process requests, which have no connection. */
-  private ScheduledExecutorService eventLoop() {
+  ScheduledExecutorService eventLoop() {
     return server().eventLoops().iterator().next();
   }
 

@@ -1,16 +1,16 @@
 package milena.node.serving;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import milena.access.Requester;
 import milena.common.config.ListenerSecurity;
 import milena.common.config.ListenersConfig;
 import milena.common.config.ListenersConfig.Listener;
 import milena.http.HttpHandler;
 import milena.http.console.Console;
-import milena.http.console.PasswordLogin;
 import milena.http.console.ReachableImage;
+import milena.http.login.PasswordLogin;
 import milena.node.actors.NodeCore;
 import milena.streams.link.BrokerLink;
 import org.apache.kafka.server.authorizer.Authorizer;
@@ -21,27 +21,15 @@ public final class NodeConsole {
 
   public static HttpHandler of(
       NodeCore core, BrokerNetwork network, BrokerLink link, boolean mayWrite) {
-    List<ListenerSecurity> secured =
-        core.config().listeners().forClients().stream()
-            .map(Listener::name)
-            .map(core.config().security()::get)
-            .filter(NodeConsole::asksWho)
-            .toList();
-    Optional<ListenerSecurity> withPasswords =
-        secured.stream()
-            .filter(each -> each.usesSasl() && PasswordLogin.isPossible(each.mechanisms()))
-            .findFirst();
+    Optional<ListenerSecurity> withPasswords = withPasswords(core);
     Optional<Authorizer> authorizer = network.authorizer();
-    if (!secured.isEmpty() && withPasswords.isEmpty() && authorizer.isEmpty()) {
+    if (isClosed(core, network)) {
       return HttpHandler.text(
           403,
           "Nobody can log in to the console: this cluster authenticates clients, but"
               + " not with passwords. Enable SCRAM-SHA-512 on a listener.");
     }
-    String listener =
-        withPasswords
-            .map(ListenerSecurity::listener)
-            .orElseGet(() -> forClients(core.config().listeners()));
+    String listener = listener(core, network);
     ReachableImage images = new ReachableImage(core.images()::current, core.problems()::isDown);
     BiFunction<Optional<Authorizer>, Requester, ConsoleAccess> access =
         (rules, user) ->
@@ -62,7 +50,35 @@ public final class NodeConsole {
             each ->
                 new PasswordLogin(
                     network.server().security(each.listener()),
-                    network.server().failingClients())));
+                    network.server().failingClients(),
+                    "the console")));
+  }
+
+  /** Returns the listener whose users the console serves, and by default the schema registry. */
+  static String listener(NodeCore core, BrokerNetwork network) {
+    return (isClosed(core, network) ? authenticating(core).findFirst() : withPasswords(core))
+        .map(ListenerSecurity::listener)
+        .orElseGet(() -> forClients(core.config().listeners()));
+  }
+
+  /** Whether clients authenticate, but not with passwords, and no ACLs restrict anonymous users. */
+  private static boolean isClosed(NodeCore core, BrokerNetwork network) {
+    return authenticating(core).findAny().isPresent()
+        && withPasswords(core).isEmpty()
+        && network.authorizer().isEmpty();
+  }
+
+  private static Optional<ListenerSecurity> withPasswords(NodeCore core) {
+    return authenticating(core)
+        .filter(each -> each.usesSasl() && PasswordLogin.isPossible(each.mechanisms()))
+        .findFirst();
+  }
+
+  private static Stream<ListenerSecurity> authenticating(NodeCore core) {
+    return core.config().listeners().forClients().stream()
+        .map(Listener::name)
+        .map(core.config().security()::get)
+        .filter(NodeConsole::asksWho);
   }
 
   /** The first listener that isn't there for the brokers, if there is one. */

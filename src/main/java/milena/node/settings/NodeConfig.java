@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import milena.common.Problems;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
@@ -24,6 +25,7 @@ import org.slf4j.LoggerFactory;
  * @param voters see {@link InitialVoters#of}
  * @param remoting the addresses of Akka's remoting
  * @param keys where the keys of encrypted topics come from
+ * @param rest empty unless the node serves the schema registry
  * @param stopTimeout the timeout of a clean stop
  * @param remarks logs warnings about the settings
  * @param problems the health report of the run with these settings
@@ -35,6 +37,7 @@ public record NodeConfig(
     List<Voter> voters,
     Remoting remoting,
     KeySettings keys,
+    Optional<RestSettings> rest,
     Duration stopTimeout,
     SettingsWarnings remarks,
     Problems problems) {
@@ -75,6 +78,7 @@ public record NodeConfig(
       if (remotePort < 0 || remotePort > 65535) {
         throw new StartFailure(REMOTE_PORT + ": there is no port " + remotePort + ".");
       }
+      boolean servesRest = broker.isBroker() && !own.getString(RestSettings.LISTENER).isEmpty();
       return new NodeConfig(
           broker,
           own,
@@ -82,6 +86,7 @@ public record NodeConfig(
           voters,
           Remoting.of(broker, voters, remotePort),
           new KeySettings(own, broker.layers().given()),
+          servesRest ? Optional.of(RestSettings.of(broker, own)) : Optional.empty(),
           own.getDuration("milena.stop-timeout"),
           new SettingsWarnings(),
           new Problems(broker.nodeId()));

@@ -89,6 +89,20 @@ final class ListenerCredentials {
     return properties;
   }
 
+  /** Derives the settings of Confluent's serializers from those of Kafka clients. */
+  Map<String, String> registryProperties(Map<String, String> kafka, String url) {
+    Map<String, String> properties = new HashMap<>(Map.of("schema.registry.url", url));
+    kafka.keySet().stream()
+        .filter(name -> name.startsWith("ssl."))
+        .forEach(name -> properties.put("schema.registry." + name, kafka.get(name)));
+    if (!access.users().isEmpty()) {
+      Map.Entry<String, String> first = access.users().entrySet().iterator().next();
+      properties.put("basic.auth.credentials.source", "USER_INFO");
+      properties.put("basic.auth.user.info", first.getKey() + ":" + first.getValue());
+    }
+    return properties;
+  }
+
   private Map<String, String> store(String kind) {
     return Map.of(
         "ssl." + kind + ".type",

@@ -74,6 +74,10 @@ final class LiveBrokers {
         .orElseThrow(() -> new IllegalStateException("No broker is running"));
   }
 
+  BrokerParts any() {
+    return latestRuns.get(anyId());
+  }
+
   /** The newest metadata that a broker has, or had when it ended. */
   ClusterImage image() {
     reachable.get(); // ends all calls and waits once the brokers are closed

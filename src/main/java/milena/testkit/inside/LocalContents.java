@@ -8,14 +8,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
 import milena.lag.GroupDescription;
 import milena.metadata.TopicImage;
+import milena.schema.SchemaImage;
 import milena.testkit.Contents;
 import milena.testkit.TopicRecord;
 import milena.testkit.inside.Wait.NotYet;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.Record;
 
 /** Answers a test's assertions from the logs and coordinators of its brokers. It is thread-safe. */
 record LocalContents(LiveBrokers brokers, Transactions transactions, ResetStarts starts)
@@ -56,7 +59,12 @@ record LocalContents(LiveBrokers brokers, Transactions transactions, ResetStarts
     return wait.get(
         () -> {
           BoundedRecords all = new BoundedRecords(topic);
-          partitions(topic).forEach(partition -> partition.forEach(committedOnly, all));
+          List<PartitionRecords> partitions = partitions(topic);
+          Function<Record, String> toJson =
+              brokers.image().topic(SchemaImage.TOPIC) == null
+                  ? record -> null
+                  : new ValueDecoder(brokers.any().schemas().get())::toJson;
+          partitions.forEach(partition -> partition.forEach(committedOnly, toJson, all));
           return List.copyOf(all.records);
         });
   }
@@ -135,6 +143,7 @@ record LocalContents(LiveBrokers brokers, Transactions transactions, ResetStarts
     @Override
     public void accept(TopicRecord record) {
       bytes += OVERHEAD_BYTES + length(record.keyBytes()) + length(record.valueBytes());
+      bytes += record.valueJson() == null ? 0 : record.valueJson().length();
       for (TopicRecord.Header header : record.headers()) {
         bytes += OVERHEAD_BYTES + header.name().length() + length(header.valueBytes());
       }

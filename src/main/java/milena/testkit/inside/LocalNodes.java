@@ -6,14 +6,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import milena.common.OutageLog;
 import milena.kafka.api.ApiRegistry;
 import milena.node.ClientFilter;
+import milena.node.FreePorts;
 import milena.node.MilenaNode;
 import milena.node.actors.BrokerParts;
 import milena.node.logging.QuietOutages;
+import milena.node.settings.RestSettings;
 import milena.streams.Brokers;
 import milena.testkit.Contents;
 import milena.testkit.Faults;
@@ -33,6 +37,8 @@ final class LocalNodes implements Nodes {
   private final Consumer<LocalNodes> onClose;
   private final Map<Integer, MilenaNode> running = new TreeMap<>();
   private final Map<Integer, Standstill> disturbed = new HashMap<>();
+  private final Map<Integer, Integer> registryPorts = new ConcurrentHashMap<>();
+  private final Map<Integer, String> registryUrls = new ConcurrentSkipListMap<>();
   private final LiveBrokers brokers = new LiveBrokers(this::reachable);
   private final OrderedOutages outages = new OrderedOutages(System::nanoTime);
   private final AnyNodeLink streams = new AnyNodeLink();
@@ -213,6 +219,9 @@ final class LocalNodes implements Nodes {
           if (layout == null && single == null) {
             single = TakenPorts.of(node, singleListeners());
           }
+          if (brokers.isBroker(id) && !registryListener(id).isEmpty()) {
+            registryUrls.put(id, node.schemaRegistryUrl());
+          }
           synchronized (this) {
             running.put(id, node);
             onUp(id);
@@ -223,6 +232,7 @@ final class LocalNodes implements Nodes {
   private MilenaNode.Builder builderOf(int id) {
     Map<String, String> settings = plan.settingsOf(id);
     security.addTo(settings);
+    settings.replace(RestSettings.LISTENER, registryListener(id));
     settings.putIfAbsent(QuietOutages.SETTING, QuietOutages.class.getName());
     if (layout == null) {
       settings.put("listeners", single == null ? singleListeners() : single.listeners());
@@ -235,6 +245,15 @@ final class LocalNodes implements Nodes {
         MilenaNode.builder().dataDir(directory.resolve(Integer.toString(id)));
     settings.forEach(builder::config);
     return builder;
+  }
+
+  /** Replaces port 0 with a free port, which the node keeps when it restarts. */
+  private String registryListener(int id) {
+    String listener = plan.settingsOf(id).getOrDefault(RestSettings.LISTENER, "");
+    return listener.endsWith(":0")
+        ? listener.substring(0, listener.length() - 1)
+            + registryPorts.computeIfAbsent(id, any -> FreePorts.some(1).get(0))
+        : listener;
   }
 
   /** The listeners of a single broker at its first start. */
@@ -277,7 +296,12 @@ final class LocalNodes implements Nodes {
 
     @Override
     public Map<String, String> clientProperties() {
-      return security.clientProperties(plan.settingsOf(id));
+      Map<String, String> properties = security.clientProperties(plan.settingsOf(id));
+      if (!registryUrls.isEmpty()) {
+        properties.putAll(
+            security.registryProperties(properties, String.join(",", registryUrls.values())));
+      }
+      return properties;
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
 import milena.broker.reading.FetchIsolation;
@@ -49,8 +50,10 @@ record PartitionRecords(PartitionHandle replica, PartitionView leader, long star
    * Hands out the records in order, one at a time, so that the receiver can end a large read.
    *
    * @param committedOnly whether to leave out aborted and open transactions
+   * @param toJson decodes a value, or returns null
    */
-  void forEach(boolean committedOnly, Consumer<TopicRecord> receiver) {
+  void forEach(
+      boolean committedOnly, Function<Record, String> toJson, Consumer<TopicRecord> receiver) {
     TreeSet<Long> committed = committedOnly ? committedBatches() : null;
     forEachBatch(
         batch -> {
@@ -59,7 +62,7 @@ record PartitionRecords(PartitionHandle replica, PartitionView leader, long star
           }
           for (Record record : batch) {
             if (record.offset() >= start) {
-              receiver.accept(copy(record));
+              receiver.accept(copy(record, toJson.apply(record)));
             }
           }
         });
@@ -116,7 +119,7 @@ record PartitionRecords(PartitionHandle replica, PartitionView leader, long star
         .join();
   }
 
-  private TopicRecord copy(Record record) {
+  private TopicRecord copy(Record record, String valueJson) {
     return new TopicRecord(
         leader.name().partition(),
         record.offset(),
@@ -125,6 +128,7 @@ record PartitionRecords(PartitionHandle replica, PartitionView leader, long star
         Utils.toNullableArray(record.value()),
         Arrays.stream(record.headers())
             .map(header -> new TopicRecord.Header(header.key(), header.value()))
-            .toList());
+            .toList(),
+        valueJson);
   }
 }

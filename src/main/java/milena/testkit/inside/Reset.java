@@ -11,6 +11,7 @@ import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
 import milena.metadata.TopicImage;
 import milena.node.actors.NodeCore;
+import milena.schema.SchemaImage;
 import milena.testkit.inside.Wait.NotYet;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.config.ConfigResource;
@@ -54,7 +55,9 @@ final class Reset {
   private Map<TopicIdPartition, Long> ends() {
     Map<TopicIdPartition, Long> ends = new HashMap<>();
     for (TopicImage topic : brokers.image().topics().values()) {
-      for (int i = 0; !Topic.isInternal(topic.name()) && i < topic.partitions().size(); i++) {
+      // Serializers cache the ids of their schemas.
+      boolean isKept = Topic.isInternal(topic.name()) || topic.name().equals(SchemaImage.TOPIC);
+      for (int i = 0; !isKept && i < topic.partitions().size(); i++) {
         PartitionView leader = brokers.replica(topic, i).view();
         if (leader.log().logEndOffset() > 0) {
           ends.put(leader.id(), leader.log().logEndOffset());

@@ -54,6 +54,12 @@ public final class MilenaRule extends ExternalResource {
     return this;
   }
 
+  /** Serves the schema registry; see {@link DisposableBroker.Plan#schemas}. */
+  public MilenaRule schemas() {
+    plan.schemas();
+    return this;
+  }
+
   /** Limits the time of a start; see {@link DisposableBroker.Plan#startTimeout}. */
   public MilenaRule startTimeout(Duration timeout) {
     plan.startTimeout(timeout);
@@ -81,6 +87,11 @@ public final class MilenaRule extends ExternalResource {
   /** The address for Kafka clients, while a test runs. */
   public String bootstrapServers() {
     return running().bootstrapServers();
+  }
+
+  /** The value for {@code schema.registry.url}; see {@link MilenaCluster#schemaRegistryUrl}. */
+  public String schemaRegistryUrl() {
+    return running().schemaRegistryUrl();
   }
 
   /** A new map with the properties for Kafka clients: the address, TLS and SASL. */

@@ -31,6 +31,9 @@ record AnnotatedBroker(MilenaTest asked, UnaryOperator<String> placeholders) {
     if (asked.tls()) {
       plan.tls();
     }
+    if (asked.schemas()) {
+      plan.schemas();
+    }
     for (String user : asked.sasl()) {
       String[] parts = user.split(":", 2);
       if (parts.length < 2) {

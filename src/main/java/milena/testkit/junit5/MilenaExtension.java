@@ -80,6 +80,12 @@ public final class MilenaExtension
     return this;
   }
 
+  /** Serves the schema registry; see {@link DisposableBroker.Plan#schemas}. */
+  public MilenaExtension schemas() {
+    plan.schemas();
+    return this;
+  }
+
   /** Limits the time of a start; see {@link DisposableBroker.Plan#startTimeout}. */
   public MilenaExtension startTimeout(Duration timeout) {
     plan.startTimeout(timeout);
@@ -107,6 +113,11 @@ public final class MilenaExtension
   /** The address for Kafka clients, once the broker has started. */
   public String bootstrapServers() {
     return running().bootstrapServers();
+  }
+
+  /** The value for {@code schema.registry.url}; see {@link MilenaCluster#schemaRegistryUrl}. */
+  public String schemaRegistryUrl() {
+    return running().schemaRegistryUrl();
   }
 
   /** A new map with the properties for Kafka clients: the address, TLS and SASL. */

@@ -67,6 +67,12 @@ public @interface MilenaTest {
    */
   String[] sasl() default {};
 
+  /**
+   * Whether the brokers serve the schema registry, at {@code schemaRegistryUrl()}. A Spring context
+   * gets {@code spring.kafka.properties.schema.registry.url}.
+   */
+  boolean schemas() default false;
+
   /** The partitions of topics that name no number, also of auto-created topics. */
   int partitions() default 1;
 

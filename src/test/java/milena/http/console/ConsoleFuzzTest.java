@@ -73,10 +73,12 @@ public class ConsoleFuzzTest extends JUnitSuite {
         new HttpRequest(
             method,
             "/api/" + question,
+            "/api/" + question,
             parameters,
             new DefaultHttpHeaders().add("Host", "localhost").add("Origin", "http://localhost"),
             body.getBytes(StandardCharsets.UTF_8),
             InetAddress.getLoopbackAddress(),
+            Optional.empty(),
             Optional.empty());
     int status = console.answer(request).toCompletableFuture().join().status();
     assertNotEquals(question, 500, status);

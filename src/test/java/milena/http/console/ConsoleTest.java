@@ -30,6 +30,7 @@ import milena.common.Problem.Kind;
 import milena.common.config.ConfigLayers;
 import milena.common.config.LogConfig;
 import milena.http.HostNames;
+import milena.http.HttpProfile;
 import milena.http.HttpServer;
 import milena.http.Proxies;
 import org.junit.After;
@@ -51,7 +52,8 @@ public class ConsoleTest extends JUnitSuite {
         HttpServer.bind(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             new HostNames(List.of()),
-            new Proxies(List.of()));
+            new Proxies(List.of()),
+            HttpProfile.MONITORING);
     serve(false);
   }
 
@@ -192,11 +194,13 @@ public class ConsoleTest extends JUnitSuite {
         new milena.http.HttpRequest(
             "GET",
             path,
+            path,
             Map.of(),
             EmptyHttpHeaders.INSTANCE,
             new byte[0],
             InetAddress.getLoopbackAddress(),
-            Optional.of(host));
+            Optional.of(host),
+            Optional.empty());
     return console.answer(request).toCompletableFuture().join().status();
   }
 

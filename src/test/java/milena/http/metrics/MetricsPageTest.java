@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import milena.http.HostNames;
+import milena.http.HttpProfile;
 import milena.http.HttpServer;
 import milena.http.Proxies;
 import milena.metrics.Family;
@@ -42,7 +43,8 @@ public class MetricsPageTest extends JUnitSuite {
         HttpServer.bind(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             new HostNames(List.of()),
-            new Proxies(List.of()))) {
+            new Proxies(List.of()),
+            HttpProfile.MONITORING)) {
       server.serve("/metrics", new MetricsPage(metrics));
       for (int i = 0; i < 4; i++) {
         Socket socket = new Socket(server.address().getAddress(), server.address().getPort());

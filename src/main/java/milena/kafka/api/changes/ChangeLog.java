@@ -70,9 +70,14 @@ public record ChangeLog<Q extends ApiMessage, R>(
       Changes changes = new Changes();
       reader.read(request, (R) response, changes);
       for (String change : changes.lines()) {
-        LOG.info("{} {}.", who(context), ClientText.escaped(change));
+        log(context, change);
       }
     }
+  }
+
+  /** Logs one change, such as "deleted the topic orders". */
+  public static void log(RequestContext context, String change) {
+    LOG.info("{} {}.", who(context), ClientText.escaped(change));
   }
 
   private static String who(RequestContext context) {

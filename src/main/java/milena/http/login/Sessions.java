@@ -1,4 +1,4 @@
-package milena.http.console;
+package milena.http.login;
 
 import java.security.SecureRandom;
 import java.util.Base64;
@@ -9,15 +9,15 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import milena.access.Requester;
-import milena.http.console.PasswordLogin.Login;
+import milena.http.login.PasswordLogin.Login;
 
 /**
  * Tracks the users who are logged in, in memory only: after a restart, they log in again.
  * Thread-safe.
  */
-final class Sessions {
+public final class Sessions {
   /** At this limit, the oldest session is dropped. */
-  private static final int SESSIONS_MAX = 1_000;
+  private static final int SESSIONS_MAX = 10_000;
 
   private static final long LIFETIME_NANOS = TimeUnit.HOURS.toNanos(12);
 
@@ -40,13 +40,13 @@ final class Sessions {
   /**
    * @param passwords identifies the current credentials of the user with this name
    */
-  Sessions(LongSupplier nanos, Function<String, ?> passwords) {
+  public Sessions(LongSupplier nanos, Function<String, ?> passwords) {
     this.nanos = nanos;
     this.passwords = passwords;
   }
 
-  /** The user of a cookie, or null. */
-  synchronized Requester find(String token) {
+  /** The user of a token, or null. */
+  public synchronized Requester find(String token) {
     Session session = token == null ? null : sessions.get(token);
     if (session != null && hasEnded(session)) {
       sessions.remove(token);
@@ -67,24 +67,29 @@ final class Sessions {
    * @param name as the user has typed it
    * @param check returns null if the password is wrong
    */
-  String begin(String name, Supplier<Login> check) {
-    Object before = passwords.apply(name); // the password may change during the check
-    Login login = check.get();
-    return login == null ? null : begin(login, name, before);
-  }
-
-  private synchronized String begin(Login login, String name, Object checkedBy) {
-    long limitNanos = TimeUnit.MILLISECONDS.toNanos(login.limitMs());
-    long lifetimeNanos = limitNanos > 0 ? Math.min(limitNanos, LIFETIME_NANOS) : LIFETIME_NANOS;
+  public String begin(String name, Supplier<Login> check) {
     byte[] bytes = new byte[24];
     random.nextBytes(bytes);
     String token = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
-    sessions.put(
-        token, new Session(login.user(), name, checkedBy, nanos.getAsLong() + lifetimeNanos));
-    return token;
+    return begin(token, name, check) == null ? null : token;
   }
 
-  synchronized void end(String token) {
+  /** Starts a session with this token. Returns its user, or null if the check fails. */
+  Requester begin(String token, String name, Supplier<Login> check) {
+    Object before = passwords.apply(name); // the password may change during the check
+    Login login = check.get();
+    return login == null ? null : add(token, login, name, before);
+  }
+
+  private synchronized Requester add(String token, Login login, String name, Object checkedBy) {
+    long limitNanos = TimeUnit.MILLISECONDS.toNanos(login.limitMs());
+    long lifetimeNanos = limitNanos > 0 ? Math.min(limitNanos, LIFETIME_NANOS) : LIFETIME_NANOS;
+    sessions.put(
+        token, new Session(login.user(), name, checkedBy, nanos.getAsLong() + lifetimeNanos));
+    return login.user();
+  }
+
+  public synchronized void end(String token) {
     sessions.remove(token);
   }
 }

@@ -1,4 +1,4 @@
-package milena.http.console;
+package milena.http.login;
 
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +21,7 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 
 /**
- * Checks a password as a listener does: the console plays the client of the listener's own SASL
+ * Checks a password as a listener does: this class plays the client of the listener's own SASL
  * mechanisms.
  */
 public final class PasswordLogin {
@@ -30,18 +30,23 @@ public final class PasswordLogin {
 
   private final SecureListener listener;
   private final FailingClients failures;
+  private final String service;
 
-  public PasswordLogin(SecureListener listener, FailingClients failures) {
+  /**
+   * @param service names the caller in reports of wrong passwords, such as "the console"
+   */
+  public PasswordLogin(SecureListener listener, FailingClients failures, String service) {
+    this.service = service;
     this.failures = failures;
     this.listener = listener;
   }
 
   /**
-   * A user who has given the right password.
+   * A user whose credentials are valid.
    *
    * @param limitMs the time until clients must log in again; 0 for no limit
    */
-  record Login(Requester user, long limitMs) {}
+  public record Login(Requester user, long limitMs) {}
 
   /** Whether a listener with these mechanisms has users with passwords. */
   public static boolean isPossible(List<String> offered) {
@@ -49,12 +54,12 @@ public final class PasswordLogin {
   }
 
   /** Identifies the user's current credentials. The value changes when the password does. */
-  Object passwords(String user) {
+  public Object passwords(String user) {
     return listener.passwords(user);
   }
 
   /** Returns null if the password is wrong. Plugins may block here. */
-  Login check(String user, String password, InetAddress from) {
+  public Login check(String user, String password, InetAddress from) {
     Map<String, Long> limitsMs = listener.limitsMs();
     for (String mechanism : MECHANISMS) {
       if (!limitsMs.containsKey(mechanism)) {
@@ -75,7 +80,7 @@ public final class PasswordLogin {
         // The next mechanism may know this user.
       }
     }
-    failures.add(user, from, "its password for the console is wrong");
+    failures.add(user, from, "its password for " + service + " is wrong");
     return null;
   }
 

@@ -1,4 +1,4 @@
-package milena.http.console;
+package milena.http.login;
 
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;

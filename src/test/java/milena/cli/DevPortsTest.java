@@ -15,11 +15,13 @@ import org.junit.Test;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
-public class DevConsoleTest extends JUnitSuite {
+public class DevPortsTest extends JUnitSuite {
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 
   private static Map<String, String> ofThirdNode(int kafkaPort, Map<String, String> given) {
-    return DevConsole.of(given, 3, port -> DevCluster.usesPort(3, kafkaPort, port)).settingsOf(3);
+    return DevPorts.of(
+            DevPorts.Service.CONSOLE, given, 3, port -> DevCluster.usesPort(3, kafkaPort, port))
+        .settingsOf(3);
   }
 
   @Test
@@ -42,6 +44,13 @@ public class DevConsoleTest extends JUnitSuite {
     assertEquals(
         Map.of(LISTENER, "127.0.0.1:7002"),
         ofThirdNode(9092, Map.of("milena.application-conf", conf.toString())));
+  }
+
+  @Test
+  public void theRegistryStartsAt8081AndGivesWay() {
+    assertEquals(
+        Map.of("milena.rest.listener", "127.0.0.1:8083", "milena.rest.any-port-if-taken", "true"),
+        DevPorts.of(DevPorts.Service.REGISTRY, Map.of(), 3, port -> false).settingsOf(3));
   }
 
   @Test

@@ -1,4 +1,4 @@
-package milena.http.console;
+package milena.http.login;
 
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertNull;
@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import milena.access.Requester;
-import milena.http.console.PasswordLogin.Login;
+import milena.http.login.PasswordLogin.Login;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 

@@ -1,0 +1,114 @@
+package milena.node.settings;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import milena.common.StartFailure;
+import milena.http.HostNames;
+import milena.http.HttpProfile;
+import milena.http.HttpServer;
+import milena.http.Proxies;
+
+/**
+ * Holds the settings that the HTTP ports of a node have in common, and binds such a port.
+ *
+ * @param names further host names that clients may use
+ * @param takesAnyPort whether any free port will do if that of the address is taken
+ */
+public record HttpPort(
+    InetSocketAddress address, List<String> names, Proxies proxies, boolean takesAnyPort) {
+  /**
+   * Returns empty if the port is off.
+   *
+   * @throws StartFailure when a setting is invalid
+   */
+  public static Optional<HttpPort> of(Config own, String setting, String anyPortSetting) {
+    try {
+      String listener = own.getString(setting);
+      return listener.isEmpty()
+          ? Optional.empty()
+          : Optional.of(
+              new HttpPort(
+                  address(setting, listener),
+                  list(own, HostNames.SETTING),
+                  proxies(own),
+                  own.getBoolean(anyPortSetting)));
+    } catch (ConfigException e) {
+      throw new StartFailure(e.getMessage(), e);
+    }
+  }
+
+  public HttpServer bind(HttpProfile profile) throws IOException {
+    try {
+      return HttpServer.bind(address, hostNames(), proxies, profile);
+    } catch (IOException taken) {
+      if (!takesAnyPort || address.isUnresolved()) {
+        throw taken;
+      }
+      InetSocketAddress any = new InetSocketAddress(address.getAddress(), 0);
+      return HttpServer.bind(any, hostNames(), proxies, profile);
+    }
+  }
+
+  /** The host as it is written before a port. */
+  public String host() {
+    String host = address.getHostString();
+    return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
+  }
+
+  /** The URL for clients on this machine. */
+  public String url(String scheme, int boundPort) {
+    return scheme
+        + "://"
+        + (address.getAddress().isAnyLocalAddress() ? "127.0.0.1" : host())
+        + ":"
+        + boundPort;
+  }
+
+  private HostNames hostNames() {
+    List<String> all = new ArrayList<>(names);
+    all.add(address.getHostString());
+    try {
+      // InetAddress would ask a name server, which can hold up the start.
+      String machine = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+      all.addAll(List.of(machine, machine.replaceFirst("\\..*", "")));
+    } catch (IOException e) {
+      // Only Linux has the host name in this file.
+    }
+    return new HostNames(all);
+  }
+
+  private static InetSocketAddress address(String setting, String listener) {
+    try {
+      URI parsed = URI.create("http://" + listener);
+      if (parsed.getHost() == null || parsed.getPort() < 0 || !parsed.getPath().isEmpty()) {
+        throw new IllegalArgumentException();
+      }
+      return new InetSocketAddress(parsed.getHost(), parsed.getPort());
+    } catch (IllegalArgumentException e) {
+      throw new StartFailure(setting + ": write host:port, such as 127.0.0.1:9404.", e);
+    }
+  }
+
+  private static Proxies proxies(Config own) {
+    try {
+      return new Proxies(list(own, Proxies.SETTING));
+    } catch (IllegalArgumentException e) {
+      throw new StartFailure(Proxies.SETTING + ": " + e.getMessage() + ".", e);
+    }
+  }
+
+  static List<String> list(Config own, String setting) {
+    return Stream.of(own.getString(setting).split("[,\\s]+"))
+        .filter(each -> !each.isEmpty())
+        .toList();
+  }
+}
