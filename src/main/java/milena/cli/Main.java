@@ -13,6 +13,7 @@ import milena.cli.client.backup.BackupCommand;
 import milena.cli.client.cluster.ClusterCommand;
 import milena.cli.client.groups.GroupsCommand;
 import milena.cli.client.keys.KeysCommand;
+import milena.cli.client.mirror.MirrorCommand;
 import milena.cli.client.reassign.ReassignCommand;
 import milena.cli.client.records.ConsumeCommand;
 import milena.cli.client.records.LogCommand;
@@ -55,6 +56,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       KeysCommand.class,
       ImportCommand.class,
       BackupCommand.class,
+      MirrorCommand.class,
       RestoreCommand.class,
       PerfCommand.class,
       Main.CompletionCommand.class,

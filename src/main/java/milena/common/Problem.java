@@ -33,10 +33,13 @@ public record Problem(Kind kind, int node, String text) {
     TIERED_STORE("tiered store"),
     /** Closed segments of a tiered topic are not being uploaded. */
     UPLOAD_STALLED("uploads stalled"),
+    /** A mirror has stopped, or cannot follow its source. */
+    MIRROR("mirror"),
     /** Any other problem, including kinds that only later releases know. */
     OTHER("fault"),
     DISK_LOW("disk nearly full"),
     KEY_WARNING("keys"),
+    MIRROR_WARNING("mirror"),
     CLIENT("failing client");
 
     private final String title;
@@ -52,7 +55,7 @@ public record Problem(Kind kind, int node, String text) {
 
     /** False for a warning: the cluster still does all that it should. */
     public boolean isError() {
-      return this != DISK_LOW && this != KEY_WARNING && this != CLIENT;
+      return this != DISK_LOW && this != KEY_WARNING && this != MIRROR_WARNING && this != CLIENT;
     }
   }
 

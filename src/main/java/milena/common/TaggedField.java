@@ -61,6 +61,12 @@ public enum TaggedField {
   /** Request, empty. Response: the status of the cluster's encryption keys, as JSON. */
   KEY_STATUS(ApiKeys.DESCRIBE_LOG_DIRS, 10_010),
 
+  /** Request: a {@code MirrorQuery} as JSON. Response: its result or error message, as JSON. */
+  MIRROR_QUERY(ApiKeys.DESCRIBE_LOG_DIRS, 10_020),
+
+  /** Request: a {@code MirrorChange} as JSON. Response: its result or error message, as JSON. */
+  MIRROR_CHANGE(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, 10_000),
+
   /** Request group, empty. Response group, one long: the dead-letter records that were dropped. */
   LOST_DEAD_LETTERS(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, 10_000);
 

@@ -2,6 +2,7 @@ package milena.node;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import milena.broker.tier.work.TierWork;
@@ -16,6 +17,7 @@ import milena.node.plugins.ControllerPolicies;
 import milena.node.plugins.NodeGroupPlugins;
 import milena.node.settings.NodeConfig;
 import milena.node.tier.TieredStorage;
+import milena.streams.link.BrokerLink;
 
 /**
  * Opens the optional features of one run of a node. A new {@link NodeFeature} needs one line in
@@ -32,13 +34,19 @@ final class NodeFeatures {
    * @param controller blocks until the node is up
    */
   NodeGuardian.Features open(
-      NodeConfig config, Supplier<ClusterImage> image, Supplier<ControllerClient> controller) {
+      NodeConfig config,
+      Supplier<ClusterImage> image,
+      Supplier<ControllerClient> controller,
+      CompletionStage<BrokerLink> brokers) {
     BrokerConfig settings = config.broker();
     Policies policies = add(ControllerPolicies.load(settings)).policies();
     GroupPlugins groupPlugins = add(new NodeGroupPlugins(settings)).plugins();
     Optional<TierWork> tierWork = Optional.empty();
     if (settings.isBroker() ? settings.tier().isEnabled() : settings.tier().hasOwnStore()) {
       tierWork = Optional.of(add(new TieredStorage(config, image, controller)).work());
+    }
+    if (settings.isBroker()) {
+      config.mirrorSources().ifPresent(directory -> add(new NodeMirrors(directory, brokers)));
     }
     if (config.showsJmx()) {
       add(new JmxMetrics());

@@ -14,11 +14,14 @@ import milena.broker.integrity.StorageWatch;
 import milena.broker.membership.NodeOutages;
 import milena.client.LinkCheck;
 import milena.common.Problem;
+import milena.common.TaggedField;
 import milena.common.config.TierConfig;
 import milena.kafka.server.limits.FailingClients;
 import milena.metadata.ClusterImage;
+import milena.metadata.HiddenConfig;
 import milena.metadata.MemberNode;
 import milena.metadata.TieredTopics;
+import milena.metadata.mirror.MirrorSource;
 import milena.node.actors.BrokerParts;
 import milena.node.actors.NodeCore;
 import milena.node.actors.NodeFeature;
@@ -36,6 +39,7 @@ import org.slf4j.LoggerFactory;
 final class ProblemWatch {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final String NO_STORE = "no store";
+  private static final String NO_SOURCES = "no mirror sources";
   private static final Logger LOG = LoggerFactory.getLogger("milena.node");
 
   private final NodeCore core;
@@ -121,6 +125,11 @@ final class ProblemWatch {
       checkedSettings = image.configs();
       lookForTieredTopics(image);
     }
+    if (broker.isPresent()
+        && features.stream()
+            .noneMatch(each -> each.taggedHandlers().containsKey(TaggedField.MIRROR_QUERY))) {
+      lookForMirrorSources(image);
+    }
     if (diskLook.isDone()) { // a disk that hangs gets one thread at most
       diskLook = CompletableFuture.runAsync(this::lookAtDisks, core.blocking());
     }
@@ -143,6 +152,19 @@ final class ProblemWatch {
         .ifPresentOrElse(
             problem -> core.problems().update(NO_STORE, problem),
             () -> core.problems().end(NO_STORE, "No topic uses tiered storage any more."));
+  }
+
+  /** Only the broker that serves {@code milena mirror start} is checked when a source is added. */
+  private void lookForMirrorSources(ClusterImage image) {
+    if (HiddenConfig.MIRROR_SOURCES.in(image).isEmpty()) {
+      core.problems().end(NO_SOURCES, null);
+    } else {
+      int nodeId = core.config().nodeId();
+      String text =
+          "The cluster has mirrors, which broker %d cannot copy. Restart it with %s."
+              .formatted(nodeId, MirrorSource.DIRECTORY_SETTING);
+      core.problems().report(NO_SOURCES, new Problem(Problem.Kind.MIRROR, nodeId, text));
+    }
   }
 
   private Set<Integer> silent(ClusterImage image) {

@@ -154,7 +154,7 @@ final class RunningNode implements NodeGuardian.EndListener {
       directories.requireMetadataLog(
           settings.directories().metadata().resolve(RaftSettings.DIRECTORY));
     }
-    NodeGuardian.Features opened = features.open(config, this::image, this::controller);
+    NodeGuardian.Features opened = features.open(config, this::image, this::controller, streams);
     CompletableFuture<MetadataLog> openLog = new CompletableFuture<>();
     nodes = new NodeNetwork(config, openLog);
     QuorumPeers peers = new QuorumPeers(config, nodes.port());
@@ -213,7 +213,7 @@ final class RunningNode implements NodeGuardian.EndListener {
   private void serveClients(BrokerNetwork listeners, NodeGuardian.Features opened)
       throws Exception {
     parts().startKeys(opened.tierWork().map(TierWork::store));
-    LocalBroker own = listeners.open(parts(), filter::around);
+    LocalBroker own = listeners.open(parts(), features.all(), filter::around);
     system.tell(new NodeGuardian.ServeStreams(own, streams));
     streams.thenAccept(link -> listeners.showLag(parts(), link));
     features.all().forEach(feature -> feature.startBroker(parts(), advertised()));

@@ -27,6 +27,8 @@ public class TaggedFieldTest extends JUnitSuite {
             "DescribeLogDirs PROBLEMS 10000",
             "DescribeLogDirs DISK_ENCRYPTION 10001",
             "DescribeLogDirs KEY_STATUS 10010",
+            "DescribeLogDirs MIRROR_QUERY 10020",
+            "AlterPartitionReassignments MIRROR_CHANGE 10000",
             "DescribeShareGroupOffsets LOST_DEAD_LETTERS 10000"),
         Arrays.stream(TaggedField.values()).map(TaggedFieldTest::row).toList());
   }

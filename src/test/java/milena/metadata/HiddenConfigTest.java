@@ -29,6 +29,8 @@ public class HiddenConfigTest extends JUnitSuite {
     assertStored(false, "removals", HiddenConfig.REMOVALS);
     assertStored(false, "backup", HiddenConfig.BACKUP);
     assertStored(false, "deleted/" + TOPIC + "/", HiddenConfig.deletedTopic(TOPIC));
+    assertStored(false, "mirror-sources", HiddenConfig.MIRROR_SOURCES);
+    assertStored(false, "mirror/dc-1/", HiddenConfig.mirrorSource("dc-1"));
   }
 
   @Test

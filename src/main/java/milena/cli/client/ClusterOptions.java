@@ -15,7 +15,9 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /**
  * Holds the connection options of a cluster command and creates its clients. The options may also
@@ -40,10 +42,22 @@ public final class ClusterOptions {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = TimeoutConverter.class,
       description = "How long to wait for a response (default 30).")
   private Integer timeoutSeconds;
 
   private boolean isChecked;
+
+  /** Reads a number of seconds, or a duration such as 60s or 5m. */
+  static final class TimeoutConverter implements ITypeConverter<Integer> {
+    @Override
+    public Integer convert(String text) {
+      if (!text.matches("[-+]?\\d{1,9}s?|\\d{1,7}m")) {
+        throw new TypeConversionException("'" + text + "' is not a duration such as 30, 60s or 5m");
+      }
+      return Integer.parseInt(text.replaceAll("[sm]", "")) * (text.endsWith("m") ? 60 : 1);
+    }
+  }
 
   /** Fills in options that were given before the subcommand. */
   void complete(ClusterOptions noun) {

@@ -1,8 +1,10 @@
 package milena.kafka.mirror;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -17,7 +19,9 @@ import milena.broker.reading.ReadResult;
 import milena.log.LogView.AbortedTransaction;
 import milena.mirror.FetchedBatches;
 import milena.mirror.OverlapCheck;
+import milena.record.RecordBatch;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -27,7 +31,7 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 
 /** Reads committed batches from a source and from a local replica, in the same form. */
-final class MirrorReads {
+public final class MirrorReads {
   /** An overlap is usually one batch, and a read's first batch may exceed this limit. */
   static final int OVERLAP_BYTES = 256 << 10;
 
@@ -58,9 +62,29 @@ final class MirrorReads {
 
   /** Prepares the check of a fully committed log. Run its methods with {@link #onThread}. */
   static OverlapCheck overlapOf(PartitionHandle replica, PartitionView view) {
+    return overlapOf(replica, view, view.log().logEndOffset());
+  }
+
+  /** Returns the time of the last record below an offset, or -1 if none can be read. It blocks. */
+  public static long lastTimestampBefore(PartitionHandle replica, long end) {
+    OverlapCheck copied = overlapOf(replica, replica.view(), end);
+    try {
+      OptionalLong last = copied.lastRecords();
+      if (last.isEmpty()) {
+        return -1;
+      }
+      ByteBuffer batches = copied.log().read(last.getAsLong()).records();
+      return batches.hasRemaining()
+          ? RecordBatch.at(batches, batches.position()).maxTimestamp()
+          : -1;
+    } catch (IOException | KafkaException e) {
+      return -1;
+    }
+  }
+
+  private static OverlapCheck overlapOf(PartitionHandle replica, PartitionView view, long end) {
     long start = view.log().logStartOffset();
-    long end = view.log().logEndOffset();
-    PartitionReader reader = new PartitionReader(replica, view, FetchIsolation.READ_COMMITTED);
+    PartitionReader reader = new PartitionReader(replica, view, FetchIsolation.READ_COMMITTED, end);
     return new OverlapCheck(
         offset -> {
           ReadResult result = reader.readBlocking(offset, OVERLAP_BYTES);

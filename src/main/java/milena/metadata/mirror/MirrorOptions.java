@@ -26,7 +26,12 @@ public record MirrorOptions(
   }
 
   public Predicate<String> topicFilter() {
-    return filter(topics).and(filter(except).negate()).and(name -> !name.startsWith("__"));
+    return topicFilter(topics).and(filter(except).negate());
+  }
+
+  /** Selects the matching topics, except for internal ones. */
+  public static Predicate<String> topicFilter(String pattern) {
+    return filter(pattern).and(name -> !name.startsWith("__"));
   }
 
   public Predicate<String> groupFilter() {

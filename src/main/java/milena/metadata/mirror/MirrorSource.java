@@ -19,6 +19,9 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public record MirrorSource(
     String name, String clusterId, MirrorOptions options, Set<String> promoted) {
+  /** The broker setting that names the directory of those files. */
+  public static final String DIRECTORY_SETTING = "milena.mirror.sources";
+
   private static final String SETTING = "config.";
   private static final String PROMOTED = "promoted.";
 
@@ -66,6 +69,16 @@ public record MirrorSource(
     Predicate<String> isSelected = options.topicFilter();
     return topic ->
         image.topic(topic) == null && !promoted.contains(topic) && isSelected.test(topic);
+  }
+
+  /** Selects the source's topics that cannot be mirrored, because another topic has the name. */
+  public Predicate<String> conflictsIn(ClusterImage image) {
+    Predicate<String> isSelected = options.topicFilter();
+    return topic ->
+        image.topic(topic) != null
+            && topic(image, topic).isEmpty()
+            && !promoted.contains(topic)
+            && isSelected.test(topic);
   }
 
   /** The mirrors of this source and its promoted topics, ordered by name. It reads all topics. */

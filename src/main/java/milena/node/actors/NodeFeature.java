@@ -7,8 +7,11 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.ReplicaDirectory;
+import milena.common.TaggedField;
+import milena.kafka.api.ApiHandler;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterImage;
+import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
  * An optional feature of a node opens itself in its constructor, and overrides the lifecycle steps
@@ -27,6 +30,11 @@ public interface NodeFeature {
       Optional<PartitionRegistry> replicas,
       List<ReplicaDirectory> directories,
       BiConsumer<Behavior<?>, String> spawn) {}
+
+  /** Serves a broker's requests that have these fields, behind their API's permission check. */
+  default Map<TaggedField, ApiHandler<ApiMessage>> taggedHandlers() {
+    return Map.of();
+  }
 
   /** Runs only on a broker, once it serves clients at the advertised listeners. */
   default void startBroker(BrokerParts broker, Map<String, Endpoint> advertised) {}

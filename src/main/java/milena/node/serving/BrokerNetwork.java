@@ -35,6 +35,7 @@ import milena.metadata.ImageSource;
 import milena.node.actors.BrokerActors;
 import milena.node.actors.BrokerParts;
 import milena.node.actors.NodeCore;
+import milena.node.actors.NodeFeature;
 import milena.node.network.KafkaListeners;
 import milena.node.network.StartupThread;
 import milena.node.plugins.ConfiguredPlugins;
@@ -160,7 +161,9 @@ public final class BrokerNetwork {
    * @return this broker for streams in this JVM, which need no permission
    */
   public LocalBroker open(
-      BrokerParts parts, BiFunction<ApiRegistry, BrokerParts, ApiRegistry> filter)
+      BrokerParts parts,
+      List<NodeFeature> features,
+      BiFunction<ApiRegistry, BrokerParts, ApiRegistry> filter)
       throws ExecutionException, InterruptedException {
     served = parts;
     NodeCore core = parts.core();
@@ -171,6 +174,7 @@ public final class BrokerNetwork {
     started = authorizer.start(core, advertised, config.listeners().interBroker());
     BrokerWiring wiring = new BrokerWiring(parts, connections, started);
     apis = wiring.table(telemetry, selector, new ServerCertificates(server()), this::askSelf);
+    features.forEach(feature -> apis = apis.extendedBy(feature.taggedHandlers()));
     unchecked = apis.unchecked();
     wiring.startActors();
     ApiRegistry forClients =

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import milena.common.config.BrokerConfig;
 import milena.common.config.QuorumConfig.Voter;
 import milena.keys.KeySettings;
 import milena.metadata.SecurityEvent.ScramKeysSet;
+import milena.metadata.mirror.MirrorSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,6 +75,7 @@ public record NodeConfig(
     try {
       own.getBoolean(JMX);
       own.getMemorySize(SCHEMA_MAX_BYTES);
+      own.getString(MirrorSource.DIRECTORY_SETTING);
       own.getBoolean(REQUIRE_ENCRYPTED_DISKS);
       int remotePort = own.getInt(REMOTE_PORT);
       if (remotePort < 0 || remotePort > 65535) {
@@ -93,6 +96,13 @@ public record NodeConfig(
     } catch (ConfigException e) {
       throw new StartFailure(e.getMessage(), e);
     }
+  }
+
+  /** The directory of the mirror sources' files; empty if mirroring is disabled. */
+  public Optional<Path> mirrorSources() {
+    return Optional.of(own.getString(MirrorSource.DIRECTORY_SETTING))
+        .filter(text -> !text.isBlank())
+        .map(Path::of);
   }
 
   /** Whether JMX shows the node's metrics. */

@@ -30,6 +30,7 @@ import milena.common.CborSerializable;
 import milena.common.OutageLog;
 import milena.common.Outcome;
 import milena.common.TopicIdPartition;
+import milena.common.config.MirrorConfig;
 import milena.common.config.TestSettings;
 import milena.metadata.AlteredConfig;
 import milena.metadata.AssignedReplica;
@@ -53,6 +54,10 @@ import milena.metadata.decision.ElectionDecisions.Named;
 import milena.metadata.decision.Policies;
 import milena.metadata.decision.SecurityDecisions.QuotaChange;
 import milena.metadata.decision.SecurityDecisions.UserChange;
+import milena.metadata.mirror.AclDifference;
+import milena.metadata.mirror.MirrorOptions;
+import milena.metadata.mirror.SourceTopic;
+import milena.metadata.mirror.StoppedPartition;
 import milena.quota.QuotaLimit;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Uuid;
@@ -130,6 +135,30 @@ public class MessagesCrossNodesTest extends JUnitSuite {
             List.of(new LogReport(new TopicIdPartition(ID, 0), 3, LogReport.Kind.CLAIM, 2, 7, 9)),
             ref(RecoveryCommands.LogsReported.class)),
         new RecoveryCommands.LogsReported(List.of(FAILED)),
+        new MirrorCommands.StartSource(
+            "old",
+            "id",
+            new MirrorOptions("a", "b", "c", true, 5, Map.of("k", "v")),
+            ref(MirrorCommands.MirrorsChanged.class)),
+        new MirrorCommands.EndSource("old", ref(MirrorCommands.MirrorsChanged.class)),
+        new MirrorCommands.ReconcileMirrors(
+            "old",
+            List.of(new SourceTopic("t", ID, 2, 3, Map.of("k", "v"))),
+            ref(MirrorCommands.MirrorsChanged.class)),
+        new MirrorCommands.AdoptTopics("old", List.of(), ref(MirrorCommands.MirrorsChanged.class)),
+        new MirrorCommands.CopyAcls(
+            "old",
+            new AclDifference(List.of(), List.of()),
+            ref(MirrorCommands.MirrorsChanged.class)),
+        new MirrorCommands.PromoteMirrors(
+            "old", Optional.empty(), ref(MirrorCommands.MirrorsChanged.class)),
+        new MirrorCommands.MarkCaughtUp(List.of("t"), ref(MirrorCommands.MirrorsChanged.class)),
+        new MirrorCommands.StopMirrors(
+            List.of(
+                new StoppedPartition(
+                    new TopicIdPartition(ID, 0), 3, MirrorConfig.StopReason.DIVERGED)),
+            ref(MirrorCommands.MirrorsChanged.class)),
+        new MirrorCommands.MirrorsChanged(FAILED),
         new Controller.Registered(Outcome.SUCCESS, 5),
         new Controller.BrokerHeartbeat(
             1, 5, 6, true, false, List.of(ID), ref(Controller.HeartbeatReply.class)),
@@ -409,7 +438,8 @@ public class MessagesCrossNodesTest extends JUnitSuite {
             Controller.class,
             ClusterCommands.class,
             SecurityCommands.class,
-            RecoveryCommands.class)) {
+            RecoveryCommands.class,
+            MirrorCommands.class)) {
       for (Class<?> type : owner.getDeclaredClasses()) {
         if (CborSerializable.class.isAssignableFrom(type) && type.isRecord()) {
           all.add(type);

@@ -40,6 +40,17 @@ public class ProducerIdPoolTest extends JUnitSuite {
   }
 
   @Test
+  public void discardedIdsAreNotHandedOut() throws Exception {
+    CompletableFuture<Long> first = take();
+    ids.discardBelow(5000);
+    grant(asked(), 0, 1000);
+    grant(asked(), 5000, 1000);
+    assertEquals(Long.valueOf(5000), first.get(30, TimeUnit.SECONDS));
+    ids.discardBelow(5500);
+    assertEquals(Long.valueOf(5500), take().get(30, TimeUnit.SECONDS));
+  }
+
+  @Test
   public void requestsTheNextBlockEarly() throws Exception {
     CompletableFuture<Long> first = take();
     grant(asked(), 0, 1000);

@@ -4,6 +4,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import milena.broker.reading.RemoteGaps;
+import milena.common.TaggedField;
+import milena.kafka.api.mirror.MirrorMessages;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
@@ -90,6 +92,10 @@ public final class TopicChanges {
       AlterPartitionReassignmentsRequestData request,
       AlterPartitionReassignmentsResponseData response,
       Changes to) {
+    if (TaggedField.MIRROR_CHANGE.isIn(response) && Changes.mayHaveHappened(response.errorCode())) {
+      to.add(
+          response.errorCode(), "%s", Changes.cut(MirrorMessages.changeIn(request).description()));
+    }
     Map<String, List<Integer>> replicas = new HashMap<>();
     for (var topic : request.topics()) {
       topic

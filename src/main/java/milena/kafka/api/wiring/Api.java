@@ -5,6 +5,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import milena.common.TaggedField;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ApiSpec;
 import milena.kafka.api.DelegatingHandler;
@@ -101,6 +102,16 @@ public final class Api<Q extends ApiMessage> {
   /** Returns a copy with another handler. */
   Api<Q> servedBy(ApiHandler<ApiMessage> other) {
     return new Api<>(spec, other::handle, guard, log);
+  }
+
+  /** Returns a copy in which another handler serves the requests that have a tagged field. */
+  Api<Q> extendedBy(TaggedField field, ApiHandler<ApiMessage> other) {
+    return new Api<>(
+        spec,
+        (context, request) ->
+            field.isIn(request) ? other.handle(context, request) : handler.handle(context, request),
+        guard,
+        log);
   }
 
   /** Returns the chain for client requests: permission check, change log, handler. */

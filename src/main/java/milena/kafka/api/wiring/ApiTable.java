@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import milena.common.TaggedField;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.ServedFeatures;
@@ -38,6 +39,15 @@ public final class ApiTable {
         throw new IllegalArgumentException("No handler for " + key);
       }
     }
+  }
+
+  /** Returns a table in which these handlers serve the requests that have their tagged fields. */
+  public ApiTable extendedBy(Map<TaggedField, ApiHandler<ApiMessage>> handlers) {
+    Map<ApiKeys, Api<?>> apis = new EnumMap<>(byKey);
+    handlers.forEach(
+        (field, handler) ->
+            apis.put(field.api(), apis.get(field.api()).extendedBy(field, handler)));
+    return new ApiTable(apis.keySet(), List.of(List.copyOf(apis.values())), parts);
   }
 
   /** The handlers for clients, who need permission, and whose changes are logged. */

@@ -1,0 +1,142 @@
+package milena.cli.client.mirror;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import milena.cli.client.CommandFailure;
+import milena.cli.client.ResultTable;
+import milena.cli.client.UsageError;
+import milena.common.Amounts;
+import milena.kafka.api.mirror.MirrorChange;
+import milena.kafka.api.mirror.MirrorChange.Action;
+import milena.kafka.api.mirror.MirrorQuery;
+import milena.mirror.MirrorReport;
+import milena.mirror.MirrorReport.Partition;
+import milena.mirror.MirrorReport.State;
+import milena.mirror.PromotionReadiness;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Time;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Promotes mirrors, and reports what they lack. */
+@Command(
+    name = "promote",
+    description = {
+      "Makes mirrors ordinary, writable topics. Stop the source's producers first: the command waits",
+      "until the source has been idle for 5 s and everything is copied. After --timeout (here 60 s",
+      "by default), it changes nothing and exits with 1. It is safe to repeat."
+    })
+final class PromoteCommand extends MirrorSubcommand {
+  private static final int TIMEOUT_SECONDS = 60;
+  private static final int SOURCE_TIMEOUT_MS = 10_000;
+
+  @Parameters(paramLabel = "SOURCE", description = "The source's name.")
+  private String source;
+
+  @Option(
+      names = "--all",
+      description = "Promote all mirrors, and stop copying new topics and ACLs.")
+  private boolean all;
+
+  @Option(names = "--topics", paramLabel = "REGEX", description = "The mirrors to promote.")
+  private String topics;
+
+  @Option(
+      names = "--force",
+      description = "Don't wait for the source. Records that are not copied yet are lost.")
+  private boolean force;
+
+  @Option(names = "--dry-run", description = "Check and report, but change nothing.")
+  private boolean dryRun;
+
+  private final PromotionReadiness readiness = new PromotionReadiness();
+  private boolean isCommitted;
+
+  @Override
+  void execute() throws InterruptedException {
+    if (all == (topics != null)) {
+      throw new UsageError("Give either --all or --topics.");
+    }
+    topics = all ? MirrorQuery.ALL_TOPICS : pattern("--topics", topics);
+    if (!force) {
+      require(
+          this::obstacles,
+          "Nothing was promoted. %s. Retry, or accept the loss of records with --force.");
+    }
+    if (!dryRun) {
+      require(this::promote, "The promotion is not complete. %s. Repeat the command.");
+    }
+    MirrorReport report =
+        query(
+            MirrorQuery.report(source, topics, MirrorQuery.BRIEF_TIMEOUT_MS).withLastRecords(),
+            MirrorReport.class);
+    if (!all && report.partitions().isEmpty()) {
+      throw new CommandFailure(
+          "No mirror of the source '%s' matches '%s'.".formatted(source, topics));
+    }
+    print(report);
+  }
+
+  private void require(Supplier<List<String>> step, String failure) throws InterruptedException {
+    List<String> obstacles = poll(cluster.timeoutSeconds(TIMEOUT_SECONDS), step);
+    if (!obstacles.isEmpty()) {
+      throw new CommandFailure(failure.formatted(String.join("; ", obstacles)));
+    }
+  }
+
+  private List<String> obstacles() {
+
+    return readiness.obstacles(
+        report(source, topics, SOURCE_TIMEOUT_MS), Time.SYSTEM.hiResClockMs());
+  }
+
+  /** Sends the command until it succeeds, and names the partitions that accept no records yet. */
+  private List<String> promote() {
+    if (!isCommitted) {
+      change(MirrorChange.of(all ? Action.PROMOTE_ALL : Action.PROMOTE, source, topics));
+      isCommitted = true;
+    }
+    List<TopicPartition> waiting =
+        report(source, topics, 0).partitions().stream()
+            .filter(each -> each.state() != State.PROMOTED)
+            .map(Partition::name)
+            .toList();
+    return waiting.isEmpty()
+        ? List.of()
+        : List.of("No leader accepts records for " + Amounts.firstOf(waiting));
+  }
+
+  private void print(MirrorReport report) {
+    ResultTable rows =
+        new ResultTable(
+            "topic", "partition", "promotion_offset", "last_record", "missing", "missing_offsets");
+    boolean isComplete = true;
+    for (Partition each : report.partitions()) {
+      // Offsets say nothing about records if the source was truncated or has diverged.
+      long missing =
+          each.reason().isEmpty() && each.sourceEnd() >= each.copiedEnd() ? each.missing() : -1;
+      isComplete &= missing == 0;
+      rows.add(
+          each.topic(),
+          each.index(),
+          known(each.copiedEnd()),
+          each.lastRecordMs() < 0 ? null : Instant.ofEpochMilli(each.lastRecordMs()).toString(),
+          known(missing),
+          missing < 0
+              ? "unknown"
+              : missing == 0 ? "none" : each.copiedEnd() + "-" + (each.sourceEnd() - 1));
+    }
+    String heading =
+        (dryRun
+                ? "Dry run: nothing was promoted."
+                : "Promoted the mirrors of the source '" + source + "'.")
+            + (isComplete
+                ? " Nothing is missing."
+                : " The source may have records that are missing here.")
+            + (report.sourceError().isEmpty() ? "" : " It is unavailable: " + report.sourceError());
+    show(heading, rows, Map.of("source", source, "promoted", !dryRun, "partitions", rows));
+  }
+}

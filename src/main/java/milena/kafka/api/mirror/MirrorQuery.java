@@ -1,0 +1,40 @@
+package milena.kafka.api.mirror;
+
+/**
+ * Requests information about mirrors. It needs DESCRIBE on the cluster.
+ *
+ * @param subject a pattern of topics, or the name of a group
+ * @param sourceTimeoutMs how long a report waits for the source; 0 to omit the source's offsets
+ * @param lastRecords whether the leaders read the timestamp of the last copied record
+ */
+public record MirrorQuery(
+    Type type, String source, String subject, int sourceTimeoutMs, boolean lastRecords) {
+  public static final String ALL_TOPICS = ".*";
+
+  /** The longest wait for a source that may be down. */
+  public static final int BRIEF_TIMEOUT_MS = 2_000;
+
+  /** The queries, and their results. */
+  public enum Type {
+    /** The names of all sources. */
+    SOURCES,
+    /** A {@code MirrorReport}. */
+    REPORT,
+    /** Between brokers: the report's partitions that the receiver leads. */
+    LED_PARTITIONS,
+    /** Between brokers: the objection to adopting each led partition; empty if there is none. */
+    ADOPTION
+  }
+
+  public static MirrorQuery of(Type type, String source, String subject) {
+    return new MirrorQuery(type, source, subject, 0, false);
+  }
+
+  public static MirrorQuery report(String source, String topics, int sourceTimeoutMs) {
+    return new MirrorQuery(Type.REPORT, source, topics, sourceTimeoutMs, false);
+  }
+
+  public MirrorQuery withLastRecords() {
+    return new MirrorQuery(type, source, subject, sourceTimeoutMs, true);
+  }
+}

@@ -1,0 +1,97 @@
+package milena.kafka.mirror.control;
+
+import akka.actor.typed.ActorRef;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import milena.broker.controller.Controller;
+import milena.broker.controller.MirrorCommands.MirrorsChanged;
+import milena.broker.partition.PartitionRegistry;
+import milena.common.Amounts;
+import milena.common.Problems;
+import milena.kafka.api.ControllerClient;
+import milena.kafka.api.RequestSender;
+import milena.kafka.api.mirror.MirrorMessages;
+import milena.kafka.api.mirror.MirrorQuery;
+import milena.kafka.mirror.SourceClient;
+import milena.metadata.ClusterImage;
+import milena.metadata.ImageSource;
+import milena.metadata.PartitionImage;
+import milena.metadata.TopicImage;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Holds the broker's components that mirroring uses.
+ *
+ * @param brokers reaches all brokers, with concurrent requests and without authorization
+ * @param blocking reads local logs
+ */
+public record MirrorContext(
+    int nodeId,
+    ImageSource images,
+    PartitionRegistry replicas,
+    ControllerClient controller,
+    RequestSender brokers,
+    Problems problems,
+    Executor blocking) {
+  /** The longest wait for the source, the controller or another broker. */
+  public static final int TIMEOUT_MS = 20_000;
+
+  ClusterImage image() {
+    return images.current();
+  }
+
+  /** Blocks until the controller has committed a command, and throws if it was rejected. */
+  void commit(Function<ActorRef<MirrorsChanged>, Controller.Command> command) {
+    await(controller.ask(TIMEOUT_MS, command)).outcome().requireOk();
+  }
+
+  /** Sends a query to the leaders of these topics. Omits the brokers that fail. */
+  <T> List<T> askLeaders(Stream<TopicImage> topics, MirrorQuery query, Class<T> type) {
+    List<CompletionStage<T>> results =
+        topics
+            .flatMap(topic -> topic.partitions().stream())
+            .filter(PartitionImage::hasLeader)
+            .map(PartitionImage::leader)
+            .distinct()
+            .map(
+                id ->
+                    brokers
+                        .send(id, MirrorMessages.request(query), MirrorMessages.QUERY_VERSION)
+                        .thenApplyAsync(
+                            response -> MirrorMessages.resultIn(response, type), blocking)
+                        .exceptionally(failure -> null))
+            .toList();
+    return results.stream()
+        .map(result -> await(result, 2 * TIMEOUT_MS))
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  static <T> T await(CompletionStage<T> result) {
+    return await(result, TIMEOUT_MS);
+  }
+
+  /** Blocks for a result, and throws each failure as one of Kafka's exceptions. */
+  static <T> T await(CompletionStage<T> result, long timeoutMs) {
+    try {
+      return result.toCompletableFuture().get(timeoutMs, TimeUnit.MILLISECONDS);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof KafkaException known
+          ? known
+          : new KafkaException(SourceClient.reason(e));
+    } catch (TimeoutException e) {
+      throw Errors.REQUEST_TIMED_OUT.exception("no response within " + Amounts.time(timeoutMs));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw Errors.BROKER_NOT_AVAILABLE.exception("The broker is shutting down.");
+    }
+  }
+}

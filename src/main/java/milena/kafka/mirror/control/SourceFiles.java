@@ -1,0 +1,46 @@
+package milena.kafka.mirror.control;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Properties;
+import milena.common.FileErrors;
+import milena.kafka.mirror.SourceClient;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Utils;
+
+/**
+ * Reads the sources' client settings from a directory. Such settings can load code and hold
+ * credentials, so a request can only name a file that the operator has put there.
+ */
+public record SourceFiles(Path directory) {
+  private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,99}";
+  private static final int FILE_BYTES_MAX = 1 << 20;
+
+  /**
+   * @param clusterId null to accept any cluster
+   */
+  SourceClient connect(String source, String clusterId) {
+    if (!source.matches(NAME)) {
+      throw Errors.INVALID_REQUEST.exception(
+          "A source's name has up to 100 letters, digits, '.', '_' and '-', and starts with a letter or digit.");
+    }
+    return new SourceClient(
+        source, clusterId, () -> read(directory.resolve(source + ".properties")));
+  }
+
+  private static Map<String, String> read(Path file) throws IOException {
+    try {
+      if (Files.size(file) > FILE_BYTES_MAX) {
+        throw new IOException("it is larger than 1 MiB");
+      }
+      Properties properties = new Properties();
+      properties.load(new StringReader(Files.readString(file)));
+      return Utils.propsToStringMap(properties);
+    } catch (IOException e) {
+      throw new IOException("the broker cannot read " + file + ": " + FileErrors.reason(e), e);
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package milena.mirror;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertNotEquals;
+
+import java.util.EnumSet;
+import java.util.List;
+import milena.mirror.MirrorReport.State;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+public class PromotionReadinessTest extends JUnitSuite {
+  private final PromotionReadiness readiness = new PromotionReadiness();
+
+  @Test
+  public void theSourceMustBeIdleForFiveSeconds() {
+    assertEquals(
+        "t-0: the source has not been idle for 5 s yet", check(0, State.FOLLOWING, 10, 10, 10));
+    assertEquals(
+        "t-0: producers still write to the source", check(5_000, State.FOLLOWING, 11, 11, 11));
+    assertNotEquals("", check(9_999, State.FOLLOWING, 11, 11, 11));
+    assertEquals("", check(10_000, State.FOLLOWING, 11, 11, 11));
+  }
+
+  @Test
+  public void anIdleSourceIsNotEnough() {
+    check(0, State.FOLLOWING, 10, 10, 10);
+    assertEquals(
+        "t-0: a transaction is open at the source", check(5_000, State.FOLLOWING, 8, 10, 8));
+    assertNotEquals("", check(5_000, State.FOLLOWING, 9, 10, 10));
+    assertNotEquals("", check(5_000, State.FOLLOWING, 11, 10, 10));
+    assertNotEquals("", check(5_000, State.FOLLOWING, 10, 10, -1));
+    EnumSet.range(State.STOPPED, State.CHECKING)
+        .forEach(state -> assertNotEquals("", check(5_000, state, 10, 10, 10)));
+  }
+
+  @Test
+  public void aCommittedPromotionDoesNotWaitForTheSource() {
+    assertEquals("", check(0, State.PROMOTING, 10, -1, -1));
+    assertEquals("", check(0, State.PROMOTED, 10, 20, 20));
+  }
+
+  private String check(long nowMs, State state, long copiedEnd, long sourceEnd, long stableEnd) {
+    var partition =
+        new MirrorReport.Partition("t", 0, state, "", copiedEnd, 0, -1, sourceEnd, stableEnd);
+    return String.join(
+        "; ",
+        readiness.obstacles(
+            new MirrorReport("old", "id", "", List.of(partition), List.of()), nowMs));
+  }
+}
