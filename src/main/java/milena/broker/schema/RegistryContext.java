@@ -21,6 +21,7 @@ import milena.metadata.FormatVersion;
 import milena.metadata.ImageSource;
 import milena.metadata.NewPartitions;
 import milena.metadata.NewTopic;
+import milena.metadata.PartitionImage;
 import milena.metadata.decision.ReadableMetadata;
 import milena.schema.SchemaImage;
 import org.apache.kafka.common.protocol.Errors;
@@ -48,14 +49,34 @@ public record RegistryContext(
   static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
   boolean hasTopic() {
-    return images.current().topic(SchemaImage.TOPIC) != null;
+    return partition().isPresent();
   }
 
-  /** Finds the writer on the leader of {@code _schemas}. Earlier releases have none. */
   Optional<ActorRef<SchemaWriter.Command>> leadingWriter() {
+    return partition().flatMap(partition -> writerOn(partition.leader()));
+  }
+
+  /**
+   * Returns the writers on the other in-sync replicas if this broker is the leader, or else none.
+   */
+  List<ActorRef<SchemaWriter.Command>> possibleSuccessors() {
+    int self = problems.nodeId();
+    return partition().filter(partition -> partition.leader() == self).stream()
+        .flatMap(partition -> partition.isr().stream())
+        .filter(broker -> broker != self)
+        .flatMap(broker -> writerOn(broker).stream())
+        .toList();
+  }
+
+  private Optional<PartitionImage> partition() {
+    return Optional.ofNullable(images.current().topic(SchemaImage.TOPIC))
+        .map(topic -> topic.partition(0));
+  }
+
+  /** Brokers of earlier releases have no writer. */
+  private Optional<ActorRef<SchemaWriter.Command>> writerOn(int broker) {
     ClusterImage image = images.current();
-    return Optional.ofNullable(image.topic(SchemaImage.TOPIC))
-        .map(topic -> image.membership().nodes().get(topic.partition(0).leader()))
+    return Optional.ofNullable(image.membership().nodes().get(broker))
         .filter(node -> ReadableMetadata.readBy(image, node.id()) >= FormatVersion.WITH_SCHEMAS)
         .map(node -> ActorAddresses.of(new Address(node.host(), node.port())))
         .map(

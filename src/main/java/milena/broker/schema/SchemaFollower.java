@@ -1,5 +1,6 @@
 package milena.broker.schema;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.PreRestart;
@@ -114,7 +115,7 @@ final class SchemaFollower extends AbstractBehavior<SchemaFollower.Command> {
     SchemaWriter.Fetch fetch =
         new SchemaWriter.Fetch(++fetchNumber, position, getContext().getSelf());
     if (registry.hasTopic()) {
-      registry.leadingWriter().ifPresent(writer -> writer.tell(fetch));
+      sendToLeader(fetch);
     } else if (!reads.isEmpty() || position.offset() > 0) {
       Chunk none =
           new Chunk(
@@ -129,6 +130,19 @@ final class SchemaFollower extends AbstractBehavior<SchemaFollower.Command> {
               });
     }
     return this;
+  }
+
+  /**
+   * A leader that was paused or cut off may not know that it has been replaced. Its own reads
+   * therefore go through the other replicas, which relay them to the leader that they know.
+   */
+  private void sendToLeader(SchemaWriter.Fetch fetch) {
+    List<ActorRef<SchemaWriter.Command>> relays =
+        reads.isEmpty() ? List.of() : registry.possibleSuccessors();
+    relays.forEach(relay -> relay.tell(new SchemaWriter.Relay(fetch)));
+    if (relays.isEmpty()) {
+      registry.leadingWriter().ifPresent(writer -> writer.tell(fetch));
+    }
   }
 
   private Behavior<Command> onFetched(Fetched fetched) {

@@ -64,6 +64,9 @@ final class SchemaWriter extends AbstractBehavior<SchemaWriter.Command> {
     }
   }
 
+  /** Asks this broker to pass a fetch on to the leader. */
+  record Relay(Fetch fetch) implements Command, CborSerializable {}
+
   record Write(SchemaChange change, ActorRef<Written> replyTo)
       implements Command, CborSerializable {}
 
@@ -129,6 +132,7 @@ final class SchemaWriter extends AbstractBehavior<SchemaWriter.Command> {
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(Fetch.class, this::onFetch)
+        .onMessage(Relay.class, this::onRelay)
         .onMessage(Write.class, this::onWrite)
         .onMessage(Finished.class, this::onFinished)
         .build();
@@ -151,6 +155,11 @@ final class SchemaWriter extends AbstractBehavior<SchemaWriter.Command> {
         }
       }
     }
+    return this;
+  }
+
+  private Behavior<Command> onRelay(Relay relay) {
+    registry.leadingWriter().ifPresent(leader -> leader.tell(relay.fetch()));
     return this;
   }
 
