@@ -25,8 +25,7 @@ record SchemaDeletion(SchemaImage image, String subject) {
     }
     List<SchemaVersion> deleted = isPermanent ? all : live;
     requireUnreferenced(deleted);
-    List<SchemaRecord> records =
-        new ArrayList<>(image.tombstones().forShadowedBy(subject, deleted));
+    List<SchemaRecord> records = new ArrayList<>(eraseShadowedBy(deleted));
     if (isPermanent) {
       records.addAll(erase(deleted));
       Stream.of(SchemaKey.Type.CONFIG, SchemaKey.Type.MODE)
@@ -55,10 +54,18 @@ record SchemaDeletion(SchemaImage image, String subject) {
     }
     List<SchemaVersion> deleted = List.of(version);
     requireUnreferenced(deleted);
-    List<SchemaRecord> records =
-        new ArrayList<>(image.tombstones().forShadowedBy(subject, deleted));
+    List<SchemaRecord> records = new ArrayList<>(eraseShadowedBy(deleted));
     records.addAll(isPermanent ? erase(deleted) : List.of(version.softDeleted().toRecord()));
     return new SchemaDecision(records, RegistryJson.treeOf(version.version()));
+  }
+
+  private List<SchemaRecord> eraseShadowedBy(List<SchemaVersion> versions) {
+    List<SchemaRecord> records =
+        new ArrayList<>(image.tombstones().forShadowedBy(subject, versions));
+    if (!records.isEmpty()) {
+      records.add(SchemaRecord.maxId(image.maxId()));
+    }
+    return records;
   }
 
   private List<SchemaRecord> erase(List<SchemaVersion> versions) {

@@ -2,7 +2,6 @@ package milena.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -180,18 +179,6 @@ public final class SchemaImage {
     return ownMode(subject)
         .orElseThrow(() -> notConfigured(RegistryError.MODE_NOT_FOUND, subject, "mode"))
         .toJson();
-  }
-
-  /** Returns records from which a loader rebuilds this image. */
-  public List<SchemaRecord> toRecords() {
-    List<SchemaRecord> records = new ArrayList<>();
-    table
-        .bySubject()
-        .values()
-        .forEach(versions -> versions.values().forEach(each -> records.add(each.toRecord())));
-    settings.forEach((key, fields) -> records.add(key.with(fields)));
-    records.add(SchemaRecord.maxId(maxId));
-    return records;
   }
 
   Optional<SchemaVersion> findVersion(String subject, int version, Visibility visibility) {

@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * The meaning of a record's key. Registries have spelled the same key in several ways.
  *
- * @param subject null for the global config and mode, and for NOOP
+ * @param subject null for the global config and mode, and for most NOOP records
  * @param version 0 unless the type is SCHEMA
  */
 record SchemaKey(Type type, String subject, int version) {
@@ -44,7 +44,7 @@ record SchemaKey(Type type, String subject, int version) {
   /** Returns the standard spelling. */
   byte[] toBytes() {
     ObjectNode json = RegistryJson.newObject().put("keytype", type.name());
-    if (type != Type.NOOP) {
+    if (type != Type.NOOP || subject != null) {
       json.put("subject", subject);
     }
     if (type == Type.SCHEMA) {

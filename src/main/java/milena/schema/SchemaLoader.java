@@ -87,7 +87,7 @@ public final class SchemaLoader {
         case CLEAR_SUBJECT -> clear(key.subject());
         case CONFIG -> putSetting(key, SubjectConfig.ofStored(value).fields());
         case MODE -> putSetting(key, RegistryMode.of(value).toJson());
-        case NOOP -> maxId = Math.max(maxId, RegistryJson.integer(value, "maxId"));
+        case NOOP -> raiseMaxId(value);
       }
     } catch (InvalidSchema | RegistryError e) {
       skip("its value is not a valid " + key.type() + " record");
@@ -137,6 +137,12 @@ public final class SchemaLoader {
         }
       }
     }
+  }
+
+  private void raiseMaxId(ObjectNode value) {
+    long skipped = (long) maxId + Math.max(0, RegistryJson.integer(value, "skipIds"));
+    maxId =
+        Math.max((int) Math.min(skipped, Integer.MAX_VALUE), RegistryJson.integer(value, "maxId"));
   }
 
   private void putSetting(SchemaKey key, ObjectNode fields) {

@@ -13,8 +13,16 @@ import org.apache.kafka.common.compress.Compression;
 public record SchemaRecord(byte[] key, byte[] value) {
 
   /** Records the highest id, which compaction would remove together with its deleted schema. */
-  public static SchemaRecord maxId(int id) {
+  static SchemaRecord maxId(int id) {
     return new SchemaKey(SchemaKey.Type.NOOP, null).with(RegistryJson.newObject().put("maxId", id));
+  }
+
+  /**
+   * Raises the highest id after a restore. The offset makes the key unique, so compaction keeps it.
+   */
+  public static SchemaRecord skipIds(long offset, int count) {
+    return new SchemaKey(SchemaKey.Type.NOOP, "restore-" + offset)
+        .with(RegistryJson.newObject().put("skipIds", count));
   }
 
   public static ByteBuffer batchOf(List<SchemaRecord> records, long nowMs) {

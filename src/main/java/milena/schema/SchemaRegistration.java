@@ -129,8 +129,8 @@ final class SchemaRegistration {
     List<SchemaRecord> records = new ArrayList<>();
     Optional<SchemaVersion> replaced =
         image.findVersion(subject, version.version(), Visibility.ALL);
-    if (replaced.isPresent()) {
-      records.addAll(image.tombstones().forShadowedBy(subject, List.of(replaced.get())));
+    if (replaced.isPresent() || image.tombstones().shadowed().containsKey(version.key())) {
+      records.addAll(image.tombstones().forShadowedBy(subject, replaced.stream().toList()));
       records.add(SchemaRecord.maxId(image.maxId()));
     }
     records.add(version.toRecord());
