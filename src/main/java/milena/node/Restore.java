@@ -37,6 +37,7 @@ import milena.restore.OwnersObjects;
 import milena.restore.Placement;
 import milena.restore.Rebuild;
 import milena.restore.RestoredBackup;
+import milena.restore.RestoredSchemas;
 import milena.restore.StoredCluster;
 import milena.store.ObjectStore;
 import milena.store.ObjectStores;
@@ -121,6 +122,8 @@ public final class Restore {
           RestoredBackup.of(backup, config, operator.keepsExpired(), System.currentTimeMillis());
       begin(directories, restored.image());
       write(directories, restored.image(), backup.logs());
+      new RestoredSchemas(restored.image(), System.currentTimeMillis())
+          .afterBackup(directories.all());
       commit();
       cleanUp();
       restored.report().forEach(operator.report());

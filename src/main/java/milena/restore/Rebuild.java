@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import milena.broker.tier.upkeep.ClusterDirectory;
 import milena.broker.tier.upkeep.OffsetUploads;
@@ -108,7 +109,7 @@ public final class Rebuild {
         .forEach(topic -> plan(topic, furthest));
     RestoredGroups groups = new RestoredGroups(positions, image, partitions, nowMs);
     writeGroups(groups, image);
-    StoreTakeover takeover = new StoreTakeover(cluster, owner, writePartitions(topics));
+    StoreTakeover takeover = new StoreTakeover(cluster, owner, writePartitions(topics, image));
     List<String> lines = report.lines(topics, groups.count(), stored.copy().timeMs());
     lines.addAll(retention.lines());
     return new Result(image, lines, takeover);
@@ -198,14 +199,17 @@ public final class Rebuild {
   }
 
   /** Returns the tiered partitions. */
-  private Map<TieredPartition, RestoredPartition> writePartitions(List<StoredTopic> topics)
-      throws IOException {
+  private Map<TieredPartition, RestoredPartition> writePartitions(
+      List<StoredTopic> topics, ClusterImage image) throws IOException {
     Map<TieredPartition, RestoredPartition> tiered = new HashMap<>();
     for (StoredTopic topic : topics) {
       for (int index = 0; index < topic.logs().size(); index++) {
         TieredPartition name = topic.partition(index);
         if (topic.isTiered()) {
           tiered.put(name, restored(name));
+        } else if (OffsetUploads.schemas(image).equals(Optional.of(name))) {
+          new RestoredSchemas(image, nowMs)
+              .download(cluster, into, owner.number(), restored(name).nextOffset(), report);
         } else if (restored(name) != null) {
           try (PartitionLog log = open(new TopicPartition(topic.name(), index), topic.id())) {
             log.truncateFullyAndStartAt(restored(name).nextOffset());

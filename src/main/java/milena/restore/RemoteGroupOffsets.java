@@ -109,17 +109,13 @@ final class RemoteGroupOffsets {
   private void read(TieredPartition partition, List<SnapshotObject> copies, FileChannel file)
       throws IOException {
     for (SnapshotObject copy : copies) {
-      String key = cluster.of(partition) + copy.name();
-      if (copy.sizeInBytes() > 0) {
-        cluster.objects().read(key, 0, copy.sizeInBytes(), file.truncate(0));
-      }
-      if (BatchHeaders.areSound(file, 0, copy.sizeInBytes())) {
+      if (cluster.download(cluster.of(partition), copy, file)) {
         boolean hasOffsets = partition.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME);
         take(file, copy.sizeInBytes(), hasOffsets ? this::takeOffset : this::takeShareState);
         report.positionsCopiedAt(copy.timeMs());
         return;
       }
-      report.damaged(key);
+      report.damaged(cluster.of(partition) + copy.name());
     }
     if (!copies.isEmpty()) {
       report.positionsLost(partition);

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import milena.common.Amounts;
+import milena.common.config.LogConfig;
 import milena.metadata.decision.DeletedTopic;
 import milena.tier.StoredLog;
 import milena.tier.StoredSegment;
@@ -20,6 +21,7 @@ final class RestoreReport {
   private final List<String> deleted = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
   private long positionsMs = -1;
+  private long schemasMs = -1;
 
   RestoreReport(long nowMs) {
     this.nowMs = nowMs;
@@ -31,6 +33,10 @@ final class RestoreReport {
 
   void positionsCopiedAt(long timeMs) {
     positionsMs = Math.max(positionsMs, timeMs);
+  }
+
+  void schemasCopiedAt(long timeMs) {
+    schemasMs = timeMs;
   }
 
   void positionsLost(TieredPartition partition) {
@@ -118,6 +124,9 @@ final class RestoreReport {
   }
 
   private String contents(StoredTopic topic) {
+    if (schemasMs >= 0 && topic.name().equals(LogConfig.SCHEMAS_TOPIC)) {
+      return "the schemas that were uploaded %s ago".formatted(age(schemasMs));
+    }
     if (!topic.isTiered()) {
       return "empty, since it wasn't tiered";
     }

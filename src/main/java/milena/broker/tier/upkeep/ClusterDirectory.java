@@ -1,9 +1,11 @@
 package milena.broker.tier.upkeep;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import milena.log.segment.BatchHeaders;
 import milena.store.ObjectStore;
 import milena.store.ObjectStore.Content;
 import milena.store.StoreException;
@@ -48,6 +50,15 @@ public record ClusterDirectory(ObjectStore objects, String clusterId) {
         .map(name -> Integer.parseInt(name.replace("/", "")))
         .map(index -> new TieredPartition(one.topic(), one.topicId(), index))
         .toList();
+  }
+
+  /** Replaces a file's content with a snapshot of a partition, and returns whether it is intact. */
+  public boolean download(String directory, SnapshotObject copy, FileChannel file)
+      throws IOException {
+    if (copy.sizeInBytes() > 0) {
+      objects.read(directory + copy.name(), 0, copy.sizeInBytes(), file.truncate(0));
+    }
+    return BatchHeaders.areSound(file, 0, copy.sizeInBytes());
   }
 
   /** Puts an empty object beside the metadata. */

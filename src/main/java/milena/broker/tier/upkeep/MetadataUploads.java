@@ -170,6 +170,7 @@ record MetadataUploads(
     TopicImage topic = image.topic(folder.topicId());
     return topic != null
         && (Topic.isInternal(topic.name())
+            || topic.name().equals(LogConfig.SCHEMAS_TOPIC)
             || LogConfig.Tiering.isOn(
                 image.config(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()))));
   }

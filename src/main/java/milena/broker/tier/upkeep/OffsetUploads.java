@@ -5,10 +5,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import milena.common.config.LogConfig;
 import milena.log.LogView;
 import milena.metadata.ClusterImage;
+import milena.metadata.TieredTopics;
 import milena.metadata.TopicImage;
 import milena.store.ObjectStore;
 import milena.tier.TieredPartition;
@@ -16,7 +19,7 @@ import milena.tier.upkeep.SnapshotObject;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * Uploads a snapshot of each internal partition that holds committed offsets or share group state.
+ * Uploads a snapshot of each partition that holds committed offsets, share group state or schemas.
  * Transaction state is not uploaded, because it refers to records that a restore doesn't have.
  * Calls block, and must not overlap.
  */
@@ -35,7 +38,7 @@ public final class OffsetUploads {
     this.wallMs = wallMs;
   }
 
-  /** Lists the partitions whose snapshots are uploaded, regardless of their leaders. */
+  /** Lists the partitions with the state of groups, regardless of their leaders. */
   public static List<TieredPartition> all(ClusterImage image) {
     List<TieredPartition> all = new ArrayList<>();
     for (String name : TOPICS) {
@@ -45,6 +48,13 @@ public final class OffsetUploads {
       }
     }
     return all;
+  }
+
+  /** Returns the schema registry's partition, unless its segments are uploaded anyway. */
+  public static Optional<TieredPartition> schemas(ClusterImage image) {
+    return Optional.ofNullable(image.topic(LogConfig.SCHEMAS_TOPIC))
+        .filter(topic -> !TieredTopics.isTiered(image, topic.name()))
+        .map(topic -> new TieredPartition(topic.name(), topic.id(), 0));
   }
 
   /**

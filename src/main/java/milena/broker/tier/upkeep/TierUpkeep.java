@@ -69,6 +69,7 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
     INTERVAL_OVER,
     METADATA_CHANGED,
     NODE_CHANGED,
+    SCHEMAS_DUE,
     CHANGES_GATHERED,
     RETRY
   }
@@ -132,6 +133,8 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
     setup.log().observe(nodeRecords);
     self.tell(Event.NODE_CHANGED);
     timers.startTimerWithFixedDelay(Event.INTERVAL_OVER, Duration.ofMillis(chores.intervalMs()));
+    timers.startTimerWithFixedDelay(
+        Event.SCHEMAS_DUE, Duration.ofMillis(Math.min(chores.intervalMs(), SOON.toMillis())));
   }
 
   @Override
@@ -141,6 +144,7 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
         .onMessageEquals(Event.METADATA_CHANGED, () -> later(Event.CHANGES_GATHERED, SOON))
         .onMessageEquals(Event.CHANGES_GATHERED, this::onMetadataDue)
         .onMessageEquals(Event.NODE_CHANGED, this::onNodeChanged)
+        .onMessageEquals(Event.SCHEMAS_DUE, this::onSchemasDue)
         .onMessageEquals(Event.RETRY, () -> add(failed))
         .onMessage(TaskEnded.class, this::onTaskEnded)
         .onMessage(TaskFailed.class, this::onTaskFailed)
@@ -150,6 +154,15 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
   private Behavior<Command> onIntervalOver() {
     OffsetUploads.all(setup.log().image()).forEach(each -> due.add(Task.of(each)));
     return onMetadataDue();
+  }
+
+  /** New schemas are uploaded soon, because uploaded records are unreadable without them. */
+  private Behavior<Command> onSchemasDue() {
+    return OffsetUploads.schemas(setup.log().image())
+        .map(Task::of)
+        .filter(task -> !failed.contains(task))
+        .map(task -> add(Set.of(task)))
+        .orElse(this);
   }
 
   private Behavior<Command> onMetadataDue() {

@@ -92,6 +92,11 @@ record BackupMetadata(
     Collection<TopicDescription> topics =
         await(admin.describeTopics(names).allTopicNames()).values();
     Map<TopicPartition, Extent> extents = extents(admin, topics);
+    // The registry's end offset is taken last, so that no record in the backup lacks its schema.
+    extents.putAll(
+        extents(
+            admin,
+            topics.stream().filter(each -> each.name().equals(LogConfig.SCHEMAS_TOPIC)).toList()));
     List<MetadataEvent> events = new ArrayList<>();
     String clusterId = await(admin.describeCluster().clusterId());
     events.add(new ClusterNamed(clusterId));

@@ -2,6 +2,7 @@ package milena.cli.client.backup;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.Progress;
+import milena.common.config.LogConfig;
 import milena.log.disk.LogDirectory;
 import milena.log.disk.LogDirectory.Checkpoint;
 import milena.log.disk.LogDirectory.PartitionDirectory;
@@ -105,6 +107,9 @@ final class RecordsCopy {
     List<TopicPartition> all =
         metadata.extents().keySet().stream()
             .filter(name -> !name.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME))
+            // Schemas come first, before compaction can replace them with records past the backup's
+            // end.
+            .sorted(Comparator.comparing(name -> !name.topic().equals(LogConfig.SCHEMAS_TOPIC)))
             .toList();
     copy(consumer, patienceS, all);
     List<TopicPartition> again = List.copyOf(diverged);
