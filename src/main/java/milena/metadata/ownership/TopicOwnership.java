@@ -35,7 +35,7 @@ public final class TopicOwnership {
 
   public static boolean isOwned(ClusterImage image, String topic) {
     return topic.equals(LogConfig.SCHEMAS_TOPIC)
-        && isSetIn(image.config(new ConfigResource(ConfigResource.Type.TOPIC, topic)));
+        && isOwned(topic, image.config(new ConfigResource(ConfigResource.Type.TOPIC, topic)));
   }
 
   /** Checks the configs that an existing resource would have after a change. */
@@ -43,23 +43,28 @@ public final class TopicOwnership {
       ClusterImage image, ConfigResource resource, Map<String, String> configs) {
     TopicImage topic =
         resource.type() == ConfigResource.Type.TOPIC ? image.topic(resource.name()) : null;
-    return topic == null
-        ? Outcome.SUCCESS
-        : check(topic.name(), topic.partitions().size(), configs);
+    // A request that replaces all configs must not drop ownership and compaction in one step.
+    return topic != null && (isOwned(image, topic.name()) || isOwned(topic.name(), configs))
+        ? checkLayout(topic.partitions().size(), configs)
+        : Outcome.SUCCESS;
+  }
+
+  /** Checks a new topic. */
+  public static Outcome check(String topic, int partitions, Map<String, String> configs) {
+    return isOwned(topic, configs) ? checkLayout(partitions, configs) : Outcome.SUCCESS;
   }
 
   /** Requires the topic's own cleanup policy, because a broker's default can change. */
-  public static Outcome check(String topic, int partitions, Map<String, String> configs) {
-    boolean isSafe =
-        partitions == 1 && configs.getOrDefault(CLEANUP_POLICY, "").trim().equals("compact");
-    return isSafe || !topic.equals(LogConfig.SCHEMAS_TOPIC) || !isSetIn(configs)
+  private static Outcome checkLayout(int partitions, Map<String, String> configs) {
+    return partitions == 1 && configs.getOrDefault(CLEANUP_POLICY, "").trim().equals("compact")
         ? Outcome.SUCCESS
         : Outcome.of(
             Errors.INVALID_CONFIG,
             "With milena.schema.owned=true, topic _schemas must have one partition and cleanup.policy=compact.");
   }
 
-  private static boolean isSetIn(Map<String, String> configs) {
-    return Boolean.parseBoolean(configs.getOrDefault(LogConfig.SCHEMAS_OWNED, "").trim());
+  private static boolean isOwned(String topic, Map<String, String> configs) {
+    return topic.equals(LogConfig.SCHEMAS_TOPIC)
+        && Boolean.parseBoolean(configs.getOrDefault(LogConfig.SCHEMAS_OWNED, "").trim());
   }
 }
