@@ -1,0 +1,81 @@
+package milena.it.restore;
+
+import static milena.it.restore.SingleNode.milena;
+import static org.junit.Assert.assertEquals;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import milena.it.fixture.Await;
+import milena.it.fixture.RegistryNode;
+import milena.keys.TestKeys;
+import milena.testing.Slow;
+import milena.tier.upkeep.SnapshotObject;
+import org.apache.kafka.common.Uuid;
+import org.junit.Rule;
+import org.junit.Test;
+import org.junit.experimental.categories.Category;
+import org.junit.rules.TemporaryFolder;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** A restored registry keeps its ids, and skips those that the lost cluster may have assigned. */
+@Category(Slow.class)
+public class SchemaRestoreIT extends JUnitSuite {
+
+  private static final String REST = "milena.rest.listener=127.0.0.1:0";
+
+  @Rule public final TemporaryFolder folder = new TemporaryFolder();
+
+  @Test
+  public void schemasSurviveARestoreFromABackupAndThenFromEncryptedRemoteStorage()
+      throws Exception {
+    Path root = folder.getRoot().toPath();
+    Path store = folder.newFolder("store").toPath();
+    String[] tiered = {
+      REST,
+      "milena.tier.store=" + store,
+      "milena.tier.upkeep.interval.ms=200",
+      "milena.encryption.key=shop-1",
+      "milena.encryption.key-file="
+          + Files.writeString(root.resolve("keys"), "shop-1 = " + TestKeys.base64(1))
+    };
+    try (SingleNode first = SingleNode.start(SingleNode.config(root, "first", REST))) {
+      assertEquals(1, new RegistryNode(first.node()).register("a", "A"));
+      first.run("backup", root.resolve("backup")).succeeded();
+    }
+
+    Path config = SingleNode.config(root, "second", tiered);
+    milena("restore", root.resolve("backup"), "--config", config).succeeded();
+    try (SingleNode second = SingleNode.start(config)) {
+      assertEquals(1_000_002, new RegistryNode(second.node()).register("b", "B"));
+      Path cluster = store.resolve(second.admin().describeCluster().clusterId().get());
+      Uuid id =
+          second
+              .admin()
+              .describeTopics(List.of("_schemas"))
+              .allTopicNames()
+              .get()
+              .get("_schemas")
+              .topicId();
+      Await.until("the metadata is uploaded", () -> hasSnapshot(cluster.resolve("metadata"), 0));
+      Await.until(
+          "all three records are uploaded",
+          () -> hasSnapshot(cluster.resolve("_schemas." + id + "/0"), 3));
+    }
+
+    config = SingleNode.config(root, "third", tiered);
+    milena("restore", store, "--config", config, "--yes").printed("_schemas: the schemas");
+    try (SingleNode third = SingleNode.start(config)) {
+      RegistryNode registry = new RegistryNode(third.node());
+      registry.assertHas(1, "A");
+      registry.assertHas(1_000_002, "B");
+      assertEquals(2_000_003, registry.register("c", "C"));
+    }
+  }
+
+  private static boolean hasSnapshot(Path directory, long minEnd) {
+    String[] names = directory.toFile().list();
+    return names != null
+        && SnapshotObject.among(List.of(names)).stream().anyMatch(copy -> copy.end() >= minEnd);
+  }
+}
