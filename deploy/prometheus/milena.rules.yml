@@ -128,3 +128,27 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} can't write to the dead-letter topic of share group {{ $labels.group }}."
+      - alert: MilenaMirrorStopped
+        expr: milena_mirror_stopped_partitions > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The mirror {{ $labels.topic }} no longer follows {{ $labels.source }}: `milena mirror describe` says why."
+      - alert: MilenaMirrorBehind
+        expr: milena_mirror_lag_seconds > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The mirror {{ $labels.topic }} is {{ $value | humanizeDuration }} behind {{ $labels.source }}."
+      # After a restart, offsets are often skipped before the first scrape.
+      - alert: MilenaMirrorSkippedOffsets
+        expr: >-
+          increase(milena_mirror_skipped_offsets_total[1h]) > 0
+          or (milena_mirror_skipped_offsets_total > 0 unless milena_mirror_skipped_offsets_total offset 1h)
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.source }} deleted records of {{ $labels.topic }} before they were mirrored."
+      - alert: MilenaMirrorOffsetsOutdated
+        expr: milena_mirror_positions_age_seconds > 300
+        labels: {severity: warning}
+        annotations:
+          summary: "Committed offsets of {{ $labels.source }} are not being copied: `milena cluster health` says why."

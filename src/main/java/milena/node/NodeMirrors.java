@@ -64,6 +64,8 @@ final class NodeMirrors implements NodeFeature {
             core.forRequests());
     RunningSources running = new RunningSources(files, context);
     sources.complete(running);
+    core.metrics()
+        .add(samples -> running.current().values().forEach(each -> each.readMetrics(samples)));
     requests.complete(new MirrorRequests(context, files, running));
     core.onConfigChange(image -> running.current());
   }

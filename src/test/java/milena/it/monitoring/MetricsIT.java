@@ -203,6 +203,7 @@ public class MetricsIT extends JUnitSuite {
     asked.remove("milena_certificate_expiry_timestamp_seconds"); // only for listeners with TLS
     asked.removeIf(each -> each.contains("_deadletterqueue")); // only after a letter
     asked.removeIf(each -> each.matches("milena_tier_.*|.*metrics_remote.*")); // only with a store
+    asked.removeIf(each -> each.startsWith("milena_mirror_")); // only with a source
     Await.until(
         "boards find what they ask for",
         () -> {

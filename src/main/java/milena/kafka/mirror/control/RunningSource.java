@@ -13,7 +13,9 @@ import milena.kafka.mirror.SourceClient;
 import milena.metadata.BrokerImage;
 import milena.metadata.mirror.MirrorSource;
 import milena.metadata.mirror.StoppedPartition;
+import milena.metrics.Samples;
 import milena.mirror.MirrorHealth;
+import milena.mirror.MirrorMetrics;
 import milena.mirror.MirrorStatus;
 import milena.threads.Threads;
 import org.apache.kafka.common.TopicPartition;
@@ -34,6 +36,11 @@ public final class RunningSource {
   private final MirrorHealth sourceHealth;
   private final MirrorReconciler reconciler;
   private final ScheduledExecutorService rounds;
+  private final OffsetRounds offsets;
+  private final MirrorMetrics metrics;
+
+  /** A slow group coordinator must not delay new topics, so offsets have their own thread. */
+  private final ScheduledExecutorService offsetThread;
 
   RunningSource(String name, String clusterId, SourceFiles files, MirrorContext context) {
     this.name = name;
@@ -55,6 +62,12 @@ public final class RunningSource {
         Executors.newSingleThreadScheduledExecutor(Threads.numbered("milena-mirror-reconciler"));
     rounds.scheduleWithFixedDelay(
         () -> round(isReconcilingBroker()), ROUND_MS, ROUND_MS, TimeUnit.MILLISECONDS);
+    metrics = new MirrorMetrics(name);
+    offsets = new OffsetRounds(name, context, client);
+    offsetThread =
+        Executors.newSingleThreadScheduledExecutor(Threads.numbered("milena-mirror-offsets"));
+    offsetThread.scheduleWithFixedDelay(
+        () -> offsets.round(isReconcilingBroker()), 0, ROUND_MS, TimeUnit.MILLISECONDS);
   }
 
   String clusterId() {
@@ -110,10 +123,19 @@ public final class RunningSource {
     partitionHealth.publish();
   }
 
+  public void readMetrics(Samples samples) {
+    metrics.read(samples, this::status, System.currentTimeMillis());
+    if (isReconcilingBroker()) {
+      samples.add(MirrorMetrics.OFFSETS_AGE, offsets.ageMs() / 1000.0, name);
+    }
+  }
+
   /** Stops all work without waiting for it, and clears the source's problems. */
   synchronized void close() {
     sourceHealth.close();
     partitionHealth.close();
+    offsets.close();
+    offsetThread.shutdownNow();
     rounds.shutdownNow();
     fetchers.close();
     client.close();
