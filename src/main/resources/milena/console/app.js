@@ -3,15 +3,17 @@ import { h, morph } from './dom.js';
 import { count } from './format.js';
 import { access, broker, brokers } from './cluster.js';
 import { group, groups } from './groups.js';
+import { mirrors } from './mirrors.js';
 import { clean, link, problem } from './parts.js';
 import { start } from './start.js';
 import { topic } from './topic.js';
 import { topics } from './topics.js';
 
-const pages = { start, topics, topic, groups, group, brokers, broker, access };
+const pages = { start, topics, topic, groups, group, mirrors, brokers, broker, access };
 const NAV = [
   ['topics', 'Topics'],
   ['groups', 'Groups'],
+  ['mirrors', 'Mirrors'],
   ['brokers', 'Brokers'],
   ['access', 'Access'],
 ];
@@ -203,7 +205,7 @@ function frame() {
       h(
         'nav',
         { 'aria-label': 'Pages' },
-        NAV.map(([to, label]) =>
+        NAV.filter(([to]) => to !== 'mirrors' || shown.cluster?.hasMirrors).map(([to, label]) =>
           h('a', { href: '#' + to, 'aria-current': to === section ? 'page' : null }, label),
         ),
       ),

@@ -39,6 +39,7 @@ export const topic = {
           count(data.partitions, 'partition'),
           count(data.replicas, 'replica'),
           data.cleanup && `kept ${kept(data)}`,
+          data.mirror && 'read-only mirror',
           data.encryptionKey && `encrypted with ${data.encryptionKey}`,
         ),
       isTopic &&

@@ -56,7 +56,12 @@ export const topics = {
         params,
         'topics',
         (row) => [
-          h('td', { class: 'name' }, h('a', { href: link('topic', { name: row.name }) }, row.name)),
+          h(
+            'td',
+            { class: 'name' },
+            h('a', { href: link('topic', { name: row.name }) }, row.name),
+            row.mirror && h('span', { class: 'quiet' }, ' (mirror)'),
+          ),
           h('td', { class: 'number' }, number(row.partitions)),
           h('td', { class: 'number opt' }, number(row.replicas)),
           h('td', { class: row.size ? 'number' : 'number quiet' }, bytes(row.size)),

@@ -67,6 +67,7 @@ final class ConsoleApi {
               cluster, self, ConfigResource.Type.TOPIC, TopicList.find(cluster, name).name());
       case "groups" -> GroupList.list(cluster, query);
       case "group" -> GroupPage.of(cluster, name, query, clockMs.getAsLong());
+      case "mirrors" -> MirrorPage.of(cluster, self, name, query);
       case "brokers" -> BrokerList.of(cluster);
       case "broker/settings" ->
           SettingsPage.of(cluster, broker(cluster, query), ConfigResource.Type.BROKER, name);

@@ -28,6 +28,7 @@ record TopicList(DiskUse disks) {
   record Row(
       String name,
       boolean internal,
+      boolean mirror,
       int partitions,
       int replicas,
       Long size,
@@ -107,6 +108,7 @@ record TopicList(DiskUse disks) {
     return new Row(
         topic.name(),
         Topic.isInternal(topic.name()),
+        MirrorPage.isMirror(cluster, topic.name()),
         topic.partitions().size(),
         replicas,
         size,
@@ -120,6 +122,7 @@ record TopicList(DiskUse disks) {
     return new Row(
         row.name(),
         row.internal(),
+        row.mirror(),
         row.partitions(),
         row.replicas(),
         row.size(),

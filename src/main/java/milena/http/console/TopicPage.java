@@ -40,6 +40,7 @@ record TopicPage(
     Long retentionMs,
     Integer minInSync,
     String encryptionKey,
+    boolean mirror,
     long records,
     Long size,
     Tiered tiered,
@@ -120,6 +121,7 @@ record TopicPage(
             : null,
         seesSettings ? settings.minInSyncReplicas() : null,
         seesSettings ? settings.encryptionKey().orElse(null) : null,
+        MirrorPage.isMirror(cluster, name),
         ends.entrySet().stream()
             .mapToLong(end -> end.getValue() - starts.getOrDefault(end.getKey(), end.getValue()))
             .sum(),
