@@ -15,18 +15,20 @@ import picocli.CommandLine.Parameters;
       "Keeps read-only copies of another cluster's topics, with the same offsets, until they are",
       "promoted. Every broker needs SOURCE.properties in the directory milena.mirror.sources."
     },
-    synopsisSubcommandLabel = "(start | describe | promote | adopt | end)",
+    synopsisSubcommandLabel = "(start | describe | wait | promote | adopt | end)",
     footer = {
       "",
       "Examples:",
       "  milena mirror start old --topics 'orders.*'",
       "  milena mirror describe",
+      "  milena mirror wait old --group billing",
       "  milena mirror promote old --all",
       "  milena mirror end old"
     },
     subcommands = {
       MirrorStartCommand.class,
       MirrorDescribeCommand.class,
+      MirrorWaitCommand.class,
       PromoteCommand.class,
       MirrorCommand.Adopt.class,
       MirrorCommand.End.class

@@ -21,22 +21,23 @@ final class MirrorDescribeCommand extends MirrorSubcommand {
 
   @Override
   void execute() {
-    List<String> sources =
-        source == null
-            ? List.of(query(MirrorQuery.of(MirrorQuery.Type.SOURCES, "", ""), String[].class))
-            : List.of(source);
-    ResultTable all = new ResultTable("source", "cluster_id", "source_error", "topics", "problems");
+    List<String> sources = source == null ? list(MirrorQuery.Type.SOURCES, "") : List.of(source);
+    ResultTable all =
+        new ResultTable(
+            "source", "cluster_id", "source_error", "topics", "moved_groups", "problems");
     for (String name : sources) {
       MirrorReport report = report(name, MirrorQuery.ALL_TOPICS, MirrorQuery.BRIEF_TIMEOUT_MS);
+      List<String> moved = list(MirrorQuery.Type.MOVED_GROUPS, name);
       if (json) {
         all.add(
             name,
             report.clusterId(),
             cell(report.sourceError()),
             topics(report),
+            moved,
             report.problems());
       } else {
-        print(report);
+        print(report, moved);
       }
     }
     if (json || sources.isEmpty()) {
@@ -44,7 +45,7 @@ final class MirrorDescribeCommand extends MirrorSubcommand {
     }
   }
 
-  private void print(MirrorReport report) {
+  private void print(MirrorReport report, List<String> moved) {
     say(
         "Source '%s' (cluster %s)%s"
             .formatted(
@@ -52,6 +53,9 @@ final class MirrorDescribeCommand extends MirrorSubcommand {
                 report.clusterId(),
                 report.sourceError().isEmpty() ? "" : " is unavailable: " + report.sourceError()));
     show(topics(report), "It has no mirrors.");
+    if (!moved.isEmpty()) {
+      say("Groups that have moved: " + String.join(", ", moved));
+    }
     report.problems().forEach(this::say);
   }
 

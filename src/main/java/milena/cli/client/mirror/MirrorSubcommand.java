@@ -23,6 +23,7 @@ import org.apache.kafka.common.utils.Time;
 /** Sends a command's queries and changes to one broker, and to another one after a failure. */
 abstract class MirrorSubcommand extends ClientCommand {
   private static final long POLL_MS = 250;
+  private static final int WAIT_SECONDS = 60;
 
   /** A broker may wait for the source, and only its response explains the failure. */
   private static final int RESPONSE_MIN_MS = 30_000;
@@ -48,6 +49,10 @@ abstract class MirrorSubcommand extends ClientCommand {
     return send(new DescribeLogDirsRequest.Builder(MirrorMessages.request(query)), type);
   }
 
+  final List<String> list(MirrorQuery.Type type, String source) {
+    return List.of(query(MirrorQuery.of(type, source, ""), String[].class));
+  }
+
   final MirrorReport report(String source, String topics, int sourceTimeoutMs) {
     return query(MirrorQuery.report(source, topics, sourceTimeoutMs), MirrorReport.class);
   }
@@ -68,10 +73,12 @@ abstract class MirrorSubcommand extends ClientCommand {
     return MirrorMessages.resultIn(response, type);
   }
 
-  /** Repeats a check until it finds no obstacle or time is up, and returns its last obstacles. */
-  static List<String> poll(int timeoutSeconds, Supplier<List<String>> check)
-      throws InterruptedException {
-    long deadlineMs = Time.SYSTEM.hiResClockMs() + 1000L * timeoutSeconds;
+  /**
+   * Repeats a check until it finds no obstacle. After the timeout, it fails with the last obstacles
+   * in place of {@code %s}.
+   */
+  final void await(Supplier<List<String>> check, String failure) throws InterruptedException {
+    long deadlineMs = Time.SYSTEM.hiResClockMs() + 1000L * cluster.timeoutSeconds(WAIT_SECONDS);
     while (true) {
       List<String> obstacles;
       try {
@@ -79,8 +86,11 @@ abstract class MirrorSubcommand extends ClientCommand {
       } catch (RetriableException e) {
         obstacles = List.of(e.getMessage());
       }
-      if (obstacles.isEmpty() || Time.SYSTEM.hiResClockMs() >= deadlineMs) {
-        return obstacles;
+      if (obstacles.isEmpty()) {
+        return;
+      }
+      if (Time.SYSTEM.hiResClockMs() >= deadlineMs) {
+        throw new CommandFailure(failure.formatted(String.join("; ", obstacles)));
       }
       Thread.sleep(POLL_MS);
     }

@@ -3,7 +3,6 @@ package milena.cli.client.mirror;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.ResultTable;
 import milena.cli.client.UsageError;
@@ -30,7 +29,6 @@ import picocli.CommandLine.Parameters;
       "by default), it changes nothing and exits with 1. It is safe to repeat."
     })
 final class PromoteCommand extends MirrorSubcommand {
-  private static final int TIMEOUT_SECONDS = 60;
   private static final int SOURCE_TIMEOUT_MS = 10_000;
 
   @Parameters(paramLabel = "SOURCE", description = "The source's name.")
@@ -62,12 +60,12 @@ final class PromoteCommand extends MirrorSubcommand {
     }
     topics = all ? MirrorQuery.ALL_TOPICS : pattern("--topics", topics);
     if (!force) {
-      require(
+      await(
           this::obstacles,
           "Nothing was promoted. %s. Retry, or accept the loss of records with --force.");
     }
     if (!dryRun) {
-      require(this::promote, "The promotion is not complete. %s. Repeat the command.");
+      await(this::promote, "The promotion is not complete. %s. Repeat the command.");
     }
     MirrorReport report =
         query(
@@ -80,17 +78,19 @@ final class PromoteCommand extends MirrorSubcommand {
     print(report);
   }
 
-  private void require(Supplier<List<String>> step, String failure) throws InterruptedException {
-    List<String> obstacles = poll(cluster.timeoutSeconds(TIMEOUT_SECONDS), step);
-    if (!obstacles.isEmpty()) {
-      throw new CommandFailure(failure.formatted(String.join("; ", obstacles)));
-    }
-  }
-
   private List<String> obstacles() {
-
-    return readiness.obstacles(
-        report(source, topics, SOURCE_TIMEOUT_MS), Time.SYSTEM.hiResClockMs());
+    MirrorReport report = report(source, topics, SOURCE_TIMEOUT_MS);
+    List<String> obstacles = readiness.obstacles(report, Time.SYSTEM.hiResClockMs());
+    boolean hasMirrors =
+        report.partitions().stream().anyMatch(each -> each.state() == State.FOLLOWING);
+    if (!obstacles.isEmpty() || !hasMirrors) {
+      return obstacles;
+    }
+    obstacles = list(MirrorQuery.Type.OFFSETS, source);
+    // Copying the offsets takes time, in which a producer may have written again.
+    return obstacles.isEmpty()
+        ? readiness.obstacles(report(source, topics, SOURCE_TIMEOUT_MS), Time.SYSTEM.hiResClockMs())
+        : obstacles;
   }
 
   /** Sends the command until it succeeds, and names the partitions that accept no records yet. */

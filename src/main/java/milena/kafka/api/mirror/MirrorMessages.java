@@ -42,7 +42,9 @@ public final class MirrorMessages {
     MirrorQuery query = readRequest(TaggedField.MIRROR_QUERY.get(request), MirrorQuery.class);
     require(
         query != null && query.type() != null && query.source() != null && query.subject() != null);
-    requirePattern(query.subject());
+    if (query.type() != MirrorQuery.Type.GROUP) {
+      requirePattern(query.subject());
+    }
     return query;
   }
 

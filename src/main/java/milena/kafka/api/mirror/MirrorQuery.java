@@ -20,6 +20,12 @@ public record MirrorQuery(
     SOURCES,
     /** A {@code MirrorReport}. */
     REPORT,
+    /** The names of the groups that consume the source's topics in this cluster. */
+    MOVED_GROUPS,
+    /** A group's {@code GroupProgress}. The periodic copy of its offsets runs early for this. */
+    GROUP,
+    /** The errors of copying the offsets of all groups now; none if they are copied. */
+    OFFSETS,
     /** Between brokers: the report's partitions that the receiver leads. */
     LED_PARTITIONS,
     /** Between brokers: the objection to adopting each led partition; empty if there is none. */

@@ -13,6 +13,7 @@ import milena.common.Outcome;
 import milena.kafka.api.ImageWaits;
 import milena.kafka.api.mirror.MirrorMessages;
 import milena.kafka.api.mirror.MirrorQuery;
+import milena.metadata.mirror.MirrorSource;
 import milena.threads.Threads;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -30,6 +31,7 @@ public final class MirrorRequests {
   private final RunningSources sources;
   private final MirrorChanges changes;
   private final ExecutorService surveyThreads = pool("survey");
+  private final ExecutorService offsetThreads = pool("groups");
   private final ExecutorService leaderThreads = pool("leader");
   private final ExecutorService changeThreads = pool("change");
 
@@ -54,6 +56,9 @@ public final class MirrorRequests {
       case SOURCES -> CompletableFuture.completedFuture(new TreeSet<>(sources.current().keySet()));
       case REPORT ->
           on(surveyThreads, () -> new MirrorSurvey(context, query).run(source(query).client()));
+      case MOVED_GROUPS -> on(surveyThreads, () -> groups(query).moved());
+      case GROUP -> on(offsetThreads, () -> groups(query).progress(query.subject()));
+      case OFFSETS -> on(offsetThreads, () -> groups(query).copyAll());
       case LED_PARTITIONS ->
           on(leaderThreads, () -> new LedMirrors(context, source(query)).describe(query));
       case ADOPTION ->
@@ -61,6 +66,11 @@ public final class MirrorRequests {
               leaderThreads,
               () -> new LedMirrors(context, source(query)).checkAdoption(query.subject()));
     };
+  }
+
+  private MirroredGroups groups(MirrorQuery query) {
+    return new MirroredGroups(
+        context, MirrorSource.require(context.image(), query.source()), source(query).client());
   }
 
   private RunningSource source(MirrorQuery query) {
@@ -95,6 +105,7 @@ public final class MirrorRequests {
   }
 
   public void close() {
-    List.of(surveyThreads, leaderThreads, changeThreads).forEach(ExecutorService::shutdownNow);
+    List.of(surveyThreads, offsetThreads, leaderThreads, changeThreads)
+        .forEach(ExecutorService::shutdownNow);
   }
 }

@@ -1,0 +1,202 @@
+package milena.it.mirror;
+
+import static milena.it.mirror.MirrorCommandsIT.assertFails;
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertTrue;
+
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import milena.broker.raft.RaftSettings;
+import milena.it.fixture.Await;
+import milena.it.fixture.StockTool;
+import milena.it.fixture.ToolProcess;
+import milena.kafka.api.changes.ChangeLog;
+import milena.testing.LogLines;
+import milena.testing.Slow;
+import milena.testkit.MilenaCluster;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.BeforeClass;
+import org.junit.ClassRule;
+import org.junit.Test;
+import org.junit.experimental.categories.Category;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** Credentials and ACLs on both sides of a mirror. */
+@Category(Slow.class)
+public class MirrorSecurityIT extends JUnitSuite {
+  @ClassRule public static final MirrorClusters clusters = new MirrorClusters();
+
+  private static final String SECRET = "tangerine-";
+
+  private static MilenaCluster source;
+  private static MilenaCluster destination;
+  private static Path data;
+
+  @BeforeClass
+  public static void startClusters() throws Exception {
+
+    source =
+        clusters.milena(secured().tls().topic("orders", 1, Map.of("cleanup.policy", "compact")));
+    data = clusters.newFolder().toPath();
+    destination = clusters.milena(secured().directory(data));
+  }
+
+  private static MilenaCluster.Builder secured() {
+    return MilenaCluster.builder()
+        .nodes(1)
+        .sasl("root", SECRET + "root")
+        .sasl("ann", SECRET + "ann")
+        .sasl("bob", SECRET + "bob")
+        .config("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer")
+        .config("super.users", "User:root");
+  }
+
+  @Test
+  public void readPermissionSufficesAndChangedCredentialsNeedNoRestart() throws Exception {
+    allow(source, acl("ann", AclOperation.READ, ResourceType.TOPIC, "orders"));
+    clusters.defineSource("old", settings(source, "ann"));
+    run(destination, "root", "mirror start old --topics orders").succeeded();
+    assertCopied("first");
+    awaitOutput("mirror describe old", "cannot read the settings of orders");
+
+    allow(source, acl("bob", AclOperation.READ, ResourceType.TOPIC, "orders"));
+    clusters.defineSource("old", settings(source, "bob"));
+    revoke(acl("ann", AclOperation.READ, ResourceType.TOPIC, "orders"));
+    source.stopNode(source.controllerId());
+    source.startNode(source.nodeIds().get(0));
+    assertCopied("second");
+    String metadata = metadataLog();
+    assertTrue(metadata.contains("mirror/old/"));
+    assertFalse(metadata.contains(SECRET));
+  }
+
+  private static String metadataLog() throws IOException {
+    StringBuilder text = new StringBuilder();
+    try (Stream<Path> found =
+            Files.find(data, 3, (path, attributes) -> path.endsWith(RaftSettings.DIRECTORY));
+        Stream<Path> files = Files.walk(found.findFirst().orElseThrow())) {
+      for (Path file :
+          files.filter(each -> each.getFileName().toString().startsWith("log_")).toList()) {
+        text.append(Files.readString(file, StandardCharsets.ISO_8859_1));
+      }
+    }
+    return text.toString();
+  }
+
+  @Test
+  public void startExplainsWrongSettingsWithoutRevealingThem() throws Exception {
+    Map<String, Object> unparsable = settings(source, "ann");
+    unparsable.put("sasl.jaas.config", "Module required " + SECRET + "ann;");
+    Map<String, Map<String, Object>> byAdvice =
+        Map.of(
+            "security.protocol",
+            Map.of("bootstrap.servers", source.bootstrapServers()),
+            "uthentication failed",
+            settings(source, "nobody"),
+            "sasl.jaas.config",
+            unparsable);
+    for (var each : byAdvice.entrySet()) {
+      clusters.defineSource("wrong", each.getValue());
+      StockTool start = run(destination, "root", "mirror start wrong --topics .*");
+      assertFails(1, each.getKey(), start);
+      assertFalse(start.errors(), start.errors().contains(SECRET));
+    }
+  }
+
+  @Test
+  public void aclsFollowAndChangesAreAuthorizedAndLogged() throws Exception {
+    AclBinding removed = acl("carl", AclOperation.READ, ResourceType.GROUP, "removed");
+    allow(source, removed);
+    clusters.defineSource("acls", settings(source, "root"));
+    String start = "mirror start acls --topics none --acls";
+    assertFails(1, "authorization failed", run(destination, "ann", "mirror describe"));
+    allow(destination, acl("ann", AclOperation.DESCRIBE, ResourceType.CLUSTER, "kafka-cluster"));
+    run(destination, "ann", "mirror describe").succeeded();
+    try (LogLines log = new LogLines(ChangeLog.class)) {
+      assertFails(1, "authorization failed", run(destination, "ann", start));
+      run(destination, "root", start).succeeded();
+      assertEquals(1, log.containing("started the mirror source acls").size());
+    }
+    awaitOutput("acls list", "removed");
+    revoke(removed);
+    allow(source, acl("carl", AclOperation.READ, ResourceType.GROUP, "added"));
+    awaitOutput("acls list", "added");
+    assertFalse(run(destination, "root", "acls list").succeeded().contains("removed"));
+  }
+
+  private static void assertCopied(String value) throws Exception {
+    try (var producer =
+        new KafkaProducer<>(
+            settings(source, "root"), new StringSerializer(), new StringSerializer())) {
+      producer.send(new ProducerRecord<>("orders", value, value)).get();
+    }
+    awaitOutput("consume orders", value);
+  }
+
+  private static void awaitOutput(String command, String text) {
+    Await.until(
+        command + " prints " + text,
+        () -> run(destination, "root", command).output().contains(text));
+  }
+
+  private static StockTool run(MilenaCluster cluster, String user, String command)
+      throws IOException {
+    Path file = clusters.newFile().toPath();
+    try (Writer writer = Files.newBufferedWriter(file)) {
+      Utils.mkObjectProperties(settings(cluster, user)).store(writer, null);
+    }
+    List<String> words = new ArrayList<>(List.of(command.split(" ")));
+    words.addAll(List.of("-b", cluster.bootstrapServers(), "--client-config", file.toString()));
+    return ToolProcess.milena("", words.toArray(String[]::new));
+  }
+
+  private static Map<String, Object> settings(MilenaCluster cluster, String user) {
+    Map<String, Object> settings = cluster.clientProperties();
+    settings.put(
+        "sasl.jaas.config",
+        "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"%s\" password=\"%s\";"
+            .formatted(user, SECRET + user));
+    return settings;
+  }
+
+  private static AclBinding acl(
+      String user, AclOperation operation, ResourceType type, String name) {
+    return new AclBinding(
+        new ResourcePattern(type, name, PatternType.LITERAL),
+        new AccessControlEntry("User:" + user, "*", operation, AclPermissionType.ALLOW));
+  }
+
+  private static void allow(MilenaCluster cluster, AclBinding acl) throws Exception {
+    try (Admin admin = Admin.create(settings(cluster, "root"))) {
+      admin.createAcls(List.of(acl)).all().get();
+      Await.until(
+          "the ACL is in force",
+          () -> !admin.describeAcls(acl.toFilter()).values().get().isEmpty());
+    }
+  }
+
+  private static void revoke(AclBinding acl) throws Exception {
+    try (Admin admin = Admin.create(settings(source, "root"))) {
+      admin.deleteAcls(List.of(acl.toFilter())).all().get();
+    }
+  }
+}
