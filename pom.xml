@@ -612,6 +612,9 @@
                   <outputDirectory>target/kafka-2.4</outputDirectory></jar>
                 <jar><groupId>com.typesafe.scala-logging</groupId><artifactId>scala-logging_2.12</artifactId><version>3.9.2</version>
                   <outputDirectory>target/kafka-2.4</outputDirectory></jar>
+                <!-- This holds Confluent's schema registry client. -->
+                <jar><groupId>org.apache.flink</groupId><artifactId>flink-sql-avro-confluent-registry</artifactId><version>2.2.0</version>
+                  <outputDirectory>target/schema-clients</outputDirectory></jar>
                 <!-- These hold LocalTieredStorage, the remote storage plugin of Kafka's own tests. -->
                 <jar><groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId><version>${kafka.version}</version>
                   <classifier>test-fixtures</classifier><outputDirectory>target/tiered-plugin</outputDirectory></jar>

@@ -88,9 +88,20 @@ public class CommandLineIT extends JUnitSuite {
   @Test
   public void devPrintsExamples() throws Exception {
     int port = freePort();
-    Process node = milena("dev", "--port", "" + port);
+    Process node;
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+      node =
+          milena(
+              "dev",
+              "--port",
+              "" + port,
+              "--set",
+              "milena.rest.listener=127.0.0.1:" + taken.getLocalPort());
+      awaitLine(node, "Port " + taken.getLocalPort() + " is in use");
+    }
     awaitLine(node, "Milena is up");
     assertEquals(1, workingConsoles(node));
+    assertEquals(1, workingUrls(node, "schema registry"));
     awaitLine(node, "bin/milena consume greetings -b 127.0.0.1:" + port);
     assertTrue(Files.isDirectory(folder.getRoot().toPath().resolve("data")));
     node.destroy();
@@ -107,6 +118,7 @@ public class CommandLineIT extends JUnitSuite {
     Process nodes = milena("dev", "--nodes", "3", "--tiered", "--port", "" + port);
     awaitLine(nodes, "Milena is up: 3 nodes");
     assertEquals(3, workingConsoles(nodes));
+    assertEquals(3, workingUrls(nodes, "schema registry"));
     awaitLine(nodes, "data-3-nodes-tiered in seconds");
     assertTrue(Files.isDirectory(folder.getRoot().toPath().resolve("data-3-nodes-tiered")));
     SampleRequests.exchange("127.0.0.1:" + (port + 2), 1);
@@ -116,10 +128,14 @@ public class CommandLineIT extends JUnitSuite {
     assertEquals(0, nodes.exitValue());
   }
 
-  /** Counts the different consoles in the greeting, and checks that each serves its page. */
   private int workingConsoles(Process dev) throws IOException {
+    return workingUrls(dev, "console");
+  }
+
+  /** Counts the different URLs of a service in the greeting, and checks that each responds. */
+  private int workingUrls(Process dev, String service) throws IOException {
     Set<String> urls =
-        Set.of(awaitLine(dev, "  console  ").replace("console", "").strip().split(" +"));
+        Set.of(awaitLine(dev, "    " + service + " ").replace(service, "").strip().split("[ ,]+"));
     for (String url : urls) {
       assertTrue(url, url.startsWith("http://127.0.0.1:"));
       Await.until(
@@ -240,6 +256,9 @@ public class CommandLineIT extends JUnitSuite {
   private Process milena(String... arguments) throws IOException {
     List<String> command = new ArrayList<>(List.of(SCRIPT.toString()));
     command.addAll(List.of(arguments));
+    if (command.contains("dev")) {
+      command.addAll(2, List.of("--set", "milena.rest.listener=127.0.0.1:0"));
+    }
     return process(command);
   }
 
