@@ -17,6 +17,7 @@ import milena.http.HttpAnswer;
 import milena.schema.RegistryError;
 import milena.schema.SchemaImage;
 import milena.schema.SchemaVersion;
+import milena.schema.SubjectAccess;
 import milena.schema.format.SchemaType;
 import org.apache.kafka.common.acl.AclOperation;
 
@@ -198,18 +199,26 @@ record RegistryReads(SchemaRegistry registry) {
     return image.version(subject(image, request), number, request.visibility());
   }
 
-  /** Returns the readable versions that have the path's id or GUID; there is at least one. */
-  private static Stream<SchemaVersion> uses(SchemaImage image, RegistryRequest request) {
+  /**
+   * Returns the versions in all subjects that have the path's id or GUID; there is at least one.
+   */
+  private static List<SchemaVersion> allUses(SchemaImage image, RegistryRequest request) {
     String guid = request.variables().get("{guid}");
-    List<SchemaVersion> all =
-        guid == null
-            ? image.withId(image.byId(id(request)).id())
-            : image.withGuid(image.byGuid(guid).guid());
-    List<SchemaVersion> readable = request.user().subjects(image).readable(all);
+    return guid == null
+        ? image.withId(image.byId(id(request)).id())
+        : image.withGuid(image.byGuid(guid).guid());
+  }
+
+  private static Stream<SchemaVersion> uses(SchemaImage image, RegistryRequest request) {
+    List<SchemaVersion> readable = request.user().subjects(image).readable(allUses(image, request));
     if (readable.isEmpty()) {
-      throw request.user().denied(AclOperation.DESCRIBE, "a topic with this schema");
+      throw denied(request);
     }
     return readable.stream();
+  }
+
+  private static RegistryError denied(RegistryRequest request) {
+    return request.user().denied(AclOperation.DESCRIBE, "a topic with this schema");
   }
 
   private static Stream<SchemaVersion> visibleUses(SchemaImage image, RegistryRequest request) {
@@ -218,14 +227,20 @@ record RegistryReads(SchemaRegistry registry) {
         .sorted(Comparator.comparing(SchemaVersion::subject).thenComparing(SchemaVersion::version));
   }
 
-  /** Prefers the subject that the query names, and then a live version. */
+  /**
+   * Prefers the subject that the query names, and then a live version. Thousands of subjects can
+   * share an id, so authorization stops at the first that passes.
+   */
   private static SchemaVersion preferredUse(SchemaImage image, RegistryRequest request) {
     String subject = request.parameter("subject");
     Comparator<SchemaVersion> bySubject =
         Comparator.comparing(use -> !use.subject().equals(subject));
-    return uses(image, request)
-        .min(bySubject.thenComparing(SchemaVersion::isDeleted))
-        .orElseThrow();
+    SubjectAccess access = request.user().subjects(image);
+    return allUses(image, request).stream()
+        .sorted(bySubject.thenComparing(SchemaVersion::isDeleted))
+        .filter(use -> access.mayRead(use.subject()))
+        .findFirst()
+        .orElseThrow(() -> denied(request));
   }
 
   private static int id(RegistryRequest request) {
