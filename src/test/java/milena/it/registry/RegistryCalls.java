@@ -16,10 +16,10 @@ import java.util.Map;
 import milena.it.fixture.Await;
 
 /** Sends requests to a schema registry and checks the responses, in the notation of routes.txt. */
-record RegistryCalls(HttpClient client, String url, Map<String, String> headers) {
+public record RegistryCalls(HttpClient client, String url, Map<String, String> headers) {
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  RegistryCalls(String url) {
+  public RegistryCalls(String url) {
     this(HttpClient.newHttpClient(), url, Map.of());
   }
 
@@ -46,7 +46,7 @@ record RegistryCalls(HttpClient client, String url, Map<String, String> headers)
   }
 
   /** Returns the schema's id. */
-  int register(String subject, Map<String, ?> body) throws Exception {
+  public int register(String subject, Map<String, ?> body) throws Exception {
     return check(
             "POST /subjects/" + subject + "/versions " + JSON.writeValueAsString(body), "has {}")
         .get("id")

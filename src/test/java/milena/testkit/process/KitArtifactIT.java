@@ -14,11 +14,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import milena.it.fixture.Await;
+import milena.it.registry.RegistryCalls;
+import milena.schema.format.Framing;
 import milena.testing.Slow;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.After;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
@@ -114,6 +120,22 @@ public class KitArtifactIT extends JUnitSuite {
     try (Stream<Path> files = Files.list(temporary.getRoot().toPath())) {
       return files.map(Path::toString).toList();
     }
+  }
+
+  @Test
+  public void theSchemaRegistryNeedsNoLibraryOfTheTest() throws Exception {
+    Process program = start();
+    String[] urls = ask(program, "schemas").split(" ");
+    assertEquals(urls[0], urls[1]);
+    int id = new RegistryCalls(urls[0]).register("orders-value", Map.of("schema", "\"string\""));
+    Map<String, Object> properties = Map.of("bootstrap.servers", ask(program, "address"));
+    try (var producer =
+        new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer())) {
+      producer
+          .send(new ProducerRecord<>("orders", Framing.withPrefix(id, new byte[] {2, 'a'})))
+          .get();
+    }
+    assertEquals("\"a\"", ask(program, "decode"));
   }
 
   @Test

@@ -41,6 +41,11 @@ final class Tester {
         MilenaCluster cluster = MilenaCluster.builder().nodes(3).start();
         cluster.pauseNode(2);
         return cluster.bootstrapServers();
+      case "schemas":
+        broker = DisposableBroker.with().schemas().start();
+        return broker.node().schemaRegistryUrl() + " " + broker.schemaRegistryUrl();
+      case "decode":
+        return broker.contents().awaitRecords("orders", 1).get(0).valueJson();
       case "address":
         return broker.node().bootstrapServers();
       case "close twice":
