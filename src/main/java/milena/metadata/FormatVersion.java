@@ -1,7 +1,8 @@
 package milena.metadata;
 
 import java.util.List;
-import milena.common.config.LogConfig;
+import milena.common.ValidationConfig;
+import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Lists the versions of Milena's metadata format. Each commit and snapshot is written with the
@@ -56,7 +57,9 @@ public final class FormatVersion {
 
   private static int of(MetadataEvent event) {
     if (event instanceof ClusterEvent.ConfigsReplaced replaced) {
-      if (replaced.settings().containsKey(LogConfig.SCHEMAS_OWNED)) {
+      if (replaced.resource().type() == ConfigResource.Type.TOPIC
+          && replaced.settings().keySet().stream()
+              .anyMatch(name -> name.startsWith(ValidationConfig.PREFIX))) {
         return WITH_SCHEMAS;
       }
       return TieredTopics.isTiered(replaced.resource(), replaced.settings())

@@ -60,6 +60,11 @@ public record HiddenConfig(String name) {
     return new HiddenConfig("keys-" + brokerId);
   }
 
+  /** The Maven artifacts that a broker lacks, by schema format. */
+  public static HiddenConfig missingLibraries(int brokerId) {
+    return new HiddenConfig("missing-libraries-" + brokerId);
+  }
+
   /** A broker's {@link AnnouncedLogDirs}. */
   public static HiddenConfig logDirs(int brokerId) {
     return new HiddenConfig("log-dirs-" + brokerId);

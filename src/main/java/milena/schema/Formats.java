@@ -1,9 +1,7 @@
 package milena.schema;
 
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeSet;
+import milena.common.FormatLibraries;
 import milena.schema.avro.AvroFormat;
 import milena.schema.format.Format;
 import milena.schema.format.InvalidSchema;
@@ -33,15 +31,6 @@ public final class Formats {
     return parse(source, false);
   }
 
-  /** Returns the Maven artifacts that a format needs and the class path lacks. Loads no class. */
-  public static List<String> missingLibraries(SchemaType type) {
-    return librariesOf(type).entrySet().stream()
-        .filter(library -> Formats.class.getResource(library.getValue() + ".class") == null)
-        .map(Map.Entry::getKey)
-        .sorted()
-        .toList();
-  }
-
   private static ParsedSchema parse(SchemaSource source, boolean isNew) {
     if (source.text() == null || source.text().isBlank()) {
       throw new InvalidSchema("the schema is empty");
@@ -59,9 +48,7 @@ public final class Formats {
     } catch (NoClassDefFoundError e) {
       throw new InvalidSchema(
           "%s schemas need a library that is not on the class path: add %s, with dependencies"
-              .formatted(
-                  source.type(),
-                  String.join(", ", new TreeSet<>(librariesOf(source.type()).keySet()))));
+              .formatted(source.type(), FormatLibraries.valueOf(source.type().name()).artifacts));
     }
   }
 
@@ -70,20 +57,6 @@ public final class Formats {
       case AVRO -> new AvroFormat();
       case JSON -> new JsonSchemaFormat();
       case PROTOBUF -> new ProtobufFormat();
-    };
-  }
-
-  /** Maps each artifact to one of its classes. */
-  private static Map<String, String> librariesOf(SchemaType type) {
-    return switch (type) {
-      case AVRO -> Map.of("org.apache.avro:avro", "/org/apache/avro/Schema");
-      case JSON ->
-          Map.of("com.networknt:json-schema-validator", "/com/networknt/schema/SchemaRegistry");
-      case PROTOBUF ->
-          Map.of(
-              "com.google.protobuf:protobuf-java", "/com/google/protobuf/DynamicMessage",
-              "com.google.protobuf:protobuf-java-util", "/com/google/protobuf/util/JsonFormat",
-              "com.squareup.wire:wire-schema-jvm", "/com/squareup/wire/schema/Location");
     };
   }
 }

@@ -38,6 +38,7 @@ public class HiddenConfigTest extends JUnitSuite {
     assertStored(true, "node-3", HiddenConfig.nodeVersion(3));
     assertStored(true, "keys-3", HiddenConfig.brokerKeys(3));
     assertStored(true, "log-dirs-3", HiddenConfig.logDirs(3));
+    assertStored(true, "missing-libraries-3", HiddenConfig.missingLibraries(3));
     assertStored(
         true, "recovery-" + TOPIC + "-3", HiddenConfig.recovery(new TopicIdPartition(TOPIC, 3)));
   }

@@ -16,6 +16,7 @@ import milena.broker.controller.Controller.BrokerHeartbeat;
 import milena.broker.controller.Controller.HeartbeatReply;
 import milena.broker.controller.Controller.RegisterBroker;
 import milena.broker.controller.Controller.Registered;
+import milena.common.FormatLibraries;
 import milena.common.OutageLog;
 import milena.common.Outcome;
 import milena.common.Seconds;
@@ -144,7 +145,8 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
               identity.directories(),
               identity.previousStop(),
               registerReplies,
-              identity.histories()));
+              identity.histories(),
+              FormatLibraries.missing()));
     } else {
       if (unansweredSinceMs < 0) {
         unansweredSinceMs = System.currentTimeMillis();

@@ -1,5 +1,6 @@
 package milena.broker.controller;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,7 @@ import milena.common.config.ConfigRules;
 import milena.common.config.ThrottleConfig;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.ClusterImage;
+import milena.metadata.MetadataEvent;
 import milena.metadata.TieredTopics;
 import milena.metadata.decision.BrokerDecisions;
 import milena.metadata.decision.BrokerDecisions.Heartbeat;
@@ -60,6 +62,7 @@ import milena.metadata.decision.RecoveryDecisions;
 import milena.metadata.decision.SecurityDecisions;
 import milena.metadata.decision.SourceDecisions;
 import milena.metadata.decision.TopicDecisions;
+import milena.metadata.ownership.ValidationSupport;
 import milena.quota.MutationQuotas;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -289,9 +292,14 @@ final class CommandDecisions {
             c.directories(),
             c.previousStop(),
             c.histories());
+    var registered = liveness.register(image, candidate);
+    List<MetadataEvent> events = new ArrayList<>(registered.events());
+    if (registered.reply().outcome().ok()) {
+      ValidationSupport.announce(image, c.brokerId(), c.missingLibraries()).ifPresent(events::add);
+    }
     return reply(
         c,
-        liveness.register(image, candidate),
+        new Proposal<>(events, registered.reply()),
         result -> new Registered(result.outcome(), result.epoch()));
   }
 

@@ -63,6 +63,7 @@ public final class Controller {
    * @param previousStop how its previous incarnation ended
    * @param clusterId the cluster that its log directories name, if any
    * @param histories which incarnations last used its directories; earlier releases send none
+   * @param missingLibraries the Maven artifacts that it lacks, by schema format
    */
   public record RegisterBroker(
       int brokerId,
@@ -73,12 +74,14 @@ public final class Controller {
       List<Uuid> directories,
       PreviousStop previousStop,
       ActorRef<Registered> replyTo,
-      List<DirectoryHistory> histories)
+      List<DirectoryHistory> histories,
+      Map<String, String> missingLibraries)
       implements DecidingCommand<Registered> {
     public RegisterBroker {
       listeners = Map.copyOf(listeners);
       directories = List.copyOf(directories);
       histories = histories == null ? List.of() : List.copyOf(histories);
+      missingLibraries = missingLibraries == null ? Map.of() : Map.copyOf(missingLibraries);
     }
 
     @Override

@@ -102,7 +102,7 @@ public final class PartitionReplica {
       refuse(AppendResult.refused(error, null, -1));
     }
 
-    void refuse(AppendResult result) {
+    public void refuse(AppendResult result) {
       try {
         listener.released();
       } catch (RuntimeException e) {

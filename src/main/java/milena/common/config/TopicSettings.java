@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import milena.common.ValidationConfig;
 import org.apache.kafka.common.config.ConfigDef.Validator;
 import org.apache.kafka.common.config.ConfigException;
 
@@ -183,6 +184,14 @@ public final class TopicSettings {
                 .doc("Whether uploads are stopped, while remote segments stay readable."),
             flag("remote.log.delete.on.disable", false)
                 .doc("Whether remote segments are deleted when tiering is turned off."),
+            validation(ValidationConfig.VALUE, "values"),
+            validation(ValidationConfig.KEY, "keys"),
+            list(ValidationConfig.SUBJECTS)
+                .doc(
+                    "The subjects that validation allows; a final * matches any suffix. If empty, the topic's name with -value or -key."),
+            Setting.text(ValidationConfig.ON_FAILURE, "refuse")
+                .oneOf("refuse", "count")
+                .doc("Whether a batch that fails validation is rejected, or stored and counted."),
             flag(LogConfig.SCHEMAS_OWNED, false)
                 .doc(
                     "Only for _schemas: whether Milena's schema registry is the topic's only writer."),
@@ -191,6 +200,15 @@ public final class TopicSettings {
                 .doc("A segment size below the least one of segment.bytes, for tests."));
     topicsOnly.forEach(setting -> table.put(setting.name(), new Entry(setting, List.of())));
     return table;
+  }
+
+  private static Setting validation(String name, String part) {
+    return Setting.text(name, "none")
+        .oneOf("none", "id", "data", "json")
+        .doc(
+            "How produced "
+                + part
+                + " are validated: by schema id, by id and data, or as plain JSON.");
   }
 
   private static void same(Map<String, Entry> table, String... names) {

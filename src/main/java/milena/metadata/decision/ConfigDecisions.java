@@ -12,6 +12,8 @@ import milena.metadata.ConfigChange;
 import milena.metadata.ConfigVerdict;
 import milena.metadata.TieredTopics;
 import milena.metadata.ownership.TopicOwnership;
+import milena.metadata.ownership.ValidationSupport;
+import org.apache.kafka.common.config.ConfigResource;
 
 /** Decides changes of dynamic settings. Each resource gets all of its changes or none. */
 public record ConfigDecisions(ConfigRules rules, ElectionRules elections, Policies policies) {
@@ -32,6 +34,10 @@ public record ConfigDecisions(ConfigRules rules, ElectionRules elections, Polici
       }
       if (outcome.ok()) {
         outcome = TopicOwnership.check(before, change.resource(), verdict.settings());
+      }
+      if (outcome.ok() && change.resource().type() == ConfigResource.Type.TOPIC) {
+        outcome =
+            ValidationSupport.check(before, before.config(change.resource()), verdict.settings());
       }
       if (outcome.ok()) {
         outcome = ReadableMetadata.check(before, change.resource(), verdict.settings());

@@ -22,6 +22,7 @@ import milena.metadata.TopicEvent;
 import milena.metadata.TopicImage;
 import milena.metadata.mirror.MirrorTopic;
 import milena.metadata.ownership.TopicOwnership;
+import milena.metadata.ownership.ValidationSupport;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
@@ -81,6 +82,7 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
     List<PartitionImage> partitions =
         topic.assignments().isEmpty() ? placed(plans, topic) : byHand(plans, topic);
     TopicOwnership.check(topic.name(), partitions.size(), settings).requireOk();
+    ValidationSupport.check(delta.image(), Map.of(), settings).requireOk();
     policies.onCreation(topic, partitions).requireOk();
     Uuid id;
     if (undeletion.isPresent()) {

@@ -1,2 +1,2 @@
-/** The controller's rules for the schema registry's topic. */
+/** The controller's rules for the schema registry's topic and for schema validation. */
 package milena.metadata.ownership;

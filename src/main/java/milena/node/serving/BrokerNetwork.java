@@ -208,7 +208,8 @@ public final class BrokerNetwork {
         parts.registry(),
         new StreamRequests(streams, api -> unchecked.find(api), parts.core().forRequests()),
         config.network().fetchMaxBytes(),
-        parts.core().forRequests());
+        parts.core().forRequests(),
+        parts.core().images());
   }
 
   /** A connection for requests from inside this JVM. */

@@ -40,6 +40,8 @@ import milena.kafka.api.streams.StreamsWiring;
 import milena.kafka.api.transaction.TransactionWiring;
 import milena.kafka.api.transaction.WriteTxnMarkersHandler;
 import milena.kafka.api.user.UserWiring;
+import milena.kafka.api.validation.CheckedAppends;
+import milena.kafka.api.validation.ValidationFailures;
 import milena.kafka.api.wiring.ApiParts;
 import milena.kafka.api.wiring.ApiTable;
 import milena.kafka.server.LoginWiring;
@@ -170,10 +172,13 @@ public final class BrokerWiring {
             coordinatorTopic(InternalTopics.transactions(parts.config())),
             stateTopic,
             core.refusing()::contains);
+    ValidationFailures invalidRecords = new ValidationFailures(parts.images());
+    core.metrics().add(invalidRecords);
+    CheckedAppends checks = new CheckedAppends(node.schemas(), parts.settings(), invalidRecords);
     return new ApiTable(
         announced(telemetry.isTaken()),
         List.of(
-            DataWiring.apis(parts, verifier, node.throttle(), readAhead, selector),
+            DataWiring.apis(parts, verifier, node.throttle(), readAhead, selector, checks),
             TransactionWiring.apis(parts, transactions, markers),
             TopicWiring.apis(parts),
             ConfigWiring.apis(

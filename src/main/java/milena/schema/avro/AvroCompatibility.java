@@ -1,9 +1,12 @@
 package milena.schema.avro;
 
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.StringJoiner;
 import milena.schema.format.ComparisonBudget;
 import milena.schema.format.InvalidSchema;
@@ -19,7 +22,12 @@ import org.apache.avro.SchemaCompatibility.Incompatibility;
  */
 final class AvroCompatibility {
 
+  /** How many failed union branches are compared again, to find the field inside them. */
+  private static final int MAX_EXPLAINED_BRANCHES = 5;
+
   private final ComparisonBudget budget;
+  private final Set<String> reasons = new LinkedHashSet<>();
+  private final Set<String> explainedBranches = new HashSet<>();
   private final Map<Schema, Map<Schema, Long>> mismatchesByPair = new IdentityHashMap<>();
 
   AvroCompatibility(ComparisonBudget budget) {
@@ -29,26 +37,48 @@ final class AvroCompatibility {
   List<String> reasons(Schema reader, Schema writer) {
     try {
       dryRun(reader, writer);
-      return SchemaCompatibility.checkReaderWriterCompatibility(reader, writer)
-          .getResult()
-          .getIncompatibilities()
-          .stream()
-          .limit(ComparisonBudget.MAX_REASONS)
-          .map(
-              found ->
-                  "%s: %s (%s at %s)"
-                      .formatted(
-                          pathOf(found, reader),
-                          explain(found),
-                          found.getType(),
-                          found.getLocation()))
-          .distinct()
-          .toList();
+      collect("", reader, writer);
+      return List.copyOf(reasons);
     } catch (InvalidSchema e) {
       throw e;
     } catch (RuntimeException e) {
       // The library throws if a field's name and aliases match several of the writer's fields.
       throw new InvalidSchema(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void collect(String outerPath, Schema reader, Schema writer) {
+    List<Incompatibility> all =
+        SchemaCompatibility.checkReaderWriterCompatibility(reader, writer)
+            .getResult()
+            .getIncompatibilities();
+    for (Incompatibility found :
+        all.subList(0, Math.min(all.size(), ComparisonBudget.MAX_REASONS))) {
+      String path = outerPath + pathOf(found, reader);
+      if (reasons.size() < ComparisonBudget.MAX_REASONS) {
+        reasons.add(
+            "%s: %s (%s at %s)"
+                .formatted(path, explain(found), found.getType(), found.getLocation()));
+      }
+      if (found.getReaderFragment().isUnion()) {
+        collectInBranches(
+            path.equals("/") ? "" : path, found.getReaderFragment(), found.getWriterFragment());
+      }
+    }
+  }
+
+  /**
+   * The library reports only that no branch fits, even if a branch of the same name almost does.
+   */
+  private void collectInBranches(String path, Schema union, Schema writer) {
+    for (Schema written : writer.isUnion() ? writer.getTypes() : List.of(writer)) {
+      Integer index = union.getIndexNamed(written.getFullName());
+      if (index != null
+          && explainedBranches.size() < MAX_EXPLAINED_BRANCHES
+          && dryRun(union, written) > 0
+          && explainedBranches.add(written.getFullName())) {
+        collect(path, union.getTypes().get(index), written);
+      }
     }
   }
 

@@ -16,7 +16,12 @@ import milena.broker.reading.FetchIsolation;
 import milena.broker.reading.PartitionReader;
 import milena.broker.reading.ReadRecords;
 import milena.broker.reading.ReadResult;
+import milena.common.ValidationConfig;
+import milena.metadata.ClusterImage;
+import milena.metadata.ImageSource;
+import milena.metadata.TopicImage;
 import milena.record.AppendOrigin;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
@@ -31,14 +36,20 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 /**
  * Serves streams on behalf of this node's broker. Reads use the published views, and wait for a
  * change if there are no records. Writes go to the replica's actor; those of transactions are
- * Produce requests, since the broker adds the partition to the transaction first.
+ * Produce requests, since the broker adds the partition to the transaction first. So are writes to
+ * a topic with schema validation.
  *
  * @param maxReadBytes maximum size of a response ({@code fetch.max.bytes}), except that the first
  *     batch is always whole
  * @param blocking runs reads from the disk
  */
 public record LocalBroker(
-    int id, PartitionRegistry registry, BrokerApis apis, int maxReadBytes, Executor blocking) {
+    int id,
+    PartitionRegistry registry,
+    BrokerApis apis,
+    int maxReadBytes,
+    Executor blocking,
+    ImageSource images) {
   /** Additional time for a replica after its deadline, before it counts as failed. */
   private static final int GRACE_MS = 2_000;
 
@@ -56,12 +67,22 @@ public record LocalBroker(
     // The replica changes the batch, and the sender may have to send it again.
     ByteBuffer own = ByteBuffer.allocate(request.batch().remaining());
     own.put(request.batch().duplicate()).flip();
-    return (request.transactionalId() == null ? append(request, own) : produce(request, own))
+    return (request.transactionalId() == null && !isValidated(request)
+            ? append(request, own)
+            : produce(request, own))
         .toCompletableFuture()
         .completeOnTimeout(
             WriteAnswer.refused(Errors.REQUEST_TIMED_OUT),
             (long) request.timeoutMs() + GRACE_MS,
             TimeUnit.MILLISECONDS);
+  }
+
+  private boolean isValidated(WriteRequest request) {
+    ClusterImage image = images.current();
+    TopicImage topic = image.topic(request.partition().topicId());
+    return topic != null
+        && ValidationConfig.isOn(
+            image.config(new ConfigResource(ConfigResource.Type.TOPIC, topic.name())));
   }
 
   private CompletionStage<WriteAnswer> produce(WriteRequest request, ByteBuffer batch) {
@@ -76,7 +97,8 @@ public record LocalBroker(
     ProduceRequestData produce =
         new ProduceRequestData()
             .setTransactionalId(request.transactionalId())
-            .setAcks(request.acks())
+            // With acks=0, there would be no response to return.
+            .setAcks(request.acks() == 0 ? 1 : request.acks())
             .setTimeoutMs(request.timeoutMs())
             .setTopicData(new TopicProduceDataCollection(List.of(topic).iterator()));
     return apis.handle(null, PRODUCE_VERSION, produce)

@@ -120,7 +120,8 @@ public abstract class ControllerFixture extends JUnitSuite {
                 List.of(directory),
                 PreviousStop.CLEAN,
                 replyTo,
-                List.of()));
+                List.of(),
+                Map.of()));
   }
 
   Controller.HeartbeatReply heartbeat(long epoch) {

@@ -128,7 +128,8 @@ public class MessagesCrossNodesTest extends JUnitSuite {
             List.of(ID),
             PreviousStop.PROCESS_CRASH,
             ref(Controller.Registered.class),
-            List.of(new DirectoryHistory(ID, 4, List.of(ID)))),
+            List.of(new DirectoryHistory(ID, 4, List.of(ID))),
+            Map.of()),
         new RecoveryCommands.ReportLogs(
             1,
             5,

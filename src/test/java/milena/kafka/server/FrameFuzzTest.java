@@ -30,6 +30,7 @@ import milena.kafka.api.data.LocalPartitions;
 import milena.kafka.api.data.LocalTopics;
 import milena.kafka.api.data.OffsetForLeaderEpochHandler;
 import milena.kafka.api.data.ProduceHandler;
+import milena.kafka.api.validation.CheckedAppends;
 import milena.kafka.authentication.ListenerSettings;
 import milena.kafka.authentication.SecureListener;
 import milena.kafka.server.limits.Logins;
@@ -90,7 +91,8 @@ public class FrameFuzzTest extends JUnitSuite {
                         asked.stream()
                             .collect(
                                 Collectors.toMap(each -> each, each -> Errors.INVALID_TXN_STATE))),
-                CombinedNode.config().transactions()),
+                CombinedNode.config().transactions(),
+                new CheckedAppends(null, null, null)),
             ApiKeys.FETCH,
             topics.fetchHandler(5),
             ApiKeys.LIST_OFFSETS,

@@ -25,7 +25,7 @@ public class LocalBrokerTest extends JUnitSuite {
         new TieredReplica(folder.getRoot().toPath(), new Uuid(1, 1), 3, 10)) {
       tiered.write(4).move().start(registry);
       CompletableFuture<ReadAnswer> answer =
-          new LocalBroker(0, registry, null, 1 << 20, Runnable::run)
+          new LocalBroker(0, registry, null, 1 << 20, Runnable::run, null)
               .read(new ReadRequest(tiered.handle.id(), 1, 1 << 20, 0, true))
               .toCompletableFuture();
       assertFalse(answer.isDone());

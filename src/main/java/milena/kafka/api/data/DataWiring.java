@@ -8,6 +8,7 @@ import milena.common.config.BrokerConfig;
 import milena.kafka.api.ApiSpec;
 import milena.kafka.api.changes.TopicChanges;
 import milena.kafka.api.permission.DataPermissions;
+import milena.kafka.api.validation.CheckedAppends;
 import milena.kafka.api.wiring.Api;
 import milena.kafka.api.wiring.ApiParts;
 import milena.kafka.transaction.TransactionVerifier;
@@ -22,13 +23,15 @@ public final class DataWiring {
    * @param throttle limits what followers fetch from this broker
    * @param readAhead loads old records into the page cache
    * @param selector sends consumers to followers
+   * @param checks validates produced records against their schemas
    */
   public static List<Api<?>> apis(
       ApiParts parts,
       TransactionVerifier verifier,
       ReplicationThrottle throttle,
       ReadAhead readAhead,
-      Optional<ReplicaSelector> selector) {
+      Optional<ReplicaSelector> selector,
+      CheckedAppends checks) {
     BrokerConfig config = parts.config();
     LocalPartitions partitions = new LocalPartitions(parts.images(), parts.replicas());
     FetchHandler fetch =
@@ -42,7 +45,7 @@ public final class DataWiring {
     return List.of(
         Api.of(
             ApiSpec.PRODUCE,
-            new ProduceHandler(partitions, parts.nodeId(), verifier, config.transactions()),
+            new ProduceHandler(partitions, parts.nodeId(), verifier, config.transactions(), checks),
             () -> DataPermissions.produce(parts.images())),
         Api.askingItself(ApiSpec.FETCH, fetch, authorizer -> new FetchCheck(authorizer, fetch)),
         Api.of(

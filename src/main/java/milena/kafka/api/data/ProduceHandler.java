@@ -3,12 +3,14 @@ package milena.kafka.api.data;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionReplica.Append;
 import milena.common.TopicIdPartition;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.validation.CheckedAppends;
 import milena.kafka.transaction.TransactionVerifier;
 import milena.metadata.ClusterImage;
 import milena.metadata.TopicImage;
@@ -39,16 +41,19 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
   private final OpeningReplicas opening;
   private final TransactionVerifier verifier;
   private final BrokerConfig.Transactions transactions;
+  private final CheckedAppends checks;
 
   public ProduceHandler(
       LocalPartitions partitions,
       int nodeId,
       TransactionVerifier verifier,
-      BrokerConfig.Transactions transactions) {
+      BrokerConfig.Transactions transactions,
+      CheckedAppends checks) {
     this.partitions = partitions;
     this.opening = new OpeningReplicas(nodeId, partitions.registry());
     this.verifier = verifier;
     this.transactions = transactions;
+    this.checks = checks;
   }
 
   /** Each replica receives the appends of a connection in order. */
@@ -70,6 +75,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     for (TopicProduceData data : request.topicData()) {
       TopicImage topic = image.topic(data.name(), data.topicId());
       TopicProduceResponse topicResponse = call.topic(data);
+      boolean isChecked = topic != null && checks.applies(image, topic.name());
       for (PartitionProduceData partition : data.partitionData()) {
         int index = partition.index();
         ProduceCall.Part part = call.part(topicResponse, index);
@@ -84,13 +90,14 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         context.body().retain();
         Append append =
             new Append(records, request.acks(), AppendOrigin.CLIENT, -1, deadlineNanos, part);
+        Consumer<Append> replica = valid -> send(context, topic, index, handle, valid);
+        if (isChecked) {
+          replica = checks.before(replica, context, image, new TopicPartition(topic.name(), index));
+        }
         if (transaction != null && isTransactional(records)) {
-          transaction.add(handle, new TopicPartition(topic.name(), index), append);
-        } else if (handle != null && !opening.isQueueing()) {
-          handle.replica().tell(append);
+          transaction.add(handle, new TopicPartition(topic.name(), index), append, replica);
         } else {
-          opening.append(
-              new TopicIdPartition(topic.id(), index), append, context.connection().eventLoop());
+          replica.accept(append);
         }
       }
     }
@@ -98,6 +105,16 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
       transaction.send();
     }
     return call.allSent();
+  }
+
+  private void send(
+      RequestContext context, TopicImage topic, int index, PartitionHandle handle, Append append) {
+    if (handle != null && !opening.isQueueing()) {
+      handle.replica().tell(append);
+    } else {
+      opening.append(
+          new TopicIdPartition(topic.id(), index), append, context.connection().eventLoop());
+    }
   }
 
   private static Errors refusal(ProduceRequestData request, TransactionalAppends transaction) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionReplica.Append;
 import milena.common.Backoff;
@@ -43,18 +44,17 @@ final class TransactionalAppends {
   private boolean isMixed;
   private final List<Waiting> waiting = new ArrayList<>(1);
 
-  private record Waiting(PartitionHandle handle, TopicPartition partition, Append append) {
+  private record Waiting(
+      PartitionHandle handle, TopicPartition partition, Append append, Consumer<Append> replica) {
     void send(AppendOrigin origin) {
-      handle
-          .replica()
-          .tell(
-              new Append(
-                  append.records(),
-                  append.acks(),
-                  origin,
-                  append.requiredLeaderEpoch(),
-                  append.deadlineNanos(),
-                  append.listener()));
+      replica.accept(
+          new Append(
+              append.records(),
+              append.acks(),
+              origin,
+              append.requiredLeaderEpoch(),
+              append.deadlineNanos(),
+              append.listener()));
     }
   }
 
@@ -116,9 +116,10 @@ final class TransactionalAppends {
   /**
    * @param handle null if the replica isn't open yet: its log must say whether the transaction is
    */
-  void add(PartitionHandle handle, TopicPartition partition, Append append) {
+  void add(
+      PartitionHandle handle, TopicPartition partition, Append append, Consumer<Append> replica) {
     if (handle != null && handle.view().leading()) {
-      waiting.add(new Waiting(handle, partition, append));
+      waiting.add(new Waiting(handle, partition, append, replica));
     } else {
       append.refuse(Errors.NOT_LEADER_OR_FOLLOWER);
     }

@@ -19,6 +19,7 @@ import milena.kafka.api.ConnectionClosing;
 import milena.kafka.api.RequestBody;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.RequestContexts;
+import milena.kafka.api.validation.CheckedAppends;
 import milena.record.BatchBuilder;
 import milena.record.BatchValidator.InvalidRecord;
 import org.apache.kafka.common.Uuid;
@@ -40,9 +41,19 @@ public class ProduceHandlerTest extends JUnitSuite {
 
   private final LocalTopics topics = new LocalTopics();
   private final ProduceHandler handler =
-      new ProduceHandler(topics.partitions(), LocalTopics.BROKER + 1, null, null);
+      new ProduceHandler(
+          topics.partitions(),
+          LocalTopics.BROKER + 1,
+          null,
+          null,
+          new CheckedAppends(null, null, null));
   private final ProduceHandler atLeader =
-      new ProduceHandler(topics.partitions(), LocalTopics.BROKER, null, null);
+      new ProduceHandler(
+          topics.partitions(),
+          LocalTopics.BROKER,
+          null,
+          null,
+          new CheckedAppends(null, null, null));
   private final EmbeddedChannel loop = new EmbeddedChannel();
   private final AtomicInteger holds = new AtomicInteger();
 

@@ -19,6 +19,7 @@ import milena.broker.partition.PartitionReplica.AppendResult;
 import milena.kafka.api.RequestBody;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.RequestContexts;
+import milena.kafka.api.validation.CheckedAppends;
 import milena.kafka.transaction.TransactionVerifier.Mode;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
@@ -67,7 +68,8 @@ public class TransactionalProduceTest extends JUnitSuite {
         CombinedNode.config(
                 "add.partitions.to.txn.retry.backoff.ms=1",
                 "add.partitions.to.txn.retry.backoff.max.ms=" + retryMaxMs)
-            .transactions());
+            .transactions(),
+        new CheckedAppends(null, null, null));
   }
 
   private final VerificationGuard guard = new VerificationGuard();
