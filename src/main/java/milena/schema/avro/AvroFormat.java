@@ -36,6 +36,9 @@ public final class AvroFormat implements Format {
     Nesting.checkBrackets(text, Nesting.MAX_VALUE_DEPTH);
     try {
       return parser.parse(text);
+    } catch (NullPointerException e) {
+      // This is how the library reports a schema that consists of an unknown name.
+      throw new InvalidSchema("undefined type in " + text);
     } catch (SchemaParseException e) {
       throw new InvalidSchema(
           e.getCause() instanceof JsonProcessingException json

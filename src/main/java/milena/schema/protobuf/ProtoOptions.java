@@ -8,6 +8,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import com.google.protobuf.UninitializedMessageException;
 import com.squareup.wire.schema.internal.parser.OptionElement;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
@@ -28,7 +29,7 @@ final class ProtoOptions {
     try {
       Message.Builder parsed = options.getDefaultInstanceForType().newBuilderForType();
       TextFormat.merge(textFormat(option, symbols, scope), symbols.extensions(), parsed);
-      options.mergeFrom(parsed.build());
+      options.mergeFrom((Message) withRawBytes(parsed.build()));
     } catch (TextFormat.ParseException | UninitializedMessageException e) {
       options.addRepeatedField(
           options.getDescriptorForType().findFieldByName(UNINTERPRETED),
@@ -36,6 +37,21 @@ final class ProtoOptions {
               .setAggregateValue(ProtoPrinter.assignment(option))
               .build());
     }
+  }
+
+  /** Wire reads an escaped byte as a character, which the text format has encoded in UTF-8. */
+  private static Object withRawBytes(Object value) {
+    if (value instanceof Message message) {
+      Message.Builder out = message.toBuilder();
+      message.getAllFields().forEach((field, inner) -> out.setField(field, withRawBytes(inner)));
+      return out.build();
+    }
+    if (value instanceof List<?> items) {
+      return items.stream().map(ProtoOptions::withRawBytes).toList();
+    }
+    return value instanceof ByteString bytes
+        ? ByteString.copyFrom(bytes.toStringUtf8(), StandardCharsets.ISO_8859_1)
+        : value;
   }
 
   /** Returns each option as {@code name = value}. */

@@ -50,6 +50,9 @@ public abstract class ControllerFixture extends JUnitSuite {
   /** The result of probing any node. */
   volatile NodeProbe.Finding finding = NodeProbe.Finding.UNDECIDED;
 
+  /** What a broker announces when it registers. */
+  Map<String, String> missingLibraries = Map.of();
+
   /** How far each reading advances the clock. */
   final AtomicLong stepMs = new AtomicLong();
 
@@ -121,7 +124,7 @@ public abstract class ControllerFixture extends JUnitSuite {
                 PreviousStop.CLEAN,
                 replyTo,
                 List.of(),
-                Map.of()));
+                missingLibraries));
   }
 
   Controller.HeartbeatReply heartbeat(long epoch) {
