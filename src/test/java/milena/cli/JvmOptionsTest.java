@@ -141,7 +141,13 @@ public class JvmOptionsTest extends JUnitSuite {
   public void connectMeetsNoJarOfTheOtherKafka() throws Exception {
     for (String jar :
         List.of(
-            "kafka-clients", "jose4j", "tools/connect-api", "tools/kafka-tools", "tools/jetty")) {
+            "kafka-clients",
+            "jose4j",
+            "avro",
+            "protobuf-java",
+            "tools/connect-api",
+            "tools/kafka-tools",
+            "tools/jetty")) {
       Files.createFile(home.resolve("lib/" + jar + "-1.jar"));
     }
     Shell.script(home.resolve("jdk/bin/java"), "echo \"$@\"");

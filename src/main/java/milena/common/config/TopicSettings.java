@@ -187,12 +187,15 @@ public final class TopicSettings {
             validation(ValidationConfig.VALUE, "values"),
             validation(ValidationConfig.KEY, "keys"),
             list(ValidationConfig.SUBJECTS)
+                .internal()
                 .doc(
                     "The subjects that validation allows; a final * matches any suffix. If empty, the topic's name with -value or -key."),
             Setting.text(ValidationConfig.ON_FAILURE, "refuse")
                 .oneOf("refuse", "count")
+                .internal()
                 .doc("Whether a batch that fails validation is rejected, or stored and counted."),
             flag(LogConfig.SCHEMAS_OWNED, false)
+                .internal()
                 .doc(
                     "Only for _schemas: whether Milena's schema registry is the topic's only writer."),
             integer("internal.segment.bytes", null)
@@ -205,6 +208,7 @@ public final class TopicSettings {
   private static Setting validation(String name, String part) {
     return Setting.text(name, "none")
         .oneOf("none", "id", "data", "json")
+        .internal()
         .doc(
             "How produced "
                 + part

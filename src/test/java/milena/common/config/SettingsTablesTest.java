@@ -92,7 +92,11 @@ public class SettingsTablesTest extends JUnitSuite {
               : line(setting) + bounds(setting.name(), setting.validator()) + synonyms(setting));
     }
     assertEquals(String.join("\n", expected), String.join("\n", actual));
-    assertEquals("Kafka's, and the key", expected.size() + 1, TopicSettings.all().size());
+    assertEquals(
+        expected.size(),
+        TopicSettings.all().stream()
+            .filter(each -> !each.setting().name().startsWith("milena."))
+            .count());
   }
 
   @Test
