@@ -2,6 +2,7 @@ package milena.cli;
 
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertNotEquals;
 import static org.junit.Assert.assertTrue;
 
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.Before;
 import org.junit.Rule;
@@ -54,8 +56,25 @@ public class JvmOptionsTest extends JUnitSuite {
   }
 
   @Test
+  public void startIsTunedForALongRunAndDevForAQuickStart() throws Exception {
+    String start = node(Map.of());
+    String dev = dev();
+    assertEquals("true", flag(start, "UseG1GC"));
+    assertEquals("true", flag(dev, "UseSerialGC"));
+    Pattern compilerOption = Pattern.compile("(Tier4|Inline).*command line");
+    assertFalse(compilerOption.matcher(start).find());
+    assertTrue(compilerOption.matcher(dev).find());
+  }
+
+  @Test
+  public void onlyZgcHasItsOwnClassArchive() throws Exception {
+    String archive = flag(node(Map.of()), "milena.archive");
+    assertEquals(archive, flag(dev(), "milena.archive"));
+    assertNotEquals(archive, flag(node(Map.of("MILENA_OPTS", "-XX:+UseZGC")), "milena.archive"));
+  }
+
+  @Test
   public void aCollectorOfTheUserReplacesOurs() throws Exception {
-    assertEquals("true", flag(node(Map.of()), "UseSerialGC"));
     for (String variable :
         List.of(
             "KAFKA_OPTS",
@@ -63,7 +82,8 @@ public class JvmOptionsTest extends JUnitSuite {
             "KAFKA_JVM_PERFORMANCE_OPTS",
             "MILENA_OPTS",
             "JAVA_TOOL_OPTIONS")) {
-      assertEquals(variable, "true", flag(node(Map.of(variable, "-XX:+UseG1GC")), "UseG1GC"));
+      assertEquals(
+          variable, "true", flag(node(Map.of(variable, "-XX:+UseSerialGC")), "UseSerialGC"));
     }
     Path file = Files.writeString(home.resolve("options"), "# ours\n-XX:+UseParallelGC\n");
     assertEquals("true", flag(node(Map.of("KAFKA_OPTS", "@" + file)), "UseParallelGC"));
@@ -184,6 +204,10 @@ public class JvmOptionsTest extends JUnitSuite {
     Map<String, String> variables = new HashMap<>(given);
     variables.merge("MILENA_OPTS", SHOW, String::concat);
     return Shell.run(variables, home.resolve("bin/kafka-server-start.sh"), "server.properties");
+  }
+
+  private String dev() throws Exception {
+    return Shell.run(Map.of("MILENA_OPTS", SHOW), home.resolve("bin/milena"), "dev");
   }
 
   private static String flag(String shown, String name) {

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import milena.testing.ShortLivedNodes;
 
 /** One node as a process, started and broken as often as wanted, on the data it left. */
 public final class NodeProcess {
@@ -46,6 +47,7 @@ public final class NodeProcess {
         new ProcessBuilder(command)
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
+    ShortLivedNodes.tune(builder);
     builder.environment().put("MILENA_HEAP", "256m");
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     try {
