@@ -29,6 +29,7 @@ final class CommandQueue extends AbstractBehavior<Object> {
 
   private final ControllerCounts counts;
   private final ActorRef<Command> controller;
+  private final QueuedHeartbeats heartbeats = new QueuedHeartbeats();
   private final Queue<Command> waiting = new ArrayDeque<>();
 
   /** When each command came that the controller has not started to handle. */
@@ -43,7 +44,8 @@ final class CommandQueue extends AbstractBehavior<Object> {
     /**
      * @param onTaken to be run, on any thread, once for each command that it starts to handle
      */
-    Behavior<Command> create(ActorContext<Command> context, Runnable onTaken);
+    Behavior<Command> create(
+        ActorContext<Command> context, Runnable onTaken, QueuedHeartbeats heartbeats);
   }
 
   /**
@@ -60,7 +62,7 @@ final class CommandQueue extends AbstractBehavior<Object> {
     ActorRef<Object> self = context.getSelf();
     Runnable onTaken = () -> self.tell(new Taken(System.nanoTime()));
     this.controller =
-        context.spawnAnonymous(Behaviors.setup(own -> controller.create(own, onTaken)));
+        context.spawnAnonymous(Behaviors.setup(own -> controller.create(own, onTaken, heartbeats)));
     context.watch(this.controller);
   }
 
@@ -74,6 +76,7 @@ final class CommandQueue extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> onCommand(Command command) {
+    heartbeats.arrived(command);
     if (inFlight < MAX_IN_FLIGHT) {
       inFlight++;
       controller.tell(command);

@@ -35,7 +35,7 @@ public interface ControllerFactory {
     return (term, formerLeader) ->
         CommandQueue.create(
             counts,
-            (context, taken) -> {
+            (context, taken, heartbeats) -> {
               Consumer<MemberNode> prober =
                   node ->
                       context.pipeToSelf(
@@ -43,7 +43,8 @@ public interface ControllerFactory {
                           (finding, failure) ->
                               new Probed(node, failure == null ? finding : Finding.UNDECIDED));
               LivenessDecisions liveness =
-                  new LivenessDecisions(settings, clockMs, formerLeader, counts, prober);
+                  new LivenessDecisions(
+                      settings, clockMs, formerLeader, counts, heartbeats, prober);
               CommandDecisions decisions =
                   new CommandDecisions(settings, rules, clockMs, random, liveness);
               return Behaviors.withTimers(

@@ -46,6 +46,7 @@ final class LivenessDecisions {
   private final BrokerSessions sessions;
   private final NodeSessions nodes;
   private final ControllerCounts counts;
+  private final QueuedHeartbeats queued;
   private final Consumer<MemberNode> prober;
 
   /**
@@ -56,6 +57,7 @@ final class LivenessDecisions {
       LongSupplier clockMs,
       int formerLeader,
       ControllerCounts counts,
+      QueuedHeartbeats queued,
       Consumer<MemberNode> prober) {
     this.ownId = settings.node().nodeId();
     this.outages = settings.outages();
@@ -71,6 +73,7 @@ final class LivenessDecisions {
             settings.deadAfterMs(),
             this.clockMs.getAsLong());
     this.counts = counts;
+    this.queued = queued;
     this.prober = prober;
   }
 
@@ -82,6 +85,7 @@ final class LivenessDecisions {
 
   Proposal<BrokerDecisions.HeartbeatResult> heartbeat(
       ClusterImage image, BrokerDecisions.Heartbeat beat) {
+    queued.handled(new QueuedHeartbeats.Broker(beat.id(), beat.epoch()));
     if (image.hasBroker(beat.id(), beat.epoch())) {
       sessions.heard(beat.id(), beat.epoch(), beat.appliedSequence(), clockMs.getAsLong());
     }
@@ -91,6 +95,7 @@ final class LivenessDecisions {
   /** Announces a run of a node. Another run with the same id is probed at once. */
   Proposal<Outcome> announce(ClusterImage image, MemberNode node, int metadataVersion) {
     long nowMs = clockMs.getAsLong();
+    queued.handled(new QueuedHeartbeats.Node(node.id(), node.uid()));
     MembershipImage known = image.membership();
     NodeSessions.Claim claim = nodes.claim(known, node, nowMs);
     if (claim == NodeSessions.Claim.GRANTED) {
@@ -120,6 +125,7 @@ final class LivenessDecisions {
 
   /** Removes one dead node, or fences the silent brokers. */
   Proposal<Outcome> check(ClusterImage image) {
+    queued.drain(sender -> renewSession(image, sender));
     probe(image);
     List<MemberNode> dead = nodes.dead(image.membership(), clockMs.getAsLong());
     if (!dead.isEmpty()) {
@@ -127,6 +133,16 @@ final class LivenessDecisions {
     }
     List<BrokerImage> silent = sessions.expired(image, clockMs.getAsLong());
     return fence(image, silent, "silent for " + Seconds.text(session));
+  }
+
+  private void renewSession(ClusterImage image, QueuedHeartbeats.Sender sender) {
+    if (sender instanceof QueuedHeartbeats.Broker broker
+        && image.hasBroker(broker.id(), broker.epoch())) {
+      sessions.renew(broker.id(), broker.epoch(), clockMs.getAsLong());
+    } else if (sender instanceof QueuedHeartbeats.Node node
+        && image.membership().isPresent(node.id(), node.uid())) {
+      nodes.heard(node.uid(), clockMs.getAsLong());
+    }
   }
 
   private void probe(ClusterImage image) {
@@ -140,6 +156,7 @@ final class LivenessDecisions {
     return switch (probed.finding()) {
       case DEAD -> removeNode(image, node, "its port refuses connections");
       case UNREACHABLE -> {
+        queued.drain(sender -> renewSession(image, sender));
         List<BrokerImage> silent = sessions.unreachable(image, node.id(), clockMs.getAsLong());
         yield fence(image, silent, "its machine does not answer");
       }

@@ -37,6 +37,12 @@ public final class BrokerSessions {
     sessions.put(broker, new Session(epoch, nowMs, appliedSequence));
   }
 
+  /** Records that a heartbeat has arrived, whose content {@link #heard} will get later. */
+  public void renew(int broker, long epoch, long nowMs) {
+    Session known = sessions.get(broker);
+    heard(broker, epoch, known != null && known.epoch == epoch ? known.appliedSequence : -1, nowMs);
+  }
+
   /** Ends a broker's session because its node has restarted, so that it can register at once. */
   public void forget(int broker) {
     sessions.remove(broker);

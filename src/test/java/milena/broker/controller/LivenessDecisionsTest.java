@@ -9,10 +9,15 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import milena.common.OutageLog;
 import milena.common.config.TestSettings;
+import milena.metadata.BrokerEvent.BrokerStateChanged;
+import milena.metadata.BrokerIdentity;
+import milena.metadata.ClusterEvent.ClusterNamed;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberEvent.NodePresent;
 import milena.metadata.MemberNode;
+import milena.metadata.PreviousStop;
 import milena.metadata.decision.Policies;
+import org.apache.kafka.common.Uuid;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -21,6 +26,7 @@ public class LivenessDecisionsTest extends JUnitSuite {
   private static final Duration SESSION = Duration.ofMillis(800);
 
   private final AtomicLong nowMs = new AtomicLong();
+  private final QueuedHeartbeats queued = new QueuedHeartbeats();
   private final LivenessDecisions liveness =
       new LivenessDecisions(
           new ControllerSettings(
@@ -33,6 +39,7 @@ public class LivenessDecisionsTest extends JUnitSuite {
           nowMs::get,
           -1,
           new ControllerCounts(),
+          queued,
           node -> {});
 
   @Test
@@ -47,6 +54,46 @@ public class LivenessDecisionsTest extends JUnitSuite {
       liveness.announce(image, member, 0);
       boolean isRemoved = image.applyAll(liveness.check(image).events()).membership().isGone(20);
       assertEquals("after " + ms + " ms", ms == 15_000, isRemoved);
+    }
+  }
+
+  @Test
+  public void aNodeWhoseAnnouncementsWaitInTheQueueIsAlive() {
+    MemberNode node = new MemberNode(1, "host", 1, 10, true);
+    ClusterImage image = ClusterImage.EMPTY.apply(new NodePresent(node));
+
+    for (int ms = 0; ms <= 35_000; ms += 100) {
+      nowMs.set(ms);
+      if (ms <= 20_000) {
+        queued.arrived(new Controller.AnnounceNode(node, 0, null, 0));
+      }
+      assertEquals("after " + ms + " ms", ms < 35_000, liveness.check(image).events().isEmpty());
+    }
+  }
+
+  @Test
+  public void aBrokerWhoseHeartbeatsWaitInTheQueueIsFencedOnlyWhenTheyStop() {
+    BrokerIdentity identity =
+        new BrokerIdentity(
+            1,
+            new Uuid(1, 1),
+            Optional.empty(),
+            Map.of(),
+            Optional.empty(),
+            List.of(new Uuid(7, 7)),
+            PreviousStop.CLEAN,
+            List.of());
+    ClusterImage image = ClusterImage.EMPTY.apply(new ClusterNamed("name"));
+    image = image.applyAll(liveness.register(image, identity).events());
+    long epoch = image.brokers().get(1).epoch();
+    image = image.apply(new BrokerStateChanged(1, epoch, false, false));
+
+    for (int ms = 0; ms <= 4_800; ms += 400) {
+      nowMs.set(ms);
+      long sentEpoch = ms <= 4_000 ? epoch : epoch - 1;
+      queued.arrived(
+          new Controller.BrokerHeartbeat(1, sentEpoch, 0, false, false, List.of(), null));
+      assertEquals("after " + ms + " ms", ms < 4_800, liveness.check(image).events().isEmpty());
     }
   }
 

@@ -419,7 +419,8 @@ public class MessagesCrossNodesTest extends JUnitSuite {
             Map.of(),
             OutageLog.WARNINGS);
     LivenessDecisions liveness =
-        new LivenessDecisions(settings, () -> 0, -1, new ControllerCounts(), node -> {});
+        new LivenessDecisions(
+            settings, () -> 0, -1, new ControllerCounts(), new QueuedHeartbeats(), node -> {});
     CommandDecisions decisions =
         new CommandDecisions(settings, TestSettings.ANY_RULES, () -> 0, new Random(1), liveness);
     ClusterImage image = ClusterImage.EMPTY.apply(new ClusterNamed("cluster"));
