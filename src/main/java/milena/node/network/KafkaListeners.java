@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /** Turns a broker's settings into those of its {@link KafkaServer}. */
 public final class KafkaListeners {
   private static final Logger LOG = LoggerFactory.getLogger(KafkaListeners.class);
-  private static final int MAX_EVENT_LOOPS = 8;
+  private static final int MAX_EVENT_LOOPS = 64;
   private static final int REQUESTS_PER_CONNECTION = 64;
 
   private KafkaListeners() {}
