@@ -30,6 +30,7 @@ public record NodeExecutors(
           "milena.coordinator-dispatcher",
           "milena.blocking-dispatcher",
           NodeCore.REQUESTS,
+          NodeCore.HEARTBEATS,
           "milena.read-ahead-dispatcher",
           "milena.raft-dispatcher");
 

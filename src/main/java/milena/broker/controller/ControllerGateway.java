@@ -2,6 +2,7 @@ package milena.broker.controller;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -115,8 +116,8 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
     this.timers = timers;
     this.setup = setup;
     ActorRef<Object> self = context.getSelf();
-    context.spawn(remoteCommands(self), REMOTE);
-    context.spawn(remoteCommands(self), REMOTE_LARGE);
+    context.spawn(remoteCommands(self), REMOTE, DispatcherSelector.sameAsParent());
+    context.spawn(remoteCommands(self), REMOTE_LARGE, DispatcherSelector.sameAsParent());
     setup.log.observe(
         new MetadataLog.Observer() {
           @Override
@@ -273,7 +274,10 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
   }
 
   private void startController() {
-    controller = getContext().spawnAnonymous(setup.controllers.forTerm(term, formerLeader));
+    controller =
+        getContext()
+            .spawnAnonymous(
+                setup.controllers.forTerm(term, formerLeader), DispatcherSelector.sameAsParent());
     getContext().watch(controller);
     timers.cancel(Event.WAIT_TIMEOUT);
     List<Waiting> held = List.copyOf(waiting);

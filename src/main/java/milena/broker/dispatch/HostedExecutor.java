@@ -5,11 +5,7 @@ import akka.dispatch.ExecutorServiceConfigurator;
 import akka.dispatch.ExecutorServiceFactory;
 import akka.dispatch.ForkJoinExecutorConfigurator;
 import com.typesafe.config.Config;
-import java.util.List;
-import java.util.concurrent.AbstractExecutorService;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Runs a dispatcher's actors on the event loop that sent them a message ({@link LoopHost}), and
@@ -29,47 +25,6 @@ public final class HostedExecutor extends ExecutorServiceConfigurator {
   @Override
   public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threads) {
     ExecutorServiceFactory factory = pools.createExecutorServiceFactory(id, threads);
-    return () -> new LoopOrPool(factory.createExecutorService());
-  }
-
-  private static final class LoopOrPool extends AbstractExecutorService {
-    private final ExecutorService pool;
-
-    LoopOrPool(ExecutorService pool) {
-      this.pool = pool;
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      LoopHost host = LoopHost.current();
-      if (host == null || !host.take(task, pool)) {
-        pool.execute(task);
-      }
-    }
-
-    @Override
-    public void shutdown() {
-      pool.shutdown();
-    }
-
-    @Override
-    public List<Runnable> shutdownNow() {
-      return pool.shutdownNow();
-    }
-
-    @Override
-    public boolean isShutdown() {
-      return pool.isShutdown();
-    }
-
-    @Override
-    public boolean isTerminated() {
-      return pool.isTerminated();
-    }
-
-    @Override
-    public boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
-      return pool.awaitTermination(timeout, unit);
-    }
+    return () -> new LoopOrPool(factory::createExecutorService);
   }
 }

@@ -9,12 +9,19 @@ import java.util.function.LongSupplier;
 /**
  * Runs actor tasks on an event loop between network work, in order.
  *
+ * <p>After {@link #BUSY_NANOS} of tasks in a row, the waiting tasks move to their dispatcher's
+ * threads, and the loop returns to its sockets. Otherwise an actor that other loops keep busy would
+ * occupy this loop, and the appends of one large request or response would use only one core.
+ *
  * <p>After a task of more than {@link #LONG_NANOS}, such as a write to a slow disk, it pauses for
  * {@link #PAUSE_NANOS}: waiting and new tasks run on their dispatcher's threads.
  *
  * <p>Only the loop's thread uses this class.
  */
 public final class LoopHost {
+  /** A thread handoff costs little compared with this much work. */
+  static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
   /** This is longer than a thread usually waits for a busy core. */
   static final long LONG_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -30,6 +37,7 @@ public final class LoopHost {
   private final ArrayDeque<Task> tasks = new ArrayDeque<>();
   private final Runnable pass = this::pass;
   private boolean passing;
+  private long busyNanos;
   private boolean paused;
   private long pausedUntilNanos;
 
@@ -44,7 +52,11 @@ public final class LoopHost {
 
   /** Makes the calling thread, which is this loop's, run actor tasks from now on. */
   public static void enter(Executor loop) {
-    CURRENT.set(new LoopHost(loop, System::nanoTime));
+    enter(loop, System::nanoTime);
+  }
+
+  static void enter(Executor loop, LongSupplier nanos) {
+    CURRENT.set(new LoopHost(loop, nanos));
   }
 
   /** The host of the calling thread; null if the thread is not an event loop. */
@@ -55,7 +67,7 @@ public final class LoopHost {
   /**
    * Runs a task soon.
    *
-   * @param fallback runs the task if the loop stops or pauses first
+   * @param fallback runs the task if the loop stops or is too busy
    * @return false if the loop takes no tasks now
    */
   boolean take(Runnable work, Executor fallback) {
@@ -83,17 +95,19 @@ public final class LoopHost {
   private void pass() {
     passing = true;
     long began = nanos.getAsLong();
-    for (int left = tasks.size(); left > 0 && !paused; left--) {
+    for (int left = tasks.size(); left > 0 && busyNanos <= BUSY_NANOS; left--) {
       run(tasks.remove());
       long now = nanos.getAsLong();
       if (now - began > LONG_NANOS) {
         paused = true;
         pausedUntilNanos = now + PAUSE_NANOS;
       }
+      busyNanos += now - began;
       began = now;
     }
     passing = false;
-    if (!tasks.isEmpty() && (paused || !passLater())) {
+    if (tasks.isEmpty() || busyNanos > BUSY_NANOS || !passLater()) {
+      busyNanos = 0;
       tasks.forEach(task -> task.fallback.execute(task.work));
       tasks.clear();
     }

@@ -10,7 +10,9 @@
  * case.
  *
  * <p>The loop's connections wait while an actor runs. After a long task, such as a write to a slow
- * disk, the loop therefore leaves actors to the dispatcher's threads for a while.
+ * disk, the loop therefore leaves actors to the dispatcher's threads for a while. On a node with
+ * several log directories, replicas run on their directory's threads instead ({@link
+ * milena.broker.dispatch.DirectoryMailbox}).
  *
  * <p>Rare work that may block gets {@link milena.threads.Threads}. Timers run on the {@link
  * milena.broker.dispatch.TicklessScheduler}.

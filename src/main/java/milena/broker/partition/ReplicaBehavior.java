@@ -8,6 +8,7 @@ import akka.actor.typed.javadsl.AbstractOnMessageBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import java.io.IOException;
+import milena.broker.dispatch.DirectoryMailbox;
 import milena.broker.partition.PartitionReplica.Append;
 import milena.broker.partition.PartitionReplica.BecomeReplica;
 import milena.broker.partition.PartitionReplica.Command;
@@ -199,6 +200,7 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
   private void onBecome(BecomeReplica become) throws IOException {
     if (image == null) {
       handle.begin(become);
+      DirectoryMailbox.assign(getContext(), handle.directory().path());
       if (become.wasMissing()) {
         log.recovery().onMissing();
       }
@@ -359,6 +361,7 @@ final class ReplicaBehavior extends AbstractOnMessageBehavior<Command> {
     }
     role.write();
     log.takeOver(offer, role.highWatermark(), role::publish).ifPresent(offer.replyTo()::tell);
+    DirectoryMailbox.assign(getContext(), handle.directory().path());
   }
 
   // Errors and stopping.

@@ -70,7 +70,7 @@ public record ReplicaHost(
   private static final long KEY_BYTES_MAX =
       Math.min(Runtime.getRuntime().maxMemory() / 4 / 4, 960_000_000);
 
-  /** One of the four blocking threads must stay free for flushes and checkpoints. */
+  /** One of at least four blocking threads must stay free for flushes and checkpoints. */
   private static final int COMPACTIONS_MAX = 3;
 
   public ReplicaHost(

@@ -3,6 +3,7 @@ package milena.node.actors;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.cluster.sharding.typed.ShardingEnvelope;
 import akka.cluster.sharding.typed.javadsl.Entity;
@@ -14,6 +15,7 @@ import java.util.concurrent.Executor;
 import milena.broker.controller.BrokerLifecycle;
 import milena.broker.controller.LogDirsAnnouncer;
 import milena.broker.controller.RegistrationState;
+import milena.broker.dispatch.DirectoryMailbox;
 import milena.broker.fetcher.FetcherConnection;
 import milena.broker.fetcher.ReplicaFetchers;
 import milena.broker.partition.LateAppends;
@@ -111,7 +113,14 @@ public final class BrokerActors {
                     PartitionReplica.ENTITY_TYPE_KEY,
                     entity ->
                         PartitionReplica.create(PartitionReplica.idOf(entity.getEntityId()), host))
-                .withEntityProps(PARTITIONS));
+                .withEntityProps(replicaProps(broker)));
+  }
+
+  /** A single log directory has no other to be isolated from, so it saves the thread handoff. */
+  private static Props replicaProps(BrokerConfig broker) {
+    return broker.directories().logs().size() > 1
+        ? PARTITIONS.withNext(DirectoryMailbox.SELECTOR)
+        : PARTITIONS;
   }
 
   /** Called when the controller's gateway, the images and the listeners exist. */
@@ -232,7 +241,8 @@ public final class BrokerActors {
                     core.images(),
                     registration,
                     config.problems().outages())),
-            "lifecycle");
+            "lifecycle",
+            DispatcherSelector.fromConfig(NodeCore.HEARTBEATS));
     spawn(LogDirsAnnouncer.create(announcing(incarnation)), "log-dirs");
     registration.whenActive().thenAccept(epoch -> self.tell(new NodeGuardian.Unfenced(epoch)));
   }

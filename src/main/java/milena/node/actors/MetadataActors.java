@@ -3,6 +3,7 @@ package milena.node.actors;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -89,7 +90,7 @@ final class MetadataActors {
         log,
         images,
         settings,
-        spawn(gateway(log, founding), ControllerGateway.NAME),
+        spawnUrgent(gateway(log, founding), ControllerGateway.NAME),
         blocking,
         ConcurrentHashMap.newKeySet(),
         metrics(log),
@@ -127,7 +128,7 @@ final class MetadataActors {
 
   private void vote(RatisMetadataLog voter, NodeCore core) {
     spawn(admission(voter, core), VoterAdmission.NAME);
-    spawn(RaftEndpoint.create(voter, setup.directories()::clusterId), RaftEndpoint.NAME);
+    spawnUrgent(RaftEndpoint.create(voter, setup.directories()::clusterId), RaftEndpoint.NAME);
     spawn(MetadataFeed.create(voter, blocking), MetadataFeed.NAME);
   }
 
@@ -230,8 +231,16 @@ final class MetadataActors {
     return joined;
   }
 
+  private <T> ActorRef<T> spawnUrgent(Behavior<T> behavior, String name) {
+    return watched(
+        context.spawn(behavior, name, DispatcherSelector.fromConfig(NodeCore.HEARTBEATS)));
+  }
+
   private <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {
-    ActorRef<T> part = context.spawn(behavior, name);
+    return watched(context.spawn(behavior, name));
+  }
+
+  private <T> ActorRef<T> watched(ActorRef<T> part) {
     context.watch(part);
     return part;
   }

@@ -77,7 +77,8 @@ final class ApplicationConf {
           && Logging.levelFor(hocon.getString(name)).isEmpty()) {
         throw new ConfigException.BadValue(
             hocon.getValue(name).origin(), "loglevel", "write OFF, ERROR, WARNING, INFO or DEBUG");
-      } else if (name.matches(".*-dispatcher\\..*(throughput|pool-size|parallelism-[a-z]+)")) {
+      } else if (name.matches(".*-dispatcher\\..*(throughput|pool-size|parallelism-[a-z]+)")
+          && !(name.endsWith(".fixed-pool-size") && hocon.getString(name).equals("off"))) {
         hocon.getNumber(name);
       }
     } catch (ConfigException e) {

@@ -34,6 +34,11 @@ public class HostedExecutorTest extends JUnitSuite {
                 executor = "milena.broker.dispatch.HostedExecutor"
                 fork-join-executor { parallelism-min = 1, parallelism-max = 1 }
               }
+              fair {
+                type = Dispatcher
+                executor = "milena.broker.dispatch.FairHostedExecutor"
+                fork-join-executor { parallelism-min = 1, parallelism-max = 1 }
+              }
               akka.jvm-exit-on-fatal-error = off
               """));
 
@@ -47,7 +52,7 @@ public class HostedExecutorTest extends JUnitSuite {
     loopThread = onLoop(Thread::currentThread);
     onLoop(
         () -> {
-          LoopHost.enter(loop);
+          LoopHost.enter(loop, () -> 0);
           return null;
         });
   }
@@ -103,6 +108,28 @@ public class HostedExecutorTest extends JUnitSuite {
     tellMany(actor, messages);
     others.get(10, TimeUnit.SECONDS);
     assertEquals(2 * messages, (int) all.get(10, TimeUnit.SECONDS));
+  }
+
+  @Test
+  public void aFairPoolRunsOthersBesideAnActorThatIsNeverIdle() throws Exception {
+    DispatcherSelector fair = DispatcherSelector.fromConfig("fair");
+    Where ofNeighbour = where(null);
+    Behavior<Where> busyUntilThen =
+        Behaviors.receive(
+            (context, again) -> {
+              again.handled.complete(Thread.currentThread());
+              if (!ofNeighbour.handled.isDone()) {
+                context.getSelf().tell(again);
+              }
+              return Behaviors.same();
+            });
+    Where ofHot = where(null);
+    AKKA.spawn(busyUntilThen, fair).tell(ofHot);
+    Thread onlyThread = handledBy(ofHot);
+
+    AKKA.spawn(teller(null), fair).tell(ofNeighbour);
+
+    assertEquals(onlyThread, handledBy(ofNeighbour));
   }
 
   private static void tellMany(ActorRef<Integer> actor, int messages) {

@@ -74,14 +74,31 @@ public class LoopHostTest extends JUnitSuite {
   }
 
   @Test
-  public void timesEachTaskAlone() {
-    for (int i = 0; i < 3; i++) {
-      host.take(() -> now += LoopHost.LONG_NANOS, pool::add);
+  public void aBusyLoopHandsItsWaitingTasksToThePoolWithoutPausing() {
+    for (int i = 0; i < 5; i++) {
+      host.take(() -> now += LoopHost.BUSY_NANOS, pool::add);
     }
-    take("last");
     iterate();
-    assertEquals(List.of("last"), ran);
-    assertTrue(pool.isEmpty());
+    assertEquals(3, pool.size());
+
+    assertTrue(take("next"));
+    iterate();
+    assertEquals(List.of("next"), ran);
+  }
+
+  @Test
+  public void anActorThatIsNeverIdleLeavesTheLoop() {
+    host.take(this::workAndContinue, pool::add);
+    for (int pass = 0; pass < 3; pass++) {
+      iterate();
+    }
+    assertTrue(loop.isEmpty());
+    assertEquals(1, pool.size());
+  }
+
+  private void workAndContinue() {
+    now += LoopHost.BUSY_NANOS / 2;
+    host.take(this::workAndContinue, pool::add);
   }
 
   @Test
