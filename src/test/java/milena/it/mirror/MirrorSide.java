@@ -1,6 +1,6 @@
 package milena.it.mirror;
 
-import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertArrayEquals;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -151,7 +151,7 @@ public final class MirrorSide implements AutoCloseable {
       Await.until(
           at + " starts and ends as at the source",
           () -> source.isStable(at) && end(at) == source.end(at) && start(at) == source.start(at));
-      assertEquals(at.toString(), source.records(at), records(at));
+      assertArrayEquals(at.toString(), source.records(at).toArray(), records(at).toArray());
     }
   }
 
