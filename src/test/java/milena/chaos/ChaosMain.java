@@ -40,6 +40,7 @@ final class ChaosMain {
         Integer.getInteger("chaos.rate", 100),
         ChaosRun.PROTOCOLS.size(),
         Namespaces.possible() && !Boolean.getBoolean("chaos.loopback"),
+        Boolean.getBoolean("chaos.mirror"),
         named("chaos.faults", Faults.Fault.class, any -> true),
         named("chaos.operator", Operator.Action.class, action -> seconds >= 60 || action.isQuick()),
         Integer.getInteger("chaos.operator.every", 5),

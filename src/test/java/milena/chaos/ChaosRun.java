@@ -11,12 +11,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import milena.chaos.Clients.Protocol;
 import milena.chaos.Finding.Kind;
@@ -26,6 +28,7 @@ import milena.chaos.process.NodeProcess;
 import milena.chaos.process.Place;
 import milena.chaos.process.ProcessCluster;
 import milena.chaos.process.Shell;
+import milena.chaos.standby.StandbyCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
@@ -52,6 +55,7 @@ final class ChaosRun {
    * @param faults how long things break
    * @param perSecond records of all producers together
    * @param breakable whether links and disks break too
+   * @param mirrored whether a second cluster mirrors the first
    * @param operatorEvery one step in so many is the operator's
    * @param home where the nodes' outputs, their files and the diary go
    */
@@ -63,6 +67,7 @@ final class ChaosRun {
       int perSecond,
       int groups,
       boolean breakable,
+      boolean mirrored,
       Set<Faults.Fault> faultsToUse,
       Set<Operator.Action> actions,
       int operatorEvery,
@@ -86,6 +91,7 @@ final class ChaosRun {
   private final List<TopicPartition> allPartitions;
   private final PrintStream diary;
   private Faults faults;
+  private Optional<StandbyCluster> standby;
   private TransactionClients transactions;
   private StreamClients streams;
 
@@ -109,12 +115,19 @@ final class ChaosRun {
   /** Runs it all; nothing of it is left but what is in the home directory. */
   static Result run(Options options) throws Exception {
     ChaosRun run = new ChaosRun(options);
+    // The standby is not encrypted, and the home directory is searched for plaintext.
+    Path standbyHome = Path.of(options.home() + "-standby");
     try (Place place =
             options.breakable()
                 ? Namespaces.create(options.nodes(), options.home(), 192)
                 : new Loopback(options.home());
         ProcessCluster cluster =
-            new ProcessCluster(options.nodes(), place, options.home(), nodeSettings(options))) {
+            new ProcessCluster(options.nodes(), place, options.home(), nodeSettings(options));
+        StandbyCluster standby =
+            options.mirrored()
+                ? new StandbyCluster(standbyHome, cluster.bootstrapServers())
+                : null) {
+      run.standby = Optional.ofNullable(standby);
       return run.in(place, cluster);
     } finally {
       run.diary.close();
@@ -158,6 +171,7 @@ final class ChaosRun {
     Random random = new Random(options.seed());
     try (Admin admin = cluster.admin()) {
       createTopics(admin);
+      standby.ifPresent(mirror -> mirror.follow(allPartitions));
       long beganMs = System.currentTimeMillis();
       Clients clients = new Clients(cluster.bootstrapServers(), history, partitions);
       for (int i = 0; i < options.producers(); i++) {
@@ -238,6 +252,7 @@ final class ChaosRun {
       streams.finish(PROGRESS_SECONDS);
       rereaders.finish(PROGRESS_SECONDS);
       long there = clients.readAll();
+      checkStandby();
       Map<TopicPartition, List<Integer>> holders = new HashMap<>();
       for (TopicPartition partition : allPartitions) {
         holders.put(partition, replicas.of(partition));
@@ -276,6 +291,19 @@ final class ChaosRun {
       errors.putAll(streams.errors());
       tell(story + ", " + faults.counts() + ", " + operator.counts() + ", " + errors);
       return new Result(findings, faults.counts(), operator.counts(), errors, story);
+    }
+  }
+
+  private void checkStandby() throws Exception {
+    if (standby.isPresent()) {
+      List<String> groups =
+          IntStream.range(0, options.groups()).mapToObj(i -> "group-" + i).toList();
+      standby
+          .get()
+          .check(uncompacted, groups, history::deletable)
+          .ifPresentOrElse(
+              what -> history.found(Kind.MIRROR_DIFFERS, what),
+              () -> tell("the standby has the same records and committed offsets"));
     }
   }
 
@@ -321,6 +349,7 @@ final class ChaosRun {
       if (++steps % CALM_EVERY == 0) {
         faults.mendAll();
         tell("calm");
+        standby.ifPresent(StandbyCluster::crash);
         awaitProgress("in a calm");
       }
     }

@@ -31,6 +31,8 @@ record Finding(Kind kind, String what) {
     HALF_SEEN,
     /** The logs of two replicas differ. */
     REPLICAS_DIFFER,
+    /** A mirror has other records or committed offsets than its source, or did not catch up. */
+    MIRROR_DIFFERS,
     /** A file has a record of an encrypted topic in clear. */
     IN_CLEAR,
     /** Two different batches have the same nonce. */

@@ -1,0 +1,2 @@
+/** The second cluster of a chaos run, which mirrors the first. */
+package milena.chaos.standby;
