@@ -21,6 +21,13 @@ public final class Segment implements SegmentFacts {
   private static final int KEPT_ROOM = 1024;
 
   /**
+   * The JDK copies each heap buffer of a write into a direct buffer, which the thread then keeps.
+   * So adjacent heap batches are joined up to this size, and a buffer of this size is written
+   * alone.
+   */
+  private static final int HEAP_WRITE_BYTES = 256 << 10;
+
+  /**
    * Whether the data batches are encrypted. A segment never mixes both, so the first batch decides.
    */
   private enum Kind {
@@ -198,11 +205,26 @@ public final class Segment implements SegmentFacts {
     if (stagedCount == staged.length) {
       staged = Arrays.copyOf(staged, Math.max(4, stagedCount * 2));
     }
-    staged[stagedCount++] = bytes;
+    ByteBuffer last = stagedCount == 0 ? null : staged[stagedCount - 1];
+    if (last != null && mayJoin(last, bytes)) {
+      staged[stagedCount - 1] =
+          ByteBuffer.wrap(
+              last.array(), last.arrayOffset() + last.position(), last.remaining() + batchSize);
+    } else {
+      staged[stagedCount++] = bytes;
+    }
     stagedSize += batchSize;
   }
 
-  /** Writes the staged batches, if there are any, with one gathering write. */
+  private static boolean mayJoin(ByteBuffer first, ByteBuffer next) {
+    return first.hasArray()
+        && next.hasArray()
+        && first.array() == next.array()
+        && first.arrayOffset() + first.limit() == next.arrayOffset() + next.position()
+        && first.remaining() < HEAP_WRITE_BYTES;
+  }
+
+  /** Writes the staged batches, if there are any, normally with one gathering write. */
   public void write() throws IOException {
     if (stagedCount == 0) {
       return;
@@ -212,7 +234,8 @@ public final class Segment implements SegmentFacts {
       long left = stagedSize - size;
       int first = 0;
       while (left > 0) {
-        left -= channel.write(staged, first, stagedCount - first);
+        boolean isAlone = staged[first].hasArray() && staged[first].remaining() >= HEAP_WRITE_BYTES;
+        left -= channel.write(staged, first, isAlone ? 1 : stagedCount - first);
         while (first < stagedCount && !staged[first].hasRemaining()) {
           first++;
         }
