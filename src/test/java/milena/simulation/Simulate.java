@@ -5,11 +5,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import milena.simulation.mirror.MirrorWorld;
 
 /**
- * Runs as many seeds as wanted on all processors, each as a plain world, a tiered one and one with
- * an operator: {@code mvn -Psimulate -Dseeds=1000000}. It ends at the first that goes wrong, and
- * says how to repeat that one.
+ * Runs as many seeds as wanted on all processors, each as a plain world, a tiered one, a mirror and
+ * one with an operator: {@code mvn -Psimulate -Dseeds=1000000}. It ends at the first that goes
+ * wrong, and says how to repeat that one.
  */
 public final class Simulate {
   private static final long WORD_EVERY_SECONDS = 10;
@@ -71,7 +72,8 @@ public final class Simulate {
       ReplicationWorld tiered = ReplicationWorld.tiered(seed, TierBug.NONE).run();
       acknowledgements.addAndGet(tiered.acknowledgements());
       acknowledgements.addAndGet(ReplicationWorld.operated(seed).run().acknowledgements());
-      done.addAndGet(3);
+      new MirrorWorld(seed).run();
+      done.addAndGet(4);
     } catch (Throwable wrong) {
       if (failed.compareAndSet(false, true)) {
         wrong.printStackTrace();

@@ -30,7 +30,9 @@ import milena.broker.tier.work.TierWork;
 import milena.common.OffsetRange;
 import milena.common.Problem;
 import milena.common.Problems;
+import milena.common.config.ConfigLayers;
 import milena.common.config.LogConfig;
+import milena.common.config.MirrorConfig;
 import milena.common.config.TestSettings;
 import milena.common.config.ThrottleConfig.Windows;
 import milena.common.config.TierConfig;
@@ -336,6 +338,23 @@ public class LeaderTierTest extends JUnitSuite {
     assertEquals(2 + Resumption.OFFSETS_SKIPPED, node.view(0).highWatermark());
     awaitTieredEnd(2 + Resumption.OFFSETS_SKIPPED);
     assertEquals(List.of(Problem.Kind.DATA_LOSS), kinds());
+  }
+
+  @Test
+  public void aMirrorWithANewDiskContinuesAtTheRemoteEnd() throws IOException {
+    String mirror = new MirrorConfig("old", Uuid.ZERO_UUID, 0, 1).encode();
+    Map<String, String> own = Map.of("remote.storage.enable", "true", MirrorConfig.SETTING, mirror);
+    LogConfig config = LogConfig.of(own, ConfigLayers.of(Map.of()));
+    leaderWithANewDisk().tell(new PartitionReplica.Reconfigure(config));
+    await(true, () -> node.view(0).isReadOnly());
+    store.away = false;
+    await(
+        true,
+        () -> {
+          node.nowMs.addAndGet(1_000);
+          return node.view(0).leading();
+        });
+    assertEquals(2, node.view(0).highWatermark());
   }
 
   @Test

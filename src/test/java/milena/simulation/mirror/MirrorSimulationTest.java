@@ -1,0 +1,50 @@
+package milena.simulation.mirror;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import milena.simulation.SeededBugs;
+import milena.simulation.Violation;
+import milena.testing.SeedRule;
+import org.junit.Rule;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** A mirror keeps its invariants under random faults, and each seeded bug breaks one. {@code Simulate} runs further seeds. */
+public class MirrorSimulationTest extends JUnitSuite {
+  private static final int WORLDS = 200;
+
+  
+
+  @Test
+  public void noFaultBreaksAnInvariant() {
+    long offsets = 0;
+    for (long seed = 0; seed < WORLDS; seed++) {
+      try {
+        offsets += new MirrorWorld(seed).run();
+      } catch (RuntimeException | Violation e) {
+        throw new AssertionError("Repeat it with: mvn -Psimulate -Dseeds=1 -Dseed=" + seed, e);
+      }
+    }
+    assertTrue("offsets were copied: " + offsets, offsets > 50 * WORLDS);
+  }
+
+  @Test
+  public void everySeededBugIsFound() {
+    Set<MirrorBug> bugs = EnumSet.complementOf(EnumSet.of(MirrorBug.NONE));
+    assertEquals(List.of(), SeededBugs.missed(bugs, 0, MirrorSimulationTest::run));
+  }
+
+  private static void run(long seed, MirrorBug bug) {
+    try {
+      new MirrorWorld(seed, bug).run();
+    } catch (Violation found) {
+      if (found.getMessage().startsWith(bug.invariant)) {
+        throw found;
+      }
+    }
+  }
+}
