@@ -7,7 +7,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 
 /** Forwards a port to another one, as containers do. */
-final class Forwarder implements AutoCloseable {
+public final class Forwarder implements AutoCloseable {
   private final ServerSocket server;
 
   private Forwarder(ServerSocket server) {
@@ -16,7 +16,12 @@ final class Forwarder implements AutoCloseable {
 
   /** Forwards a free port to this one, both on the loopback address. */
   static Forwarder to(int port) throws IOException {
-    Forwarder forwarder = new Forwarder(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
+    return between(0, port);
+  }
+
+  public static Forwarder between(int listening, int port) throws IOException {
+    Forwarder forwarder =
+        new Forwarder(new ServerSocket(listening, 50, InetAddress.getLoopbackAddress()));
     start(() -> forwarder.acceptAll(port));
     return forwarder;
   }

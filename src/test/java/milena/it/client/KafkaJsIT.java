@@ -41,7 +41,8 @@ public class KafkaJsIT extends JUnitSuite {
   }
 
   private static void install() throws IOException {
-    for (String file : List.of("package.json", "package-lock.json", "round-trip.js")) {
+    for (String file :
+        List.of("package.json", "package-lock.json", "read-values.js", "round-trip.js")) {
       Files.copy(SOURCES.resolve(file), MODULES.resolve(file), StandardCopyOption.REPLACE_EXISTING);
     }
     if (!Files.exists(MODULES.resolve("node_modules/kafkajs"))) {

@@ -72,7 +72,7 @@ public final class MirrorClusters extends TemporaryFolder {
     to.mirror(command.toArray(String[]::new)).succeeded();
   }
 
-  private <C extends AutoCloseable> C closeLater(C resource) {
+  <C extends AutoCloseable> C closeLater(C resource) {
     opened.push(resource);
     return resource;
   }

@@ -112,6 +112,13 @@ public final class MirrorSide implements AutoCloseable {
     Await.until(partition + " ends at " + offset, () -> end(partition) == offset);
   }
 
+  /** Waits until {@code milena mirror describe} prints the text. */
+  public void awaitDescribed(String source, String text) {
+    Await.until(
+        source + " is described with: " + text,
+        () -> mirror("describe", source).output().contains(text));
+  }
+
   /** The group's committed offset, or -1 if it has none. */
   public long committed(String group, TopicPartition partition) throws Exception {
     OffsetAndMetadata offset =

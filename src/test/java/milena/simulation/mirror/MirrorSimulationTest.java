@@ -8,16 +8,15 @@ import java.util.List;
 import java.util.Set;
 import milena.simulation.SeededBugs;
 import milena.simulation.Violation;
-import milena.testing.SeedRule;
-import org.junit.Rule;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** A mirror keeps its invariants under random faults, and each seeded bug breaks one. {@code Simulate} runs further seeds. */
+/**
+ * A mirror keeps its invariants under random faults, and each seeded bug breaks one. {@code
+ * Simulate} runs further seeds.
+ */
 public class MirrorSimulationTest extends JUnitSuite {
   private static final int WORLDS = 200;
-
-  
 
   @Test
   public void noFaultBreaksAnInvariant() {
