@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import milena.common.Keyed;
 import milena.group.offsets.CopiedOffsets;
 import milena.kafka.api.RequestSender;
 import milena.metadata.PartitionImage;
@@ -93,7 +94,7 @@ final class CopiedEnds {
   private static void addPromoted(
       OffsetForLeaderEpochRequestData request, TopicPartition at, int leaderEpoch) {
     if (request.topics().find(at.topic()) == null) {
-      request.topics().add(new OffsetForLeaderTopic().setTopic(at.topic()));
+      Keyed.add(request.topics(), new OffsetForLeaderTopic().setTopic(at.topic()));
     }
     request
         .topics()
