@@ -1,4 +1,4 @@
-package milena.common.config;
+package milena.common;
 
 import java.util.HashSet;
 import java.util.List;
