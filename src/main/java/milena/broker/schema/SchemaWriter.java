@@ -51,6 +51,9 @@ final class SchemaWriter extends AbstractBehavior<SchemaWriter.Command> {
   private static final int MAX_ERROR_CHARS = 32 << 10;
   private static final short ACKS_ALL = -1;
 
+  /** Leaves time for the commit, or an overloaded writer would finish every change too late. */
+  private static final Duration QUEUE_TIMEOUT = RegistryContext.TIMEOUT.minusSeconds(2);
+
   /** Clients time out on their own; the writer must learn how its append ended. */
   private static final Duration APPEND_TIMEOUT = Duration.ofDays(1);
 
@@ -168,7 +171,7 @@ final class SchemaWriter extends AbstractBehavior<SchemaWriter.Command> {
     if (waiting.size() >= SchemaRegistry.MAX_WAITING || bytes >= MAX_WAITING_BYTES) {
       write.replyTo().tell(Written.failed(RegistryFailures.overloaded()));
     } else {
-      waiting.add(new Waiting(write, System.nanoTime() + RegistryContext.TIMEOUT.toNanos()));
+      waiting.add(new Waiting(write, System.nanoTime() + QUEUE_TIMEOUT.toNanos()));
     }
     return writeNext();
   }
@@ -191,8 +194,9 @@ final class SchemaWriter extends AbstractBehavior<SchemaWriter.Command> {
   }
 
   private Behavior<Command> writeNext() {
-    // The senders of these changes have timed out.
-    waiting.removeIf(each -> each.deadlineNanos() - System.nanoTime() < 0);
+    while (!waiting.isEmpty() && waiting.element().deadlineNanos() - System.nanoTime() < 0) {
+      waiting.remove().write().replyTo().tell(Written.failed(RegistryFailures.timedOut()));
+    }
     if (!isWriting && !waiting.isEmpty()) {
       isWriting = true;
       Write write = waiting.remove().write();
