@@ -11,10 +11,9 @@ import picocli.CommandLine.Parameters;
 /** Groups the commands for mirrors and their sources. */
 @Command(
     name = "mirror",
-    description = {
-      "Keeps read-only copies of another cluster's topics, with the same offsets, until they are",
-      "promoted. Every broker needs SOURCE.properties in the directory milena.mirror.sources."
-    },
+    description =
+        "Keeps read-only copies of another cluster's topics, with the same offsets, until they are"
+            + " promoted. Every broker needs SOURCE.properties in the directory milena.mirror.sources.",
     synopsisSubcommandLabel = "(start | describe | wait | promote | adopt | end)",
     footer = {
       "",
@@ -36,10 +35,9 @@ import picocli.CommandLine.Parameters;
 public final class MirrorCommand extends ClusterCommandGroup {
   @Command(
       name = "adopt",
-      description = {
-        "Turns existing topics into mirrors, to move back after a promotion. The source must have",
-        "their last records, at the same offsets."
-      })
+      description =
+          "Turns existing topics into mirrors, to move back after a promotion. The source must have"
+              + " their last records, at the same offsets.")
   static final class Adopt extends MirrorSubcommand {
     @Parameters(paramLabel = "SOURCE", description = "The source's name.")
     private String source;

@@ -20,10 +20,9 @@ import picocli.CommandLine.Parameters;
 /** Adds a source, or replaces its options. */
 @Command(
     name = "start",
-    description = {
-      "Mirrors the source's matching topics, including later ones, and its committed offsets.",
-      "Repeating the command replaces all options. Patterns must match whole names."
-    })
+    description =
+        "Mirrors the source's matching topics, including later ones, and its committed offsets."
+            + " Repeating the command replaces all options. Patterns must match whole names.")
 final class MirrorStartCommand extends MirrorSubcommand {
   private static final Pattern RATE = Pattern.compile("(\\d+(?:\\.\\d+)?) ?(?:([KMG])(I)?)?B?");
 

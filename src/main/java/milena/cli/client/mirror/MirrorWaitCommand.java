@@ -12,10 +12,9 @@ import picocli.CommandLine.Parameters;
 /** Waits until a consumer group can move to this cluster. */
 @Command(
     name = "wait",
-    description = {
-      "Waits until a group has no members at the source, and its last commits are copied. After",
-      "--timeout (here 60 s by default), it exits with 1."
-    })
+    description =
+        "Waits until a group has no members at the source, and its last commits are copied. After"
+            + " --timeout (here 60 s by default), it exits with 1.")
 final class MirrorWaitCommand extends MirrorSubcommand {
   @Parameters(paramLabel = "SOURCE", description = "The source's name.")
   private String source;

@@ -23,11 +23,10 @@ import picocli.CommandLine.Parameters;
 /** Promotes mirrors, and reports what they lack. */
 @Command(
     name = "promote",
-    description = {
-      "Makes mirrors ordinary, writable topics. Stop the source's producers first: the command waits",
-      "until the source has been idle for 5 s and everything is copied. After --timeout (here 60 s",
-      "by default), it changes nothing and exits with 1. It is safe to repeat."
-    })
+    description =
+        "Makes mirrors ordinary, writable topics. Stop the source's producers first: the command waits"
+            + " until the source has been idle for 5 s and everything is copied. After --timeout (here 60 s"
+            + " by default), it changes nothing and exits with 1. It is safe to repeat.")
 final class PromoteCommand extends MirrorSubcommand {
   private static final int SOURCE_TIMEOUT_MS = 10_000;
 
