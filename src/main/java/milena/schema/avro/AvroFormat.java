@@ -15,6 +15,8 @@ import milena.schema.format.SchemaSource;
 import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaParseException;
+import org.apache.avro.util.SchemaResolver;
+import org.apache.avro.util.Schemas;
 
 /** Parses Avro schemas. Invalid defaults are accepted, because many existing schemas have them. */
 public final class AvroFormat implements Format {
@@ -26,19 +28,39 @@ public final class AvroFormat implements Format {
             .setValidateDefaults(false);
     source.references().values().stream().distinct().forEach(text -> parse(parser, text));
     Map<String, Schema> referenced = Map.copyOf(parser.getTypes());
-    Schema schema = parse(parser, source.text());
+    Schema unresolved = parse(parser, source.text());
+    Map<String, Schema> types = parser.getTypes();
+    Schema schema = resolve(unresolved, types);
     checkDepth(schema, new HashSet<>(referenced.keySet()), 0);
-    return new AvroSchema(
-        schema, List.copyOf(parser.getTypes().values()), print(schema, referenced.values()));
+    return new AvroSchema(schema, List.copyOf(types.values()), print(schema, referenced.values()));
+  }
+
+  /**
+   * Replaces the placeholders for recursive and forward references, in one pass. The library's
+   * usual parse method makes a pass for each known type, which takes minutes for a chain of
+   * references.
+   */
+  @SuppressWarnings("deprecation")
+  private static Schema resolve(Schema schema, Map<String, Schema> types) {
+    // The visitor copies the types, and would validate them again with this thread's settings.
+    NameValidator names = Schema.getNameValidator();
+    boolean validatesDefaults = Schema.getValidateDefaults();
+    Schema.setNameValidator(NameValidator.NO_VALIDATION);
+    Schema.setValidateDefaults(false);
+    try {
+      var resolver = new SchemaResolver.ResolvingVisitor(types::get);
+      Schemas.visit(schema, resolver);
+      return resolver.getResolved(schema);
+    } finally {
+      Schema.setNameValidator(names);
+      Schema.setValidateDefaults(validatesDefaults);
+    }
   }
 
   private static Schema parse(Schema.Parser parser, String text) {
     Nesting.checkBrackets(text, Nesting.MAX_VALUE_DEPTH);
     try {
-      return parser.parse(text);
-    } catch (NullPointerException e) {
-      // This is how the library reports a schema that consists of an unknown name.
-      throw new InvalidSchema("undefined type in " + text);
+      return parser.parseInternal(text);
     } catch (SchemaParseException e) {
       throw new InvalidSchema(
           e.getCause() instanceof JsonProcessingException json

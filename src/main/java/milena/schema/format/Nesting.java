@@ -11,12 +11,17 @@ public final class Nesting {
 
   private Nesting() {}
 
-  /** Limits the open brackets in JSON or .proto text, outside of strings and comments. */
-  public static void checkBrackets(String text, int maxDepth) {
+  /**
+   * Limits the open brackets in JSON or .proto text, outside of strings and comments.
+   *
+   * @return the number of outermost blocks
+   */
+  public static int checkBrackets(String text, int maxDepth) {
+    int blocks = 0;
     int depth = 0;
     for (int at = 0; at < text.length(); at++) {
       switch (text.charAt(at)) {
-        case '{', '[', '<' -> depth++;
+        case '{', '[', '<' -> blocks += depth++ == 0 ? 1 : 0;
         case '}', ']', '>' -> depth--;
         case '"', '\'' -> at = endOfString(text, at);
         case '/' -> at = endOfComment(text, at);
@@ -26,6 +31,7 @@ public final class Nesting {
         throw tooDeep();
       }
     }
+    return blocks;
   }
 
   public static InvalidSchema tooDeep() {

@@ -154,6 +154,10 @@ final class JsonCompatibility {
     for (String keyword : stricter) {
       reasons.addAll(at(keyword, because("the reader rejects values that the writer allows")));
     }
+    // A scalar constant, such as one alternative of a long oneOf, has no members to compare.
+    if (writer.keywords.path("const").isValueNode()) {
+      return reasons;
+    }
     if (writer.allows("object")) {
       compareDeclaredProperties(reader, writer, reasons);
       compareOtherProperties(reader, writer, reasons);

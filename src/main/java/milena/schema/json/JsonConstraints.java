@@ -39,7 +39,12 @@ final class JsonConstraints {
 
   /** Returns whether a schema has keywords that are compared, apart from the combinators. */
   static boolean constrains(JsonNode schema) {
-    return schema.has("type") || COMPARED.stream().anyMatch(schema::has);
+    for (Map.Entry<String, JsonNode> member : schema.properties()) {
+      if (COMPARED.contains(member.getKey())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns the reader's keywords that reject some of the writer's values. */

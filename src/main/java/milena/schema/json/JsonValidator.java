@@ -15,6 +15,8 @@ import com.networknt.schema.dialect.DialectId;
 import com.networknt.schema.keyword.AnnotationKeyword;
 import com.networknt.schema.path.NodePath;
 import com.networknt.schema.resource.SchemaLoader;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -38,6 +40,12 @@ final class JsonValidator {
                       .build())
           .toList();
 
+  /** Of the errors in several alternatives, the deepest one names the field. */
+  private static final Comparator<Error> BY_DETAIL =
+      Comparator.comparingInt((Error error) -> error.getInstanceLocation().getNameCount())
+          .thenComparing(error -> !"oneOf".equals(error.getKeyword()))
+          .thenComparing(error -> !"type".equals(error.getKeyword()));
+
   private final Schema schema;
   private final ExecutionConfig config;
 
@@ -50,7 +58,6 @@ final class JsonValidator {
             .build();
     SchemaRegistryConfig settings =
         Drafts.config()
-            .failFast(true)
             .regularExpressionFactory(pattern -> text -> linked.patterns().matches(pattern, text))
             .build();
     schema =
@@ -74,7 +81,7 @@ final class JsonValidator {
       throw new InvalidPayload("the schema's references are nested too deeply for this value");
     }
     if (!errors.isEmpty()) {
-      Error error = errors.get(0);
+      Error error = Collections.max(errors, BY_DETAIL);
       InvalidPayload failure = new InvalidPayload(error.getMessage());
       for (NodePath at = error.getInstanceLocation(); at.getParent() != null; at = at.getParent()) {
         failure = failure.within(at.getElement(-1));
@@ -98,11 +105,21 @@ final class JsonValidator {
       if (--stepsLeft < 0) {
         throw new InvalidPayload("validation takes too many steps; simplify the schema");
       }
+      dropSurplusErrors();
+      super.evaluationPathAddLast(keyword);
+    }
+
+    @Override
+    public void addError(Error error) {
+      dropSurplusErrors();
+      super.addError(error);
+    }
+
+    private void dropSurplusErrors() {
       List<Error> errors = getErrors();
       if (errors.size() > MAX_ERRORS) {
         errors.subList(MAX_ERRORS, errors.size()).clear();
       }
-      super.evaluationPathAddLast(keyword);
     }
   }
 }

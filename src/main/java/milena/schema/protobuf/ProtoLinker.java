@@ -39,6 +39,9 @@ import milena.schema.format.Nesting;
 /** Reads files, and links their imports to references and built-in files only. */
 final class ProtoLinker {
 
+  /** Parsing takes quadratic time in the number of top-level declarations. */
+  private static final int MAX_DECLARATIONS = 5000;
+
   private static final int MAX_FULL_NAME_CHARS = 1024;
   private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/\\r\\n]++=*");
   private static final Pattern BUNDLED =
@@ -62,7 +65,10 @@ final class ProtoLinker {
   private final Map<String, FileDescriptor> files = new HashMap<>(WELL_KNOWN);
 
   static ProtoFileElement parse(String text) {
-    Nesting.checkBrackets(text, Nesting.MAX_SCHEMA_DEPTH);
+    if (Nesting.checkBrackets(text, Nesting.MAX_SCHEMA_DEPTH) > MAX_DECLARATIONS) {
+      throw new InvalidSchema(
+          "the file has more than " + MAX_DECLARATIONS + " top-level declarations; split it");
+    }
     try {
       return ProtoParser.Companion.parse(Location.get("schema"), text);
     } catch (IllegalStateException | IllegalArgumentException e) {

@@ -3,6 +3,7 @@ package milena.schema.protobuf;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.squareup.wire.schema.internal.parser.ProtoFileElement;
 import milena.schema.format.Format;
+import milena.schema.format.InvalidSchema;
 import milena.schema.format.ParsedSchema;
 import milena.schema.format.SchemaSource;
 
@@ -22,6 +23,10 @@ public final class ProtobufFormat implements Format {
         linker.link(DescriptorCompiler.compile(FILE_NAME, tree, ProtoSymbols.NONE), isNew);
     ProtoSymbols symbols = ProtoSymbols.visibleIn(draft);
     FileDescriptor file = linker.link(DescriptorCompiler.compile(FILE_NAME, tree, symbols), isNew);
-    return new ProtobufSchema(ProtoPrinter.canonical(tree), file);
+    String canonicalText = ProtoPrinter.canonical(tree);
+    if (canonicalText.isEmpty()) {
+      throw new InvalidSchema("the schema is empty");
+    }
+    return new ProtobufSchema(canonicalText, file);
   }
 }

@@ -7,10 +7,12 @@ import static milena.schema.format.FormatChecks.quoted;
 import static milena.schema.format.FormatChecks.roundTrip;
 import static org.junit.Assert.assertEquals;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import milena.schema.Formats;
+import org.apache.avro.Schema;
 import org.junit.Assert;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -40,6 +42,43 @@ public class AvroFormatTest extends JUnitSuite {
         quoted("['null','Size']"), AVRO.parse("['null', 'Size']", "Size", SIZE).canonicalText());
     AVRO.assertInvalid(order, "Cup");
     AVRO.assertInvalid("'Cup'", "Cup");
+  }
+
+  @Test
+  public void aChainOfAThousandReferencesIsParsed() {
+    List<String> references = new ArrayList<>(List.of("R0", record("R0")));
+    for (int i = 1; i < 1000; i++) {
+      references.addAll(List.of("R" + i, record("R" + i, "next", "'R" + (i - 1) + "'")));
+    }
+    assertEquals(
+        "\"R999\"", AVRO.parse("'R999'", references.toArray(String[]::new)).canonicalText());
+  }
+
+  @Test
+  public void typesCanReferToThemselvesAndToLaterOnes() {
+    String list = record("Node", "next", "['null','Node']", "size", "'Size'", "other", SIZE);
+    ParsedSchema schema = AVRO.parse(record("Root", "list", "'Node'"), "Node", list);
+    String json = "{'list':{'next':{'next':null,'size':'S','other':'S'},'size':'L','other':'S'}}";
+    assertEquals(json, roundTrip(schema, json));
+    assertEquals(
+        quoted(record("Node", "next", "['null','Node']", "size", SIZE, "other", "'Size'")),
+        AVRO.parse(list).canonicalText());
+  }
+
+  @Test
+  public void theCanonicalTextIsTheLibrarys() {
+    String text =
+        quoted(
+            record(
+                    "a.Order",
+                    "price",
+                    PRICE + ",'doc':'d','aliases':['p'],'x':1",
+                    "cup",
+                    record("b.Cup", "order", "['null','a.Order']"),
+                    "tags",
+                    "{'type':'array','items':" + SIZE + ",'y':2}")
+                .replaceFirst("\\{", "{'aliases':['Sale'],'z':3,"));
+    assertEquals(new Schema.Parser().parse(text).toString(), AVRO.parse(text).canonicalText());
   }
 
   @Test

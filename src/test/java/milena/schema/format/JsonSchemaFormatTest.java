@@ -198,6 +198,10 @@ public class JsonSchemaFormatTest extends JUnitSuite {
     ParsedSchema schema = JSON.parse(object("'size':{'enum':['S']}", ",'required':['size']"));
     assertEquals("{'size':'S','n':1.10}", roundTrip(schema, "{ 'size': 'S', 'n': 1.10 }"));
     assertRejects(schema, utf8("{}"), "'size'");
+    assertRejects(
+        JSON.parse("{'items':{'oneOf':[{'type':'null'}," + schema.canonicalText() + "]}}"),
+        utf8("[null" + ",{}".repeat(500) + "]"),
+        "field /1: required property 'size'");
     for (String bad :
         List.of(
             "{'size':'secret'}", "{'size':secret}", "{'size':'S'} secret", "", "[".repeat(9999))) {

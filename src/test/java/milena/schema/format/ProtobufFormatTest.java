@@ -144,6 +144,8 @@ public class ProtobufFormatTest extends JUnitSuite {
     PROTO.assertInvalid(message("map<float, int32> m = 1;"), "key");
     PROTO.assertInvalid("edition = '2023';", "edition");
     PROTO.assertInvalid("garbage", "neither");
+    PROTO.assertInvalid("// Only a comment.", "empty");
+    PROTO.assertInvalid("message M {}".repeat(5001), "declarations");
     PROTO.assertInvalid("message M {".repeat(20_000), "100 levels");
     PROTO.parse("message M {".repeat(100) + "}".repeat(100)).normalizedText();
   }
