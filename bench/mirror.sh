@@ -1,0 +1,127 @@
+#!/usr/bin/env bash
+# Copies from one Apache Kafka node to one Milena node, with `milena mirror` and with MirrorMaker 2.
+# Parts: backlog, tls, latency, idle, promote, and distant, which needs user namespaces and netem.
+# Sizes: RECORDS of a backlog, DURATION of the latency run in seconds, PARTITIONS to promote.
+set -euo pipefail
+# shellcheck source=bench/node.sh
+. "$(dirname "$0")/node.sh"
+records=${RECORDS:-1500000}
+partitions=${PARTITIONS:-1000}
+copiers=${COPIERS:-mirrormaker milena}
+files=$work/mirror
+from=$(address kafka)
+to=$(address milena)
+trap 'stop KILL mirrormaker 1; clean_up' EXIT
+
+more() { # SYSTEM
+  echo auto.create.topics.enable=false
+  if [ "$1" = milena ]; then
+    echo "milena.mirror.sources=$files"
+  else
+    echo "listeners=PLAINTEXT://$from,CONTROLLER://$(endpoint kafka 1 1),SSL://$(endpoint kafka 1 2)"
+    echo "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SSL:SSL"
+    printf '%s\n' "ssl.keystore.location=$files/keys" ssl.keystore.password=secret
+  fi
+}
+
+mirror() { "$home/bin/milena" mirror "$@" -b "$to" >>"$work/clients.log"; }
+
+# Starts an empty destination, and MirrorMaker as docs/moving-in.md configures it.
+destination() { # COPIER TOPICS
+  stop KILL mirrormaker 1
+  drop milena
+  up milena
+  [ "$1" = mirrormaker ] || return 0
+  {
+    sed 's/^/old./' "$files/old.properties"
+    printf '%s\n' clusters=old,new "new.bootstrap.servers=$to" emit.heartbeats.enabled=false \
+      replication.policy.class=org.apache.kafka.connect.mirror.IdentityReplicationPolicy
+    printf 'old->new.%s\n' enabled=true "topics=$2" consumer.isolation.level=read_committed sync.group.offsets.enabled=true
+    printf '%sreplication.factor=1\n' '' {offset-syncs,checkpoints,heartbeats}.topic. {config,offset,status}.storage.
+  } >"$files/mm2"
+  KAFKA_HEAP_OPTS=-Xmx$heap "$home/bin/connect-mirror-maker.sh" "$files/mm2" --clusters new >"$work/mirrormaker.log" 2>&1 &
+  process["mirrormaker-1"]=$!
+  disown
+}
+
+# The measuring program prints one line when it is ready, and then its result.
+compare() { # ROW TOPIC MEASUREMENT SIZE
+  local copier
+  for copier in $copiers; do
+    destination "$copier" "$2"
+    warm_pages $((records / 1000))
+    program MirrorLoad "$3" "$from" "$2" "$4" "$to" "${pid[milena]} ${process["mirrormaker-1"]:-}" | {
+      read -r
+      [ "$copier" != milena ] || mirror start old --topics "$2"
+      record "$copier" "$1" "$(cat)"
+    }
+  done
+}
+
+fill() { # TOPIC PARTITIONS
+  topics kafka "$1" "$2"
+  program MirrorLoad fill "$from" "$1" "$records"
+}
+
+part_backlog() {
+  fill backlog 6
+  compare "mirror a backlog${1:-}" backlog drain "$records"
+}
+
+part_tls() {
+  printf '%s\n' "bootstrap.servers=$(endpoint kafka 1 2)" security.protocol=SSL \
+    "ssl.truststore.location=$files/keys" ssl.truststore.password=secret >"$files/old.properties"
+  part_backlog " over TLS"
+}
+
+part_latency() {
+  topics kafka live 1
+  compare "mirror 5,000 records/s" live latency "${DURATION:-20}"
+}
+
+part_distant() {
+  fill distant 1
+  tc qdisc add dev lo root netem delay 25ms limit 100000
+  copiers=milena compare "mirror one partition over a round trip of 50 ms" distant drain "$records"
+}
+
+part_idle() {
+  load create "$from" idle 5 "$partitions" >/dev/null
+  program MirrorLoad groups "$from" idle0 $((partitions / 2))
+  destination milena
+  mirror start old --topics 'idle.*'
+  sleep "${IDLE:-30}"
+  idle milena "mirror $((5 * partitions)) idle partitions and $((partitions / 2)) groups"
+}
+
+part_promote() {
+  local force began
+  load create "$from" wide 1 "$partitions" >/dev/null
+  for force in "" --force; do
+    destination milena
+    mirror start old --topics wide0
+    mirror promote old --all --dry-run
+    began=$(now)
+    mirror promote old --all ${force:+"$force"}
+    record milena "promote $partitions partitions${force:+ by force}" "\"ms\":$(($(now) - began))"
+  done
+}
+
+prepare
+rm -rf "$files"
+mkdir -p "$files"
+keytool -genkeypair -keyalg RSA -dname CN=node -ext san=ip:127.0.0.1 -keystore "$files/keys" -storepass secret 2>/dev/null
+[ $# -gt 0 ] || set -- backlog tls latency idle promote
+for part in "$@"; do
+  declare -F "part_$part" >/dev/null || fail "There is no part '$part'."
+  if [[ $part = distant && -z ${IN_OWN_NETWORK:-} ]]; then
+    # The delay must not slow the machine's own loopback interface.
+    IN_OWN_NETWORK=1 unshare -rn sh -c "ip link set lo up && exec \"\$0\" distant" "$0"
+    continue
+  fi
+  echo "bootstrap.servers=$from" >"$files/old.properties"
+  up kafka
+  "part_$part"
+  stop KILL mirrormaker 1
+  clean_up
+done
