@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.Serializable;
 import java.time.Instant;
+import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -13,8 +14,6 @@ import java.util.Objects;
  *
  * @param keyBytes null for none
  * @param valueBytes null for a tombstone
- * @param valueJson the value as JSON, decoded with its schema from the schema registry; null if the
- *     value is null, names no registered schema or does not match it
  */
 public record TopicRecord(
     int partition,
@@ -22,18 +21,36 @@ public record TopicRecord(
     Instant timestamp,
     byte[] keyBytes,
     byte[] valueBytes,
-    List<Header> headers,
-    String valueJson)
+    List<Header> headers)
     implements Serializable {
-  /** Creates a record without a schema. */
-  public TopicRecord(
-      int partition,
-      long offset,
-      Instant timestamp,
-      byte[] keyBytes,
-      byte[] valueBytes,
-      List<Header> headers) {
-    this(partition, offset, timestamp, keyBytes, valueBytes, headers, null);
+  /** Returns an equal record with this {@link #valueJson}. */
+  public TopicRecord withValueJson(String json) {
+    return new TopicRecord(
+        partition, offset, timestamp, keyBytes, valueBytes, new HeadersWithJson(headers, json));
+  }
+
+  /**
+   * Carries the decoded value. A record has no fields besides its components, and another component
+   * would break its users' record patterns and JSON.
+   */
+  private static final class HeadersWithJson extends AbstractList<Header> implements Serializable {
+    private final Header[] headers;
+    private final String valueJson;
+
+    HeadersWithJson(List<Header> headers, String valueJson) {
+      this.headers = headers.toArray(Header[]::new);
+      this.valueJson = valueJson;
+    }
+
+    @Override
+    public Header get(int index) {
+      return headers[index];
+    }
+
+    @Override
+    public int size() {
+      return headers.length;
+    }
   }
 
   /**
@@ -73,6 +90,14 @@ public record TopicRecord(
   /** The value as UTF-8; null for a tombstone. */
   public String value() {
     return text(valueBytes);
+  }
+
+  /**
+   * The value as JSON, decoded with its schema from the schema registry; null if the value is null,
+   * names no registered schema or does not match it.
+   */
+  public String valueJson() {
+    return headers instanceof HeadersWithJson decoded ? decoded.valueJson : null;
   }
 
   /** The value of the last header of this name as UTF-8; null for none. */

@@ -62,7 +62,8 @@ record PartitionRecords(PartitionHandle replica, PartitionView leader, long star
           }
           for (Record record : batch) {
             if (record.offset() >= start) {
-              receiver.accept(copy(record, toJson.apply(record)));
+              String json = toJson.apply(record);
+              receiver.accept(json == null ? copy(record) : copy(record).withValueJson(json));
             }
           }
         });
@@ -119,7 +120,7 @@ record PartitionRecords(PartitionHandle replica, PartitionView leader, long star
         .join();
   }
 
-  private TopicRecord copy(Record record, String valueJson) {
+  private TopicRecord copy(Record record) {
     return new TopicRecord(
         leader.name().partition(),
         record.offset(),
@@ -128,7 +129,6 @@ record PartitionRecords(PartitionHandle replica, PartitionView leader, long star
         Utils.toNullableArray(record.value()),
         Arrays.stream(record.headers())
             .map(header -> new TopicRecord.Header(header.key(), header.value()))
-            .toList(),
-        valueJson);
+            .toList());
   }
 }
