@@ -19,6 +19,7 @@ import milena.cli.client.records.ConsumeCommand;
 import milena.cli.client.records.LogCommand;
 import milena.cli.client.records.PerfCommand;
 import milena.cli.client.records.ProduceCommand;
+import milena.cli.client.schemas.SchemasCommand;
 import milena.common.StartFailure;
 import picocli.AutoComplete;
 import picocli.CommandLine;
@@ -44,6 +45,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       TopicsCommand.class,
       ProduceCommand.class,
       ConsumeCommand.class,
+      SchemasCommand.class,
       GroupsCommand.class,
       TransactionsCommand.class,
       ConfigsCommand.class,

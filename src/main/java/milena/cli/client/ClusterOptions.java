@@ -2,8 +2,6 @@ package milena.cli.client;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,47 +21,19 @@ import picocli.CommandLine.TypeConversionException;
  * Holds the connection options of a cluster command and creates its clients. The options may also
  * precede the subcommand: {@code milena topics -b host:9092 list}.
  */
-public final class ClusterOptions {
-  /** Kafka's clients overflow a 32-bit number of milliseconds above this. */
-  private static final int TIMEOUT_S_MAX = 1_000_000;
-
+public final class ClusterOptions extends ClientOptions {
   @Option(
       names = {"-b", "--bootstrap"},
       paramLabel = "HOST:PORT[,...]",
       description = "Bootstrap servers (default $MILENA_BOOTSTRAP or 127.0.0.1:9092).")
   private String bootstrap;
 
-  @Option(
-      names = "--client-config",
-      paramLabel = "FILE",
-      description = "Properties file with Kafka client settings, such as TLS and SASL.")
-  private Path file;
-
-  @Option(
-      names = "--timeout",
-      paramLabel = "SECONDS",
-      converter = TimeoutConverter.class,
-      description = "How long to wait for a response (default 30).")
-  private Integer timeoutSeconds;
-
   private boolean isChecked;
-
-  /** Reads a number of seconds, or a duration such as 60s or 5m. */
-  static final class TimeoutConverter implements ITypeConverter<Integer> {
-    @Override
-    public Integer convert(String text) {
-      if (!text.matches("[-+]?\\d{1,9}s?|\\d{1,7}m")) {
-        throw new TypeConversionException("'" + text + "' is not a duration such as 30, 60s or 5m");
-      }
-      return Integer.parseInt(text.replaceAll("[sm]", "")) * (text.endsWith("m") ? 60 : 1);
-    }
-  }
 
   /** Fills in options that were given before the subcommand. */
   void complete(ClusterOptions noun) {
     bootstrap = bootstrap == null ? noun.bootstrap : bootstrap;
-    file = file == null ? noun.file : file;
-    timeoutSeconds = timeoutSeconds == null ? noun.timeoutSeconds : timeoutSeconds;
+    super.complete(noun);
   }
 
   String bootstrap() {
@@ -72,42 +42,13 @@ public final class ClusterOptions {
         : bootstrap;
   }
 
-  public int timeoutSeconds() {
-    return timeoutSeconds(30);
-  }
-
-  /**
-   * @param otherwise the timeout if the command line has none
-   * @throws UsageError when the timeout is out of range
-   */
-  public int timeoutSeconds(int otherwise) {
-    if (timeoutSeconds == null) {
-      return otherwise;
-    }
-    if (timeoutSeconds < 1 || timeoutSeconds > TIMEOUT_S_MAX) {
-      throw new UsageError("--timeout must be from 1 to " + TIMEOUT_S_MAX + " seconds.");
-    }
-    return timeoutSeconds;
-  }
-
   /**
    * The common client settings.
    *
    * @throws CommandFailure when they, or the brokers' addresses, can't work
    */
   public Properties properties() {
-    Properties all = new Properties();
-    if (file != null) {
-      try (Reader reader =
-          TextInput.of(Files.newInputStream(file), StandardCharsets.UTF_8).reader()) {
-        all.load(reader);
-      } catch (IllegalArgumentException e) {
-        throw new CommandFailure(
-            "The client settings in " + file + " can't be read: " + e.getMessage());
-      } catch (IOException e) {
-        throw new CommandFailure("The client settings in " + file + " can't be read", e);
-      }
-    }
+    Properties all = fileSettings();
     all.put("bootstrap.servers", bootstrap());
     all.putIfAbsent("client.id", "milena-cli");
     String timeoutMs = Integer.toString(1000 * timeoutSeconds());

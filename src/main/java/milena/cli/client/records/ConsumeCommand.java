@@ -24,8 +24,11 @@ import milena.cli.client.Numbers;
 import milena.cli.client.OffsetQueries;
 import milena.cli.client.Progress;
 import milena.cli.client.StartingPoint;
+import milena.cli.client.Terminal;
 import milena.cli.client.Topics;
 import milena.cli.client.UsageError;
+import milena.cli.client.schemas.OutputDecoder;
+import milena.cli.client.schemas.RegistryOption;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -34,6 +37,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.WakeupException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -43,6 +47,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Prints the records of topics, one per line, and exits; with --follow it waits for"
           + " new ones.",
+      "Keys and values with a schema are printed as JSON. The schemas come from --registry, or else from the cluster's _schemas topic.",
       "Commits no offsets, unless --group is given."
     },
     footer = {
@@ -107,6 +112,16 @@ public final class ConsumeCommand extends ClientCommand {
       description = "Omit records of open and aborted transactions (read_committed).")
   private boolean committed;
 
+  @Option(names = "--raw", description = "Don't decode keys and values with their schemas.")
+  private boolean raw;
+
+  @Option(
+      names = "--decode",
+      description = "Also decode with --format json, which otherwise keeps the exact bytes.")
+  private boolean decode;
+
+  @Mixin private RegistryOption registry;
+
   /** Whether the group has assigned partitions to this member, possibly none. */
   private boolean hasJoined;
 
@@ -120,7 +135,19 @@ public final class ConsumeCommand extends ClientCommand {
   @Override
   protected void run() {
     Numbers.requirePositive(max, "--max");
-    RecordFormat shape = RecordFormat.parse(format == null ? (json ? "json" : "value") : format);
+    if (raw && decode) {
+      throw new UsageError("Give either --raw or --decode.");
+    }
+    String name = format == null ? (json ? "json" : "value") : format;
+    boolean isExact = raw || name.equals("json") && !decode;
+    try (OutputDecoder decoder = new OutputDecoder(registry, cluster, this::printError)) {
+      consume(
+          RecordFormat.parse(
+              name, Terminal.isPresent(), isExact ? RecordFormat.Decoder.NONE : decoder::toJson));
+    }
+  }
+
+  private void consume(RecordFormat shape) {
     Properties config = cluster.properties();
 
     // A misspelt topic name must fail, not create a topic.

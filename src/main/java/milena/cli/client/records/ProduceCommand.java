@@ -24,11 +24,14 @@ import milena.cli.client.ResultTable;
 import milena.cli.client.TextInput;
 import milena.cli.client.Topics;
 import milena.cli.client.UsageError;
+import milena.cli.client.schemas.InputEncoder;
+import milena.cli.client.schemas.RegistryOption;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -45,6 +48,7 @@ import picocli.CommandLine.Parameters;
       "  milena produce greetings hello 'how are you'",
       "  milena produce orders --key-separator : < orders.txt",
       "  milena produce orders --key 17 --header source=cli '{\"state\":\"paid\"}'",
+      "  milena produce orders --encode < orders.jsonl",
       "  milena consume orders --format json | milena produce copy --format json"
     })
 public final class ProduceCommand extends ClientCommand {
@@ -97,6 +101,14 @@ public final class ProduceCommand extends ClientCommand {
   private LineFormat format;
 
   @Option(
+      names = "--encode",
+      description =
+          "Encode JSON values with the latest schema of TOPIC-value, and keys with that of TOPIC-key if it exists. The schemas come from --registry, or else from the cluster's _schemas topic.")
+  private boolean encode;
+
+  @Mixin private RegistryOption registry;
+
+  @Option(
       names = "--acks",
       paramLabel = "0|1|all",
       defaultValue = "all",
@@ -133,13 +145,7 @@ public final class ProduceCommand extends ClientCommand {
     if (key != null && separator != null) {
       throw new UsageError("Each line has its own key with --key-separator: leave out --key.");
     }
-    List<Header> all = new ArrayList<>();
-    headers.forEach(
-        (name, value) -> all.add(new RecordHeader(name, value.getBytes(StandardCharsets.UTF_8))));
-    InputRecord input =
-        format == LineFormat.json
-            ? InputRecord.json(topic, partition, all)
-            : InputRecord.lines(topic, partition, key, RecordFormat.unescaped(separator), all);
+    InputRecord input = input();
     Progress progress = new Progress(err());
     try (KafkaProducer<byte[], byte[]> producer = ClusterOptions.producer(config, acks)) {
       if (partition != null) {
@@ -173,6 +179,21 @@ public final class ProduceCommand extends ClientCommand {
     }
   }
 
+  private InputRecord input() {
+    List<Header> all = new ArrayList<>();
+    headers.forEach(
+        (name, value) -> all.add(new RecordHeader(name, value.getBytes(StandardCharsets.UTF_8))));
+    InputRecord input =
+        format == LineFormat.json
+            ? InputRecord.json(topic, partition, all)
+            : InputRecord.lines(topic, partition, key, RecordFormat.unescaped(separator), all);
+    if (!encode) {
+      return input;
+    }
+    InputEncoder encoder = new InputEncoder(registry, cluster, topic, format == LineFormat.json);
+    return line -> encoder.encode(input.of(line));
+  }
+
   private void sendLines(
       KafkaProducer<byte[], byte[]> producer,
       InputRecord input,
@@ -180,8 +201,8 @@ public final class ProduceCommand extends ClientCommand {
       InputStream in,
       Progress progress)
       throws Exception {
-    // A whole line as a value may be empty, or begin with any bytes. Lines with parts are text.
-    boolean isText = format == LineFormat.json || separator != null;
+    // A whole line as a value may be empty, or begin with any bytes. Other lines are text.
+    boolean isText = format == LineFormat.json || separator != null || encode;
     // Latin-1 maps each byte to one character, so values are written exactly as read.
     Charset exact = StandardCharsets.ISO_8859_1;
     TextInput text =

@@ -1,5 +1,6 @@
 package milena.cli.client.records;
 
+import com.fasterxml.jackson.databind.util.RawValue;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -11,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.UnaryOperator;
 import milena.cli.client.Json;
@@ -31,27 +33,33 @@ interface RecordFormat {
   /** The line, without its end. */
   String line(ConsumerRecord<byte[], byte[]> record);
 
-  /**
-   * @throws UsageError when the text is not in {@link #SYNTAX}
-   */
+  /** Converts the keys and values that have a schema. */
+  interface Decoder {
+    Decoder NONE = (record, isKey) -> Optional.empty();
+
+    Optional<String> toJson(ConsumerRecord<byte[], byte[]> record, boolean isKey);
+  }
+
+  /** Returns a format that decodes nothing. */
   static RecordFormat parse(String text) {
-    return parse(text, Terminal.isPresent());
+    return parse(text, Terminal.isPresent(), Decoder.NONE);
   }
 
   /**
    * @param forTerminal whether control characters are escaped; programs get records unchanged
+   * @throws UsageError when the text is not in {@link #SYNTAX}
    */
-  static RecordFormat parse(String text, boolean forTerminal) {
+  static RecordFormat parse(String text, boolean forTerminal, Decoder decoder) {
     UnaryOperator<String> shown = forTerminal ? ClientText::escaped : UnaryOperator.identity();
     return switch (text) {
-      case "value" -> record -> shown.apply(text(record.value()));
-      case "full" -> template("%t-%p@%o  %T  %k  %v  %h", shown);
-      case "json" -> record -> Json.line(asMap(record));
+      case "value" -> record -> shown.apply(part('v', record, decoder));
+      case "full" -> template("%t-%p@%o  %T  %k  %v  %h", shown, decoder);
+      case "json" -> record -> Json.line(asMap(record, decoder));
       default -> {
         if (text.indexOf('%') < 0) {
           throw new UsageError("'" + text + "' is not a format. It can be " + spoken() + ".");
         }
-        yield template(text, shown);
+        yield template(text, shown, decoder);
       }
     };
   }
@@ -60,7 +68,8 @@ interface RecordFormat {
     return SYNTAX.replace("%%", "%");
   }
 
-  private static RecordFormat template(String template, UnaryOperator<String> shown) {
+  private static RecordFormat template(
+      String template, UnaryOperator<String> shown, Decoder decoder) {
     String plain = unescaped(template);
     for (int i = plain.indexOf('%'); i >= 0; i = plain.indexOf('%', i + 2)) {
       if (i + 1 == plain.length() || "tpoTkvh%".indexOf(plain.charAt(i + 1)) < 0) {
@@ -72,7 +81,8 @@ interface RecordFormat {
       StringBuilder line = new StringBuilder();
       for (int i = 0; i < plain.length(); i++) {
         char c = plain.charAt(i);
-        line.append(c == '%' ? shown.apply(part(plain.charAt(++i), record)) : String.valueOf(c));
+        line.append(
+            c == '%' ? shown.apply(part(plain.charAt(++i), record, decoder)) : String.valueOf(c));
       }
       return line.toString();
     };
@@ -83,14 +93,14 @@ interface RecordFormat {
     return text == null ? null : text.replace("\\t", "\t").replace("\\n", "\n");
   }
 
-  private static String part(char which, ConsumerRecord<byte[], byte[]> record) {
+  private static String part(char which, ConsumerRecord<byte[], byte[]> record, Decoder decoder) {
     return switch (which) {
       case 't' -> record.topic();
       case 'p' -> Integer.toString(record.partition());
       case 'o' -> Long.toString(record.offset());
       case 'T' -> Instant.ofEpochMilli(record.timestamp()).toString();
-      case 'k' -> text(record.key());
-      case 'v' -> text(record.value());
+      case 'k' -> decoder.toJson(record, true).orElseGet(() -> text(record.key()));
+      case 'v' -> decoder.toJson(record, false).orElseGet(() -> text(record.value()));
       case 'h' -> headers(record.headers());
       default -> "%";
     };
@@ -111,15 +121,15 @@ interface RecordFormat {
   }
 
   /** The fields that {@link InputRecord} reads. */
-  private static Map<String, Object> asMap(ConsumerRecord<byte[], byte[]> record) {
+  private static Map<String, Object> asMap(ConsumerRecord<byte[], byte[]> record, Decoder decoder) {
     Map<String, Object> map = new LinkedHashMap<>();
     map.put("topic", record.topic());
     map.put("partition", record.partition());
     map.put("offset", record.offset());
     map.put("timestamp", record.timestamp());
     map.put("timestamp_type", record.timestampType().toString().toLowerCase(Locale.ROOT));
-    put(map, "key", record.key());
-    put(map, "value", record.value());
+    put(map, "key", record.key(), decoder.toJson(record, true));
+    put(map, "value", record.value(), decoder.toJson(record, false));
     List<Map<String, Object>> headers = new ArrayList<>();
     for (Header header : record.headers()) {
       Map<String, Object> one = new LinkedHashMap<>();
@@ -129,6 +139,11 @@ interface RecordFormat {
     }
     map.put("headers", headers);
     return map;
+  }
+
+  private static void put(
+      Map<String, Object> map, String name, byte[] bytes, Optional<String> decoded) {
+    decoded.ifPresentOrElse(json -> map.put(name, new RawValue(json)), () -> put(map, name, bytes));
   }
 
   private static void put(Map<String, Object> map, String name, byte[] bytes) {

@@ -36,9 +36,14 @@ public class RecordFormatTest extends JUnitSuite {
   @Test
   public void recordsCannotSteerATerminal() {
     ConsumerRecord<byte[], byte[]> record = record(bytes("\u001b[31m"), bytes("a\nb\u009b"));
-    assertEquals("\\u001b[31m\ta\\nb\\u009b", RecordFormat.parse("%k\\t%v", true).line(record));
-    assertEquals("a\nb\u009b", RecordFormat.parse("value", false).line(record));
-    assertEquals(-1, RecordFormat.parse("json", false).line(record).indexOf(0x9b));
+    assertEquals(
+        "\\u001b[31m\ta\\nb\\u009b",
+        RecordFormat.parse("%k\\t%v", true, RecordFormat.Decoder.NONE).line(record));
+    assertEquals(
+        "a\nb\u009b", RecordFormat.parse("value", false, RecordFormat.Decoder.NONE).line(record));
+    assertEquals(
+        -1,
+        RecordFormat.parse("json", false, RecordFormat.Decoder.NONE).line(record).indexOf(0x9b));
   }
 
   @Test

@@ -1,0 +1,64 @@
+package milena.cli.client.schemas;
+
+import static milena.cli.client.schemas.RegistryClient.definitionOf;
+import static milena.cli.client.schemas.RegistryClient.path;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import milena.schema.Formats;
+import milena.schema.SchemaDefinition;
+import milena.schema.SchemaReference;
+import milena.schema.format.Framing;
+import milena.schema.format.InvalidSchema;
+import milena.schema.format.ParsedSchema;
+import milena.schema.format.SchemaSource;
+import milena.schema.view.RecordEncoder;
+
+/** Fetches schemas and their references from a registry's REST API. */
+record RestLookup(RegistryClient registry) implements SchemaLookup {
+  private static final int REFERENCES_MAX = 1000;
+
+  @Override
+  public Optional<ParsedSchema> namedBy(Framing framing) {
+    return registry
+        .find(
+            framing.guid() == null
+                ? "/schemas/ids/" + framing.id()
+                : "/schemas/guids/" + framing.guid())
+        .map(this::parse);
+  }
+
+  @Override
+  public Optional<RecordEncoder> latest(String subject) {
+    return registry
+        .find(path("/subjects/%s/versions/latest", subject))
+        .map(found -> new RecordEncoder(found.path("id").asInt(), parse(found)));
+  }
+
+  /** Parses the schema of a request or a response. */
+  ParsedSchema parse(JsonNode body) {
+    SchemaDefinition schema = definitionOf(body);
+    Map<String, String> texts = new LinkedHashMap<>();
+    fetchReferences(schema, new HashSet<>(), texts);
+    return Formats.parseStored(new SchemaSource(schema.type(), schema.text(), texts));
+  }
+
+  private void fetchReferences(
+      SchemaDefinition schema, Set<String> seen, Map<String, String> texts) {
+    if (seen.size() > REFERENCES_MAX) {
+      throw new InvalidSchema("it refers to more than " + REFERENCES_MAX + " schemas");
+    }
+    for (SchemaReference reference : schema.references()) {
+      if (seen.add(reference.name())) {
+        SchemaDefinition target =
+            definitionOf(registry.version(reference.subject(), reference.version()));
+        fetchReferences(target, seen, texts);
+        texts.put(reference.name(), target.text());
+      }
+    }
+  }
+}
