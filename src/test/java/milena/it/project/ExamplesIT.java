@@ -61,6 +61,12 @@ public class ExamplesIT extends JUnitSuite {
   }
 
   @Test
+  public void oldInvoicesAreReadAndAnIncompatibleSchemaIsRejected() {
+    run("invoices")
+        .printed("Release 3 is rejected", "/cents", "Cents by currency: {EUR=2000, USD=400}");
+  }
+
+  @Test
   public void threeLanguagesShareATopic() {
     Installed.require("node", "--version");
     Installed.require("npm", "--version");
