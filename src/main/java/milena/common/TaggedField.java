@@ -67,6 +67,12 @@ public enum TaggedField {
   /** Request: a {@code MirrorChange} as JSON. Response: its result or error message, as JSON. */
   MIRROR_CHANGE(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, 10_000),
 
+  /**
+   * Request, empty. Response: the first topic's count of invalid records, then the last one's time
+   * and reason.
+   */
+  VALIDATION_FAILURES(ApiKeys.DESCRIBE_PRODUCERS, 10_000),
+
   /** Request group, empty. Response group, one long: the dead-letter records that were dropped. */
   LOST_DEAD_LETTERS(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, 10_000);
 

@@ -59,7 +59,7 @@ export const records = {
         'div',
         { class: 'tools' },
         tools(data, params),
-        app.session.write && !data.internal && sender(),
+        app.session.write && !data.internal && sender(data),
       ),
       isNewest &&
         newer > 0 &&
@@ -80,7 +80,7 @@ export const records = {
         h(
           'div',
           { class: 'records' },
-          list.found.map((record) => row(record, app, params.text)),
+          list.found.map((record) => row(record, app, params.text, data)),
         ),
       ],
       end(data, params),
@@ -95,7 +95,7 @@ export const records = {
     },
     async send(event, form, app, params) {
       event.preventDefault();
-      const { key, value, partition } = form.elements;
+      const { key, value, partition, encode } = form.elements;
       try {
         const sent = await app.ask(
           'topic/records',
@@ -103,6 +103,7 @@ export const records = {
           {
             key: key.value === '' ? null : key.value,
             value: value.value,
+            encode: encode?.checked,
             partition: partition.value === '' ? null : Number(partition.value),
           },
         );
@@ -130,6 +131,7 @@ export const records = {
       form.closest('details').open = true;
       form.elements.key.value = record.key?.text ?? '';
       form.elements.value.value = record.value?.text ?? '';
+      if (form.elements.encode) form.elements.encode.checked = record.value.decoded;
       form.elements.value.focus();
     },
   },
@@ -234,7 +236,7 @@ function tools(data, params) {
   ];
 }
 
-function row(record, app, text) {
+function row(record, app, text, data) {
   return h(
     'details',
     { class: 'record', 'data-key': id(record), open: unfolded.has(id(record)) },
@@ -247,11 +249,11 @@ function row(record, app, text) {
       h('code', { class: 'key' }, marked(brief(record.key, 60), text)),
       h('code', { class: 'value' }, marked(brief(record.value, text ? SHOWN_BYTES : 400), text)),
     ),
-    unfolded.has(id(record)) && details(record, app),
+    unfolded.has(id(record)) && details(record, app, data),
   );
 }
 
-function details(record, app) {
+function details(record, app, data) {
   return h(
     'div',
     { class: 'whole' },
@@ -280,6 +282,7 @@ function details(record, app) {
       ),
     app.session.write &&
       isText(record.value) &&
+      (record.value.decoded ? data.hasSchema : !record.key?.decoded) &&
       (!record.key || isText(record.key)) &&
       h('button', { 'data-do': 'resend', 'data-record': id(record) }, 'Send one like this'),
   );
@@ -351,7 +354,8 @@ function whole(shown) {
     h('pre', {}, shown.text === null ? dump(shown.hex) : coloured(shown.text)),
     schema !== null &&
       schema < 1000000 &&
-      h('p', { class: 'quiet' }, `Looks like a schema registry’s format, with schema ${schema}.`),
+      h('p', { class: 'quiet' }, `Seems to name schema ${schema}, but can’t be decoded with it.`),
+    shown.decoded && h('p', { class: 'quiet' }, 'Decoded with its schema.'),
     isCut && h('p', { class: 'quiet' }, `Only the beginning of ${bytes(shown.size)}.`),
   ];
 }
@@ -401,7 +405,7 @@ function end(data, params) {
   );
 }
 
-function sender() {
+function sender(data) {
   return panel(
     'Send a record',
     h(
@@ -420,6 +424,13 @@ function sender() {
         'Value',
         h('textarea', { name: 'value', rows: 4, spellcheck: 'false' }),
       ),
+      data.hasSchema &&
+        h(
+          'label',
+          { class: 'wide check' },
+          h('input', { name: 'encode', type: 'checkbox', checked: true }),
+          'Encode the JSON with the topic’s latest schemas',
+        ),
       h('button', { class: 'main' }, 'Send'),
     ),
   );

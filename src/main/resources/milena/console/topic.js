@@ -1,8 +1,9 @@
-// One topic: its records, partitions, readers and settings.
+// One topic: its records, partitions, readers, schemas and settings.
 import { h } from './dom.js';
 import { about, bytes, count, number } from './format.js';
 import { link, line, set, settings, table, tabs } from './parts.js';
 import { records } from './records.js';
+import { invalidRecords, schemas } from './schemas.js';
 import { kept } from './topics.js';
 import { groupTable } from './groups.js';
 
@@ -10,16 +11,17 @@ const TABS = {
   records: 'Records',
   partitions: 'Partitions',
   readers: 'Consumers',
+  schemas: 'Schemas',
   settings: 'Settings',
 };
 
 export const topic = {
-  source: ({ name, tab, page, problems, sort, desc }) =>
-    tab === 'settings'
-      ? ['topic/settings', { name }]
-      : tab === 'readers'
-        ? ['groups', { topic: name, page, sort: sort || 'name', desc }]
-        : ['topic', { name, page, problems }],
+  source({ name, tab, page, problems, sort, desc, subject, version, base }) {
+    if (tab === 'settings') return ['topic/settings', { name }];
+    if (tab === 'schemas') return ['topic/schemas', { name, subject, version, base }];
+    if (tab === 'readers') return ['groups', { topic: name, page, sort: sort || 'name', desc }];
+    return ['topic', { name, page, problems }];
+  },
 
   opened(app, params, isNew) {
     if (!params.tab) records.opened(app, params, isNew);
@@ -50,18 +52,22 @@ export const topic = {
           h('strong', {}, 'Some writes will fail'),
           data.unwritable.map((reason) => h('p', {}, reason)),
         ),
-      'settings' in data
-        ? settings(data, params, app, 'topic')
-        : !isTopic
-          ? groupTable(data, params, 'topic', 'No group has committed offsets in this topic.')
-          : params.tab === 'partitions'
-            ? partitions(data, params)
-            : records.view(data, params, app),
+      data.invalid && invalidRecords(data.invalid),
+      content(data, params, app),
     ];
   },
 
   actions: { set, ...records.actions },
 };
+
+function content(data, params, app) {
+  if ('settings' in data) return settings(data, params, app, 'topic');
+  if ('subjects' in data) return schemas(data, params);
+  if (!('unwritable' in data)) {
+    return groupTable(data, params, 'topic', 'No group has committed offsets in this topic.');
+  }
+  return params.tab === 'partitions' ? partitions(data, params) : records.view(data, params, app);
+}
 
 const COLUMNS = [
   { label: 'Partition' },

@@ -29,6 +29,7 @@ public class TaggedFieldTest extends JUnitSuite {
             "DescribeLogDirs KEY_STATUS 10010",
             "DescribeLogDirs MIRROR_QUERY 10020",
             "AlterPartitionReassignments MIRROR_CHANGE 10000",
+            "DescribeProducers VALIDATION_FAILURES 10000",
             "DescribeShareGroupOffsets LOST_DEAD_LETTERS 10000"),
         Arrays.stream(TaggedField.values()).map(TaggedFieldTest::row).toList());
   }

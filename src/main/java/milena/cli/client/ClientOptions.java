@@ -1,14 +1,14 @@
 package milena.cli.client;
 
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.TypeConversionException;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** Holds the options that clients of a cluster and of a schema registry have in common. */
 public class ClientOptions {
@@ -24,7 +24,7 @@ public class ClientOptions {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-converter = TimeoutConverter.class,
+      converter = TimeoutConverter.class,
       description = "How long to wait for a response (default 30).")
   private Integer timeoutSeconds;
 

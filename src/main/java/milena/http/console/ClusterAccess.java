@@ -3,8 +3,10 @@ package milena.http.console;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import milena.broker.schema.SchemaRegistry;
 import milena.common.Problem;
 import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
@@ -27,6 +29,9 @@ public interface ClusterAccess {
 
   /** The topic's effective settings. */
   LogConfig settingsOf(String topic);
+
+  /** The schema registry, which applies no ACLs; empty if the cluster has no schemas. */
+  Optional<SchemaRegistry> schemas();
 
   /** Returns the named resources on which the user may perform this operation. */
   Set<String> allowed(AclOperation operation, ResourceType type, Collection<String> names);

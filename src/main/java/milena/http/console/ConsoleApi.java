@@ -65,6 +65,7 @@ final class ConsoleApi {
       case "topic/settings" ->
           SettingsPage.of(
               cluster, self, ConfigResource.Type.TOPIC, TopicList.find(cluster, name).name());
+      case "topic/schemas" -> SchemasPage.of(cluster, name, query);
       case "groups" -> GroupList.list(cluster, query);
       case "group" -> GroupPage.of(cluster, name, query, clockMs.getAsLong());
       case "mirrors" -> MirrorPage.of(cluster, self, name, query);

@@ -1,6 +1,8 @@
 package milena.http.console;
 
 import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.function.Function;
 import milena.common.TopicIdPartition;
 import milena.http.console.ClusterAccess.Chunk;
 import milena.record.RecordBatch;
@@ -25,7 +27,7 @@ final class PartitionScan {
   private final TopicIdPartition id;
   private final int leader;
   private final boolean backwards;
-  private final RecordFilter filter;
+  private final Function<RecordCursor, Optional<DecodedRecord>> matcher;
   private final int keep;
   private final long start;
   private final long end;
@@ -43,6 +45,7 @@ final class PartitionScan {
   private long records;
 
   /**
+   * @param matcher returns the record if the search wants it
    * @param start the log's first offset
    * @param end the end offset of the committed records
    * @param at where to go on
@@ -53,7 +56,7 @@ final class PartitionScan {
       TopicIdPartition id,
       int leader,
       boolean backwards,
-      RecordFilter filter,
+      Function<RecordCursor, Optional<DecodedRecord>> matcher,
       long start,
       long end,
       long at,
@@ -62,7 +65,7 @@ final class PartitionScan {
     this.id = id;
     this.leader = leader;
     this.backwards = backwards;
-    this.filter = filter;
+    this.matcher = matcher;
     this.start = start;
     this.end = end;
     this.at = Math.max(start, Math.min(end, at));
@@ -184,8 +187,9 @@ final class PartitionScan {
         frontier = record.timestamp();
         at = backwards ? Math.min(at, record.offset()) : at;
       }
-      if (filter.accepts(record)) {
-        ShownRecord shown = ShownRecord.of(id.partition(), record);
+      Optional<DecodedRecord> match = matcher.apply(record);
+      if (match.isPresent()) {
+        ShownRecord shown = ShownRecord.of(id.partition(), match.get());
         if (backwards) {
           addOlder(shown);
         } else {

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import milena.common.Keyed;
 import milena.metadata.PartitionImage;
@@ -31,11 +32,12 @@ final class RecordActions {
 
   /**
    * @param body {@code key} and {@code value}, null or missing for none, {@code headers} by name,
-   *     and {@code partition}, without which the key decides as in Kafka's producer
+   *     and {@code partition}, without which the key decides as in Kafka's producer; with {@code
+   *     encode}, key and value are JSON for the topic's schemas
    */
   static Map<String, Object> send(ClusterAccess cluster, String name, JsonNode body, long nowMs) {
     TopicImage topic = TopicList.find(cluster, name);
-    byte[] key = bytes(body.path("key"));
+    byte[] key = part(cluster, name, body, true);
     int count = topic.partitions().size();
     int index =
         body.path("partition").isInt()
@@ -54,7 +56,8 @@ final class RecordActions {
         .properties()
         .forEach(each -> headers.add(new RecordHeader(each.getKey(), bytes(each.getValue()))));
     SimpleRecord record =
-        new SimpleRecord(nowMs, key, bytes(body.path("value")), headers.toArray(Header[]::new));
+        new SimpleRecord(
+            nowMs, key, part(cluster, name, body, false), headers.toArray(Header[]::new));
     PartitionProduceData data =
         new PartitionProduceData()
             .setIndex(index)
@@ -69,6 +72,20 @@ final class RecordActions {
     var produced = answer.responses().iterator().next().partitionResponses().get(0);
     HttpFailure.check(produced.errorCode(), produced.errorMessage());
     return Map.of("partition", index, "offset", produced.baseOffset());
+  }
+
+  /** A key without a subject stays text. */
+  private static byte[] part(ClusterAccess cluster, String topic, JsonNode body, boolean isKey) {
+    JsonNode text = body.path(isKey ? "key" : "value");
+    byte[] plain = bytes(text);
+    if (plain == null || !body.path("encode").asBoolean()) {
+      return plain;
+    }
+    Optional<byte[]> encoded =
+        UserSchemas.of(cluster).flatMap(schemas -> schemas.fromJson(topic, text.asText(), isKey));
+    return isKey
+        ? encoded.orElse(plain)
+        : encoded.orElseThrow(() -> HttpFailure.notFound("The subject " + topic + "-value"));
   }
 
   private static byte[] bytes(JsonNode text) {

@@ -3,7 +3,6 @@ package milena.http.console;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
-import milena.record.RecordCursor;
 import org.apache.kafka.common.header.Header;
 
 /**
@@ -12,6 +11,7 @@ import org.apache.kafka.common.header.Header;
  */
 final class RecordFilter {
   private final byte[] key;
+  private final byte[] quotedKey;
   private final byte[] text;
 
   /**
@@ -20,23 +20,30 @@ final class RecordFilter {
    */
   RecordFilter(String key, String text) {
     this.key = key.getBytes(StandardCharsets.UTF_8);
+    this.quotedKey = ConsoleApi.json(key).getBytes(StandardCharsets.UTF_8);
     this.text = text.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8);
   }
 
-  boolean accepts(RecordCursor record) {
-    if (key.length > 0 && !(record.hasKey() && record.key().equals(ByteBuffer.wrap(key)))) {
+  boolean accepts(DecodedRecord record) {
+    if (key.length > 0 && !isWanted(record.key())) {
       return false;
     }
-    if (text.length == 0 || contains(record.value()) || contains(record.key())) {
+    if (text.length == 0 || contains(record.value().bytes()) || contains(record.key().bytes())) {
       return true;
     }
-    for (Header header : record.headers()) {
+    for (Header header : record.stored().headers()) {
       if (contains(ByteBuffer.wrap(header.key().getBytes(StandardCharsets.UTF_8)))
           || header.value() != null && contains(ByteBuffer.wrap(header.value()))) {
         return true;
       }
     }
     return false;
+  }
+
+  /** A decoded string also matches without its quotes. */
+  private boolean isWanted(DecodedRecord.Part found) {
+    return ByteBuffer.wrap(key).equals(found.bytes())
+        || found.isDecoded() && ByteBuffer.wrap(quotedKey).equals(found.bytes());
   }
 
   private boolean contains(ByteBuffer bytes) {

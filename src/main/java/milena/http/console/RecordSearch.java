@@ -6,15 +6,18 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import milena.common.TopicIdPartition;
 import milena.lag.ClusterOffsets;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
+import milena.record.RecordCursor;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
@@ -28,6 +31,9 @@ final class RecordSearch {
   static final int RECORDS_MAX = 100;
   private static final int PARTITIONS_MAX = 100;
   private static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(700);
+
+  /** One batch can decode into gigabytes, so a request treats records as bytes after this time. */
+  private static final long DECODING_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
   /** 50 MB/s, so that a search takes no disk from others. */
   private static final long NANOS_PER_MB = TimeUnit.MILLISECONDS.toNanos(20);
@@ -65,14 +71,7 @@ final class RecordSearch {
   private Found search(ClusterAccess cluster, TopicImage topic, Query query) {
     int limit = (int) query.number("limit", 50, 1, RECORDS_MAX);
     String from = query.text("from", "newest");
-    List<PartitionScan> scans =
-        scans(
-            cluster,
-            topic,
-            query,
-            from,
-            new RecordFilter(query.text("key", ""), query.text("text", "")),
-            limit);
+    List<PartitionScan> scans = scans(cluster, topic, query, from, matcher(cluster, query), limit);
     boolean backwards = from.equals("newest");
     Comparator<PartitionScan> nearest = Comparator.comparingLong(PartitionScan::frontier);
     long began = nanos.getAsLong();
@@ -97,6 +96,18 @@ final class RecordSearch {
       }
     }
     return answer(scans, records, backwards);
+  }
+
+  private Function<RecordCursor, Optional<DecodedRecord>> matcher(
+      ClusterAccess cluster, Query query) {
+    RecordFilter filter = new RecordFilter(query.text("key", ""), query.text("text", ""));
+    Optional<UserSchemas> schemas = UserSchemas.of(cluster);
+    long began = nanos.getAsLong();
+    return record -> {
+      boolean mayDecode = schemas.isPresent() && nanos.getAsLong() - began < DECODING_NANOS_MAX;
+      return Optional.of(DecodedRecord.of(record, mayDecode ? schemas : Optional.empty()))
+          .filter(filter::accepts);
+    };
   }
 
   /** The scan whose next record comes first. */
@@ -153,7 +164,7 @@ final class RecordSearch {
       TopicImage topic,
       Query query,
       String from,
-      RecordFilter filter,
+      Function<RecordCursor, Optional<DecodedRecord>> matcher,
       int limit) {
     int count = topic.partitions().size();
     int only = (int) query.number("partition", -1, 0, count - 1L);
@@ -186,7 +197,7 @@ final class RecordSearch {
               new TopicIdPartition(topic.id(), each.partition()),
               partition.leader(),
               from.equals("newest"),
-              filter,
+              matcher,
               starts.get(each),
               ends.get(each),
               positions.getOrDefault(each.partition(), begin.get(each)),

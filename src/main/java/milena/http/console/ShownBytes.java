@@ -6,6 +6,7 @@ import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Represents a key, value or header as the console shows it: text if it is UTF-8 without control
@@ -14,28 +15,30 @@ import java.util.HexFormat;
  * @param text null if the bytes are no text
  * @param hex null if they are
  * @param size the full size, even if only the first bytes are shown
+ * @param decoded whether the text and its size are those of JSON that was decoded with a schema
  */
-record ShownBytes(String text, String hex, int size) {
+record ShownBytes(String text, String hex, int size, boolean decoded) {
   static final int TEXT_MAX = 64 << 10;
   static final int HEX_MAX = 4 << 10;
 
   /** Null for null, as in a tombstone. */
-  static ShownBytes of(ByteBuffer bytes) {
+  static ShownBytes of(DecodedRecord.Part part) {
+    ByteBuffer bytes = part.bytes();
     if (bytes == null) {
       return null;
     }
     int size = bytes.remaining();
     String text = text(bytes.duplicate(), size > TEXT_MAX);
     if (text != null) {
-      return new ShownBytes(text, null, size);
+      return new ShownBytes(text, null, size, part.isDecoded());
     }
     byte[] first = new byte[Math.min(size, HEX_MAX)];
     bytes.duplicate().get(first);
-    return new ShownBytes(null, HexFormat.of().formatHex(first), size);
+    return new ShownBytes(null, HexFormat.of().formatHex(first), size, false);
   }
 
   static ShownBytes of(byte[] bytes) {
-    return bytes == null ? null : of(ByteBuffer.wrap(bytes));
+    return of(new DecodedRecord.Part(Utils.wrapNullable(bytes), false));
   }
 
   private static String text(ByteBuffer bytes, boolean isCut) {

@@ -2,7 +2,6 @@ package milena.http.console;
 
 import java.util.Arrays;
 import java.util.List;
-import milena.record.RecordCursor;
 
 /** Represents a record as the console shows it. */
 record ShownRecord(
@@ -15,14 +14,14 @@ record ShownRecord(
 
   record Header(String name, ShownBytes value) {}
 
-  static ShownRecord of(int partition, RecordCursor record) {
+  static ShownRecord of(int partition, DecodedRecord record) {
     return new ShownRecord(
         partition,
-        record.offset(),
-        record.timestamp(),
+        record.stored().offset(),
+        record.stored().timestamp(),
         ShownBytes.of(record.key()),
         ShownBytes.of(record.value()),
-        Arrays.stream(record.headers())
+        Arrays.stream(record.stored().headers())
             .map(header -> new Header(header.key(), ShownBytes.of(header.value())))
             .toList());
   }

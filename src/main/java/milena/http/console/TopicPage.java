@@ -30,6 +30,8 @@ import org.apache.kafka.common.resource.ResourceType;
  * @param tiered null for a topic without tiering
  * @param unwritable the reasons; empty if every partition can be written
  * @param mayRead whether the user may read its records
+ * @param hasSchema whether values can be encoded with the subject {@code <topic>-value}
+ * @param invalid null if there are none to show
  */
 record TopicPage(
     String name,
@@ -46,6 +48,8 @@ record TopicPage(
     Tiered tiered,
     List<String> unwritable,
     boolean mayRead,
+    boolean hasSchema,
+    InvalidRecords invalid,
     PagedRows<Row> rows) {
 
   /**
@@ -129,6 +133,10 @@ record TopicPage(
         isTiered ? Tiered.of(tiered.values()) : null,
         unwritable(cluster, topic, settings),
         cluster.may(AclOperation.READ, ResourceType.TOPIC, name),
+        UserSchemas.of(cluster)
+            .filter(schemas -> !schemas.versions(name + "-value").isEmpty())
+            .isPresent(),
+        InvalidRecords.of(cluster, topic).orElse(null),
         page.with(rows));
   }
 

@@ -178,7 +178,8 @@ public final class BrokerWiring {
     return new ApiTable(
         announced(telemetry.isTaken()),
         List.of(
-            DataWiring.apis(parts, verifier, node.throttle(), readAhead, selector, checks),
+            DataWiring.apis(
+                parts, verifier, node.throttle(), readAhead, selector, checks, invalidRecords),
             TransactionWiring.apis(parts, transactions, markers),
             TopicWiring.apis(parts),
             ConfigWiring.apis(

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import milena.broker.schema.SchemaRegistry;
 import milena.common.Problem;
 import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
@@ -17,6 +19,7 @@ import milena.kafka.api.permission.Access;
 import milena.kafka.api.wiring.ApiTable;
 import milena.metadata.ClusterImage;
 import milena.node.actors.NodeCore;
+import milena.schema.SchemaImage;
 import milena.streams.core.Chunk;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.ReadRequest;
@@ -37,6 +40,7 @@ import org.apache.kafka.server.authorizer.Authorizer;
  */
 record ConsoleAccess(
     NodeCore core,
+    Supplier<SchemaRegistry> registry,
     ReachableImage images,
     BrokerLink link,
     ApiTable apis,
@@ -59,6 +63,13 @@ record ConsoleAccess(
   @Override
   public LogConfig settingsOf(String topic) {
     return core.settings().topic(image(), topic);
+  }
+
+  @Override
+  public Optional<SchemaRegistry> schemas() {
+    return image().topic(SchemaImage.TOPIC) == null
+        ? Optional.empty()
+        : Optional.of(registry.get());
   }
 
   @Override

@@ -35,6 +35,7 @@ public final class NodeConsole {
         (rules, user) ->
             new ConsoleAccess(
                 core,
+                network.parts().schemas(),
                 images,
                 link,
                 network.apis(),

@@ -33,14 +33,18 @@ public class ConsoleFuzzTest extends JUnitSuite {
   @Test
   public void queries() {
     Map.of(
-            "topics", List.of("page=1&q=t u&sort=partitions&desc=true&internal=true"),
-            "topic", List.of("page=1&problems=true"),
+            "topics",
+            List.of("page=1&q=t u&sort=partitions&desc=true&internal=true"),
+            "topic/schemas",
+            List.of("subject=t-value&version=2&base=1"),
+            "topic",
+            List.of("page=1&problems=true"),
             "topic/records",
-                List.of(
-                    "partition=0&from=2&limit=3&key=k2&text=v",
-                    "from=oldest&limit=2&next=0:1,1:2",
-                    "from=time&time=1003",
-                    "from=offset&offset=3&partition=1"))
+            List.of(
+                "partition=0&from=2&limit=3&key=k2&text=v",
+                "from=oldest&limit=2&next=0:1,1:2",
+                "from=time&time=1003",
+                "from=offset&offset=3&partition=1"))
         .forEach(
             (question, queries) ->
                 new Fuzzer(seeds.random(), 1_000)

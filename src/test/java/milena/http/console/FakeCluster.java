@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import milena.broker.schema.SchemaRegistry;
 import milena.common.Problem;
 import milena.common.Problems;
 import milena.common.TopicIdPartition;
@@ -129,6 +130,11 @@ final class FakeCluster implements ClusterAccess {
   @Override
   public String listener() {
     return "CLIENTS";
+  }
+
+  @Override
+  public Optional<SchemaRegistry> schemas() {
+    return Optional.empty();
   }
 
   @Override

@@ -9,6 +9,8 @@ import milena.kafka.api.ApiSpec;
 import milena.kafka.api.changes.TopicChanges;
 import milena.kafka.api.permission.DataPermissions;
 import milena.kafka.api.validation.CheckedAppends;
+import milena.kafka.api.validation.ValidationFailures;
+import milena.kafka.api.validation.ValidationFailuresQuery;
 import milena.kafka.api.wiring.Api;
 import milena.kafka.api.wiring.ApiParts;
 import milena.kafka.transaction.TransactionVerifier;
@@ -31,7 +33,8 @@ public final class DataWiring {
       ReplicationThrottle throttle,
       ReadAhead readAhead,
       Optional<ReplicaSelector> selector,
-      CheckedAppends checks) {
+      CheckedAppends checks,
+      ValidationFailures invalidRecords) {
     BrokerConfig config = parts.config();
     LocalPartitions partitions = new LocalPartitions(parts.images(), parts.replicas());
     FetchHandler fetch =
@@ -63,7 +66,7 @@ public final class DataWiring {
             .logged(TopicChanges::truncated),
         Api.of(
             ApiSpec.DESCRIBE_PRODUCERS,
-            new DescribeProducersHandler(partitions),
+            new ValidationFailuresQuery(new DescribeProducersHandler(partitions), invalidRecords),
             DataPermissions::describeProducers));
   }
 }

@@ -1,0 +1,87 @@
+package milena.http.console;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import milena.broker.schema.SchemaRegistry;
+import milena.record.RecordCursor;
+import milena.schema.SchemaImage;
+import milena.schema.SchemaVersion;
+import milena.schema.SubjectAccess;
+import milena.schema.Visibility;
+import milena.schema.format.Framing;
+import milena.schema.format.InvalidPayload;
+import milena.schema.format.InvalidSchema;
+import milena.schema.format.ParsedSchema;
+import milena.schema.view.RecordDecoder;
+import milena.schema.view.RecordEncoder;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * Gives one console request the schemas that its user may read, under the same ACLs as the REST
+ * API. The request waits for the registry only when it first needs a schema. Not thread-safe.
+ */
+final class UserSchemas {
+  private final ClusterAccess cluster;
+  private final SchemaRegistry registry;
+  private final RecordDecoder decoder = new RecordDecoder(this::lookUp);
+  private SchemaImage image;
+
+  private UserSchemas(ClusterAccess cluster, SchemaRegistry registry) {
+    this.cluster = cluster;
+    this.registry = registry;
+  }
+
+  /** Returns nothing if the cluster has no schemas. */
+  static Optional<UserSchemas> of(ClusterAccess cluster) {
+    Optional<SchemaRegistry> registry = cluster.schemas();
+    return registry.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new UserSchemas(cluster, registry.get()));
+  }
+
+  /** Without a leader for the registry's topic, returns what this node already has. */
+  SchemaImage image() {
+    if (image == null) {
+      image = registry.freshImage().exceptionally(failure -> registry.image()).join();
+    }
+    return image;
+  }
+
+  private boolean mayRead(String subject) {
+    return new SubjectAccess(
+            image(), topic -> cluster.may(AclOperation.DESCRIBE, ResourceType.TOPIC, topic))
+        .mayRead(subject);
+  }
+
+  /** Returns the live versions of a subject or of its alias's target, oldest first. */
+  List<SchemaVersion> versions(String subject) {
+    String target = image().resolveAlias(subject);
+    return mayRead(target) ? image().findVersions(target, Visibility.LIVE) : List.of();
+  }
+
+  Optional<String> toJson(RecordCursor record, boolean isKey) {
+    return decoder.toJson(isKey ? record.key() : record.value(), record.headers(), isKey);
+  }
+
+  /** Encodes a key or value with the latest version of its subject, if there is one. */
+  Optional<byte[]> fromJson(String topic, String json, boolean isKey) {
+    String subject = topic + (isKey ? "-key" : "-value");
+    try {
+      return versions(subject).stream()
+          .max(Comparator.comparing(SchemaVersion::version))
+          .map(latest -> new RecordEncoder(latest.id(), registry.parse(image(), latest)))
+          .map(encoder -> isKey ? encoder.fromJsonOrString(json) : encoder.fromJson(json));
+    } catch (InvalidPayload | InvalidSchema e) {
+      throw HttpFailure.invalid("The record does not match " + subject + ": " + e.getMessage());
+    }
+  }
+
+  private Optional<ParsedSchema> lookUp(Framing framing) {
+    return image().namedBy(framing).stream()
+        .filter(version -> mayRead(version.subject()))
+        .findFirst()
+        .map(version -> registry.parse(image(), version));
+  }
+}
