@@ -166,7 +166,9 @@ public record MirrorDecisions(TopicDecisions topics) {
           Set<String> promoted = new HashSet<>(source.promoted());
           found.forEach(topic -> promoted.remove(topic.name()));
           SourceDecisions.store(
-              delta, new MirrorSource(name, source.clusterId(), source.options(), promoted));
+              delta,
+              new MirrorSource(
+                  name, source.clusterId(), source.options(), promoted, source.createsTopics()));
           found.forEach(topic -> adopt(delta, source, topic, nowMs));
         });
   }
@@ -211,9 +213,15 @@ public record MirrorDecisions(TopicDecisions topics) {
           Set<String> promoted = new HashSet<>(source.promoted());
           selected.forEach(mirror -> promoted.add(mirror.name()));
           MirrorOptions options =
-              pattern.isEmpty() ? source.options().withoutTopicsAndAcls() : source.options();
+              pattern.isEmpty() ? source.options().withoutAcls() : source.options();
           SourceDecisions.store(
-              delta, new MirrorSource(name, source.clusterId(), options, promoted));
+              delta,
+              new MirrorSource(
+                  name,
+                  source.clusterId(),
+                  options,
+                  promoted,
+                  source.createsTopics() && pattern.isPresent()));
           for (MirrorTopic mirror : selected) {
             MirrorConfig config = mirror.config();
             if (!config.isPromoted()) {

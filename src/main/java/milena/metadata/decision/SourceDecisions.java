@@ -55,7 +55,11 @@ public final class SourceDecisions {
           store(
               delta,
               new MirrorSource(
-                  name, clusterId, options, known.map(MirrorSource::promoted).orElse(Set.of())));
+                  name,
+                  clusterId,
+                  options,
+                  known.map(MirrorSource::promoted).orElse(Set.of()),
+                  true));
         });
   }
 

@@ -38,9 +38,8 @@ public record MirrorOptions(
     return filter(groups);
   }
 
-  /** The options after all mirrors were promoted, when only committed offsets are still copied. */
-  public MirrorOptions withoutTopicsAndAcls() {
-    return new MirrorOptions("", except, groups, false, bytesPerSecond, topicSettings);
+  public MirrorOptions withoutAcls() {
+    return new MirrorOptions(topics, except, groups, false, bytesPerSecond, topicSettings);
   }
 
   /** Compiles a pattern, which the broker has validated. */

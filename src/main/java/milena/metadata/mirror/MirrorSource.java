@@ -16,9 +16,14 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * @param clusterId the source's id; a cluster with another id is not followed
  * @param promoted the topics that were promoted, which are never mirrored again, even if deleted
+ * @param createsTopics false once all mirrors were promoted
  */
 public record MirrorSource(
-    String name, String clusterId, MirrorOptions options, Set<String> promoted) {
+    String name,
+    String clusterId,
+    MirrorOptions options,
+    Set<String> promoted,
+    boolean createsTopics) {
   /** The broker setting that names the directory of those files. */
   public static final String DIRECTORY_SETTING = "milena.mirror.sources";
 
@@ -52,7 +57,12 @@ public record MirrorSource(
             Long.parseLong(fields.get("rate")),
             withPrefix(SETTING, fields));
     return Optional.of(
-        new MirrorSource(name, clusterId, options, withPrefix(PROMOTED, fields).keySet()));
+        new MirrorSource(
+            name,
+            clusterId,
+            options,
+            withPrefix(PROMOTED, fields).keySet(),
+            Boolean.parseBoolean(fields.get("creates"))));
   }
 
   /** Throws Kafka's exception if there is no such source. */
@@ -66,6 +76,11 @@ public record MirrorSource(
 
   /** Selects the source's topics for which a mirror should be created. */
   public Predicate<String> missingIn(ClusterImage image) {
+    return createsTopics ? uncopiedIn(image) : topic -> false;
+  }
+
+  /** Selects the source's matching topics that this cluster lacks, and has never promoted. */
+  public Predicate<String> uncopiedIn(ClusterImage image) {
     Predicate<String> isSelected = options.topicFilter();
     return topic ->
         image.topic(topic) == null && !promoted.contains(topic) && isSelected.test(topic);
@@ -75,7 +90,8 @@ public record MirrorSource(
   public Predicate<String> conflictsIn(ClusterImage image) {
     Predicate<String> isSelected = options.topicFilter();
     return topic ->
-        image.topic(topic) != null
+        createsTopics
+            && image.topic(topic) != null
             && topic(image, topic).isEmpty()
             && !promoted.contains(topic)
             && isSelected.test(topic);
@@ -110,6 +126,7 @@ public record MirrorSource(
     fields.put("groups", options.groups());
     fields.put("acls", Boolean.toString(options.acls()));
     fields.put("rate", Long.toString(options.bytesPerSecond()));
+    fields.put("creates", Boolean.toString(createsTopics));
     options.topicSettings().forEach((setting, value) -> fields.put(SETTING + setting, value));
     promoted.forEach(topic -> fields.put(PROMOTED + topic, ""));
     return fields;

@@ -115,6 +115,22 @@ public class MirrorCommandsIT extends JUnitSuite {
   }
 
   @Test
+  public void aPromotionReportsTopicsAndPartitionsThatOnlyTheSourceHas() throws Exception {
+    TopicPartition at = from.createTopic("partial-a", 1, Map.of());
+    clusters.startMirror("partial", from, to);
+    to.awaitEnd(at, 0);
+    to.mirror("promote", "partial", "--all", "--force").succeeded();
+    from.createTopic("partial-b", 1, Map.of());
+    from.admin().createPartitions(Map.of("partial-a", NewPartitions.increaseTo(2))).all().get();
+    Await.until(
+        "the source responds in time",
+        () ->
+            json(to.mirror("promote", "partial", "--all", "--json"))
+                .findValuesAsText("missing_offsets")
+                .equals(List.of("none", "all", "all")));
+  }
+
+  @Test
   public void aTopicMovesBackWithItsOffsets() throws Exception {
     TopicPartition at = from.createTopic("back", 1, Map.of());
     from.produce(at, 0, 10);

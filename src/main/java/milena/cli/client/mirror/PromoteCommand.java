@@ -68,7 +68,7 @@ final class PromoteCommand extends MirrorSubcommand {
     }
     MirrorReport report =
         query(
-            MirrorQuery.report(source, topics, MirrorQuery.BRIEF_TIMEOUT_MS).withLastRecords(),
+            MirrorQuery.report(source, topics, MirrorQuery.BRIEF_TIMEOUT_MS).withLosses(),
             MirrorReport.class);
     if (!all && report.partitions().isEmpty()) {
       throw new CommandFailure(
@@ -112,7 +112,7 @@ final class PromoteCommand extends MirrorSubcommand {
     ResultTable rows =
         new ResultTable(
             "topic", "partition", "promotion_offset", "last_record", "missing", "missing_offsets");
-    boolean isComplete = true;
+    boolean isComplete = report.sourceError().isEmpty();
     for (Partition each : report.partitions()) {
       // Offsets say nothing about records if the source was truncated or has diverged.
       long missing =
@@ -124,9 +124,7 @@ final class PromoteCommand extends MirrorSubcommand {
           known(each.copiedEnd()),
           each.lastRecordMs() < 0 ? null : Instant.ofEpochMilli(each.lastRecordMs()).toString(),
           known(missing),
-          missing < 0
-              ? "unknown"
-              : missing == 0 ? "none" : each.copiedEnd() + "-" + (each.sourceEnd() - 1));
+          missingOffsets(each, missing));
     }
     String heading =
         (dryRun
@@ -137,5 +135,12 @@ final class PromoteCommand extends MirrorSubcommand {
                 : " The source may have records that are missing here.")
             + (report.sourceError().isEmpty() ? "" : " It is unavailable: " + report.sourceError());
     show(heading, rows, Map.of("source", source, "promoted", !dryRun, "partitions", rows));
+  }
+
+  private static String missingOffsets(Partition partition, long count) {
+    if (count < 0) {
+      return partition.state() == State.PENDING ? "all" : "unknown";
+    }
+    return count == 0 ? "none" : partition.copiedEnd() + "-" + (partition.sourceEnd() - 1);
   }
 }

@@ -5,10 +5,11 @@ package milena.kafka.api.mirror;
  *
  * @param subject a pattern of topics, or the name of a group
  * @param sourceTimeoutMs how long a report waits for the source; 0 to omit the source's offsets
- * @param lastRecords whether the leaders read the timestamp of the last copied record
+ * @param showsLosses whether a report has the timestamps of the last copied records, and the
+ *     partitions that a promotion has left at the source
  */
 public record MirrorQuery(
-    Type type, String source, String subject, int sourceTimeoutMs, boolean lastRecords) {
+    Type type, String source, String subject, int sourceTimeoutMs, boolean showsLosses) {
   public static final String ALL_TOPICS = ".*";
 
   /** The longest wait for a source that may be down. */
@@ -40,7 +41,7 @@ public record MirrorQuery(
     return new MirrorQuery(Type.REPORT, source, topics, sourceTimeoutMs, false);
   }
 
-  public MirrorQuery withLastRecords() {
+  public MirrorQuery withLosses() {
     return new MirrorQuery(type, source, subject, sourceTimeoutMs, true);
   }
 }

@@ -42,7 +42,7 @@ record LedMirrors(MirrorContext context, RunningSource running) {
                           mirror.config(),
                           replica,
                           statuses.get(replica.view().name()),
-                          query.lastRecords())));
+                          query.showsLosses())));
     }
     return described;
   }

@@ -78,7 +78,7 @@ final class MirrorSurvey {
             source.name(),
             query.subject(),
             0,
-            query.lastRecords());
+            query.showsLosses());
     context
         .askLeaders(mirrors.stream().map(MirrorTopic::topic), ofLeader, Partition[].class)
         .stream()
@@ -104,14 +104,15 @@ final class MirrorSurvey {
   /** Adds the partitions that only the source has, and returns the topics that are followed. */
   private Set<String> addPending(List<SourceTopic> ofSource) {
     Predicate<String> isRequested = MirrorOptions.filter(query.subject());
-    Predicate<String> isMissing = source.missingIn(image);
+    Predicate<String> isMissing =
+        query.showsLosses() ? source.uncopiedIn(image) : source.missingIn(image);
     Set<String> followed = new HashSet<>();
     for (SourceTopic topic : ofSource) {
       Optional<MirrorTopic> mirror =
           source.topic(image, topic.name()).filter(each -> each.isCopyOf(topic));
       if (isRequested.test(topic.name()) && (mirror.isPresent() || isMissing.test(topic.name()))) {
         followed.add(topic.name());
-        if (mirror.isEmpty() || !mirror.get().config().isPromoted()) {
+        if (query.showsLosses() || mirror.isEmpty() || !mirror.get().config().isPromoted()) {
           addAbsent(
               topic.name(), topic.partitions(), State.PENDING, "not created in this cluster yet");
         }

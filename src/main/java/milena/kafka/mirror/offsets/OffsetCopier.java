@@ -39,7 +39,7 @@ public final class OffsetCopier {
   private final ClusterImage image;
   private final SourceGroups sourceGroups;
   private final DestinationGroups destination;
-  private final Predicate<String> isSelectedTopic;
+  private final Predicate<String> isMissingTopic;
   private final CopyFailures failures = new CopyFailures();
   private final Map<String, MirrorTopic> topics = new HashMap<>();
 
@@ -60,7 +60,7 @@ public final class OffsetCopier {
     this.image = image;
     this.sourceGroups = new SourceGroups(client, failures);
     this.destination = new DestinationGroups(brokers, image);
-    this.isSelectedTopic = source.options().topicFilter();
+    this.isMissingTopic = source.missingIn(image);
     source.topics(image).forEach(topic -> topics.put(topic.name(), topic));
   }
 
@@ -166,9 +166,7 @@ public final class OffsetCopier {
       TopicPartition at, long commit, CopiedEnds ends, Map<TopicPartition, String> pending) {
     MirrorTopic topic = topics.get(at.topic());
     if (topic == null) {
-      if (isSelectedTopic.test(at.topic())
-          && image.topic(at.topic()) == null
-          && !source.promoted().contains(at.topic())) {
+      if (isMissingTopic.test(at.topic())) {
         pending.put(at, "the topic is not mirrored yet");
       }
       return OptionalLong.empty();
