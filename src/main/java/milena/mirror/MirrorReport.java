@@ -71,6 +71,11 @@ public record MirrorReport(
           topic, index, state, reason, copiedEnd, lagMs, lastRecordMs, end, stableEnd);
     }
 
+    public Partition withLastRecord(long timestampMs) {
+      return new Partition(
+          topic, index, state, reason, copiedEnd, lagMs, timestampMs, sourceEnd, sourceStableEnd);
+    }
+
     public TopicPartition name() {
       return new TopicPartition(topic, index);
     }

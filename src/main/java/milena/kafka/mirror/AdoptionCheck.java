@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
+import milena.broker.reading.RetryingRead;
 import milena.mirror.FetchedBatches;
 import milena.mirror.OverlapCheck;
 import org.apache.kafka.common.KafkaException;
@@ -24,16 +25,21 @@ import org.apache.kafka.common.requests.MetadataResponse;
  * OverlapCheck}, this check needs proof: the source must have the partition's last records.
  */
 public final class AdoptionCheck {
+  /** The last records of an idle tiered topic are only in remote storage, on both sides. */
+  private static final int DOWNLOAD_WAIT_MS = 5_000;
+
   private final SourceClient client;
+  private final PartitionHandle replica;
   private final Executor blocking;
   private final TopicPartition name;
   private final OverlapCheck check;
 
   private AdoptionCheck(
-      SourceClient client, Executor blocking, TopicPartition name, OverlapCheck check) {
+      SourceClient client, Executor blocking, PartitionHandle replica, OverlapCheck check) {
     this.client = client;
     this.blocking = blocking;
-    this.name = name;
+    this.replica = replica;
+    this.name = replica.view().name();
     this.check = check;
   }
 
@@ -46,7 +52,7 @@ public final class AdoptionCheck {
       return objection("a transaction is open or a write is in progress at offset " + stable);
     }
     AdoptionCheck adoption =
-        new AdoptionCheck(client, blocking, view.name(), MirrorReads.overlapOf(replica, view));
+        new AdoptionCheck(client, blocking, replica, MirrorReads.overlapOf(replica, view));
     return client
         .metadata(List.of(view.name().topic()))
         .thenCompose(adoption::start)
@@ -61,19 +67,27 @@ public final class AdoptionCheck {
     if (check.end() == 0) {
       return completedFuture(Optional.empty());
     }
-    return MirrorReads.onThread(blocking, check::lastRecords)
-        .thenCompose(last -> fetch(leader, last.orElse(check.logStart()), last.isPresent()));
+    return read(log -> check.lastRecords())
+        .thenCompose(last -> fetch(leader, last.orElse(check.logStart()), last.isPresent(), 0));
+  }
+
+  private <T> CompletableFuture<T> read(RetryingRead.Attempt<T> attempt) {
+    return completedFuture(attempt)
+        .thenComposeAsync(
+            first -> RetryingRead.start(replica, first, DOWNLOAD_WAIT_MS, blocking), blocking);
   }
 
   private CompletableFuture<Optional<String>> fetch(
-      SourceLeader leader, long from, boolean needsMatch) {
+      SourceLeader leader, long from, boolean needsMatch, int waitMs) {
     FetchRequest.Builder request =
         MirrorReads.request(
-            Map.of(name, leader.fetchAt(from, MirrorReads.OVERLAP_BYTES)), leader.hasTopicId(), 0);
+            Map.of(name, leader.fetchAt(from, MirrorReads.OVERLAP_BYTES)),
+            leader.hasTopicId(),
+            waitMs);
     return client
         .<FetchResponse>send(leader.broker(), request)
         .thenApply(response -> batchesOf(response, from))
-        .thenCompose(fetched -> MirrorReads.onThread(blocking, () -> check.compare(fetched, from)))
+        .thenCompose(fetched -> read(log -> check.compare(fetched, from)))
         .thenCompose(
             result -> {
               boolean lacksMatch = needsMatch && !result.hasMatch();
@@ -83,8 +97,9 @@ public final class AdoptionCheck {
               if (result.offset() == check.end()) {
                 return lacksMatch ? objection(lacks(from)) : completedFuture(Optional.empty());
               }
-              return result.offset() > from
-                  ? fetch(leader, result.offset(), lacksMatch)
+              // The source has more records, so a fetch waits only while it downloads them.
+              return result.offset() > from || waitMs == 0
+                  ? fetch(leader, result.offset(), lacksMatch, DOWNLOAD_WAIT_MS)
                   : objection("the source sent no records at offset " + from + "; retry");
             });
   }

@@ -15,13 +15,12 @@ import milena.broker.partition.PartitionView;
 import milena.broker.reading.FetchIsolation;
 import milena.broker.reading.PartitionReader;
 import milena.broker.reading.ReadRecords;
-import milena.broker.reading.ReadResult;
+import milena.broker.reading.RetryingRead;
 import milena.log.LogView.AbortedTransaction;
 import milena.mirror.FetchedBatches;
 import milena.mirror.OverlapCheck;
 import milena.record.RecordBatch;
 import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -36,6 +35,7 @@ public final class MirrorReads {
   static final int OVERLAP_BYTES = 256 << 10;
 
   private static final short LAST_VERSION_WITH_NAMES = 12;
+  private static final int TIMESTAMP_WAIT_MS = 1_000;
 
   private MirrorReads() {}
 
@@ -65,21 +65,27 @@ public final class MirrorReads {
     return overlapOf(replica, view, view.log().logEndOffset());
   }
 
-  /** Returns the time of the last record below an offset, or -1 if none can be read. It blocks. */
-  public static long lastTimestampBefore(PartitionHandle replica, long end) {
-    OverlapCheck copied = overlapOf(replica, replica.view(), end);
-    try {
-      OptionalLong last = copied.lastRecords();
-      if (last.isEmpty()) {
-        return -1;
-      }
-      ByteBuffer batches = copied.log().read(last.getAsLong()).records();
-      return batches.hasRemaining()
-          ? RecordBatch.at(batches, batches.position()).maxTimestamp()
-          : -1;
-    } catch (IOException | KafkaException e) {
+  /**
+   * Finds the time of the last record below an offset, or -1 if none can be read in time. It blocks
+   * for the disk, but not for remote storage.
+   */
+  public static CompletableFuture<Long> lastTimestampBefore(
+      PartitionHandle replica, long end, Executor blocking) {
+    return RetryingRead.start(
+            replica,
+            log -> lastTimestamp(overlapOf(replica, log.view(), end)),
+            TIMESTAMP_WAIT_MS,
+            blocking)
+        .exceptionally(failure -> -1L);
+  }
+
+  private static long lastTimestamp(OverlapCheck copied) throws IOException {
+    OptionalLong last = copied.lastRecords();
+    if (last.isEmpty()) {
       return -1;
     }
+    ByteBuffer batches = copied.log().read(last.getAsLong()).records();
+    return batches.hasRemaining() ? RecordBatch.at(batches, batches.position()).maxTimestamp() : -1;
   }
 
   private static OverlapCheck overlapOf(PartitionHandle replica, PartitionView view, long end) {
@@ -87,11 +93,7 @@ public final class MirrorReads {
     PartitionReader reader = new PartitionReader(replica, view, FetchIsolation.READ_COMMITTED, end);
     return new OverlapCheck(
         offset -> {
-          ReadResult result = reader.readBlocking(offset, OVERLAP_BYTES);
-          if (result instanceof ReadResult.Loading) {
-            throw new IOException("the last records are being downloaded from remote storage");
-          }
-          try (ReadRecords records = result.orThrow()) {
+          try (ReadRecords records = reader.readBlocking(offset, OVERLAP_BYTES).orThrow()) {
             return new FetchedBatches(records.takeBytes(), records.aborted(), start, end, end);
           }
         },

@@ -31,7 +31,7 @@ record LedMirrors(MirrorContext context, RunningSource running) {
   List<Partition> describe(MirrorQuery query) {
     ClusterImage image = context.image();
     Map<TopicPartition, MirrorStatus> statuses = running.status();
-    List<Partition> described = new ArrayList<>();
+    List<CompletableFuture<Partition>> described = new ArrayList<>();
     for (MirrorTopic mirror :
         MirrorSource.require(image, query.source()).topics(image, query.subject())) {
       led(mirror.topic())
@@ -44,13 +44,13 @@ record LedMirrors(MirrorContext context, RunningSource running) {
                           statuses.get(replica.view().name()),
                           query.showsLosses())));
     }
-    return described;
+    return described.stream().map(MirrorContext::await).toList();
   }
 
   /**
    * @param status null if the fetchers have not found the partition yet, or no longer copy it
    */
-  private static Partition describe(
+  private CompletableFuture<Partition> describe(
       MirrorConfig config, PartitionHandle replica, MirrorStatus status, boolean readsLastRecord) {
     PartitionView view = replica.view();
     int index = view.id().partition();
@@ -68,9 +68,12 @@ record LedMirrors(MirrorContext context, RunningSource running) {
       reason = status.reason();
       lagMs = Math.max(0, System.currentTimeMillis() - status.caughtUpMs());
     }
-    long lastRecordMs = readsLastRecord ? MirrorReads.lastTimestampBefore(replica, end) : -1;
-    return new Partition(
-        view.name().topic(), index, state, reason, end, lagMs, lastRecordMs, -1, -1);
+    Partition partition =
+        new Partition(view.name().topic(), index, state, reason, end, lagMs, -1, -1, -1);
+    return readsLastRecord
+        ? MirrorReads.lastTimestampBefore(replica, end, context.blocking())
+            .thenApply(partition::withLastRecord)
+        : CompletableFuture.completedFuture(partition);
   }
 
   /** The objection to adopting a partition; empty if there is none. */
