@@ -30,6 +30,13 @@ public final class MirrorState {
   /** In a longer pause, a source without topic ids could recreate the topic unnoticed. */
   private static final long PAUSE_MAX_MS = 10_000;
 
+  /**
+   * A source that is restored from remote storage keeps its ids, and restarts the partitions that
+   * it has lost about a billion offsets higher. Following that log start offset would delete the
+   * last copy.
+   */
+  private static final long SKIPPED_OFFSETS_MAX = 100_000_000;
+
   private static final Backoff RETRY_MS = new Backoff(100, 5_000);
 
   private enum Phase {
@@ -174,6 +181,12 @@ public final class MirrorState {
       onSourceBehind(nowMs);
     } else if (fetched.logStart() < earliestOffset) {
       onError("the source's log start offset has moved backwards", nowMs);
+    } else if (logEnd > logStart && fetched.logStart() - logEnd > SKIPPED_OFFSETS_MAX) {
+      onError(
+          ("the source's log start offset has jumped to %d, as after a restore, so this may be"
+                  + " the last copy; promote it with --force, or delete it to copy it again")
+              .formatted(fetched.logStart()),
+          nowMs);
     } else if (phase == Phase.CHECKING && fetchOffset() < logEnd) {
       step = fetched.records().hasRemaining() ? new Compare(fetchOffset()) : null;
     } else {

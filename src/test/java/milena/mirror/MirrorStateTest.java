@@ -16,6 +16,7 @@ import milena.mirror.MirrorStatus.State;
 import milena.mirror.OverlapCheck.Comparison;
 import milena.record.BatchBuilder;
 import milena.record.RecordBatch;
+import milena.tier.Resumption;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.junit.Before;
@@ -75,6 +76,22 @@ public class MirrorStateTest extends JUnitSuite {
     assertEquals(OptionalLong.of(start + 30), state.nextFetch(0));
     copy(fetched(start + 30, start + 31, batch(start + 29, "ab")), 0);
     assertEquals(30, state.status(start).skippedOffsets());
+  }
+
+  @Test
+  public void recordsStayWhenTheSourceIsRestoredWithoutThem() {
+    copy(fetched(0, 3, batch(0, "abc")), 0);
+    long start = Resumption.OFFSETS_SKIPPED;
+    state.onOutOfRange(start, 0);
+    assertEquals(Optional.empty(), state.onFetched(fetched(start, start), 0));
+    assertEquals(State.WAITING, state.status(3).state());
+
+    state.begin(8, 0, 3);
+    state.onOverlapFound(OptionalLong.of(0), 0);
+    state.onOutOfRange(start, 0);
+    assertEquals(
+        Optional.empty(), state.onFetched(fetched(start, start + 1, batch(start, "d")), 0));
+    assertTrue(state.status(3).reason().contains("last copy"));
   }
 
   @Test
