@@ -3,8 +3,10 @@ package milena.cli.client.mirror;
 import java.util.List;
 import java.util.Map;
 import milena.cli.client.ClusterCommandGroup;
+import milena.cli.client.Confirmation;
 import milena.kafka.api.mirror.MirrorChange;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -49,8 +51,15 @@ public final class MirrorCommand extends ClusterCommandGroup {
         description = "The topics to adopt.")
     private String topics;
 
+    @Mixin private Confirmation confirmation;
+
     @Override
     void execute() {
+      confirmation.askAtTerminal(
+          ("The topics that match '%s' become read-only, and lose the records that the source"
+                  + " has deleted or compacted.")
+              .formatted(topics),
+          source);
       List<String> adopted =
           change(MirrorChange.of(MirrorChange.Action.ADOPT, source, pattern("--topics", topics)));
       tell(

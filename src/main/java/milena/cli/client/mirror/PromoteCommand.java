@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import milena.cli.client.CommandFailure;
+import milena.cli.client.Confirmation;
 import milena.cli.client.ResultTable;
 import milena.cli.client.UsageError;
 import milena.common.Amounts;
@@ -17,6 +18,7 @@ import milena.mirror.PromotionReadiness;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Time;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -49,6 +51,8 @@ final class PromoteCommand extends MirrorSubcommand {
   @Option(names = "--dry-run", description = "Check and report, but change nothing.")
   private boolean dryRun;
 
+  @Mixin private Confirmation confirmation;
+
   private final PromotionReadiness readiness = new PromotionReadiness();
   private boolean isCommitted;
 
@@ -62,6 +66,9 @@ final class PromoteCommand extends MirrorSubcommand {
       await(
           this::obstacles,
           "Nothing was promoted. %s. Retry, or accept the loss of records with --force.");
+    } else if (!dryRun) {
+      confirmation.askAtTerminal(
+          "Records that are not copied yet will stay missing here; --dry-run lists them.", source);
     }
     if (!dryRun) {
       await(this::promote, "The promotion is not complete. %s. Repeat the command.");
