@@ -37,6 +37,7 @@ public final class Console implements HttpHandler {
   private static final String LOGIN = API + "login";
   private static final String LIVE = "live/";
   private static final int THREADS = 8;
+  private static final int SESSIONS_MAX = 1_000;
 
   /** The maximum number of requests that wait for a thread. Further requests are rejected. */
   private static final int WAITING_MAX = 500;
@@ -78,7 +79,8 @@ public final class Console implements HttpHandler {
     this.api =
         new ConsoleApi(
             self, everything, mayWrite, threads, System::currentTimeMillis, System::nanoTime);
-    this.sessions = new Sessions(System::nanoTime, name -> login.orElseThrow().passwords(name));
+    this.sessions =
+        new Sessions(SESSIONS_MAX, System::nanoTime, name -> login.orElseThrow().passwords(name));
     this.everything = everything;
     this.access = access;
     this.login = login;

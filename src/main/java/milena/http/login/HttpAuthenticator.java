@@ -33,6 +33,7 @@ import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerClientI
  */
 public final class HttpAuthenticator {
   private static final String OAUTH = "OAUTHBEARER";
+  private static final int CACHED_MAX = 10_000;
 
   /** SCRAM hashes the whole password in each of its thousands of rounds. */
   private static final int BASIC_CHARS_MAX = 2048;
@@ -53,7 +54,9 @@ public final class HttpAuthenticator {
     this.service = service;
     this.sessions =
         new Sessions(
-            System::nanoTime, user -> listener.usesSasl() ? listener.passwords(user) : user);
+            CACHED_MAX,
+            System::nanoTime,
+            user -> listener.usesSasl() ? listener.passwords(user) : user);
     new SecureRandom().nextBytes(salt);
   }
 

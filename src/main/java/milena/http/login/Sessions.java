@@ -16,9 +16,6 @@ import milena.http.login.PasswordLogin.Login;
  * Thread-safe.
  */
 public final class Sessions {
-  /** At this limit, the oldest session is dropped. */
-  private static final int SESSIONS_MAX = 10_000;
-
   private static final long LIFETIME_NANOS = TimeUnit.HOURS.toNanos(12);
 
   private record Session(Requester user, String name, Object passwords, long endNanos) {}
@@ -29,18 +26,21 @@ public final class Sessions {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, Session> eldest) {
-          return size() > SESSIONS_MAX;
+          return size() > limit;
         }
       };
 
   private final SecureRandom random = new SecureRandom();
+  private final int limit;
   private final LongSupplier nanos;
   private final Function<String, ?> passwords;
 
   /**
+   * @param limit beyond it, the oldest session is dropped
    * @param passwords identifies the current credentials of the user with this name
    */
-  public Sessions(LongSupplier nanos, Function<String, ?> passwords) {
+  public Sessions(int limit, LongSupplier nanos, Function<String, ?> passwords) {
+    this.limit = limit;
     this.nanos = nanos;
     this.passwords = passwords;
   }

@@ -18,7 +18,7 @@ public class SessionsTest extends JUnitSuite {
   private long nanos;
   private final Map<String, String> keys = new HashMap<>(Map.of("ann", "one", "bob", "two"));
   private final Sessions sessions =
-      new Sessions(() -> nanos, name -> Optional.ofNullable(keys.get(name)));
+      new Sessions(1_000, () -> nanos, name -> Optional.ofNullable(keys.get(name)));
   private final Requester user = Requester.anonymous(InetAddress.getLoopbackAddress());
   private final Login login = new Login(user, 0);
 
