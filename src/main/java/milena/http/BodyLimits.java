@@ -65,8 +65,7 @@ final class BodyLimits extends ChannelDuplexHandler {
     }
     int bytes = response.content().readableBytes();
     // Netty's 413 has no body, and the registry's clients need one. Elsewhere it stays empty,
-    // because
-    // Java 17's client hangs on a body in response to "Expect: 100-continue".
+    // because Java 17's client hangs on a body in response to "Expect: 100-continue".
     if (response.status().code() == 413 && profile != HttpProfile.MONITORING) {
       response.release();
       ctx.write(error(413, "The request's body is larger than 1 MiB."), promise);

@@ -16,7 +16,7 @@ import milena.schema.format.SchemaType;
  */
 public final class SchemaCache {
 
-  static final int MAX_REFERENCES = 1000;
+  public static final int MAX_REFERENCES = 1000;
 
   /** A parsed schema takes about this many bytes of heap per character of its text. */
   private static final int BYTES_PER_CHAR = 16;

@@ -6,6 +6,7 @@ import static org.junit.Assert.assertNull;
 
 import java.util.List;
 import java.util.Set;
+import milena.common.PatternLimits;
 import milena.group.consumer.ConsumerRequest.Heartbeat;
 import milena.group.consumer.ConsumerResponse;
 import milena.group.consumer.TopicPatterns;
@@ -245,40 +246,40 @@ public class ConsumerGroupTest extends JUnitSuite {
 
   @Test
   public void aPatternThatWouldFillTheMemoryIsRefused() {
-    assertNull(TopicPatterns.fault("a|b.+"));
-    assertNull(TopicPatterns.fault("(\\d{1,3}\\.){3}\\d{1,3}|([a-z]{1,100}-){5}"));
-    assertNull(TopicPatterns.fault("topic|".repeat(5_000)));
-    assertNotNull(TopicPatterns.fault("("));
-    assertNotNull(TopicPatterns.fault("((a{1000}){1000}){1000}"));
-    assertNotNull(TopicPatterns.fault("a{1000}(?i){1000}"));
-    assertNotNull(TopicPatterns.fault("a{1000}\\Q\\E{1000}"));
-    assertNotNull(TopicPatterns.fault("(".repeat(16_000) + ")".repeat(16_000)));
+    assertNull(PatternLimits.fault("a|b.+"));
+    assertNull(PatternLimits.fault("(\\d{1,3}\\.){3}\\d{1,3}|([a-z]{1,100}-){5}"));
+    assertNull(PatternLimits.fault("topic|".repeat(5_000)));
+    assertNotNull(PatternLimits.fault("("));
+    assertNotNull(PatternLimits.fault("((a{1000}){1000}){1000}"));
+    assertNotNull(PatternLimits.fault("a{1000}(?i){1000}"));
+    assertNotNull(PatternLimits.fault("a{1000}\\Q\\E{1000}"));
+    assertNotNull(PatternLimits.fault("(".repeat(16_000) + ")".repeat(16_000)));
   }
 
   @Test
   public void aPatternThatWouldFillTheStackIsRefused() {
-    assertNotNull(TopicPatterns.fault("a?".repeat(16_000) + "x"));
-    assertNotNull(TopicPatterns.fault("a*".repeat(16_000)));
-    assertNotNull(TopicPatterns.fault("a{0,1}".repeat(5_000)));
-    assertNotNull(TopicPatterns.fault("\\b".repeat(16_000)));
-    assertNotNull(TopicPatterns.fault("(" + "(|)".repeat(100) + "){300}"));
-    assertNotNull(TopicPatterns.fault("(" + "a?".repeat(20) + "){1000}"));
+    assertNotNull(PatternLimits.fault("a?".repeat(16_000) + "x"));
+    assertNotNull(PatternLimits.fault("a*".repeat(16_000)));
+    assertNotNull(PatternLimits.fault("a{0,1}".repeat(5_000)));
+    assertNotNull(PatternLimits.fault("\\b".repeat(16_000)));
+    assertNotNull(PatternLimits.fault("(" + "(|)".repeat(100) + "){300}"));
+    assertNotNull(PatternLimits.fault("(" + "a?".repeat(20) + "){1000}"));
 
     String longest = "a?".repeat(2_000) + "x";
-    assertNull(TopicPatterns.fault(longest));
+    assertNull(PatternLimits.fault(longest));
     assertEquals(Set.of("aax"), TopicPatterns.match(longest, List.of("aax", "b"), () -> false));
   }
 
   @Test(timeout = 60_000)
   public void aPatternThatWouldTakeForEverIsRefused() {
     for (String pattern : List.of("(?i)\u1c80", "(?si:[B-\\x{ffff}])", "\\pL|".repeat(8_000))) {
-      assertNotNull(TopicPatterns.fault(pattern));
+      assertNotNull(PatternLimits.fault(pattern));
       Assert.assertThrows(
           IllegalArgumentException.class,
           () -> TopicPatterns.match(pattern, List.of("t"), () -> false));
     }
-    assertNull(TopicPatterns.fault("(?i)[B-\\777]\\W[^a]\\p{Cyrillic}[[:^alpha:]]"));
-    assertNull(TopicPatterns.fault("\u1c80|" + "\\pL|".repeat(20)));
+    assertNull(PatternLimits.fault("(?i)[B-\\777]\\W[^a]\\p{Cyrillic}[[:^alpha:]]"));
+    assertNull(PatternLimits.fault("\u1c80|" + "\\pL|".repeat(20)));
     Assert.assertThrows(
         IllegalArgumentException.class, () -> TopicPatterns.match("t", List.of("t"), () -> true));
   }

@@ -16,11 +16,6 @@ public final class TopicPatterns {
 
   private TopicPatterns() {}
 
-  /** The reason why a pattern is invalid; null if it is valid. */
-  public static String fault(String pattern) {
-    return PatternLimits.fault(pattern);
-  }
-
   /**
    * The topics that match a pattern.
    *

@@ -9,9 +9,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -27,6 +25,7 @@ import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.InconsistentClusterIdException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchRequest;
@@ -92,14 +91,8 @@ public final class SourceClient implements AutoCloseable {
 
   /** Describes the failure of a request for an operator. */
   public static String reason(Throwable failure) {
-    Throwable cause = unwrap(failure);
+    Throwable cause = Errors.maybeUnwrapException(failure);
     return cause.getMessage() == null ? cause.toString() : cause.getMessage();
-  }
-
-  private static Throwable unwrap(Throwable failure) {
-    boolean isWrapped =
-        failure instanceof CompletionException || failure instanceof ExecutionException;
-    return isWrapped ? failure.getCause() : failure;
   }
 
   /** Describes these topics, or all topics for null. It never creates a topic. */
@@ -176,7 +169,7 @@ public final class SourceClient implements AutoCloseable {
   private void onResponse(AbstractResponse response, Throwable failure) {
     if (failure != null) {
       reloadAtMs = Math.min(reloadAtMs, System.currentTimeMillis() + RELOAD_AFTER_FAILURE_MS);
-      if (unwrap(failure) instanceof AuthenticationException) {
+      if (Errors.maybeUnwrapException(failure) instanceof AuthenticationException) {
         appliedSettings = null; // A key store may have changed under the same path.
       }
     } else if (response instanceof MetadataResponse metadata) {

@@ -1,6 +1,7 @@
 package milena.group.consumer;
 
 import java.util.List;
+import milena.common.PatternLimits;
 import milena.testing.Fuzzer;
 import milena.testing.SeedRule;
 import org.junit.Rule;
@@ -26,7 +27,7 @@ public class PatternFuzzTest extends JUnitSuite {
             text -> {
               // RE2/J makes garbage by the square of a pattern's length.
               String pattern = text.substring(0, Math.min(text.length(), 1_500));
-              if (TopicPatterns.fault(pattern) == null) {
+              if (PatternLimits.fault(pattern) == null) {
                 TopicPatterns.match(pattern, List.of("orders-1", "a".repeat(249)), () -> false);
               }
             });

@@ -6,7 +6,7 @@ import milena.cli.client.ClientCommand;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.DirectBrokerClient;
 import milena.cli.client.UsageError;
-import milena.group.consumer.TopicPatterns;
+import milena.common.PatternLimits;
 import milena.kafka.api.mirror.MirrorChange;
 import milena.kafka.api.mirror.MirrorMessages;
 import milena.kafka.api.mirror.MirrorQuery;
@@ -98,7 +98,7 @@ abstract class MirrorSubcommand extends ClientCommand {
 
   /** Returns an option's pattern, or throws a usage error if it is invalid. */
   static String pattern(String option, String pattern) {
-    String fault = TopicPatterns.fault(pattern);
+    String fault = PatternLimits.fault(pattern);
     if (fault != null) {
       throw new UsageError("%s is not a valid regular expression: %s.".formatted(option, fault));
     }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import milena.schema.Formats;
+import milena.schema.SchemaCache;
 import milena.schema.SchemaDefinition;
 import milena.schema.SchemaReference;
 import milena.schema.format.Framing;
@@ -20,8 +21,6 @@ import milena.schema.view.RecordEncoder;
 
 /** Fetches schemas and their references from a registry's REST API. */
 record RestLookup(RegistryClient registry) implements SchemaLookup {
-  private static final int REFERENCES_MAX = 1000;
-
   @Override
   public Optional<ParsedSchema> namedBy(Framing framing) {
     return registry
@@ -49,8 +48,8 @@ record RestLookup(RegistryClient registry) implements SchemaLookup {
 
   private void fetchReferences(
       SchemaDefinition schema, Set<String> seen, Map<String, String> texts) {
-    if (seen.size() > REFERENCES_MAX) {
-      throw new InvalidSchema("it refers to more than " + REFERENCES_MAX + " schemas");
+    if (seen.size() > SchemaCache.MAX_REFERENCES) {
+      throw new InvalidSchema("it refers to more than " + SchemaCache.MAX_REFERENCES + " schemas");
     }
     for (SchemaReference reference : schema.references()) {
       if (seen.add(reference.name())) {

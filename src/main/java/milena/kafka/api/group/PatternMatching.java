@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import milena.broker.group.GroupCoordinators;
+import milena.common.PatternLimits;
 import milena.group.consumer.ConsumerRequest.PatternsMatched;
 import milena.group.consumer.TopicPatterns;
 import milena.kafka.api.RequestContext;
@@ -66,7 +67,7 @@ final class PatternMatching {
   /** Returns the error message for an invalid pattern, or null. */
   CompletionStage<String> fault(String pattern) {
     return CompletableFuture.supplyAsync(
-        () -> TopicPatterns.fault(pattern),
+        () -> PatternLimits.fault(pattern),
         pattern.length() <= SHORT_PATTERN_CHARS ? Runnable::run : blocking);
   }
 

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.stream.Stream;
 import milena.common.Outcome;
+import milena.common.PatternLimits;
 import milena.common.TaggedField;
-import milena.group.consumer.TopicPatterns;
 import milena.metadata.mirror.MirrorOptions;
 import milena.metadata.mirror.MirrorSource;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
@@ -75,7 +75,7 @@ public final class MirrorMessages {
 
   private static void requirePattern(String pattern) {
     require(pattern != null);
-    String fault = TopicPatterns.fault(pattern);
+    String fault = PatternLimits.fault(pattern);
     if (fault != null) {
       throw Errors.INVALID_REGULAR_EXPRESSION.exception("A pattern is invalid: " + fault + ".");
     }
