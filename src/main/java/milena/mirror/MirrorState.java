@@ -71,6 +71,7 @@ public final class MirrorState {
   private int leaderEpoch;
   private long logStart;
   private long logEnd;
+  private long retentionMs = -1;
 
   /** The next offset to compare or to copy. */
   private long position;
@@ -115,6 +116,11 @@ public final class MirrorState {
 
   public boolean isCopying() {
     return phase == Phase.COPYING;
+  }
+
+  /** Takes the source's retention time, which is negative if records never expire. */
+  public void onRetention(long ms) {
+    retentionMs = ms;
   }
 
   /** Starts the check of the mirror's log. Call {@link #onOverlapFound} next. */
@@ -181,7 +187,7 @@ public final class MirrorState {
       onSourceBehind(nowMs);
     } else if (fetched.logStart() < earliestOffset) {
       onError("the source's log start offset has moved backwards", nowMs);
-    } else if (logEnd > logStart && fetched.logStart() - logEnd > SKIPPED_OFFSETS_MAX) {
+    } else if (isUnexplainedJump(fetched.logStart(), nowMs)) {
       onError(
           ("the source's log start offset has jumped to %d, as after a restore, so this may be"
                   + " the last copy; promote it with --force, or delete it to copy it again")
@@ -199,6 +205,13 @@ public final class MirrorState {
     }
     isBusy = step != null;
     return Optional.ofNullable(step);
+  }
+
+  /** Records that were copied longer ago than their retention have expired in any case. */
+  private boolean isUnexplainedJump(long sourceStart, long nowMs) {
+    boolean hasLiveRecords =
+        logEnd > logStart && (retentionMs < 0 || nowMs - followedMs <= retentionMs);
+    return hasLiveRecords && sourceStart - logEnd > SKIPPED_OFFSETS_MAX;
   }
 
   private Copy copy(FetchedBatches fetched, long nowMs) {

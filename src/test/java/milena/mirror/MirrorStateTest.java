@@ -95,6 +95,19 @@ public class MirrorStateTest extends JUnitSuite {
   }
 
   @Test
+  public void aJumpIsFollowedOnlyOnceTheRecordsHaveExpired() {
+    state.onRetention(60_000);
+    copy(fetched(0, 3, batch(0, "abc")), 0);
+    long start = Resumption.OFFSETS_SKIPPED;
+    for (long nowMs : List.of(60_000L, 60_001L)) {
+      state.begin(7, 0, 3);
+      state.onOverlapFound(OptionalLong.of(0), nowMs);
+      state.onOutOfRange(start, nowMs);
+      assertEquals(nowMs > 60_000, state.onFetched(fetched(start, start), nowMs).isPresent());
+    }
+  }
+
+  @Test
   public void aLongPauseNeedsANewCheck() {
     assertEquals(OptionalLong.of(0), state.nextFetch(10_000));
     assertEquals(OptionalLong.empty(), state.nextFetch(10_001));
