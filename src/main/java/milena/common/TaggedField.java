@@ -40,6 +40,9 @@ public enum TaggedField {
    */
   REMOTE_GAPS(ApiKeys.LIST_OFFSETS, 10_000),
 
+  /** Response to a mirror, one long: when the cluster was restored from remote storage. */
+  RESTORE_TIME(ApiKeys.METADATA, 10_000),
+
   /** Request and response partition, two longs: the bounds of a remote gap to skip. */
   SKIP_GAP(ApiKeys.DELETE_RECORDS, 10_000),
 

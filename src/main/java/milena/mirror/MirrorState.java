@@ -30,13 +30,6 @@ public final class MirrorState {
   /** In a longer pause, a source without topic ids could recreate the topic unnoticed. */
   private static final long PAUSE_MAX_MS = 10_000;
 
-  /**
-   * A source that is restored from remote storage keeps its ids, and restarts the partitions that
-   * it has lost about a billion offsets higher. Following that log start offset would delete the
-   * last copy.
-   */
-  private static final long SKIPPED_OFFSETS_MAX = 100_000_000;
-
   private static final Backoff RETRY_MS = new Backoff(100, 5_000);
 
   private enum Phase {
@@ -71,7 +64,6 @@ public final class MirrorState {
   private int leaderEpoch;
   private long logStart;
   private long logEnd;
-  private long retentionMs = -1;
 
   /** The next offset to compare or to copy. */
   private long position;
@@ -116,11 +108,6 @@ public final class MirrorState {
 
   public boolean isCopying() {
     return phase == Phase.COPYING;
-  }
-
-  /** Takes the source's retention time, which is negative if records never expire. */
-  public void onRetention(long ms) {
-    retentionMs = ms;
   }
 
   /** Starts the check of the mirror's log. Call {@link #onOverlapFound} next. */
@@ -187,12 +174,6 @@ public final class MirrorState {
       onSourceBehind(nowMs);
     } else if (fetched.logStart() < earliestOffset) {
       onError("the source's log start offset has moved backwards", nowMs);
-    } else if (isUnexplainedJump(fetched.logStart(), nowMs)) {
-      onError(
-          ("the source's log start offset has jumped to %d, as after a restore, so this may be"
-                  + " the last copy; promote it with --force, or delete it to copy it again")
-              .formatted(fetched.logStart()),
-          nowMs);
     } else if (phase == Phase.CHECKING && fetchOffset() < logEnd) {
       step = fetched.records().hasRemaining() ? new Compare(fetchOffset()) : null;
     } else {
@@ -205,13 +186,6 @@ public final class MirrorState {
     }
     isBusy = step != null;
     return Optional.ofNullable(step);
-  }
-
-  /** Records that were copied longer ago than their retention have expired in any case. */
-  private boolean isUnexplainedJump(long sourceStart, long nowMs) {
-    boolean hasLiveRecords =
-        logEnd > logStart && (retentionMs < 0 || nowMs - followedMs <= retentionMs);
-    return hasLiveRecords && sourceStart - logEnd > SKIPPED_OFFSETS_MAX;
   }
 
   private Copy copy(FetchedBatches fetched, long nowMs) {

@@ -20,6 +20,7 @@ public class TaggedFieldTest extends JUnitSuite {
             "Fetch TIERED_GAP 10002",
             "ListOffsets CONSUMER_STATS 10000",
             "ListOffsets REMOTE_GAPS 10000",
+            "Metadata RESTORE_TIME 10000",
             "DeleteRecords SKIP_GAP 10000",
             "OffsetCommit COPIED_OFFSETS 10000",
             "OffsetFetch MARK_COPIES 10000",

@@ -16,7 +16,6 @@ import milena.mirror.MirrorStatus.State;
 import milena.mirror.OverlapCheck.Comparison;
 import milena.record.BatchBuilder;
 import milena.record.RecordBatch;
-import milena.tier.Resumption;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.junit.Before;
@@ -76,35 +75,6 @@ public class MirrorStateTest extends JUnitSuite {
     assertEquals(OptionalLong.of(start + 30), state.nextFetch(0));
     copy(fetched(start + 30, start + 31, batch(start + 29, "ab")), 0);
     assertEquals(30, state.status(start).skippedOffsets());
-  }
-
-  @Test
-  public void recordsStayWhenTheSourceIsRestoredWithoutThem() {
-    copy(fetched(0, 3, batch(0, "abc")), 0);
-    long start = Resumption.OFFSETS_SKIPPED;
-    state.onOutOfRange(start, 0);
-    assertEquals(Optional.empty(), state.onFetched(fetched(start, start), 0));
-    assertEquals(State.WAITING, state.status(3).state());
-
-    state.begin(8, 0, 3);
-    state.onOverlapFound(OptionalLong.of(0), 0);
-    state.onOutOfRange(start, 0);
-    assertEquals(
-        Optional.empty(), state.onFetched(fetched(start, start + 1, batch(start, "d")), 0));
-    assertTrue(state.status(3).reason().contains("last copy"));
-  }
-
-  @Test
-  public void aJumpIsFollowedOnlyOnceTheRecordsHaveExpired() {
-    state.onRetention(60_000);
-    copy(fetched(0, 3, batch(0, "abc")), 0);
-    long start = Resumption.OFFSETS_SKIPPED;
-    for (long nowMs : List.of(60_000L, 60_001L)) {
-      state.begin(7, 0, 3);
-      state.onOverlapFound(OptionalLong.of(0), nowMs);
-      state.onOutOfRange(start, nowMs);
-      assertEquals(nowMs > 60_000, state.onFetched(fetched(start, start), nowMs).isPresent());
-    }
   }
 
   @Test

@@ -14,7 +14,6 @@ import milena.common.config.MirrorConfig.StopReason;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
 import milena.metadata.mirror.MirrorSource;
-import milena.metadata.mirror.MirrorTopic;
 import milena.metadata.mirror.StoppedPartition;
 import milena.mirror.FetchBudget;
 import milena.mirror.MirrorState;
@@ -188,8 +187,6 @@ public final class MirrorFetchers implements AutoCloseable {
     for (MirroredPartition each : asked) {
       SourceLeader leader = leaders.get(each.name);
       if (leader != null && partitions.get(each.replica) == each) {
-        MirrorTopic.find(image, each.name.topic())
-            .ifPresent(topic -> each.state.onRetention(topic.retentionMs()));
         each.onLeader(leader, nowMs);
       } else if (each.state.isDue(nowMs)) {
         each.state.onError(SourceLeader.whyMissing(metadata, each.name.topic()), nowMs);

@@ -12,18 +12,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import milena.common.config.ConfigProviders;
 import milena.connection.Network;
 import milena.connection.PortConfig;
+import milena.metadata.mirror.MirrorSource;
 import milena.threads.Threads;
 import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.DisconnectException;
-import org.apache.kafka.common.errors.InconsistentClusterIdException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -42,7 +43,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class SourceClient implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SourceClient.class);
-  private static final String CLIENT_ID = "milena-mirror";
 
   /** Without a limit, a plaintext client reads a TLS alert as the length of a 336 MiB response. */
   private static final long RESPONSE_MAX_BYTES =
@@ -60,7 +60,7 @@ public final class SourceClient implements AutoCloseable {
   private record Route(Node broker, boolean isForFetches) {}
 
   private final String name;
-  private final String clusterId;
+  private final Consumer<MetadataResponse> verifier;
   private final Callable<Map<String, String>> settings;
   private final Thread thread;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
@@ -78,12 +78,13 @@ public final class SourceClient implements AutoCloseable {
   private long reloadAtMs;
 
   /**
-   * @param clusterId brokers of other clusters get no requests; null accepts any cluster
+   * @param verifier throws a KafkaException for the metadata of a broker that must get no requests
    * @param settings reads the client's properties; called each minute, and sooner after a failure
    */
-  public SourceClient(String name, String clusterId, Callable<Map<String, String>> settings) {
+  public SourceClient(
+      String name, Consumer<MetadataResponse> verifier, Callable<Map<String, String>> settings) {
     this.name = name;
-    this.clusterId = clusterId;
+    this.verifier = verifier;
     this.settings = settings;
     this.thread = Threads.daemon("milena-mirror-" + name, this::run);
     thread.start();
@@ -184,11 +185,7 @@ public final class SourceClient implements AutoCloseable {
   }
 
   private void verify(MetadataResponse metadata) {
-    if (clusterId != null && !clusterId.equals(metadata.clusterId())) {
-      throw new InconsistentClusterIdException(
-          "the source has the cluster id %s instead of %s; check its bootstrap.servers"
-              .formatted(metadata.clusterId(), clusterId));
-    }
+    verifier.accept(metadata);
     brokers = metadata.brokers();
   }
 
@@ -275,7 +272,7 @@ public final class SourceClient implements AutoCloseable {
             .map(address -> new Node(-1, address.getHostString(), address.getPort()))
             .toList();
     try {
-      network = Network.create(config, CLIENT_ID, RESPONSE_MAX_BYTES);
+      network = Network.create(config, MirrorSource.CLIENT_ID, RESPONSE_MAX_BYTES);
     } catch (KafkaException e) {
       Throwable root = e;
       while (root.getCause() != null) {

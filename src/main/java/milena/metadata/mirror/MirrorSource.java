@@ -27,6 +27,9 @@ public record MirrorSource(
   /** The broker setting that names the directory of those files. */
   public static final String DIRECTORY_SETTING = "milena.mirror.sources";
 
+  /** Identifies a mirror's requests at its source. */
+  public static final String CLIENT_ID = "milena-mirror";
+
   private static final String SETTING = "config.";
   private static final String PROMOTED = "promoted.";
 

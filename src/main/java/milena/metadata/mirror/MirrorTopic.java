@@ -66,13 +66,6 @@ public record MirrorTopic(TopicImage topic, MirrorConfig config, Map<String, Str
             && nowMs - config.caughtUpMs() > Math.max(retentionMs, 2 * MARK_INTERVAL_MS));
   }
 
-  /** How long the source keeps records; negative if they never expire, or if that is unknown. */
-  public long retentionMs() {
-    return settings.getOrDefault("cleanup.policy", "").contains("delete")
-        ? Long.parseLong(settings.getOrDefault("retention.ms", "-1").trim())
-        : -1;
-  }
-
   public static boolean isCompacted(Map<String, String> settings) {
     return settings.getOrDefault("cleanup.policy", "").contains("compact");
   }

@@ -17,7 +17,7 @@ import milena.record.RecordBatches;
 import org.apache.kafka.common.TopicPartition;
 
 /** Reads the segment files of running brokers. */
-final class StoredBatches {
+public final class StoredBatches {
   private StoredBatches() {}
 
   /** Returns, for each replica under the directory, the offset and body of each batch with data. */
@@ -47,7 +47,7 @@ final class StoredBatches {
         : Stream.of(children).sorted().flatMap(each -> filesUnder(each.toPath()).stream()).toList();
   }
 
-  static byte[] contentOf(Path file) throws IOException {
+  public static byte[] contentOf(Path file) throws IOException {
     try {
       return Files.readAllBytes(file);
     } catch (NoSuchFileException deleted) {

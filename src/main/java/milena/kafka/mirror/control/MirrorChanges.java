@@ -77,7 +77,7 @@ record MirrorChanges(
 
   /** Tries the source's file with a new client, and returns the source's cluster id. */
   private String probe(String name, MirrorOptions options) {
-    try (SourceClient client = files.connect(name, null)) {
+    try (SourceClient client = files.connect(name, anyCluster -> {})) {
       SourceQueries queries = SourceQueries.open(client, TIMEOUT_MS);
       if (options.acls()) {
         queries.acls();

@@ -46,7 +46,7 @@ public final class RunningSource {
     this.name = name;
     this.clusterId = clusterId;
     this.context = context;
-    client = files.connect(name, clusterId);
+    client = files.connect(name, new SourceIdentity(name, clusterId, context.images())::verify);
     fetchers =
         new MirrorFetchers(
             name,

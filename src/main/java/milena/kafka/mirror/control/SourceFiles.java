@@ -6,9 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Properties;
+import java.util.function.Consumer;
 import milena.common.FileErrors;
 import milena.kafka.mirror.SourceClient;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.utils.Utils;
 
 /**
@@ -19,16 +21,13 @@ public record SourceFiles(Path directory) {
   private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,99}";
   private static final int FILE_BYTES_MAX = 1 << 20;
 
-  /**
-   * @param clusterId null to accept any cluster
-   */
-  SourceClient connect(String source, String clusterId) {
+  SourceClient connect(String source, Consumer<MetadataResponse> verifier) {
     if (!source.matches(NAME)) {
       throw Errors.INVALID_REQUEST.exception(
           "A source's name has up to 100 letters, digits, '.', '_' and '-', and starts with a letter or digit.");
     }
     return new SourceClient(
-        source, clusterId, () -> read(directory.resolve(source + ".properties")));
+        source, verifier, () -> read(directory.resolve(source + ".properties")));
   }
 
   private static Map<String, String> read(Path file) throws IOException {

@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import milena.broker.tier.upkeep.StoredImage;
 import milena.common.Keyed;
+import milena.common.TaggedField;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.AuthorizedOperations;
 import milena.kafka.api.ListenerView;
@@ -20,6 +22,8 @@ import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
+import milena.metadata.mirror.MirrorSource;
+import milena.tier.upkeep.StorageOwner;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.internals.Topic;
@@ -42,6 +46,7 @@ record MetadataHandler(
     AutoCreation creation,
     MutationAdmission admission)
     implements ApiHandler<MetadataRequestData> {
+  private static final short WITH_TAGS = 9;
   private static final short BY_TOPIC_ID = 12;
 
   @Override
@@ -124,6 +129,12 @@ record MetadataHandler(
     }
     topics(view, context.apiVersion(), request, failures)
         .forEach(entry -> Keyed.add(response.topics(), entry));
+    if (context.apiVersion() >= WITH_TAGS && MirrorSource.CLIENT_ID.equals(context.clientId())) {
+      StorageOwner owner = StoredImage.owner(view.image());
+      if (owner.number() > 0) {
+        TaggedField.RESTORE_TIME.putLongs(response, owner.sinceMs());
+      }
+    }
     return response;
   }
 
