@@ -60,16 +60,7 @@ public class MirrorCommandsIT extends JUnitSuite {
     to.awaitSameAs(from, later, added);
     ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "follow-a");
     Await.until(
-        "the retention follows",
-        () ->
-            to.admin()
-                .describeConfigs(List.of(topic))
-                .all()
-                .get()
-                .get(topic)
-                .get("retention.ms")
-                .value()
-                .equals("987654321"));
+        "the retention follows", () -> to.setting("follow-a", "retention.ms").equals("987654321"));
     assertNull(
         to.admin()
             .describeConfigs(List.of(topic))

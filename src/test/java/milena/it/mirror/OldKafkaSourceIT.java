@@ -11,10 +11,13 @@ import milena.it.fixture.Read;
 import milena.it.fixture.TestBroker;
 import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
 import org.junit.Test;
@@ -106,18 +109,23 @@ public class OldKafkaSourceIT extends JUnitSuite {
   }
 
   @Test
-  public void aRecreatedTopicStopsItsMirror() throws Exception {
+  public void aRecreatedTopicStopsItsMirrorAndChangesNoSetting() throws Exception {
     TopicPartition at = from.createTopic("again", 1, Map.of());
     from.produce(at, 0, 20);
     CLUSTERS.startMirror("again", from, to);
     to.awaitEnd(at, 20);
     List<String> copied = to.records(at);
+    var change = new AlterConfigOp(new ConfigEntry("retention.ms", "-1"), AlterConfigOp.OpType.SET);
+    var topic = new ConfigResource(ConfigResource.Type.TOPIC, "again");
+    from.admin().incrementalAlterConfigs(Map.of(topic, List.of(change))).all().get();
+    Await.until("the retention follows", () -> to.setting("again", "retention.ms").equals("-1"));
 
     from.admin().deleteTopics(List.of("again")).all().get();
     Await.until(
         "the mirror waits", () -> to.mirror("describe", "again").output().contains("waiting"));
     // ZooKeeper forgets a topic some time after the brokers do.
-    List<NewTopic> again = List.of(new NewTopic("again", 1, (short) 1));
+    List<NewTopic> again =
+        List.of(new NewTopic("again", 1, (short) 1).configs(Map.of("cleanup.policy", "compact")));
     Await.until(
         "the name is free",
         () ->
@@ -129,11 +137,13 @@ public class OldKafkaSourceIT extends JUnitSuite {
                 .toCompletableFuture()
                 .get());
     from.awaitEnd(at, 0);
+    to.awaitDescribed("again", "settings of again are not copied");
     from.produce(at, 100, 150);
 
     Await.until(
         "the mirror stops", () -> to.mirror("describe", "again").output().contains("stopped"));
     assertEquals(copied, to.records(at));
+    assertEquals("delete", to.setting("again", "cleanup.policy"));
   }
 
   @Test

@@ -21,6 +21,7 @@ import milena.mirror.MirrorReport.Partition;
 import milena.mirror.MirrorReport.State;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Makes topics, partitions, settings and ACLs follow one source, and reports what cannot follow.
@@ -120,8 +121,7 @@ final class MirrorReconciler {
             .map(SourceTopic::name)
             .toList(),
         "cannot read the settings of %s, so new mirrors get no retention and no compaction. Grant DESCRIBE_CONFIGS on the source's topics.");
-    send(
-        source,
+    List<SourceTopic> changed =
         followed.stream()
             .filter(
                 topic ->
@@ -129,7 +129,43 @@ final class MirrorReconciler {
                         .topic(image, topic.name())
                         .map(mirror -> mirror.needsUpdate(topic))
                         .orElse(true))
-            .toList());
+            .toList();
+    send(source, withVerifiedSettings(source, changed));
+  }
+
+  /**
+   * Without a topic id, only the records show that a topic was recreated. Until the leaders have
+   * compared them, the settings may be another topic's, and could compact the mirror.
+   */
+  private List<SourceTopic> withVerifiedSettings(MirrorSource source, List<SourceTopic> changed) {
+    Set<String> unverified =
+        names(
+            changed.stream()
+                .flatMap(topic -> source.topic(context.image(), topic.name()).stream())
+                .toList(),
+            mirror -> mirror.config().sourceTopicId().equals(Uuid.ZERO_UUID));
+    if (unverified.isEmpty()) {
+      return changed;
+    }
+    unverified.retainAll(
+        survey(source).stream()
+            .filter(each -> each.state() != State.PENDING)
+            .filter(each -> each.state() != State.FOLLOWING || each.sourceEnd() < each.copiedEnd())
+            .map(Partition::topic)
+            .collect(Collectors.toSet()));
+    health.warnAbout(
+        "unverified settings",
+        unverified,
+        "the changed settings of %s are not copied until all partitions follow the source, which may have recreated the topic.");
+    return changed.stream()
+        .map(topic -> unverified.contains(topic.name()) ? topic.withSettings(Map.of()) : topic)
+        .toList();
+  }
+
+  private List<Partition> survey(MirrorSource source) {
+    MirrorQuery query =
+        MirrorQuery.report(source.name(), MirrorQuery.ALL_TOPICS, MirrorQuery.BRIEF_TIMEOUT_MS);
+    return new MirrorSurvey(context, query).run(client).partitions();
   }
 
   private void send(MirrorSource source, List<SourceTopic> changed) {
@@ -156,9 +192,7 @@ final class MirrorReconciler {
       earlierEnds.clear();
       return;
     }
-    MirrorQuery query =
-        MirrorQuery.report(source.name(), MirrorQuery.ALL_TOPICS, MirrorQuery.BRIEF_TIMEOUT_MS);
-    List<Partition> partitions = new MirrorSurvey(context, query).run(client).partitions();
+    List<Partition> partitions = survey(source);
     health.warnAbout(
         "late writes",
         partitions.stream()
