@@ -110,6 +110,14 @@ public final class MirrorState {
     return phase == Phase.COPYING;
   }
 
+  /** A new leader assumes that the mirror last caught up at the time of its last record. */
+  public void onLastRecordTime(long timeMs) {
+    if (!hasFollowed && timeMs < caughtUpMs) {
+      caughtUpMs = timeMs;
+      targetMs = timeMs;
+    }
+  }
+
   /** Starts the check of the mirror's log. Call {@link #onOverlapFound} next. */
   public void begin(int epoch, long startOffset, long endOffset) {
     phase = Phase.CHECKING;
@@ -282,6 +290,8 @@ public final class MirrorState {
   }
 
   public MirrorStatus status(long highWatermark) {
+    // An idle partition's last record is old, so its time counts only after the first attempt.
+    boolean isFirstAttempt = !hasFollowed && shownState() == State.CHECKING;
     return new MirrorStatus(
         shownState(),
         stopReason == null ? error : stopReason.text(),
@@ -289,7 +299,7 @@ public final class MirrorState {
         sourceEnd,
         sourceStableEnd,
         Math.max(0, sourceEnd - highWatermark),
-        caughtUpMs,
+        isFirstAttempt ? followedMs : caughtUpMs,
         copiedBytes,
         skippedOffsets);
   }

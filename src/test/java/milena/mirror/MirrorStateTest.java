@@ -95,6 +95,24 @@ public class MirrorStateTest extends JUnitSuite {
   }
 
   @Test
+  public void aNewLeaderThatIsBehindCountsItsLagFromTheLastRecord() {
+    MirrorState successor = new MirrorState(9_000);
+    successor.onLastRecordTime(2_000);
+    assertEquals(9_000, successor.status(3).caughtUpMs());
+    successor.onError("the source is down", 9_100);
+    assertEquals(2_000, successor.status(3).caughtUpMs());
+
+    successor.begin(8, 3, 3);
+    successor.onOverlapFound(OptionalLong.empty(), 9_500);
+    successor.onFetched(fetched(3, 4), 9_500);
+    assertEquals(2_000, successor.status(3).caughtUpMs());
+    Copy last = (Copy) successor.onFetched(fetched(3, 4, batch(3, "d")), 9_600).orElseThrow();
+    successor.onWritten(last, 9_600);
+    successor.onLastRecordTime(2_000);
+    assertEquals(9_600, successor.status(4).caughtUpMs());
+  }
+
+  @Test
   public void compactionOnEitherSideIsNoDivergence() throws IOException {
     FetchedBatches local = fetched(0, 4, batch(0, "a-cd"));
     OverlapCheck check = new OverlapCheck(offset -> local, 0, 4);

@@ -62,6 +62,21 @@ final class MirroredPartition {
     this.config = config;
     this.client = client;
     this.blocking = blocking;
+    estimateLag();
+  }
+
+  /** The previous leader's measurement is not stored. */
+  private void estimateLag() {
+    long end = replica.view().highWatermark();
+    MirrorReads.onThread(blocking, () -> MirrorReads.lastTimestampBefore(replica, end, blocking))
+        .thenCompose(timeMs -> timeMs)
+        .thenAcceptAsync(
+            timeMs -> {
+              if (timeMs >= 0) {
+                state.onLastRecordTime(Math.max(timeMs, config.caughtUpMs()));
+              }
+            },
+            client::execute);
   }
 
   /** Whether the topic is still the same mirror, and was not promoted and adopted meanwhile. */
