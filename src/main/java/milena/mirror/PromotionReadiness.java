@@ -39,6 +39,14 @@ public final class PromotionReadiness {
         .toList();
   }
 
+  /** Returns the partitions that were checked here, and that lack records after their promotion. */
+  public List<TopicPartition> lateWrites(MirrorReport promoted) {
+    return promoted.partitions().stream()
+        .filter(each -> ends.containsKey(each.name()) && each.missing() > 0)
+        .map(Partition::name)
+        .toList();
+  }
+
   private String obstacle(Partition partition, long nowMs) {
     long end = partition.sourceEnd();
     if (end < 0 || partition.sourceStableEnd() < 0) {

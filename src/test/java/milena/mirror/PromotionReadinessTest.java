@@ -6,6 +6,7 @@ import static org.junit.Assert.assertNotEquals;
 import java.util.EnumSet;
 import java.util.List;
 import milena.mirror.MirrorReport.State;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -40,12 +41,26 @@ public class PromotionReadinessTest extends JUnitSuite {
     assertEquals("", check(0, State.PROMOTED, 10, 20, 20));
   }
 
+  @Test
+  public void aLateWriteFailsThePromotionButNotItsRepetition() {
+    MirrorReport late = report(State.PROMOTED, 10, 11, 11);
+    readiness.obstacles(late, 0);
+    assertEquals(List.of(), readiness.lateWrites(late));
+
+    check(0, State.FOLLOWING, 10, 10, 10);
+    assertEquals(List.of(new TopicPartition("t", 0)), readiness.lateWrites(late));
+    assertEquals(List.of(), readiness.lateWrites(report(State.PROMOTED, 11, 11, 11)));
+    assertEquals(List.of(), readiness.lateWrites(report(State.PROMOTED, 10, -1, -1)));
+  }
+
   private String check(long nowMs, State state, long copiedEnd, long sourceEnd, long stableEnd) {
+    return String.join(
+        "; ", readiness.obstacles(report(state, copiedEnd, sourceEnd, stableEnd), nowMs));
+  }
+
+  private static MirrorReport report(State state, long copiedEnd, long sourceEnd, long stableEnd) {
     var partition =
         new MirrorReport.Partition("t", 0, state, "", copiedEnd, 0, -1, sourceEnd, stableEnd);
-    return String.join(
-        "; ",
-        readiness.obstacles(
-            new MirrorReport("old", "id", "", List.of(partition), List.of()), nowMs));
+    return new MirrorReport("old", "id", "", List.of(partition), List.of());
   }
 }

@@ -82,6 +82,13 @@ final class PromoteCommand extends MirrorSubcommand {
           "No mirror of the source '%s' matches '%s'.".formatted(source, topics));
     }
     print(report);
+    List<TopicPartition> late = readiness.lateWrites(report);
+    if (!dryRun && !late.isEmpty()) {
+      throw new CommandFailure(
+          ("The mirrors are promoted, but a producer wrote to %s at the source meanwhile. Stop it,"
+                  + " and save the missing offsets with 'milena consume'.")
+              .formatted(Amounts.firstOf(late)));
+    }
   }
 
   private List<String> obstacles() {
