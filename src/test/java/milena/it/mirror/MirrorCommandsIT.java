@@ -16,6 +16,7 @@ import milena.common.config.MirrorConfig;
 import milena.it.fixture.Await;
 import milena.it.fixture.Read;
 import milena.it.fixture.StockTool;
+import milena.it.fixture.TestBroker;
 import milena.it.fixture.ToolProcess;
 import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
@@ -75,7 +76,7 @@ public class MirrorCommandsIT extends JUnitSuite {
   }
 
   @Test
-  public void aPlannedPromotionWaitsForProducersAndLaterWritesAreReported() throws Exception {
+  public void aPlannedPromotionWaitsForTransactionsAndLaterWritesAreReported() throws Exception {
     TopicPartition at = from.createTopic("planned", 1, Map.of());
     clusters.startMirror("planned", from, to);
     to.awaitEnd(at, 0);
@@ -103,6 +104,48 @@ public class MirrorCommandsIT extends JUnitSuite {
     to.mirror("end", "planned").succeeded();
     Await.until(
         "the warning clears", () -> !run(to, "cluster", "health").output().contains("'planned'"));
+  }
+
+  @Test
+  public void aPlannedPromotionChangesNothingWhileAProducerRuns() throws Exception {
+    TopicPartition at = from.createTopic("busy", 1, Map.of());
+    clusters.startMirror("busy", from, to);
+    to.awaitEnd(at, 0);
+    try (var producer = from.producer()) {
+      producer.send(new ProducerRecord<>("busy", "first")).get();
+      var promotion =
+          CompletableFuture.supplyAsync(
+              () -> to.mirror("promote", "busy", "--all", "--timeout", "6s"));
+      Await.until(
+          "the command gives up",
+          () -> {
+            producer.send(new ProducerRecord<>("busy", "more")).get();
+            return promotion.isDone();
+          });
+      assertFails(1, "Nothing was promoted. busy-0: ", promotion.get());
+    }
+    from.produce(at, 0, 1);
+    to.awaitSameAs(from, at);
+  }
+
+  @Test
+  public void aTerminalAsksBeforeAForcedPromotionAndAnAdoption() throws Exception {
+    TopicPartition at = from.createTopic("asked", 1, Map.of());
+    clusters.startMirror("asked", from, to);
+    to.awaitEnd(at, 0);
+    assertTrue(atTerminal("no", "promote asked --all --force").output().contains("Cancelled"));
+    from.produce(at, 0, 1);
+    to.awaitEnd(at, 1);
+    atTerminal("asked", "promote asked --all --force").printed("Promoted");
+    assertTrue(atTerminal("no", "adopt asked --topics asked").output().contains("Cancelled"));
+    to.produce(at, 1, 2);
+  }
+
+  private static StockTool atTerminal(String reply, String arguments) {
+    String command =
+        "%s mirror %s -b %s"
+            .formatted(TestBroker.PROJECT.resolve("bin/milena"), arguments, to.bootstrapServers());
+    return StockTool.run(reply + "\n", List.of("script", "-qefc", command, "/dev/null"));
   }
 
   @Test
@@ -138,7 +181,9 @@ public class MirrorCommandsIT extends JUnitSuite {
     from.awaitSameAs(to, at);
     from.mirror("wait", "new-back", "--group", "back").printed("are copied");
     assertEquals(15, from.committed("back", at));
-    from.mirror("promote", "new-back", "--all", "--force").succeeded();
+    to.commit("back", at, 18);
+    from.mirror("promote", "new-back", "--all").succeeded();
+    assertEquals(18, from.committed("back", at));
     from.produce(at, 20, 21);
     from.awaitEnd(at, 21);
   }
@@ -167,7 +212,9 @@ public class MirrorCommandsIT extends JUnitSuite {
         "the source responds in time",
         () -> to.mirror("promote", "lossy", "--all", "--force").succeeded().contains(" 11-11"));
     startWayBack("lossy");
+    List<String> before = from.records(at);
     assertFails(1, "offset 11", from.mirror("adopt", "new-lossy", "--topics", "lossy"));
+    assertEquals(before, from.records(at));
     from.produce(at, 12, 13);
   }
 
@@ -228,7 +275,7 @@ public class MirrorCommandsIT extends JUnitSuite {
             .toArray(String[]::new));
   }
 
-  private static JsonNode json(StockTool command) throws IOException {
+  static JsonNode json(StockTool command) throws IOException {
     return new ObjectMapper().readTree(command.succeeded());
   }
 

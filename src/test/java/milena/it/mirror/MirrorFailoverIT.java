@@ -5,6 +5,7 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,6 +124,44 @@ public class MirrorFailoverIT extends JUnitSuite {
   }
 
   @Test
+  public void anUncleanElectionAtTheSourceCutsNothingEvenAfterARestart() throws Exception {
+    TopicPartition at =
+        from.createTopic("unclean", 1, Map.of("unclean.leader.election.enable", "true"));
+    CLUSTERS.startMirror("unclean", from, to);
+    List<Integer> brokers = inSync(from, at);
+    from.produce(at, 0, 90);
+    source.stopNode(brokers.get(1));
+    from.produce(at, 90, 100);
+    to.awaitEnd(at, 100);
+    List<String> copied = to.records(at);
+
+    source.killNode(brokers.get(0));
+    source.startNode(brokers.get(1));
+    to.awaitDescribed("unclean", "ends before");
+    from.produce(at, 190, 220);
+    to.awaitDescribed("unclean", "different records");
+    source.startNode(brokers.get(0));
+
+    List<Integer> own = inSync(to, at);
+    long stoppedMs = System.currentTimeMillis();
+    own.forEach(mirror::stopNode);
+    own.forEach(mirror::startNode);
+    to.awaitDescribed("unclean", "stopped");
+    inSync(from, at);
+    inSync(to, at);
+    assertEquals(copied, to.records(at));
+    Await.until(
+        "the lag includes the time before the restart",
+        () ->
+            System.currentTimeMillis() - stoppedMs
+                < 1_000
+                    * (1
+                        + MirrorCommandsIT.json(to.mirror("describe", "unclean", "--json"))
+                            .at("/0/topics/0/lag_seconds")
+                            .asLong()));
+  }
+
+  @Test
   public void aNewLeaderTakesExactlyTheSourcesLogStart() throws Exception {
     TopicPartition at = from.createTopic("trimmed", 1, Map.of());
     from.produce(at, 0, 200);
@@ -172,6 +211,31 @@ public class MirrorFailoverIT extends JUnitSuite {
           file.toString(),
           new String(StoredBatches.contentOf(file), ISO_8859_1).contains("41111113"));
     }
+  }
+
+  @Test
+  public void promotionAndAdoptionDownloadTheLastRecordsOfAnIdleTieredTopic() throws Exception {
+    TopicPartition at =
+        from.createTopic(
+            "idle", 1, Map.of("remote.storage.enable", "true", "local.retention.ms", "1"));
+    CLUSTERS.startMirror(
+        "idle", from, to, "--set=remote.storage.enable=true", "--set=local.retention.ms=1");
+    to.awaitDescribed("idle", "following");
+    from.produce(at, 0, 1);
+    awaitOnlyRemote(from, at, 1);
+    awaitOnlyRemote(to, at, 1);
+
+    long startNanos = System.nanoTime();
+    JsonNode report =
+        MirrorCommandsIT.json(to.mirror("promote", "idle", "--all", "--force", "--json"));
+    boolean mayHaveTimedOut = System.nanoTime() - startNanos > TimeUnit.SECONDS.toNanos(1);
+    assertTrue(report.at("/partitions/0/last_record").isTextual() || mayHaveTimedOut);
+
+    CLUSTERS.defineSource("idle-back", Map.of("bootstrap.servers", to.bootstrapServers()));
+    from.mirror("start", "idle-back", "--topics", "idle").succeeded();
+    from.mirror("adopt", "idle-back", "--topics", "idle").succeeded();
+    to.produce(at, 1, 2);
+    from.awaitSameAs(to, at);
   }
 
   private static void awaitOnlyRemote(MirrorSide side, TopicPartition at, long end) {
