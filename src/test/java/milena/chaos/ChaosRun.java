@@ -18,7 +18,6 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import milena.chaos.Clients.Protocol;
 import milena.chaos.Finding.Kind;
@@ -294,13 +293,13 @@ final class ChaosRun {
     }
   }
 
-  private void checkStandby() throws Exception {
+  private void checkStandby() {
     if (standby.isPresent()) {
-      List<String> groups =
-          IntStream.range(0, options.groups()).mapToObj(i -> "group-" + i).toList();
+      List<TopicPartition> compared = new ArrayList<>(allPartitions);
+      compared.removeAll(ChangelogClients.PARTITIONS);
       standby
           .get()
-          .check(uncompacted, groups, history::deletable)
+          .check(compared, history::deletable)
           .ifPresentOrElse(
               what -> history.found(Kind.MIRROR_DIFFERS, what),
               () -> tell("the standby has the same records and committed offsets"));
@@ -351,6 +350,9 @@ final class ChaosRun {
         tell("calm");
         standby.ifPresent(StandbyCluster::crash);
         awaitProgress("in a calm");
+        standby
+            .flatMap(mirror -> mirror.catchUp(partitions))
+            .ifPresent(what -> history.found(Kind.NO_PROGRESS, "in a calm, " + what));
       }
     }
   }

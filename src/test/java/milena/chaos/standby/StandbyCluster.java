@@ -16,7 +16,9 @@ import milena.chaos.process.Loopback;
 import milena.chaos.process.ProcessCluster;
 import milena.it.fixture.Await;
 import milena.it.mirror.MirrorSide;
+import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.function.ThrowingRunnable;
 
 /**
  * Runs a one-node cluster that mirrors the cluster under test. The node is killed whenever the
@@ -51,7 +53,7 @@ public final class StandbyCluster implements AutoCloseable {
   public void follow(List<TopicPartition> partitions) {
     String topics =
         partitions.stream().map(TopicPartition::topic).distinct().collect(Collectors.joining("|"));
-    standby.mirror("start", SOURCE, "--topics", topics).succeeded();
+    standby.mirror("start", SOURCE, "--topics", topics, "--set", "segment.ms=20000").succeeded();
   }
 
   /**
@@ -65,6 +67,21 @@ public final class StandbyCluster implements AutoCloseable {
   }
 
   /**
+   * Waits until the mirrors have what the source has now, so that they face the next faults.
+   *
+   * @return the failure, if there is one
+   */
+  public Optional<String> catchUp(List<TopicPartition> partitions) {
+    return failureOf(
+        () -> {
+          for (TopicPartition at : partitions) {
+            long end = source.end(at);
+            Await.until("the mirror " + at + " reaches " + end, () -> standby.end(at) >= end);
+          }
+        });
+  }
+
+  /**
    * Compares both clusters and promotes the mirrors, after the source's clients have stopped.
    *
    * @param uncompacted the partitions that must have equal records; the promotion checks that the
@@ -73,33 +90,46 @@ public final class StandbyCluster implements AutoCloseable {
    * @return the first difference or failure
    */
   public Optional<String> check(
-      List<TopicPartition> uncompacted,
-      List<String> groups,
-      ToLongFunction<TopicPartition> deletable)
-      throws Exception {
+      List<TopicPartition> uncompacted, ToLongFunction<TopicPartition> deletable) {
+    return failureOf(
+        () -> {
+          standby.mirror("promote", SOURCE, "--all", "--timeout", TIMEOUT).succeeded();
+          for (TopicPartition at : uncompacted) {
+            compare(at, deletable.applyAsLong(at));
+          }
+          for (GroupListing listed : source.admin().listGroups().all().get()) {
+            String group = listed.groupId();
+            for (TopicPartition at : uncompacted) {
+              assertEquals(
+                  group + " in " + at, source.committed(group, at), standby.committed(group, at));
+            }
+          }
+        });
+  }
+
+  /** No failure may end the run, because the source's own checks follow. */
+  private Optional<String> failureOf(ThrowingRunnable check) {
     try {
       assertTrue("the standby's node has exited", cluster.node(1).isAlive());
       Await.until("the standby is up", cluster.node(1)::isUp);
-      standby.mirror("promote", SOURCE, "--all", "--timeout", TIMEOUT).succeeded();
-      for (TopicPartition at : uncompacted) {
-        compare(at, deletable.applyAsLong(at));
-      }
-      for (String group : groups) {
-        for (TopicPartition at : uncompacted) {
-          assertEquals(
-              group + " in " + at, source.committed(group, at), standby.committed(group, at));
-        }
-      }
+      check.run();
       return Optional.empty();
-    } catch (AssertionError e) {
-      return Optional.of(e.getMessage() + "\n" + standby.mirror("describe").output());
+    } catch (Throwable e) {
+      return Optional.of(e + "\n" + standby.mirror("describe").output());
     }
   }
 
-  /** The mirror may have followed a deletion that the source lost before acknowledging it. */
+  /**
+   * A leader shows a raised log start offset before its followers have it, so the mirror may have
+   * followed a deletion that the source lost. If the last deletion was acknowledged, both starts
+   * must be equal.
+   */
   private void compare(TopicPartition at, long deletable) throws Exception {
     long start = standby.start(at);
-    assertTrue(at + " starts at " + start, start >= source.start(at) && start <= deletable);
+    long sourceStart = source.start(at);
+    assertTrue(
+        "%s starts at %d, not within %d to %d".formatted(at, start, sourceStart, deletable),
+        start >= sourceStart && start <= deletable);
     assertEquals("the end of " + at, source.end(at), standby.end(at));
     Object[] expected =
         source.records(at).stream()
