@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # Copies from one Apache Kafka node to one Milena node, with `milena mirror` and with MirrorMaker 2.
 # Parts: backlog, tls, latency, idle, promote, and distant, which needs user namespaces and netem.
-# Sizes: RECORDS of a backlog, DURATION of the latency run in seconds, PARTITIONS to promote.
+# Sizes: RECORDS of a backlog and its ROUNDS, DURATION of the latency run in seconds, PARTITIONS to promote.
 set -euo pipefail
 # shellcheck source=bench/node.sh
 . "$(dirname "$0")/node.sh"
-records=${RECORDS:-1500000}
+records=${RECORDS:-1000000}
 partitions=${PARTITIONS:-1000}
 copiers=${COPIERS:-mirrormaker milena}
 files=$work/mirror
@@ -26,12 +26,15 @@ more() { # SYSTEM
 
 mirror() { "$home/bin/milena" mirror "$@" -b "$to" >>"$work/clients.log"; }
 
-# Starts an empty destination, and MirrorMaker as docs/moving-in.md configures it.
+# Starts an empty destination and a copier, as docs/moving-in.md configures it.
 destination() { # COPIER TOPICS
   stop KILL mirrormaker 1
   drop milena
   up milena
-  [ "$1" = mirrormaker ] || return 0
+  if [ "$1" = milena ]; then
+    mirror start old --topics "$2"
+    return
+  fi
   {
     sed 's/^/old./' "$files/old.properties"
     printf '%s\n' clusters=old,new "new.bootstrap.servers=$to" emit.heartbeats.enabled=false \
@@ -44,29 +47,33 @@ destination() { # COPIER TOPICS
   disown
 }
 
-# The measuring program prints one line when it is ready, and then its result.
-compare() { # ROW TOPIC MEASUREMENT SIZE
+# Each copier gets a source topic of its own, which has its name.
+compare() { # FUNCTION ROW PARTITIONS
   local copier
   for copier in $copiers; do
-    destination "$copier" "$2"
-    warm_pages $((records / 1000))
-    program MirrorLoad "$3" "$from" "$2" "$4" "$to" "${pid[milena]} ${process["mirrormaker-1"]:-}" | {
-      read -r
-      [ "$copier" != milena ] || mirror start old --topics "$2"
-      record "$copier" "$1" "$(cat)"
-    }
+    topics kafka "$copier" "$3"
+    destination "$copier" "$copier"
+    "$1" "$copier" "$2"
   done
 }
 
-fill() { # TOPIC PARTITIONS
-  topics kafka "$1" "$2"
-  program MirrorLoad fill "$from" "$1" "$records"
+copy() { # COPIER ROW LOAD SIZE
+  record "$1" "$2" "$(program MirrorLoad "$3" "$from" "$1" "$4" "$to" "${pid[milena]} ${process["mirrormaker-1"]:-}")"
 }
 
-part_backlog() {
-  fill backlog 6
-  compare "mirror a backlog${1:-}" backlog drain "$records"
+# The first backlog has a row of its own, because it includes the work of the JIT compiler.
+backlogs() { # COPIER ROW
+  local row="$2, first after the start"
+  for _ in $(seq 0 "$rounds"); do
+    warm_pages $((records * 3 / 2000))
+    copy "$1" "$row" drain "$records"
+    row=$2
+  done
 }
+
+latency() { copy "$1" "$2" latency "${DURATION:-20}"; } # COPIER ROW
+
+part_backlog() { compare backlogs "mirror a backlog${1:-}" 6; }
 
 part_tls() {
   printf '%s\n' "bootstrap.servers=$(endpoint kafka 1 2)" security.protocol=SSL \
@@ -74,22 +81,18 @@ part_tls() {
   part_backlog " over TLS"
 }
 
-part_latency() {
-  topics kafka live 1
-  compare "mirror 5,000 records/s" live latency "${DURATION:-20}"
-}
+part_latency() { compare latency "mirror 5,000 records/s" 1; }
 
 part_distant() {
-  fill distant 1
-  tc qdisc add dev lo root netem delay 25ms limit 100000
-  copiers=milena compare "mirror one partition over a round trip of 50 ms" distant drain "$records"
+  tc qdisc add dev lo root netem delay 25ms limit 100000 || fail "The part 'distant' needs a kernel with netem."
+  # The producer that writes the backlog is delayed too, so the backlog is smaller.
+  records=$((records / 4)) copiers=milena compare backlogs "mirror one partition over a round trip of 50 ms" 1
 }
 
 part_idle() {
   load create "$from" idle 5 "$partitions" >/dev/null
   program MirrorLoad groups "$from" idle0 $((partitions / 2))
-  destination milena
-  mirror start old --topics 'idle.*'
+  destination milena 'idle.*'
   sleep "${IDLE:-30}"
   idle milena "mirror $((5 * partitions)) idle partitions and $((partitions / 2)) groups"
 }
@@ -98,8 +101,7 @@ part_promote() {
   local force began
   load create "$from" wide 1 "$partitions" >/dev/null
   for force in "" --force; do
-    destination milena
-    mirror start old --topics wide0
+    destination milena wide0
     mirror promote old --all --dry-run
     began=$(now)
     mirror promote old --all ${force:+"$force"}

@@ -14,7 +14,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** The loads of bench/mirror.sh. A measurement prints "ready", and then its JSON fields. */
+/** The loads of bench/mirror.sh. A measurement prints its JSON fields. */
 public final class MirrorLoad {
   private static final int RECORD_BYTES = 1024;
   private static final int RECORDS_PER_SECOND = 5_000;
@@ -27,9 +27,8 @@ public final class MirrorLoad {
     String topic = args[2];
     int size = Integer.parseInt(args[3]);
     switch (args[0]) {
-      case "fill" -> fill(source, topic, size);
       case "groups" -> createGroups(source, topic, size);
-      case "drain" -> drain(args[4], topic, size, new BrokerProcesses(args[5]));
+      case "drain" -> drain(source, args[4], topic, size, new BrokerProcesses(args[5]));
       case "latency" -> latency(source, args[4], topic, size);
       default -> throw new IllegalArgumentException(args[0]);
     }
@@ -63,18 +62,30 @@ public final class MirrorLoad {
     }
   }
 
-  /** Measures from the first copied records, so that the copier's startup does not count. */
-  private static void drain(String destination, String topic, int records, BrokerProcesses copiers)
+  /**
+   * An open transaction hides the backlog from the running copier while it is written. The
+   * measurement starts with the commit, so it includes no startup and no topic discovery.
+   */
+  private static void drain(
+      String source, String destination, String topic, int records, BrokerProcesses copiers)
       throws Exception {
-    try (var consumer = consumer(destination)) {
+    try (var consumer = consumer(destination);
+        var blocker =
+            ClientLatency.producer(
+                source, "transactional.id", topic, "transaction.timeout.ms", 600_000)) {
       List<TopicPartition> partitions = awaitTopic(consumer, topic);
-      long first = awaitRecords(consumer, partitions, 1);
-      long startNanos = System.nanoTime();
-      double startCpu = copiers.cpu();
-      double megabytes = (awaitRecords(consumer, partitions, records) - first) / 1e6 * RECORD_BYTES;
-      if (megabytes == 0) {
-        throw new IllegalStateException("The copy was too short to measure; raise RECORDS.");
+      blocker.initTransactions();
+      blocker.beginTransaction();
+      for (TopicPartition each : partitions) {
+        blocker.send(new ProducerRecord<>(topic, each.partition(), null, value())).get();
       }
+      fill(source, topic, records);
+      long first = awaitRecords(consumer, partitions, 0);
+      double startCpu = copiers.cpu();
+      long startNanos = System.nanoTime();
+      blocker.commitTransaction();
+      awaitRecords(consumer, partitions, first + records);
+      double megabytes = records / 1e6 * RECORD_BYTES;
       System.out.printf(
           Locale.ROOT,
           "\"mb_per_s\":%.1f,\"cpu_s_per_gb\":%.2f%n",
@@ -128,7 +139,6 @@ public final class MirrorLoad {
 
   private static List<TopicPartition> awaitTopic(KafkaConsumer<?, ?> consumer, String topic)
       throws InterruptedException {
-    System.out.println("ready");
     while (consumer.partitionsFor(topic).isEmpty()) {
       Thread.sleep(20);
     }
