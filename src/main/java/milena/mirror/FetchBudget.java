@@ -1,7 +1,8 @@
 package milena.mirror;
 
 /**
- * Limits the memory and the throughput of a broker's fetches from one source. It never blocks: a
+ * Limits the memory and the throughput of a broker's fetches from one source. Unlike a {@link
+ * milena.common.RateLimiter}, it never blocks, and it saves quota while a fetch is in flight: a
  * response is paid for by delaying the next fetches. The class is single-threaded.
  */
 public final class FetchBudget {

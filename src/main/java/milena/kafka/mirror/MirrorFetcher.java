@@ -26,7 +26,8 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
 
 /**
  * Fetches the partitions that one source broker leads. It sends one request at a time, and the next
- * only after the records are written. Only the thread of the {@link SourceClient} uses it.
+ * only after the records are written. Most fetches visit only the partitions that may have changed,
+ * so idle partitions don't slow a busy one. Only the thread of the {@link SourceClient} uses it.
  */
 final class MirrorFetcher {
   private static final int WAIT_MS = 500;
@@ -39,8 +40,9 @@ final class MirrorFetcher {
 
   private static final int FAST_RESPONSE_MS = 5_000;
 
-  /** A partition in a request. The response counts only within the same attempt. */
-  private record Requested(MirroredPartition partition, int attempt) {
+  /** A partition in the fetch session. A response counts only within the same attempt. */
+  private record Requested(
+      MirroredPartition partition, int attempt, FetchRequest.PartitionData position) {
     boolean isCurrent() {
       return partition.state.attempt() == attempt;
     }
@@ -58,10 +60,15 @@ final class MirrorFetcher {
   private final SourceSession session = new SourceSession();
 
   /** Partitions move to the end when they get records, so that none starves. */
-  private final Set<MirroredPartition> partitions = new LinkedHashSet<>();
+  private final Map<TopicPartition, MirroredPartition> partitions = new LinkedHashMap<>();
 
+  /** The partitions whose next fetch may differ from their entry in {@link #requested}. */
+  private final Set<TopicPartition> changed = new LinkedHashSet<>();
+
+  private final Map<TopicPartition, Requested> requested = new HashMap<>();
   private final List<MirroredPartition> served = new ArrayList<>();
   private boolean isInFlight;
+  private boolean isRefreshDue;
   private int fetchBytes = FIRST_FETCH_BYTES;
 
   MirrorFetcher(Node broker, SourceClient client, FetchBudget budget) {
@@ -72,7 +79,16 @@ final class MirrorFetcher {
 
   /** Adds a partition until its attempt ends. */
   void add(MirroredPartition partition) {
-    partitions.add(partition);
+    partitions.put(partition.name, partition);
+    Requested last = requested.get(partition.name);
+    if (last == null || last.partition() != partition || !last.isCurrent()) {
+      changed.add(partition.name);
+    }
+  }
+
+  /** Makes the next fetch visit idle partitions too, to note that they follow, or have paused. */
+  void refresh() {
+    isRefreshDue = true;
   }
 
   boolean isUnused() {
@@ -85,25 +101,26 @@ final class MirrorFetcher {
     if (isInFlight || !served.isEmpty()) {
       return;
     }
-    partitions.removeIf(each -> !each.state.isActive() || !each.leader().broker().equals(broker));
-    Map<TopicPartition, FetchRequest.PartitionData> wanted = new LinkedHashMap<>();
-    List<Requested> requested = new ArrayList<>();
-    for (MirroredPartition each : partitions) {
-      FetchRequest.PartitionData position = each.nextFetch(maxBytes, nowMs);
-      if (position != null) {
-        wanted.put(each.name, position);
-        requested.add(new Requested(each, each.state.attempt()));
-      }
+    if (session.isNew()) {
+      changed.clear();
+      changed.addAll(partitions.keySet());
+    } else if (isRefreshDue) {
+      requested.values().forEach(each -> noteChange(each, maxBytes, nowMs));
     }
-    if (wanted.isEmpty()) {
+    changed.forEach(name -> update(name, maxBytes, nowMs));
+    if (requested.isEmpty()) {
       return;
     }
     isInFlight = true;
     fetchBytes = Math.min(fetchBytes, maxBytes);
-    int waitMs = wanted.size() < partitions.size() ? SHORT_WAIT_MS : WAIT_MS;
+    int waitMs = requested.size() < partitions.size() ? SHORT_WAIT_MS : WAIT_MS;
+    FetchRequest.Builder request = session.request(changed, this::positionOf, waitMs);
+    changed.removeIf(name -> requested.containsKey(name) || !partitions.containsKey(name));
+    boolean refreshes = isRefreshDue;
+    isRefreshDue = false;
     client
-        .fetch(broker, session.request(wanted, waitMs).setMaxBytes(fetchBytes))
-        .thenCompose(response -> onResponse(response, requested))
+        .fetch(broker, request.setMaxBytes(fetchBytes))
+        .thenCompose(response -> onResponse(response, refreshes, maxBytes))
         .whenComplete(
             (done, failure) -> {
               isInFlight = false;
@@ -111,33 +128,68 @@ final class MirrorFetcher {
               fetchBytes = wasFast ? 2 * fetchBytes : FIRST_FETCH_BYTES;
               if (failure != null) {
                 session.reset();
-                requested.forEach(each -> each.fail(SourceClient.reason(failure)));
+                requested.values().forEach(each -> each.fail(SourceClient.reason(failure)));
               }
             });
   }
 
-  private CompletableFuture<Void> onResponse(FetchResponse response, List<Requested> requested) {
+  private void noteChange(Requested last, int maxBytes, long nowMs) {
+    if (!last.isCurrent() || !last.position().equals(last.partition().nextFetch(maxBytes, nowMs))) {
+      changed.add(last.partition().name);
+    }
+  }
+
+  private void update(TopicPartition name, int maxBytes, long nowMs) {
+    requested.remove(name);
+    MirroredPartition partition = partitions.get(name);
+    if (partition == null
+        || !partition.state.isActive()
+        || !partition.leader().broker().equals(broker)) {
+      partitions.remove(name);
+      return;
+    }
+    FetchRequest.PartitionData position = partition.nextFetch(maxBytes, nowMs);
+    if (position != null) {
+      requested.put(name, new Requested(partition, partition.state.attempt(), position));
+    }
+  }
+
+  private FetchRequest.PartitionData positionOf(TopicPartition name) {
+    Requested found = requested.get(name);
+    return found == null ? null : found.position();
+  }
+
+  private CompletableFuture<Void> onResponse(
+      FetchResponse response, boolean refreshes, int maxBytes) {
     if (response.error() != Errors.NONE) {
       throw new KafkaException(MirrorReads.reason(response.error()));
     }
     long nowMs = System.currentTimeMillis();
     Map<TopicPartition, PartitionData> listed = session.onResponse(response);
+    changed.addAll(listed.keySet());
+    if (response.throttleTimeMs() != 0) {
+      // A throttled response omits partitions that have changed, too.
+      isRefreshDue |= refreshes;
+    } else if (refreshes) {
+      requested.forEach(
+          (name, each) -> {
+            if (each.isCurrent() && !listed.containsKey(name)) {
+              session.unchanged(name).ifPresent(same -> each.partition().onFetched(same, nowMs));
+              noteChange(each, maxBytes, nowMs);
+            }
+          });
+    }
     Map<TopicPartition, Requested> outOfRange = new HashMap<>();
-    for (Requested each : requested) {
-      if (!each.isCurrent()) {
+    for (TopicPartition name : listed.keySet()) {
+      Requested each = requested.get(name);
+      if (each == null || !each.isCurrent()) {
         continue;
       }
-      MirroredPartition partition = each.partition();
-      PartitionData data = listed.get(partition.name);
-      if (data == null) {
-        // A throttled response omits partitions that have changed, too.
-        if (response.throttleTimeMs() == 0) {
-          session.unchanged(partition.name).ifPresent(same -> partition.onFetched(same, nowMs));
-        }
-      } else if (data.errorCode() == Errors.NONE.code()) {
-        serve(partition, MirrorReads.batchesOf(data), nowMs);
+      PartitionData data = listed.get(name);
+      if (data.errorCode() == Errors.NONE.code()) {
+        serve(each.partition(), MirrorReads.batchesOf(data), nowMs);
       } else if (data.errorCode() == Errors.OFFSET_OUT_OF_RANGE.code()) {
-        outOfRange.put(partition.name, each);
+        outOfRange.put(name, each);
       } else {
         each.fail(MirrorReads.reason(Errors.forCode(data.errorCode())));
       }
@@ -150,8 +202,7 @@ final class MirrorFetcher {
     if (fetched.records().hasRemaining()) {
       // Checks are free: at a low rate, their own pause would make the next check due.
       budget.spend(partition.state.isCopying() ? fetched.records().remaining() : 0, nowMs);
-      partitions.remove(partition);
-      partitions.add(partition);
+      partitions.put(partition.name, partitions.remove(partition.name));
       served.add(partition);
     }
   }

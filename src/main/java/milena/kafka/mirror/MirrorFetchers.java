@@ -29,7 +29,11 @@ import org.apache.kafka.common.requests.MetadataResponse;
  * reaches the replica's actor with one handoff. Any thread may call the public methods.
  */
 public final class MirrorFetchers implements AutoCloseable {
-  private static final int SCAN_MS = 250;
+  private static final int SCAN_MIN_MS = 250;
+  private static final int SCAN_MAX_MS = 1_000;
+
+  /** A scan visits every replica, so a broker with many replicas scans less often. */
+  private static final int SCANNED_REPLICAS_PER_MS = 4;
 
   /** A hung or isolated source leader returns no error, so only metadata shows its successor. */
   private static final int METADATA_MS = 5_000;
@@ -81,9 +85,11 @@ public final class MirrorFetchers implements AutoCloseable {
 
   private void step() {
     long nowMs = System.currentTimeMillis();
-    if (Math.abs(nowMs - scannedMs) >= SCAN_MS) {
+    int intervalMs = Math.min(SCAN_MAX_MS, replicas.all().size() / SCANNED_REPLICAS_PER_MS);
+    if (Math.abs(nowMs - scannedMs) >= Math.max(SCAN_MIN_MS, intervalMs)) {
       scannedMs = nowMs;
       scan(nowMs);
+      fetchers.values().forEach(MirrorFetcher::refresh);
     }
     if (budget.allowsFetch(nowMs)) {
       fetchers.values().forEach(each -> each.fetch(budget.fetchBytes(fetchers.size()), nowMs));

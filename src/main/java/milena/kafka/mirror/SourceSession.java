@@ -6,6 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import milena.mirror.FetchedBatches;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -23,35 +25,46 @@ import org.apache.kafka.common.requests.FetchResponse;
  */
 final class SourceSession {
   private FetchMetadata next = FetchMetadata.INITIAL;
-  private Map<TopicPartition, FetchRequest.PartitionData> known = Map.of();
+  private final Map<TopicPartition, FetchRequest.PartitionData> known = new HashMap<>();
   private final Map<Uuid, String> topicNames = new HashMap<>();
 
   /** The last offsets that the source has sent, without records. */
   private final Map<TopicPartition, FetchedBatches> offsets = new HashMap<>();
 
-  FetchRequest.Builder request(Map<TopicPartition, FetchRequest.PartitionData> wanted, int waitMs) {
-    if (next.isFull()) {
-      known = Map.of();
+  /** Whether the next request must name all partitions. */
+  boolean isNew() {
+    return next.isFull();
+  }
+
+  /**
+   * Builds the next request. Partitions that are not named stay in the session as they are.
+   *
+   * @param positions returns null for a partition that leaves the session
+   */
+  FetchRequest.Builder request(
+      Set<TopicPartition> names,
+      Function<TopicPartition, FetchRequest.PartitionData> positions,
+      int waitMs) {
+    if (isNew()) {
+      known.clear();
       topicNames.clear();
       offsets.clear();
     }
     Map<TopicPartition, FetchRequest.PartitionData> changed = new LinkedHashMap<>();
-    wanted.forEach(
-        (name, position) -> {
-          if (!position.equals(known.get(name))) {
-            changed.put(name, position);
-            topicNames.put(position.topicId, name.topic());
-          }
-        });
     List<TopicIdPartition> removed = new ArrayList<>();
-    known.forEach(
-        (name, position) -> {
-          if (!wanted.containsKey(name) || !wanted.get(name).topicId.equals(position.topicId)) {
-            removed.add(new TopicIdPartition(position.topicId, name));
-            offsets.remove(name);
-          }
-        });
-    known = wanted;
+    for (TopicPartition name : names) {
+      FetchRequest.PartitionData position = positions.apply(name);
+      FetchRequest.PartitionData old =
+          position == null ? known.remove(name) : known.put(name, position);
+      if (old != null && (position == null || !position.topicId.equals(old.topicId))) {
+        removed.add(new TopicIdPartition(old.topicId, name));
+        offsets.remove(name);
+      }
+      if (position != null && !position.equals(old)) {
+        changed.put(name, position);
+        topicNames.put(position.topicId, name.topic());
+      }
+    }
     return MirrorReads.request(changed, !topicNames.containsKey(Uuid.ZERO_UUID), waitMs)
         .metadata(next)
         .removed(removed);
@@ -64,7 +77,7 @@ final class SourceSession {
     } else {
       next = new FetchMetadata(response.sessionId(), FetchMetadata.nextEpoch(next.epoch()));
     }
-    Map<TopicPartition, PartitionData> listed = new HashMap<>();
+    Map<TopicPartition, PartitionData> listed = new LinkedHashMap<>();
     for (FetchableTopicResponse topic : response.data().responses()) {
       String topicName = topic.topic().isEmpty() ? topicNames.get(topic.topicId()) : topic.topic();
       for (PartitionData data : topic.partitions()) {

@@ -1,6 +1,5 @@
 package milena.kafka.mirror.offsets;
 
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -32,33 +31,32 @@ final class CopiedEnds {
   private final Map<TopicPartition, Long> highWatermarks = new HashMap<>();
   private final Map<TopicPartition, Long> promotionOffsets = new HashMap<>();
 
-  CopiedEnds(RequestSender brokers, Collection<MirrorTopic> topics, CopyFailures failures) {
+  CopiedEnds(
+      RequestSender brokers, Map<TopicPartition, MirrorTopic> wanted, CopyFailures failures) {
     Map<Integer, Map<TopicPartition, ListOffsetsPartition>> ends = new HashMap<>();
     Map<Integer, OffsetForLeaderEpochRequestData> promoted = new HashMap<>();
-    for (MirrorTopic topic : topics) {
-      for (int index = 0; index < topic.topic().partitions().size(); index++) {
-        PartitionImage partition = topic.topic().partition(index);
-        if (partition.leader() < 0) {
-          continue;
-        }
-        TopicPartition at = new TopicPartition(topic.name(), index);
-        ends.computeIfAbsent(partition.leader(), leader -> new HashMap<>())
-            .put(
-                at,
-                new ListOffsetsPartition()
-                    .setPartitionIndex(index)
-                    .setCurrentLeaderEpoch(partition.leaderEpoch())
-                    .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP));
-        if (topic.config().isReadOnlyIn(partition.leaderEpoch())) {
-          promotionOffsets.put(at, -1L);
-        } else {
-          addPromoted(
-              promoted.computeIfAbsent(
-                  partition.leader(),
-                  leader -> new OffsetForLeaderEpochRequestData().setReplicaId(-1)),
+    for (TopicPartition at : wanted.keySet()) {
+      MirrorTopic topic = wanted.get(at);
+      PartitionImage partition = topic.topic().partition(at.partition());
+      if (partition == null || partition.leader() < 0) {
+        continue;
+      }
+      ends.computeIfAbsent(partition.leader(), leader -> new HashMap<>())
+          .put(
               at,
-              partition.leaderEpoch());
-        }
+              new ListOffsetsPartition()
+                  .setPartitionIndex(at.partition())
+                  .setCurrentLeaderEpoch(partition.leaderEpoch())
+                  .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP));
+      if (topic.config().isReadOnlyIn(partition.leaderEpoch())) {
+        promotionOffsets.put(at, -1L);
+      } else {
+        addPromoted(
+            promoted.computeIfAbsent(
+                partition.leader(),
+                leader -> new OffsetForLeaderEpochRequestData().setReplicaId(-1)),
+            at,
+            partition.leaderEpoch());
       }
     }
     ends.forEach(

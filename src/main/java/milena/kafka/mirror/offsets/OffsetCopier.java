@@ -6,7 +6,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -113,15 +112,7 @@ public final class OffsetCopier {
   }
 
   private List<GroupCopy> copy(List<OffsetFetchResponseGroup> groups, long readMs) {
-    List<MirrorTopic> consumed =
-        groups.stream()
-            .flatMap(group -> group.topics().stream())
-            .map(OffsetFetchResponseTopics::name)
-            .distinct()
-            .map(topics::get)
-            .filter(Objects::nonNull)
-            .toList();
-    CopiedEnds ends = new CopiedEnds(brokers, consumed, failures);
+    CopiedEnds ends = new CopiedEnds(brokers, consumedBy(groups), failures);
     List<GroupCopy> copies = groups.stream().map(group -> plan(group, ends)).toList();
     List<GroupCopy> sent =
         copies.stream().filter(copy -> !copy.request().topics().isEmpty()).toList();
@@ -131,6 +122,20 @@ public final class OffsetCopier {
       failures.await(responses.next()).ifPresent(response -> stored(copy, response));
     }
     return copies;
+  }
+
+  private Map<TopicPartition, MirrorTopic> consumedBy(List<OffsetFetchResponseGroup> groups) {
+    Map<TopicPartition, MirrorTopic> consumed = new HashMap<>();
+    for (OffsetFetchResponseGroup group : groups) {
+      for (OffsetFetchResponseTopics topic : group.topics()) {
+        for (OffsetFetchResponsePartitions commit : topic.partitions()) {
+          consumed.computeIfAbsent(
+              new TopicPartition(topic.name(), commit.partitionIndex()),
+              at -> topics.get(at.topic()));
+        }
+      }
+    }
+    return consumed;
   }
 
   private GroupCopy plan(OffsetFetchResponseGroup group, CopiedEnds ends) {
