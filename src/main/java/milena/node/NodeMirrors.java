@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionStage;
 import milena.common.TaggedField;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestSender;
+import milena.kafka.mirror.MirrorResponses;
 import milena.kafka.mirror.control.MirrorContext;
 import milena.kafka.mirror.control.MirrorRequests;
 import milena.kafka.mirror.control.RunningSources;
@@ -49,7 +50,7 @@ final class NodeMirrors implements NodeFeature {
   @Override
   public void startBroker(BrokerParts broker, Map<String, BrokerImage.Endpoint> advertised) {
     NodeCore core = broker.core();
-    Duration timeout = Duration.ofMillis(MirrorContext.TIMEOUT_MS);
+    Duration timeout = Duration.ofMillis(MirrorResponses.TIMEOUT_MS);
     RequestSender brokers =
         (id, request, version) ->
             link.thenCompose(open -> open.call(id, request, version, timeout));

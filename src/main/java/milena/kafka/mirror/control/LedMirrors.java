@@ -13,6 +13,7 @@ import milena.common.config.MirrorConfig;
 import milena.kafka.api.mirror.MirrorQuery;
 import milena.kafka.mirror.AdoptionCheck;
 import milena.kafka.mirror.MirrorReads;
+import milena.kafka.mirror.MirrorResponses;
 import milena.metadata.ClusterImage;
 import milena.metadata.TopicImage;
 import milena.metadata.mirror.MirrorOptions;
@@ -44,7 +45,7 @@ record LedMirrors(MirrorContext context, RunningSource running) {
                           statuses.get(replica.view().name()),
                           query.showsLosses())));
     }
-    return described.stream().map(MirrorContext::await).toList();
+    return described.stream().map(MirrorResponses::await).toList();
   }
 
   /**
@@ -84,7 +85,7 @@ record LedMirrors(MirrorContext context, RunningSource running) {
     for (PartitionHandle replica :
         adoptable(context.image(), pattern).stream().flatMap(this::led).toList()) {
       if (checks.size() >= CHECKS_AT_ONCE) {
-        MirrorContext.await(checks.get(checks.size() - CHECKS_AT_ONCE));
+        MirrorResponses.await(checks.get(checks.size() - CHECKS_AT_ONCE));
       }
       TopicPartition name = replica.view().name();
       checks.add(
@@ -92,7 +93,7 @@ record LedMirrors(MirrorContext context, RunningSource running) {
               .thenApply(
                   objection -> new Verdict(name.topic(), name.partition(), objection.orElse(""))));
     }
-    return checks.stream().map(MirrorContext::await).toList();
+    return checks.stream().map(MirrorResponses::await).toList();
   }
 
   /** The matching topics that are neither internal nor mirrors. */

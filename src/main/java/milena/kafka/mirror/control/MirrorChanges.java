@@ -1,7 +1,7 @@
 package milena.kafka.mirror.control;
 
-import static milena.kafka.mirror.control.MirrorContext.TIMEOUT_MS;
-import static milena.kafka.mirror.control.MirrorContext.await;
+import static milena.kafka.mirror.MirrorResponses.TIMEOUT_MS;
+import static milena.kafka.mirror.MirrorResponses.await;
 
 import java.util.Arrays;
 import java.util.LinkedHashMap;

@@ -1,31 +1,27 @@
 package milena.kafka.mirror.control;
 
+import static milena.kafka.mirror.MirrorResponses.TIMEOUT_MS;
+import static milena.kafka.mirror.MirrorResponses.await;
+
 import akka.actor.typed.ActorRef;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import milena.broker.controller.Controller;
 import milena.broker.controller.MirrorCommands.MirrorsChanged;
 import milena.broker.partition.PartitionRegistry;
-import milena.common.Amounts;
 import milena.common.Problems;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.RequestSender;
 import milena.kafka.api.mirror.MirrorMessages;
 import milena.kafka.api.mirror.MirrorQuery;
-import milena.kafka.mirror.SourceClient;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Holds the broker's components that mirroring uses.
@@ -41,9 +37,6 @@ public record MirrorContext(
     RequestSender brokers,
     Problems problems,
     Executor blocking) {
-  /** The longest wait for the source, the controller or another broker. */
-  public static final int TIMEOUT_MS = 20_000;
-
   ClusterImage image() {
     return images.current();
   }
@@ -73,25 +66,5 @@ public record MirrorContext(
         .map(result -> await(result, 2 * TIMEOUT_MS))
         .filter(Objects::nonNull)
         .toList();
-  }
-
-  static <T> T await(CompletionStage<T> result) {
-    return await(result, TIMEOUT_MS);
-  }
-
-  /** Blocks for a result, and throws each failure as one of Kafka's exceptions. */
-  static <T> T await(CompletionStage<T> result, long timeoutMs) {
-    try {
-      return result.toCompletableFuture().get(timeoutMs, TimeUnit.MILLISECONDS);
-    } catch (ExecutionException e) {
-      throw e.getCause() instanceof KafkaException known
-          ? known
-          : new KafkaException(SourceClient.reason(e));
-    } catch (TimeoutException e) {
-      throw Errors.REQUEST_TIMED_OUT.exception("no response within " + Amounts.time(timeoutMs));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw Errors.BROKER_NOT_AVAILABLE.exception("The broker is shutting down.");
-    }
   }
 }

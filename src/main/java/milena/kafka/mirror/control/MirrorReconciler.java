@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import milena.broker.controller.MirrorCommands;
 import milena.common.Problem;
 import milena.kafka.api.mirror.MirrorQuery;
+import milena.kafka.mirror.MirrorResponses;
 import milena.kafka.mirror.SourceClient;
 import milena.metadata.ClusterImage;
 import milena.metadata.mirror.AclDifference;
@@ -54,7 +55,7 @@ final class MirrorReconciler {
         names(mirrors, mirror -> mirror.mayLackTombstones(nowMs)),
         "deletions may be missing in %s: the mirror was behind for longer than delete.retention.ms. Before the promotion, delete the topic to copy it again.");
     try {
-      SourceQueries queries = SourceQueries.open(client, MirrorContext.TIMEOUT_MS);
+      SourceQueries queries = SourceQueries.open(client, MirrorResponses.TIMEOUT_MS);
       reachedMs = nowMs;
       if (source.options().acls()) {
         attempt("ACLs", () -> copyAcls(source, queries));

@@ -1,6 +1,6 @@
 package milena.kafka.mirror.control;
 
-import static milena.kafka.mirror.control.MirrorContext.await;
+import static milena.kafka.mirror.MirrorResponses.await;
 
 import java.util.Arrays;
 import java.util.Comparator;
@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import milena.kafka.api.mirror.MirrorQuery;
+import milena.kafka.mirror.MirrorResponses;
 import milena.kafka.mirror.SourceClient;
 import milena.metadata.ClusterImage;
 import milena.metadata.mirror.MirrorOptions;
@@ -51,7 +52,7 @@ final class MirrorSurvey {
     String sourceError = "";
     if (query.sourceTimeoutMs() > 0) {
       try {
-        askSource(client, Math.min(query.sourceTimeoutMs(), MirrorContext.TIMEOUT_MS));
+        askSource(client, Math.min(query.sourceTimeoutMs(), MirrorResponses.TIMEOUT_MS));
       } catch (KafkaException e) {
         sourceError = SourceClient.reason(e);
       }

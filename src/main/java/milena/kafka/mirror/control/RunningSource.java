@@ -9,6 +9,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import milena.broker.controller.MirrorCommands;
 import milena.kafka.mirror.MirrorFetchers;
+import milena.kafka.mirror.MirrorResponses;
 import milena.kafka.mirror.SourceClient;
 import milena.metadata.BrokerImage;
 import milena.metadata.mirror.MirrorSource;
@@ -88,7 +89,7 @@ public final class RunningSource {
     context
         .controller()
         .<MirrorCommands.MirrorsChanged>ask(
-            MirrorContext.TIMEOUT_MS,
+            MirrorResponses.TIMEOUT_MS,
             replyTo -> new MirrorCommands.StopMirrors(partitions, replyTo));
   }
 

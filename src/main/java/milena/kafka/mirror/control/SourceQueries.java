@@ -1,6 +1,6 @@
 package milena.kafka.mirror.control;
 
-import static milena.kafka.mirror.control.MirrorContext.await;
+import static milena.kafka.mirror.MirrorResponses.await;
 
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,40 +2,23 @@ package milena.kafka.mirror.offsets;
 
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import milena.kafka.mirror.MirrorResponses;
 import milena.kafka.mirror.SourceClient;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Awaits responses and keeps the first failure, so that one broker or group stops no other. */
 final class CopyFailures {
-  private static final int TIMEOUT_SECONDS = 30;
-
   private String first;
-
-  /** Waits for a response without which the work cannot continue. */
-  static <R> R require(CompletionStage<R> response) {
-    try {
-      return response.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      throw new InterruptException(e);
-    } catch (TimeoutException e) {
-      throw new KafkaException("a broker did not respond within " + TIMEOUT_SECONDS + " s", e);
-    } catch (ExecutionException e) {
-      throw new KafkaException(SourceClient.reason(e), e);
-    }
-  }
 
   <R> Optional<R> await(CompletionStage<R> response) {
     try {
-      return Optional.of(require(response));
-    } catch (InterruptException e) {
-      throw e;
+      return Optional.of(MirrorResponses.await(response));
     } catch (KafkaException e) {
-      add(e.getMessage());
+      if (Thread.currentThread().isInterrupted()) {
+        throw e;
+      }
+      add(SourceClient.reason(e));
       return Optional.empty();
     }
   }

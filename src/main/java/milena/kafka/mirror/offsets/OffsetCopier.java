@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import milena.group.offsets.CopiedOffsets;
 import milena.kafka.api.RequestSender;
+import milena.kafka.mirror.MirrorResponses;
 import milena.kafka.mirror.SourceClient;
 import milena.metadata.ClusterImage;
 import milena.metadata.mirror.MirrorSource;
@@ -96,7 +97,7 @@ public final class OffsetCopier {
   }
 
   private MetadataResponse describeSource() {
-    MetadataResponse metadata = CopyFailures.require(client.metadata(topics.keySet()));
+    MetadataResponse metadata = MirrorResponses.await(client.metadata(topics.keySet()));
     topics.forEach(
         (name, topic) -> {
           var found = metadata.data().topics().find(name);

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import milena.kafka.mirror.MirrorResponses;
 import milena.kafka.mirror.SourceClient;
 import milena.metadata.mirror.MirrorTopic;
 import org.apache.kafka.common.Node;
@@ -54,7 +55,7 @@ record SourceGroups(SourceClient client, CopyFailures failures) {
   Node coordinator(String group) {
     FindCoordinatorRequestData request = new FindCoordinatorRequestData().setKey(group);
     FindCoordinatorResponse response =
-        CopyFailures.require(client.sendToAny(new FindCoordinatorRequest.Builder(request)));
+        MirrorResponses.await(client.sendToAny(new FindCoordinatorRequest.Builder(request)));
     var found = response.coordinators().get(0);
     failures.check(
         found.errorCode(), "finding the coordinator of group " + group + " at the source");
@@ -75,7 +76,7 @@ record SourceGroups(SourceClient client, CopyFailures failures) {
     }
     DescribeGroupsRequestData request = new DescribeGroupsRequestData().setGroups(List.of(group));
     DescribeGroupsResponse response =
-        CopyFailures.require(client.send(coordinator, new DescribeGroupsRequest.Builder(request)));
+        MirrorResponses.await(client.send(coordinator, new DescribeGroupsRequest.Builder(request)));
     var described = response.data().groups().get(0);
     return exists(group, described.errorCode()) && !described.members().isEmpty();
   }
