@@ -12,10 +12,10 @@ profiler=$work/libasyncProfiler.so
 heap=${HEAP:-1g}
 nodes=${NODES:-1}
 rounds=${ROUNDS:-3}
-declare -A port=([milena]=${MILENA_PORT:-29092} [kafka]=${KAFKA_PORT:-29192} [nothing]=${NOTHING_PORT:-29292}
+declare -A port=([milena]=${MILENA_PORT:-29092} [kafka]=${KAFKA_PORT:-29192} [zgc]=${ZGC_PORT:-29292}
   [earlier]=${EARLIER_PORT:-29392})
 # The process of each SYSTEM-NODE, and all processes of each SYSTEM with blanks between them.
-declare -A process=() pid=([milena]="" [kafka]="" [nothing]="" [earlier]="")
+declare -A process=() pid=([milena]="" [kafka]="" [zgc]="" [earlier]="")
 mkdir -p "$work"
 
 # Building and running the brokers and clients.
@@ -120,13 +120,12 @@ repeat() { # FUNCTION ARGS...: the same in each round
   for round in $(seq "$rounds"); do both "$round" "$@"; done
 }
 
-# Brokers. A script may replace the first three functions.
+# Brokers. A script may replace the first two functions.
 
 more() { :; }              # SYSTEM: more of its settings, one a line, which replace those of the same name
-host() { echo 127.0.0.1; } # NODE
 run_as() { exec "${@:2}"; } # NODE COMMAND...
 
-endpoint() { echo "$(host "$2"):$((port[$1] + 10 * ($2 - 1) + ${3:-0}))"; } # SYSTEM NODE [1 for the controller's]
+endpoint() { echo "127.0.0.1:$((port[$1] + 10 * ($2 - 1) + ${3:-0}))"; } # SYSTEM NODE [1 for the controller's]
 address() { # SYSTEM
   local node
   for node in $(seq "$nodes"); do endpoint "$1" "$node"; done | paste -sd,
@@ -162,7 +161,7 @@ wipe() { # SYSTEM: gives its nodes their settings and empty directories
     settings "$1" "$node" | tac | awk -F= '!seen[$1]++' >"$config"
     [ "$1" = kafka ] || continue
     # A copy is faster than the JVM that formats.
-    formatted=$work/formatted-$kafka_version-$(grep -E '^(node.id|min.insync)' "$config" | paste -sd-)
+    formatted=$work/formatted-$kafka_version-$(grep -E '^(node.id|min.insync|log.dirs)' "$config" | cksum | cut -d' ' -f1)
     if [ -d "$formatted" ]; then
       cp -r "$formatted" "$work/data-kafka/$node"
     else
@@ -181,10 +180,8 @@ launch() { # SYSTEM NODE...
       options+=" -agentpath:$profiler=start,event=cpu,interval=2ms,loop=10s,file=$work/flames/%t-node$node.html"
     fi
     case $1 in
-      milena) command=(env "MILENA_HEAP=$heap" "MILENA_OPTS=$options" "$home/bin/milena" start --config "$config") ;;
+      milena | zgc) command=(env "MILENA_HEAP=$heap" "MILENA_OPTS=$options" "$home/bin/milena" start --config "$config") ;;
       earlier) command=(env "MILENA_HEAP=$heap" "$EARLIER/bin/milena" start --config "$config") ;;
-      nothing) command=(java -Xmx256m -XX:+UseSerialGC -cp "$work/classes:$libs/*"
-        milena.bench.load.NullBroker "${port[nothing]}") ;;
       # As bin/kafka-server-start.sh runs it.
       kafka) command=(java "-Xmx$heap" "-Xms$heap" -server -XX:+UseG1GC -XX:MaxGCPauseMillis=20
         -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent -Djava.awt.headless=true
@@ -214,7 +211,7 @@ drop() { # SYSTEM: its processes and its data
   rm -rf "$work/data-$1"
 }
 clean_up() {
-  drop milena; drop kafka; drop nothing; drop earlier
+  drop milena; drop kafka; drop zgc; drop earlier
   free_pages
 }
 trap clean_up EXIT
@@ -227,8 +224,6 @@ up() { # SYSTEM: unless it runs. Leaves the figures of its start in $start.
   wipe "$1"
   began=$(now)
   launch "$1" "${all[@]}"
-  # The null broker creates no topics; its clients wait for its port.
-  [ "$1" != nothing ] || return 0
   if [ -n "${FIRST_PID:-}" ]; then
     echo "$(address "$1") $began ${process[$1-1]}" >&"${FIRST[1]}"
     read -r start <&"${FIRST[0]}"
@@ -266,11 +261,4 @@ idle() { # SYSTEM ROW
   before=$(cpu "$1")
   sleep "$seconds"
   record "$1" "$2" "\"rss_mib\":$(rss "$1"),\"cpu_s_per_min\":$(calc "($(cpu "$1") - $before) * 60 / $seconds")"
-}
-
-idle_and_grow() { # SYSTEM
-  idle "$1" idle
-  record "$1" "create 1,000 partitions" "$(load create "$(address "$1")" a 1 1000)"
-  record "$1" "create 5,000 more partitions" "$(load create "$(address "$1")" b 5 1000)"
-  idle "$1" "idle with 6,000 partitions"
 }

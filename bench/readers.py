@@ -147,7 +147,7 @@ def main(system, server, pid, warm, seconds, *counts):
     fill(server)
     measure(server, pid, int(counts[-1]), float(warm))
     for count in counts:
-        row = {"system": system, "row": "sweep readers", **measure(server, pid, int(count), float(seconds))}
+        row = {"system": system, "row": "readers", **measure(server, pid, int(count), float(seconds))}
         print(json.dumps(row, separators=(",", ":")), flush=True)
 
 

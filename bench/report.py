@@ -1,296 +1,155 @@
 #!/usr/bin/env python3
-"""report.py RESULTS.jsonl: writes the medians of all results in that folder to report.md, and draws
-the sweeps beside it. Of a row that several runs have measured, the last run counts."""
+"""report.py RESULTS [DIRECTORY]: prints the median and range of each figure in the results.
+
+With a directory, writes benchmarks.md and its chart there instead. That needs a complete run."""
 import json
 import math
-import re
-import statistics
 import sys
 from collections import defaultdict
 from pathlib import Path
+from statistics import median
+from typing import NamedTuple
 
-FIGURES = {
-    "records_per_s": "records/s",
-    "transactions_per_s": "transactions/s",
-    "connections_per_s": "connections/s",
-    "written_per_s": "records/s written",
-    "read_per_s": "records/s read",
-    "written_cpu_s": "CPU s of the streams' JVM, writing",
-    "read_cpu_s": "CPU s of the streams' JVM, reading",
-    "read_mib_per_s": "old data read, MiB/s",
-    "disk_mib_per_s": "of it from the disk, MiB/s",
-    "copied_mib_per_s": "copied, MiB/s",
-    "compacted_mb_per_s": "compacted, MB/s",
-    "client_cores": "cores that the client uses",
-    "cpu_s": "CPU s",
-    "cpu_s_per_gb": "CPU s/GB",
-    "cpu_s_per_min": "CPU s a minute",
-    "rest_cpu_s_per_min": "then at rest, CPU s a minute",
-    "cpu_us_per_record": "CPU µs per record",
-    "cpu_us_per_request": "CPU µs per request",
-    "cpu_us_per_transaction": "CPU µs per transaction",
-    "cpu_ms_per_connection": "CPU ms per connection",
-    "p50_us": "p50, µs",
-    "p99_us": "p99, µs",
-    "p999_us": "p99.9, µs",
-    "consumed_p50_us": "until consumed, p50, µs",
-    "consumed_p99_us": "until consumed, p99, µs",
-    "consumed_p999_us": "until consumed, p99.9, µs",
-    "s": "seconds",
-    "ms": "ms",
-    "port_ms": "port answers, ms",
-    "first_ack_ms": "first acknowledged record, ms",
-    "first_record_ms": "first record, ms",
-    "leaders_ms": "leaders named, ms",
-    "all_written_ms": "each has a record, ms",
-    "writable_ms": "until writable, ms",
-    "led_ms": "others lead its partitions, ms",
-    "in_sync_ms": "in sync again, ms",
-    "gap_ms": "longest gap, ms",
-    "fresh_ms": "a new producer has written, ms",
-    "heap_mib": "heap, MiB",
-    "rss_mib": "RSS, MiB",
-    "rss_start_mib": "RSS at the start, MiB",
-    "rss_middle_mib": "RSS in the middle, MiB",
-    "rss_end_mib": "RSS at the end, MiB",
-}
-# These should be 0 in every run.
-FAULTS = ("failures", "refused", "lost")
-# (pattern of whole rows, figure, aim): Milena's figure divided by Kafka's, or Milena's own if it has a unit.
-AIMS = [
-    ("sweep batch @1", "records_per_s", "≥ 4"),
-    ("sweep batch @10", "records_per_s", "≥ 3"),
-    ("sweep batch @100", "records_per_s", "≥ 2.5"),
-    ("sweep batch @1000", "records_per_s", "≥ 2"),
-    ("three nodes: sweep batch .*", "records_per_s", "≥ 3"),
-    ("sweep readers .*", "records_per_s", "≥ 2"),
-    ("produce .* batches", "cpu_s_per_gb", "≤ 0.4"),
-    (r"consume \d+ B|young: .*|produce .* over TLS", "cpu_s_per_gb", "≤ 0.5"),
-    ("consume .* over TLS", "cpu_s_per_gb", "≤ 0.35"),
-    ("latency 5,000/s .*", "p50_us", "≤ 0.7"),
-    ("start.*", "first_ack_ms", "≤ 0.4"),
-    ("three nodes: kill-leader", "gap_ms", "≤ 200 ms"),
-    ("three nodes: kill-controller", "gap_ms", "≤ 400 ms"),
-    ("three nodes: idle", "cpu_s_per_min", "≤ 0.5"),
-    ("three nodes: kill-(all|most)", "writable_ms", "≤ 0.4"),
-    ("share group", "records_per_s", "≥ 4"),
-    ("tiered: read .*", "read_mib_per_s", "≥ 2"),
+ROUNDS_MIN = 3
+DELIVERED_MIN = 0.95
+
+
+class Row(NamedTuple):
+    title: str
+    unit: str
+    result: str
+    field: str
+    scale: float = 1
+
+    def values(self, results, system):
+        values = results[self.result, self.field, system]
+        if len(values) < ROUNDS_MIN:
+            sys.exit(f"'{self.title}' has {len(values)} rounds of {system}; the page needs {ROUNDS_MIN}.")
+        return [value * self.scale for value in values]
+
+    def costs(self, results, system):
+        """Returns values of which less is better."""
+        return [1 / value if self.unit.endswith("/s") else value for value in self.values(results, system)]
+
+
+ROWS = [
+    Row("Steady load: CPU", "cores", "steady", "cores"),
+    Row("Steady load: end-to-end p99", "ms", "steady", "p99_us", 1e-3),
+    Row("Steady load: resident memory", "MiB", "steady", "rss_mib"),
+    Row("Three nodes, steady load: CPU", "cores", "three nodes: steady", "cores"),
+    Row("Three nodes, steady load: end-to-end p99", "ms", "three nodes: steady", "p99_us", 1e-3),
+    Row("Three idle nodes: CPU", "cores", "three nodes: idle", "cpu_s_per_min", 1 / 60),
+    Row("One producer: throughput", "records/s", "produce", "records_per_s"),
+    Row("One producer: CPU", "s/GB", "produce", "cpu_s_per_gb"),
+    Row("One consumer on a backlog: throughput", "records/s", "consume", "records_per_s"),
+    Row("One consumer on a backlog: CPU", "s/GB", "consume", "cpu_s_per_gb"),
+    Row("50 readers: throughput", "records/s", "readers", "records_per_s"),
+    Row("10 transactional producers: throughput", "commits/s", "transactions", "transactions_per_s"),
+    Row("Beside a stalling disk: produce p99", "ms", "disk", "healthy_p99_us", 1e-3),
+    Row("Leader killed: producer pause", "s", "three nodes: kill-leader", "gap_ms", 1e-3),
+    Row("Leader and controller killed: producer pause", "s", "three nodes: kill-controller", "gap_ms", 1e-3),
+    Row("Start to the first acknowledged record", "s", "start", "first_ack_ms", 1e-3),
 ]
-# (row, the row of the same system that it is divided by, figure, aim)
-BESIDE = [
-    ("producers beside a reader of old data", "producers alone", "p99_us", "≤ 2"),
-    ("share group", "classic group", "first_record_ms", "≤ 1"),
-    ("mixed, 200 connections, 1,000 partitions", "mixed, 12 connections, 6 partitions", "p50_us", ""),
-    ("mixed, 200 connections, 1,000 partitions", "mixed, 12 connections, 6 partitions", "p99_us", ""),
-]
-# A cost that should not grow with a size at all may differ by so much between two runs.
-SAME = 1.25
-CPU = ("cpu_us_per_record", "broker's CPU µs per record")
-CALL = ("cpu_us_per_request", "broker's CPU µs per request")
-P99 = ("p99_us", "p99 of a request, µs")
-RATE = ("records_per_s", "records/s")
-# kind: (what grows, is the upward axis logarithmic too, figures)
-SWEEPS = {
-    "batch": ("records per batch", True, (CPU, RATE)),
-    "readers": ("readers", False, (CPU, RATE)),
-    "partitions": ("partitions", False, (CPU, P99, RATE)),
-    "connections": ("connections", False, (CPU, P99)),
-    "groups": ("groups", False, (CALL, P99)),
-}
-COLOURS = {"milena": "#1b6ca8", "kafka": "#b8860b"}
+COLORS = {"Milena": "#1a7f37", "level": "#8c959f", "Kafka": "#bc4c00"}
 
 
-def load(folder):
-    """row -> figure -> system -> values"""
-    rows = defaultdict(lambda: defaultdict(dict))
-    for path in sorted(folder.glob("*.jsonl"), key=lambda each: each.stat().st_mtime):
-        run = defaultdict(list)
-        for entry in map(json.loads, path.read_text().splitlines()):
-            row = entry["row"] + (f" @{entry['x']}" if "x" in entry else "")
-            for figure in entry:
-                if figure in FIGURES or figure in FAULTS:
-                    run[row, figure, entry["system"]].append(entry[figure])
-        for (row, figure, system), values in run.items():
-            rows[row][figure][system] = values
-    return rows
-
-
-def short(value):
-    return f"{value:,.0f}" if abs(value) >= 100 else f"{value:.3g}"
-
-
-def cell(values):
-    if not values:
-        return ""
-    middle = short(statistics.median(values))
-    return f"{middle} ({short(min(values))}–{short(max(values))})" if len(values) > 1 else middle
-
-
-def divided(values, others):
-    """The ratio of the medians, or None."""
-    return statistics.median(values) / statistics.median(others) if values and others and statistics.median(others) else None
-
-
-def shown(ratio):
-    return "" if ratio is None else f"{ratio:.2f}"
-
-
-def verdict(value, aim):
-    if value is None or not aim:
-        return ""
-    sign, bound = aim.split()[:2]
-    met = value >= float(bound) if sign == "≥" else value <= float(bound)
-    return f"{aim}: {'met' if met else '**not met**'}"
-
-
-def table(head, lines):
-    lines = [head.split("|"), ["---"] * (head.count("|") + 1), *lines]
-    return "\n".join(f"| {' | '.join(line)} |" for line in lines) if len(lines) > 2 else ""
-
-
-def each(rows):
-    return [(row, figure, systems) for row in rows for figure, systems in rows[row].items()]
-
-
-def side_by_side(rows):
-    for row, figure, systems in each(rows):
-        if figure in FIGURES and systems.keys() <= {"milena", "kafka", "nothing", "earlier"}:
-            milena, kafka = systems.get("milena"), systems.get("kafka")
-            ratio = divided(milena, kafka)
-            aim = next((aim for rule, of, aim in AIMS if of == figure and re.fullmatch(rule, row)), "")
-            judged = verdict(divided(milena, [1]) if aim.endswith("ms") else ratio, aim)
-            bound = divided(systems.get("nothing"), kafka)
-            yield row, FIGURES[figure], cell(milena), cell(kafka), shown(ratio), judged, shown(bound)
-
-
-def beside(rows):
-    """A row divided by another of the same system. No cost should grow faster than the size."""
-    compared = list(BESIDE)
-    for row, figure, _ in each(rows):
-        name, _, size = row.partition(" @")
-        if ("scale: " in name or name == "tiered: new replica") and figure in FIGURES:
-            least = min(int(other.split("@")[1]) for other in rows if other.startswith(f"{name} @"))
-            bound = int(size) / least if "scale: " in name else SAME
-            if int(size) > least:
-                compared.append((row, f"{name} @{least}", figure, f"≤ {bound:g}"))
-        elif name == "tiered: producers beside a copy" and figure == "p99_us":
-            compared.append((row, f"tiered: producers at rest @{size}", figure, "≤ 2"))
-    for row, base, figure, aim in compared:
-        if row in rows and base in rows:
-            milena, kafka = (divided(rows[row][figure].get(system), rows[base][figure].get(system)) for system in COLOURS)
-            yield row, base, FIGURES[figure], shown(milena), shown(kafka), verdict(milena, aim)
-
-
-def pairs(rows):
-    for row, figure, systems in each(rows):
-        if figure in FIGURES and "earlier" in systems:
-            milena, earlier = systems.get("milena"), systems["earlier"]
-            yield row, FIGURES[figure], cell(milena), cell(earlier), shown(divided(milena, earlier))
-
-
-def encrypted(rows):
-    for row, figure, systems in each(rows):
-        if figure in FIGURES and "encrypted" in systems:
-            own, *others = (systems.get(system) for system in ("encrypted", "milena", "kafka", "proxy", "earlier-encrypted"))
-            ratios = (shown(divided(own, other)) for other in others)
-            yield row.removeprefix("rest: "), FIGURES[figure], cell(own), *map(cell, others), *ratios
-
-
-def libraries(rows):
-    """The streams and the test kit, which have other rivals than Kafka's broker."""
-    for row, figure, systems in each(rows):
-        if row.startswith(("streams: ", "test kit: ")):
-            aim = "≥ 1" if row.startswith("streams: Kafka port") and figure.endswith("_per_s") else ""
-            for system, values in systems.items():
-                ratio = None if system == "alpakka" else divided(values, systems.get("alpakka"))
-                yield row, FIGURES[figure], system, cell(values), shown(ratio), verdict(ratio, aim)
-
-
-def faults(rows):
-    for row, figure, systems in each(rows):
-        if figure in FAULTS:
-            yield from ((row, system, figure, str(sum(values))) for system, values in systems.items() if any(values))
-
-
-def chart(points, label, figure, steep):
-    """A line for each system over a logarithmic axis, as SVG; steep: upwards it is logarithmic too."""
-    width, height, left, bottom = 560, 300, 70, 45
-    xs = sorted({x for line in points.values() for x, _ in line})
-    ys = [y for line in points.values() for _, y in line]
-    top, floor = max(ys) * 1.1, min(ys) * 0.9
-    low, high = math.log10(xs[0]), math.log10(xs[-1])
-
-    def at(x, y):
-        across = left + (math.log10(x) - low) / (high - low or 1) * (width - left - 20)
-        share = math.log(y / floor) / math.log(top / floor) if steep else y / top
-        return across, height - bottom - share * (height - bottom - 20)
-
-    parts = [
-        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {height}" '
-        f'font-family="sans-serif" font-size="12">',
-        f'<rect width="{width}" height="{height}" fill="white"/>',
-    ]
-    for x in xs:
-        across, _ = at(x, top)
-        base = height - bottom
-        parts.append(f'<line x1="{across:.0f}" y1="20" x2="{across:.0f}" y2="{base:.0f}" stroke="#ddd"/>')
-        parts.append(f'<text x="{across:.0f}" y="{base + 16:.0f}" text-anchor="middle">{x:,}</text>')
-    for i in range(5):
-        value = floor * (top / floor) ** (i / 4) if steep else top * i / 4
-        _, up = at(xs[0], value)
-        parts.append(f'<line x1="{left}" y1="{up:.0f}" x2="{width - 20}" y2="{up:.0f}" stroke="#ddd"/>')
-        parts.append(f'<text x="{left - 6}" y="{up + 4:.0f}" text-anchor="end">{short(value)}</text>')
-    for i, (system, line) in enumerate(sorted(points.items(), reverse=True)):
-        path = " ".join(f"{a:.1f},{b:.1f}" for a, b in (at(x, y) for x, y in line))
-        parts.append(f'<polyline points="{path}" fill="none" stroke="{COLOURS[system]}" stroke-width="2"/>')
-        parts.append(
-            f'<text x="{width - 90}" y="{16 + 15 * i}" fill="{COLOURS[system]}">{system.capitalize()}</text>'
-        )
-    parts.append(f'<text x="{width / 2}" y="{height - 8}" text-anchor="middle">{label}</text>')
-    parts.append(f'<text x="{left}" y="14">{figure}</text></svg>')
-    return "\n".join(parts) + "\n"
-
-
-def sweep(rows, folder, kind):
-    """The charts of one thing that grows."""
-    label, steep, figures = SWEEPS[kind]
-    found = {
-        int(row.split("@")[1].replace(",", "")): values
-        for row, values in rows.items()
-        if row.startswith(f"sweep {kind} @")
-    }
-    if len(found) < 2:
-        return ""
-    lines = []
-    for figure, title in figures:
-        points = defaultdict(list)
-        for x, values in sorted(found.items()):
-            for system, measured in values.get(figure, {}).items():
-                if system in COLOURS:
-                    points[system].append((x, statistics.median(measured)))
-        if not points:
+def read(path):
+    """Returns the run's description, and the rounds' values by row, field and system."""
+    setup, results = {}, defaultdict(list)
+    for line in map(json.loads, Path(path).read_text().splitlines()):
+        if line["row"] == "setup":
+            setup = line
             continue
-        name = f"{kind}-{figure.replace('_', '-')}.svg"
-        (folder / name).write_text(chart(points, label, title, steep))
-        lines.append(f"![{title} over {label}]({name})")
-    return "\n".join(lines)
+        for field, value in line.items():
+            if not isinstance(value, str):
+                results[line["row"], field, line["system"]].append(value)
+    return setup, results
 
 
-def main():
-    folder = Path(sys.argv[1]).parent
-    rows = load(folder)
-    blocks = [
-        table("Row|System|Records that went wrong|In all runs", faults(rows)),
-        table("Row|Figure|Milena|Kafka|Ratio|Aim|Nothing : Kafka", side_by_side(rows)),
-        table("Row|Divided by|Figure|Milena|Kafka|Aim", beside(rows)),
-        table("Row|Figure|Milena|Earlier build|Ratio", pairs(rows)),
-        table("Row|Figure|Encrypted|Plain|Kafka|Kafka with the proxy|Earlier build|: plain|: Kafka|: proxy|: earlier", encrypted(rows)),
-        table("Row|Figure|Of|Median|: Alpakka|Aim", libraries(rows)),
+def check(results):
+    for (row, field, system), values in results.items():
+        if field == "lost" and max(values) > 0:
+            sys.exit(f"{system} lost acknowledged records in '{row}'.")
+        if field == "delivered" and min(values) < DELIVERED_MIN:
+            sys.exit(f"{system} did not keep up in '{row}'. Lower RATE.")
+
+
+def number(value):
+    return f"{float(f'{value:.3g}'):,.12g}"
+
+
+def spread(values):
+    return f"{number(median(values))} ({number(min(values))} to {number(max(values))})"
+
+
+def table(header, lines):
+    return "\n".join(f"| {' | '.join(cells)} |" for cells in [header, ["---"] * len(header), *lines])
+
+
+def ahead(row, results):
+    milena, kafka = row.costs(results, "milena"), row.costs(results, "kafka")
+    return "Milena" if max(milena) < min(kafka) else "Kafka" if max(kafka) < min(milena) else "level"
+
+
+def comparison(results):
+    lines = []
+    for row in ROWS:
+        milena, kafka = row.values(results, "milena"), row.values(results, "kafka")
+        ratio = f"{median(milena) / median(kafka):.2f}"
+        lines.append([f"{row.title}, {row.unit}", spread(milena), spread(kafka), ratio, ahead(row, results)])
+    return table(["", "Milena", "Kafka", "Milena : Kafka", "Ahead"], lines)
+
+
+def collectors(results):
+    lines = []
+    for java in sorted({row for row, _, system in results if system == "zgc"}):
+        for name, system in ("G1", "milena"), ("ZGC", "zgc"):
+            cpu = spread(results[java, "cores", system])
+            p99 = spread([micros / 1000 for micros in results[java, "p99_us", system]])
+            worst = [number(max(results[java, field, system])) for field in ("pause_ms", "fences")]
+            lines.append([f"{java}, {name}", cpu, p99, *worst])
+    return table(["", "CPU, cores", "End-to-end p99, ms", "Longest pause, ms", "Times fenced"], lines)
+
+
+def chart(results):
+    """Draws a bar for each row on a logarithmic axis: to the right if Milena is better."""
+    middle, per_doubling, top, step = 480, 48, 50, 22
+    height = top + step * len(ROWS)
+    shapes = [
+        '<rect width="100%" height="100%" fill="white"/>',
+        f'<text x="{middle - 10}" y="18" text-anchor="end">Kafka is better</text>',
+        f'<text x="{middle + 10}" y="18">Milena is better</text>',
     ]
-    blocks += [sweep(rows, folder, kind) for kind in SWEEPS]
-    page = folder / "report.md"
-    page.write_text("\n\n".join(filter(None, blocks)) + "\n")
-    print(f"The tables are in {page}.")
+    for doublings in range(-3, 7):
+        x = middle + doublings * per_doubling
+        shapes.append(f'<path d="M{x} {top - 6}V{height}" stroke="#d0d7de"/>')
+        shapes.append(f'<text x="{x}" y="{top - 12}" text-anchor="middle">{2 ** abs(doublings)}x</text>')
+    for index, row in enumerate(ROWS):
+        gain = median(row.costs(results, "kafka")) / median(row.costs(results, "milena"))
+        y, width = top + index * step, math.log2(gain) * per_doubling
+        shapes.append(f'<text x="8" y="{y + 12}">{row.title}</text>')
+        shapes.append(f'<path d="M{middle} {y + 8}h{width:.0f}" stroke="{COLORS[ahead(row, results)]}" stroke-width="14"/>')
+    start = f'<svg xmlns="http://www.w3.org/2000/svg" width="800" height="{height}" font-family="sans-serif" font-size="13">'
+    return "\n".join([start, *shapes, "</svg>\n"])
 
 
-main()
+def page(setup, results):
+    not_ahead = "\n".join(f"- {row.title}" for row in ROWS if ahead(row, results) != "Milena")
+    summary = f"Kafka is level or ahead in these rows:\n\n{not_ahead}" if not_ahead else "Milena is ahead in all rows."
+    template = Path(__file__).with_name("page.template").read_text()
+    return template.format(**setup, summary=summary, comparison=comparison(results), collectors=collectors(results))
+
+
+def main(path, directory=None):
+    setup, results = read(path)
+    if directory:
+        check(results)
+        Path(directory, "benchmarks.md").write_text(page(setup, results))
+        Path(directory, "benchmarks.svg").write_text(chart(results))
+    else:
+        lines = [[*key, spread(values)] for key, values in sorted(results.items())]
+        print(table(["Row", "Figure", "System", "Median (range)"], lines))
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])

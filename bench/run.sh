@@ -1,91 +1,142 @@
 #!/usr/bin/env bash
-# Measures one node of each system with stock clients. See README.md.
+# Measures Milena beside Apache Kafka. Without arguments, it writes docs/benchmarks.md. See README.md.
 set -euo pipefail
 # shellcheck source=bench/node.sh
 . "$(dirname "$0")/node.sh"
-seconds=${SECONDS_EACH:-5}
+export LC_ALL=C.UTF-8
+warm=${WARM:-120}
+client_warm=$((warm < 15 ? warm : 15))
+seconds=${SECONDS_EACH:-20}
+records=${RECORDS:-1000000}
+rate_one=${RATE:-10000}
+rate_three=$((rate_one / 5))
+thousands=${THOUSANDS:-20}
 
-count() { if [ "$1" = 100 ]; then echo "${N100:-2000000}"; else echo "${N1K:-400000}"; fi; } # BYTES
+describe_run() {
+  local memory
+  memory=$(awk '/^MemTotal/ {print int($2 / 2^20)}' /proc/meminfo)
+  record all setup "$(printf '"%s":"%s",' build "$("$home/bin/milena" version | sed -n 1p)" kafka "$kafka_version" \
+    java "$(java --version | sed -n 1p)" date "$(date +%F)" cores "$(nproc)" memory_gib "$memory" heap "$heap" \
+    warm "$warm" rate_one "$rate_one" rate_three "$rate_three" replicas "$thousands,000")\"rounds\":$rounds"
+}
 
-ready() { # SYSTEM: a part takes over the warm node of the part before it
-  [ -z "${pid[$1]}" ] || return 0
+steady_load() { # SYSTEM SECONDS
+  program SteadyLoad "$(address "$1")" "${pid[$1]}" steady $((nodes > 1 ? rate_three : rate_one)) "$client_warm" "$2"
+}
+steady() { record "$1" steady "$(steady_load "$1" "$seconds")"; }
+
+warm_up() { # SYSTEM
   up "$1"
-  topics "$1" 100-default,1024-default,1024-large,groups,latency,turn 6
+  topics "$1" steady 48
+  LIMIT=$((warm + 300)) steady_load "$1" "$warm" >/dev/null
 }
 
-perf() { # SYSTEM ROW BYTES PATTERN TOOL ARGS...: the pattern finds the rate in the tool's last line
-  local n before rate
-  n=$(count "$3")
+# Each load has code of its own to compile, so its first round doesn't count.
+warm_repeat() { WARMING=1 both 0 "$@"; repeat "$@"; } # FUNCTION ARGS...
+
+stock_tool() { # SYSTEM ROW PATTERN TOOL ARGS...: the pattern finds the throughput in the tool's last line
+  local before rate
   before=$(cpu "$1")
-  rate=$(tool "${@:5}" --bootstrap-server "$(address "$1")" --num-records "$n" | tail -1 | sed -E "s|$4|\1|")
-  record "$1" "$2" "\"records_per_s\":$rate,\"cpu_s_per_gb\":$(calc "($(cpu "$1") - $before) / ($3 * $n / 1e9)")"
+  rate=$(tool "${@:4}" --bootstrap-server "$(address "$1")" --topic backlog --num-records "$records" |
+    tail -1 | sed -E "s|$3|\1|")
+  record "$1" "$2" "\"records_per_s\":$rate,\"cpu_s_per_gb\":$(calc "($(cpu "$1") - $before) / (1024 * $records / 1e9)")"
 }
 
-produce() { # SYSTEM BYTES ACKS BATCHING [TOPIC]
-  local config=("acks=$3")
-  [ "$4" = default ] || config+=(batch.size=262144 linger.ms=20)
+produce_and_consume() { # SYSTEM
   sync
-  warm_pages $(($(count "$2") * $2 >> 20))
-  perf "$1" "${age:-}produce $2 B, acks=$3, $4 batches" "$2" '.* ([0-9.]+) records/sec.*' ProducerPerformance \
-    --topic "${5:-$2-$4}" --record-size "$2" --throughput -1 --reporting-interval 600000 --command-property "${config[@]}"
+  warm_pages $((records >> 10))
+  stock_tool "$1" produce '.* ([0-9.]+) records/sec.*' ProducerPerformance --record-size 1024 --throughput -1
+  stock_tool "$1" consume '.*, *(.*)' ConsumerPerformance --group "bench-$RANDOM$RANDOM" --timeout 60000
 }
 
-consume() { # SYSTEM BYTES
-  perf "$1" "${age:-}consume $2 B" "$2" '.*, *(.*)' ConsumerPerformance \
-    --topic "$2-default" --group "bench-$RANDOM$RANDOM" --timeout 60000 --hide-header
+readers() { "$here/readers.py" "$1" "$(address "$1")" "${pid[$1]}" 1 $((seconds / 4)) 50 | keep; }
+
+part_one() {
+  both 1 warm_up
+  repeat steady
+  both 1 topics backlog,readers 6
+  warm_repeat produce_and_consume
+  warm_repeat readers
+  warm_repeat measure TransactionLoad $((seconds / 2))
 }
 
-writes() { # SYSTEM
-  produce "$1" 100 1 default
-  produce "$1" 1024 all default
-  produce "$1" 1024 all large
-}
-writes_and_reads() { writes "$1"; consume "$1" 100; }
-
-part_produce() {
-  both 1 drop
-  both 1 ready
-  for i in $(seq "${WARM:-2}"); do age="young: " both "$i" writes_and_reads; done
-  repeat writes_and_reads
+fail_over() { # SYSTEM FAULT
+  local fields
+  fields=$(program FailoverTime "$(address "$1")" "${pid[$1]}" "$2")
+  record "$1" "$2" "$fields"
+  stop KILL "$1" "${fields##*:}"
+  launch "$1" "${fields##*:}"
+  # The restarted node warms up before the next measurement.
+  steady_load "$1" $((seconds / 2)) >/dev/null
 }
 
-grouped() { # SYSTEM
-  WARMING=1 produce "$1" 1024 all large groups
-  measure "$1" GroupThroughput groups "$(count 1024)" "$rounds"
-}
-part_groups() { both 1 ready; both 1 grouped; }
-
-latency() { # SYSTEM
-  sync
-  warm_pages 0
-  record "$1" "latency 5,000/s of 1 KiB, acks=all, linger 0" "$(load latency "$(address "$1")" latency 5000 1024 "$seconds" 0)"
-  [ "$1" = nothing ] || record "$1" "end to end, one record at a time" "$(load turn "$(address "$1")" turn 4000 1024)"
-}
-part_latency() { both 1 ready; repeat latency; }
-
-part_nothing() { up nothing; SYSTEMS=nothing repeat writes; SYSTEMS=nothing repeat latency; drop nothing; }
-
-flush() { record "$1" "flush.messages=1, 100 producers" "$(load flush "$(address "$1")" flush 1 100 "$seconds")"; }
-part_flush() { both 1 ready; both 1 topics flush 1 flush.messages=1; repeat flush; }
-
-start_alone() { started "$1" "$2"; drop "$1"; } # SYSTEM ROW
-part_start() { both 1 drop; with_warm_client repeat start_alone start; }
-
-part_folder() {
-  local from=$home home="$work/Milena für alle (1)"
-  both 1 drop
-  rm -rf "$home"
-  mkdir -p "$home/target"
-  cp -a "$from"/{bin,application.conf} "$home"
-  cp -a "$from"/target/{milena.jar,lib} "$home/target"
-  make_archive
-  with_warm_client repeat start_alone "start from a folder of any name"
+part_three() {
+  local nodes=3
+  both 1 warm_up
+  repeat steady
+  IDLE=$seconds repeat idle idle
+  repeat fail_over kill-leader
+  repeat fail_over kill-controller
 }
 
-grow_alone() { up "$1"; idle_and_grow "$1"; drop "$1"; }
-part_partitions() { both 1 drop; both 1 grow_alone; }
+start_alone() { started "$1" start; drop "$1"; }
+part_start() { with_warm_client repeat start_alone; }
 
+more() { [ -z "${stalls:-}" ] || echo "log.dirs=$work/data-$1/1/healthy,$work/data-$1/1/stalling"; }
+run_as() { exec env ${stalls:+"LD_PRELOAD=$stalls"} "${@:2}"; }
+stalled() { record "$1" disk "$(program DirectoryLatency "$(address "$1")" steady "$client_warm" "$seconds")"; }
+
+part_disk() {
+  local stalls=$work/stall.so
+  cc -O2 -Wall -shared -fPIC -o "$stalls" "$here/stall.c"
+  both 1 warm_up
+  repeat stalled
+}
+
+with_replicas() { # SYSTEM JAVA-VERSION
+  local options="-Xlog:safepoint:file=$work/$1.pauses::filecount=0"
+  [ "$1" != zgc ] || options+=" -XX:+UseZGC"
+  [ "$1 $2" != "zgc 21" ] || options+=" -XX:+ZGenerational"
+  rm -f "$work/$1.pauses" "$work/$1-1.log"
+  MILENA_OPTS=$options up "$1"
+  load create "$(address "$1")" idle "$thousands" 1000 >/dev/null
+  warm_up "$1"
+}
+
+pauses() { # SYSTEM ROW: the longest pause and the fences count from the node's start
+  local fields longest fences
+  fields=$(steady_load "$1" "$seconds")
+  longest=$(grep -oP 'Total: \K[0-9]+' "$work/$1.pauses" | sort -n | tail -1)
+  fences=$(grep -c 'Fencing broker' "$work/$1-1.log") || :
+  record "$1" "$2" "$fields,\"pause_ms\":$(calc "$longest / 1e6"),\"fences\":$fences"
+}
+
+part_collectors() {
+  local SYSTEMS="milena zgc" jdk version
+  for jdk in ${JDKS:-$(dirname "$(dirname "$(readlink -f "$(command -v java)")")")}; do
+    version=$(grep -oP '^JAVA_VERSION="\K[0-9]+' "$jdk/release")
+    JAVA_HOME=$jdk both 1 with_replicas "$version"
+    repeat pauses "Java $version"
+    clean_up
+  done
+}
+
+parts=("$@")
+[ $# -gt 0 ] || parts=(start one three disk collectors)
+for part in "${parts[@]}"; do
+  declare -F "part_$part" >/dev/null || fail "Unknown part: $part. See bench/README.md."
+done
+# Both systems must run on the same JDK, the one on the PATH.
+unset JAVA_HOME
 prepare
-[ $# -gt 0 ] || set -- start folder produce groups latency flush nothing partitions
-for part; do "part_$part"; done
-report
+describe_run
+for part in "${parts[@]}"; do
+  "part_$part"
+  clean_up
+done
+if [ $# -gt 0 ]; then
+  report
+else
+  "$here/report.py" "$out" "$home/docs"
+  cp "$out" "$here/results.jsonl"
+fi

@@ -26,11 +26,6 @@ record BrokerProcesses(String pids) {
     return field("status", "VmRSS:") >> 10;
   }
 
-  /** Bytes read from disks so far. */
-  long diskRead() throws IOException {
-    return field("io", "read_bytes:");
-  }
-
   private String[] each() {
     return pids.trim().split("\\s+");
   }

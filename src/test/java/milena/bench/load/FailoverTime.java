@@ -1,6 +1,5 @@
 package milena.bench.load;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,13 +12,10 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -31,23 +27,13 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * This program measures how long the failure of one of three brokers interrupts a producer. {@code
- * FailoverTime SERVERS PIDS BRIDGE FAULT} prints JSON fields; the last is the failed broker's id. A
- * stock producer writes 200 records a second to a partition of three replicas; after three seconds
- * the fault strikes its leader, or a follower. The victim is the controller only where the fault
- * says so.
+ * Kills the leader of a partition with three replicas, while a stock producer writes 200 records a
+ * second to it. Prints JSON fields: the longest gap between two acknowledgements, the number of
+ * lost records, and last the killed broker's id.
  *
- * <pre>
- *   kill-leader term-leader     the process gets the signal, and stays away
- *   kill-controller             the same, for a leader that is also the controller
- *   stop-leader stop-follower   SIGSTOP, and SIGCONT when all is measured
- *   cut-leader cut-follower     its link leaves the bridge: packets vanish, both ways
- * </pre>
+ * <pre>FailoverTime SERVERS PIDS kill-leader|kill-controller</pre>
  *
- * The gap is the longest time between two acknowledgements of that producer. With a leader that
- * stands still or is cut off the producer waits out its own request timeout; so there another is
- * made every 200 ms, which knows the other brokers only, and what counts is when the first of them
- * has a record acknowledged. In the end all that was acknowledged is looked for.
+ * The leader is also the controller only with {@code kill-controller}.
  */
 public final class FailoverTime {
   private static final int RATE = 200;
@@ -56,16 +42,12 @@ public final class FailoverTime {
   private static final long WATCH_AT_LEAST = 6 * SECOND;
   private static final long WATCH_AT_MOST = 110 * SECOND;
   private static final long FLOWING = 3 * SECOND;
-  private static final long FRESH_EVERY_MS = 200;
-  private static final String FRESH = "fresh";
 
   private final Map<Integer, String> servers;
   private final Map<Integer, String> pids;
-  private final String bridge;
   private final String topic = "failover-" + System.currentTimeMillis();
   private final ConcurrentLinkedQueue<Long> acks = new ConcurrentLinkedQueue<>();
 
-  /** What must be there in the end: of the stock producer, and of those made after the fault. */
   private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
 
   private final AtomicInteger refused = new AtomicInteger();
@@ -74,17 +56,13 @@ public final class FailoverTime {
   /** The first acknowledgement after the last pause of more than a second. */
   private final AtomicLong flowingSince = new AtomicLong();
 
-  /** When a producer that was made after the fault had a record acknowledged, 0 for never. */
-  private final AtomicLong freshAck = new AtomicLong();
-
-  private FailoverTime(String servers, String pids, String bridge) {
+  private FailoverTime(String servers, String pids) {
     this.servers = byId(servers);
     this.pids = byId(pids);
-    this.bridge = bridge;
   }
 
   public static void main(String[] args) throws Exception {
-    System.out.println(new FailoverTime(args[0], args[1], args[2]).measure(args[3]));
+    System.out.println(new FailoverTime(args[0], args[1]).measure(args[2]));
     System.exit(0);
   }
 
@@ -123,46 +101,21 @@ public final class FailoverTime {
       if (describe(admin).leader().id() != replicas.get(0) || controller(admin) != controller) {
         throw new IllegalStateException("The leader or the controller changed before the fault");
       }
-      int victim = replicas.get(fault.endsWith("follower") ? 1 : 0);
+      int victim = replicas.get(0);
       long struck = System.nanoTime();
-      strike(fault, victim);
-      ExecutorService fresh = Executors.newCachedThreadPool(FailoverTime::daemon);
-      Thread maker = daemon(() -> makeFresh(fresh, victim));
-      boolean hangs = fault.matches("(stop|cut)-leader");
-      if (hangs) {
-        maker.start();
-      }
-      while (freshAck.get() == 0 && !isOver(struck)) {
+      ProcessHandle.of(Long.parseLong(pids.get(victim))).orElseThrow().destroyForcibly();
+      while (!isOver(struck)) {
         sent = send(producer, sent, sent + 1, began);
       }
       final long watchedUntil = System.nanoTime();
-      maker.interrupt();
-      mend(fault, victim);
       producer.flush();
-      if (!fault.matches("(kill|term)-.*")) {
-        awaitInSync(admin);
-      }
-      if (hangs && freshAck.get() == 0) {
-        throw new IllegalStateException("No new producer has written");
-      }
-      return "\"%s\":%.1f,\"refused\":%d,\"lost\":%d,\"victim\":%d"
-          .formatted(
-              hangs ? "fresh_ms" : "gap_ms",
-              hangs ? (freshAck.get() - struck) / 1e6 : longestGap(struck - SECOND, watchedUntil),
-              refused.get(),
-              lost(),
-              victim);
+      return "\"gap_ms\":%.1f,\"refused\":%d,\"lost\":%d,\"victim\":%d"
+          .formatted(longestGap(struck - SECOND, watchedUntil), refused.get(), lost(), victim);
     }
   }
 
   private static int controller(Admin admin) throws Exception {
     return admin.describeMetadataQuorum().quorumInfo().get().leaderId();
-  }
-
-  private static Thread daemon(Runnable work) {
-    Thread thread = new Thread(work);
-    thread.setDaemon(true);
-    return thread;
   }
 
   private void awaitBrokers(Admin admin) throws Exception {
@@ -236,62 +189,6 @@ public final class FailoverTime {
     long now = System.nanoTime();
     boolean flows = now - lastAck.get() < SECOND && now - flowingSince.get() > FLOWING;
     return now - struck > WATCH_AT_MOST || now - struck > WATCH_AT_LEAST && flows;
-  }
-
-  private void strike(String fault, int victim) throws Exception {
-    switch (fault) {
-      case "kill-leader", "kill-controller" -> run("kill", "-KILL", pids.get(victim));
-      case "term-leader" -> run("kill", "-TERM", pids.get(victim));
-      case "stop-leader", "stop-follower" -> run("kill", "-STOP", pids.get(victim));
-      case "cut-leader", "cut-follower" -> run("ip", "link", "set", bridge + victim, "nomaster");
-      default -> throw new IllegalArgumentException("No such fault: " + fault);
-    }
-  }
-
-  private void mend(String fault, int victim) throws Exception {
-    if (fault.startsWith("stop")) {
-      run("kill", "-CONT", pids.get(victim));
-    } else if (fault.startsWith("cut")) {
-      run("ip", "link", "set", bridge + victim, "master", bridge);
-    }
-  }
-
-  private static void run(String... command) throws IOException, InterruptedException {
-    if (new ProcessBuilder(command).inheritIO().start().waitFor() != 0) {
-      throw new IllegalStateException("Failed: " + String.join(" ", command));
-    }
-  }
-
-  /** Makes producers that know nothing, until one of them has written. */
-  private void makeFresh(ExecutorService threads, int victim) {
-    String others =
-        servers.entrySet().stream()
-            .filter(each -> each.getKey() != victim)
-            .map(Map.Entry::getValue)
-            .collect(Collectors.joining(","));
-    try {
-      for (int i = 0; freshAck.get() == 0; i++) {
-        String value = FRESH + i;
-        threads.execute(() -> writeFresh(others, value));
-        Thread.sleep(FRESH_EVERY_MS);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private void writeFresh(String others, String value) {
-    KafkaProducer<String, String> producer =
-        new KafkaProducer<>(config(others), new StringSerializer(), new StringSerializer());
-    try {
-      producer.send(new ProducerRecord<>(topic, 0, null, value)).get();
-      freshAck.compareAndSet(0, System.nanoTime());
-      acknowledged.add(value);
-    } catch (Exception refusedOrOver) {
-      // Another has written by now, or will.
-    } finally {
-      producer.close(Duration.ZERO);
-    }
   }
 
   private double longestGap(long from, long until) {

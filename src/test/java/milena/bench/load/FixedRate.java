@@ -11,11 +11,12 @@ final class FixedRate {
     nanosEach = 1e9 / aSecond;
   }
 
-  /** Waits until the event of this number is due. */
-  void await(long number) {
+  /** Waits until the event of this number is due, and returns when that was. */
+  long await(long number) {
     long due = start + (long) (number * nanosEach);
     for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {
       LockSupport.parkNanos(left);
     }
+    return due;
   }
 }
