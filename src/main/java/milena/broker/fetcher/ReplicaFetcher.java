@@ -33,7 +33,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
- * Fetches from one leading broker for all of this node's followers there: one request at a time, in
+ * Fetches from one leading broker for its share of this node's followers: one request at a time, in
  * an incremental fetch session. It passes the records to the replicas, and sends the next request
  * when all of them have reported their new positions.
  *
@@ -204,7 +204,7 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
                 new ReplicaState().setReplicaId(setup.brokerId()).setReplicaEpoch(brokerEpoch))
             .setMaxWaitMs((int) Math.min(setup.settings().maxWaitMs(), untilResumeMs))
             .setMinBytes(setup.settings().minBytes())
-            .setMaxBytes(setup.settings().responseMaxBytes());
+            .setMaxBytes(setup.responseMaxBytes());
     partitions.fill(request, setup.settings().partitionMaxBytes());
     if (setup.hasStore()) {
       TierFields.skipCopied(request, setup.skipsCopied());

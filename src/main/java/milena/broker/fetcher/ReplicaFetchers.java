@@ -25,12 +25,17 @@ import milena.common.config.BrokerConfig.Fetching;
 import milena.metadata.BrokerImage;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ImageSource;
+import org.apache.kafka.common.utils.Utils;
 
 /**
- * Runs a node's {@link ReplicaFetcher}s, one for each broker that leads partitions this node
- * follows, and assigns the followers to them.
+ * Runs a node's {@link ReplicaFetcher}s, and assigns the followers to them. A fetcher's connection
+ * uses one event loop on each side, so a node with many cores has several for each leading broker.
  */
 public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
+  private static final int CORES_PER_FETCHER = 4;
+
+  /** Each fetcher takes one of its leader's fetch session slots. */
+  private static final int FETCHERS_PER_LEADER_MAX = 4;
 
   /**
    * The fetchers' dependencies.
@@ -47,9 +52,19 @@ public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
       String listener,
       FetcherConnection.Dialer dialer,
       Fetching settings,
+      int cores,
       ReplicationThrottles throttles,
       boolean hasStore,
       BooleanSupplier skipsCopied) {
+
+    int fetchersPerLeader() {
+      return Math.max(1, Math.min(cores / CORES_PER_FETCHER, FETCHERS_PER_LEADER_MAX));
+    }
+
+    /** The fetchers of a leader share the limit, so more cores need no more memory. */
+    int responseMaxBytes() {
+      return settings.responseMaxBytes() / fetchersPerLeader();
+    }
 
     Optional<Endpoint> endpointOf(int broker) {
       BrokerImage image = images.current().brokers().get(broker);
@@ -59,8 +74,10 @@ public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
     }
   }
 
+  private record FetcherId(int leader, int index) {}
+
   private final Setup setup;
-  private final Map<Integer, ActorRef<FetcherCommand>> fetchers = new HashMap<>();
+  private final Map<FetcherId, ActorRef<FetcherCommand>> fetchers = new HashMap<>();
   private final Map<TopicIdPartition, Follow> followed = new HashMap<>();
 
   private ReplicaFetchers(ActorContext<FetcherCommand> context, Setup setup) {
@@ -87,7 +104,7 @@ public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
     if (before != null && before.leader() != follow.leader()) {
       drop(before);
     }
-    fetchers.computeIfAbsent(follow.leader(), this::start).tell(follow);
+    fetchers.computeIfAbsent(fetcherOf(follow), this::start).tell(follow);
     return this;
   }
 
@@ -100,17 +117,23 @@ public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
   }
 
   private void drop(Follow before) {
-    ActorRef<FetcherCommand> fetcher = fetchers.get(before.leader());
+    ActorRef<FetcherCommand> fetcher = fetchers.get(fetcherOf(before));
     if (fetcher != null) {
       fetcher.tell(new Unfollow(before.position().id()));
     }
   }
 
-  private ActorRef<FetcherCommand> start(int leader) {
+  /** A broker leads every nth partition, so the plain partition number would spread them badly. */
+  private FetcherId fetcherOf(Follow follow) {
+    int hash = Utils.murmur2(Utils.utf8(follow.position().id().toString()));
+    return new FetcherId(follow.leader(), Math.floorMod(hash, setup.fetchersPerLeader()));
+  }
+
+  private ActorRef<FetcherCommand> start(FetcherId id) {
     ActorRef<FetcherCommand> fetcher =
         getContext()
             .spawnAnonymous(
-                ReplicaFetcher.create(leader, setup), DispatcherSelector.sameAsParent());
+                ReplicaFetcher.create(id.leader(), setup), DispatcherSelector.sameAsParent());
     getContext().watch(fetcher);
     return fetcher;
   }
@@ -119,7 +142,7 @@ public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
   private Behavior<FetcherCommand> onFetcherGone(Terminated gone) {
     fetchers.values().removeIf(fetcher -> fetcher.equals(gone.getRef()));
     List<Follow> orphans = new ArrayList<>(followed.values());
-    orphans.removeIf(follow -> fetchers.containsKey(follow.leader()));
+    orphans.removeIf(follow -> fetchers.containsKey(fetcherOf(follow)));
     for (Follow follow : orphans) {
       followed.remove(follow.position().id());
       follow.replica().tell(PartitionReplica.Tick.FOLLOW);

@@ -210,6 +210,7 @@ public final class BrokerActors {
         broker.listeners().interBroker(),
         endpoints.dialer(),
         broker.replication().fetching(),
+        Runtime.getRuntime().availableProcessors(),
         throttles,
         broker.tier().isEnabled(),
         () -> core.settings().broker().tier().followersSkipCopied());

@@ -98,6 +98,7 @@ public class ReplicaFetcherTest extends JUnitSuite {
                       "replica.fetch.max.bytes", 1000, "replica.fetch.response.max.bytes", 10_000))
               .replication()
               .fetching(),
+          16,
           throttles,
           true,
           () -> true);
@@ -126,6 +127,25 @@ public class ReplicaFetcherTest extends JUnitSuite {
     Asked third = next();
     assertEquals(List.of(), named(third));
     assertEquals(2, third.request.sessionEpoch());
+  }
+
+  @Test
+  public void aNodeWith16CoresSpreadsALeadersPartitionsOverFourFetchers() throws Exception {
+    ActorRef<FetcherCommand> fetchers = kit.spawn(ReplicaFetchers.create(setup));
+    for (int partition = 0; partition < 400; partition += 4) {
+      Position start = new Position(id(partition), LEADER_EPOCH, 0, LEADER_EPOCH, 0);
+      fetchers.tell(new Follow(LEADER, start, replica.ref()));
+    }
+    // A fetcher reconnects to add partitions, and then names the earlier ones again.
+    List<List<String>> shares = new ArrayList<>();
+    while (shares.stream().mapToInt(List::size).sum() < 100) {
+      Asked fetch = next();
+      assertEquals(10_000 / 4, fetch.request.maxBytes());
+      shares.removeIf(named(fetch)::containsAll);
+      shares.add(named(fetch));
+    }
+    assertEquals(4, shares.size());
+    assertEquals(100, shares.stream().flatMap(List::stream).distinct().count());
   }
 
   @Test

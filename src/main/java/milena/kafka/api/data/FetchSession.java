@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
@@ -237,6 +238,14 @@ final class FetchSession {
   synchronized void end() {
     ended = true;
     positions.values().forEach(FetchSession::closeWatch);
+  }
+
+  synchronized Optional<FetchPosition.Key> firstPartition() {
+    return positions.keySet().stream().findFirst();
+  }
+
+  synchronized boolean has(FetchPosition.Key partition) {
+    return positions.containsKey(partition);
   }
 
   /** The client of the latest request; any thread. */

@@ -96,9 +96,10 @@ final class FetchSessions {
     return false;
   }
 
-  /** A follower has one connection to a leader, so it has given up any other session. */
+  /** A follower fetches a partition in one session, so it has given up any other that has it. */
   private static boolean isEarlierOf(FetchSession other, FetchSession wanted) {
     return wanted.client().isFollower()
-        && other.client().followerId() == wanted.client().followerId();
+        && other.client().followerId() == wanted.client().followerId()
+        && wanted.firstPartition().filter(other::has).isPresent();
   }
 }

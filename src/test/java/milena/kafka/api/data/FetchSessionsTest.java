@@ -83,6 +83,15 @@ public class FetchSessionsTest extends JUnitSuite {
     assertNotNull(sessions.find(other.id));
   }
 
+  @Test
+  public void aFollowerKeepsTheSessionOfItsOtherFetcher() {
+    FetchSession consumer = create(0, 1);
+    FetchSession first = follow(2).orElseThrow();
+    assertTrue(sessions.create(true, first.client(), positions(2).subList(1, 2), 1).isPresent());
+    assertNotNull(sessions.find(first.id));
+    assertNull(sessions.find(consumer.id));
+  }
+
   private Optional<FetchSession> follow(int broker) {
     FetchClient follower = new FetchClient(broker, false, false, false, "", TestThrottles.off());
     return sessions.create(true, follower, positions(1), 1);
