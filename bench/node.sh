@@ -152,6 +152,18 @@ P
   more "$1"
 }
 
+make_keys() { # FILE: a key store, and the settings of its clients in FILE.properties
+  rm -f "$1"
+  keytool -genkeypair -keyalg RSA -dname CN=node -ext san=ip:127.0.0.1 -keystore "$1" -storepass secret 2>/dev/null
+  printf '%s\n' security.protocol=SSL "ssl.truststore.location=$1" ssl.truststore.password=secret >"$1.properties"
+}
+
+tls_listener() { # SYSTEM KEY-STORE: the settings of a single node with TLS on its third port
+  echo "listeners=PLAINTEXT://$(endpoint "$1" 1),CONTROLLER://$(endpoint "$1" 1 1),SSL://$(endpoint "$1" 1 2)"
+  echo "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SSL:SSL"
+  printf '%s\n' "ssl.keystore.location=$2" ssl.keystore.password=secret
+}
+
 wipe() { # SYSTEM: gives its nodes their settings and empty directories
   local node config formatted
   rm -rf "$work/data-$1"

@@ -43,6 +43,8 @@ ROWS = [
     Row("One producer: CPU", "s/GB", "produce", "cpu_s_per_gb"),
     Row("One consumer on a backlog: throughput", "records/s", "consume", "records_per_s"),
     Row("One consumer on a backlog: CPU", "s/GB", "consume", "cpu_s_per_gb"),
+    Row("One producer over TLS: CPU", "s/GB", "produce tls", "cpu_s_per_gb"),
+    Row("One consumer over TLS: CPU", "s/GB", "consume tls", "cpu_s_per_gb"),
     Row("50 readers: throughput", "records/s", "readers", "records_per_s"),
     Row("10 transactional producers: throughput", "commits/s", "transactions", "transactions_per_s"),
     Row("Beside a stalling disk: produce p99", "ms", "disk", "healthy_p99_us", 1e-3),

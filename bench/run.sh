@@ -5,12 +5,16 @@ set -euo pipefail
 . "$(dirname "$0")/node.sh"
 export LC_ALL=C.UTF-8
 warm=${WARM:-120}
-client_warm=$((warm < 15 ? warm : 15))
-seconds=${SECONDS_EACH:-20}
-records=${RECORDS:-1000000}
+seconds=${SECONDS_EACH:-15}
+records=${RECORDS:-600000}
 rate_one=${RATE:-10000}
 rate_three=$((rate_one / 5))
 thousands=${THOUSANDS:-20}
+
+more() { # SYSTEM
+  [ -z "${stalls:-}" ] || echo "log.dirs=$work/data-$1/1/healthy,$work/data-$1/1/stalling"
+  [ -z "${keys:-}" ] || tls_listener "$1" "$keys"
+}
 
 describe_run() {
   local memory
@@ -20,15 +24,22 @@ describe_run() {
     warm "$warm" rate_one "$rate_one" rate_three "$rate_three" replicas "$thousands,000")\"rounds\":$rounds"
 }
 
+start_steady_clients() {
+  rm -f "$work/rounds"
+  mkfifo "$work/rounds"
+  exec {from_clients}< <(LIMIT=1d program SteadyLoad <"$work/rounds") {to_clients}>"$work/rounds"
+}
+
 steady_load() { # SYSTEM SECONDS
-  program SteadyLoad "$(address "$1")" "${pid[$1]}" steady $((nodes > 1 ? rate_three : rate_one)) "$client_warm" "$2"
+  echo "$(address "$1") steady $((nodes > 1 ? rate_three : rate_one)) $2 ${pid[$1]}" >&"$to_clients"
+  timeout $(($2 + 180)) grep -m1 '^"' <&"$from_clients"
 }
 steady() { record "$1" steady "$(steady_load "$1" "$seconds")"; }
 
-warm_up() { # SYSTEM
+warm_up() { # SYSTEM SECONDS
   up "$1"
   topics "$1" steady 48
-  LIMIT=$((warm + 300)) steady_load "$1" "$warm" >/dev/null
+  steady_load "$1" "$2" >/dev/null
 }
 
 # Each load has code of its own to compile, so its first round doesn't count.
@@ -37,25 +48,28 @@ warm_repeat() { WARMING=1 both 0 "$@"; repeat "$@"; } # FUNCTION ARGS...
 stock_tool() { # SYSTEM ROW PATTERN TOOL ARGS...: the pattern finds the throughput in the tool's last line
   local before rate
   before=$(cpu "$1")
-  rate=$(tool "${@:4}" --bootstrap-server "$(address "$1")" --topic backlog --num-records "$records" |
-    tail -1 | sed -E "s|$3|\1|")
+  rate=$(tool "${@:4}" --topic backlog --num-records "$records" | tail -1 | sed -E "s|$3|\1|")
   record "$1" "$2" "\"records_per_s\":$rate,\"cpu_s_per_gb\":$(calc "($(cpu "$1") - $before) / (1024 * $records / 1e9)")"
 }
 
-produce_and_consume() { # SYSTEM
+produce_and_consume() { # SYSTEM [tls]
+  local to=(--bootstrap-server "$(endpoint "$1" 1 ${2:+2})" ${2:+--command-config "$keys.properties"})
   sync
   warm_pages $((records >> 10))
-  stock_tool "$1" produce '.* ([0-9.]+) records/sec.*' ProducerPerformance --record-size 1024 --throughput -1
-  stock_tool "$1" consume '.*, *(.*)' ConsumerPerformance --group "bench-$RANDOM$RANDOM" --timeout 60000
+  stock_tool "$1" "produce${2:+ $2}" '.* ([0-9.]+) records/sec.*' ProducerPerformance "${to[@]}" --record-size 1024 --throughput -1
+  stock_tool "$1" "consume${2:+ $2}" '.*, *(.*)' ConsumerPerformance "${to[@]}" --group "bench-$RANDOM$RANDOM" --timeout 60000
 }
 
 readers() { "$here/readers.py" "$1" "$(address "$1")" "${pid[$1]}" 1 $((seconds / 4)) 50 | keep; }
 
 part_one() {
-  both 1 warm_up
+  local keys=$work/keys.p12
+  make_keys "$keys"
+  both 1 warm_up "$warm"
   repeat steady
   both 1 topics backlog,readers 6
   warm_repeat produce_and_consume
+  warm_repeat produce_and_consume tls
   warm_repeat readers
   warm_repeat measure TransactionLoad $((seconds / 2))
 }
@@ -72,7 +86,7 @@ fail_over() { # SYSTEM FAULT
 
 part_three() {
   local nodes=3
-  both 1 warm_up
+  both 1 warm_up $((warm * 3 / 2))
   repeat steady
   IDLE=$seconds repeat idle idle
   repeat fail_over kill-leader
@@ -82,14 +96,13 @@ part_three() {
 start_alone() { started "$1" start; drop "$1"; }
 part_start() { with_warm_client repeat start_alone; }
 
-more() { [ -z "${stalls:-}" ] || echo "log.dirs=$work/data-$1/1/healthy,$work/data-$1/1/stalling"; }
 run_as() { exec env ${stalls:+"LD_PRELOAD=$stalls"} "${@:2}"; }
-stalled() { record "$1" disk "$(program DirectoryLatency "$(address "$1")" steady "$client_warm" "$seconds")"; }
+stalled() { record "$1" disk "$(program DirectoryLatency "$(address "$1")" steady $((seconds / 2)) "$seconds")"; }
 
 part_disk() {
   local stalls=$work/stall.so
   cc -O2 -Wall -shared -fPIC -o "$stalls" "$here/stall.c"
-  both 1 warm_up
+  both 1 warm_up $((warm / 2))
   repeat stalled
 }
 
@@ -100,7 +113,7 @@ with_replicas() { # SYSTEM JAVA-VERSION
   rm -f "$work/$1.pauses" "$work/$1-1.log"
   MILENA_OPTS=$options up "$1"
   load create "$(address "$1")" idle "$thousands" 1000 >/dev/null
-  warm_up "$1"
+  warm_up "$1" $((warm / 2))
 }
 
 pauses() { # SYSTEM ROW: the longest pause and the fences count from the node's start
@@ -130,6 +143,7 @@ done
 unset JAVA_HOME
 prepare
 describe_run
+start_steady_clients
 for part in "${parts[@]}"; do
   "part_$part"
   clean_up

@@ -1,9 +1,13 @@
 package milena.bench.load;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Scanner;
+import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -15,41 +19,64 @@ import org.apache.kafka.common.serialization.IntegerSerializer;
 
 /**
  * Runs an everyday load with default client settings: four producers write records of 1 KiB with
- * random keys at a fixed rate, and two groups of two consumers read them. Prints JSON fields.
+ * random keys at a fixed rate, and two groups of two consumers read them. One JVM runs all rounds,
+ * so that the clients are warm, too. It prints JSON fields for each line of its input:
  *
- * <pre>SteadyLoad SERVERS PIDS TOPIC RECORDS-PER-SECOND WARM-UP-SECONDS SECONDS</pre>
+ * <pre>SERVERS TOPIC RECORDS-PER-SECOND SECONDS PIDS...</pre>
  */
-public record SteadyLoad(String servers, String topic, LatencySamples latencies) {
+public final class SteadyLoad {
   private static final int PRODUCERS = 4;
   private static final int GROUPS = 2;
   private static final int MEMBERS = 2;
 
+  /** A group's first member learns of the second at its next heartbeat, after up to 3 s. */
+  private static final int REBALANCE_SECONDS = 5;
+
+  private final String servers;
+  private final String topic;
+  private final LatencySamples latencies = new LatencySamples();
+  private volatile boolean over;
+
+  private SteadyLoad(String servers, String topic) {
+    this.servers = servers;
+    this.topic = topic;
+  }
+
   public static void main(String[] args) throws Exception {
     exitOnFailure();
-    SteadyLoad load = new SteadyLoad(args[0], args[2], new LatencySamples());
-    BrokerProcesses brokers = new BrokerProcesses(args[1]);
-    int rate = Integer.parseInt(args[3]);
-    int seconds = Integer.parseInt(args[5]);
+    Scanner rounds = new Scanner(System.in, StandardCharsets.UTF_8);
+    while (rounds.hasNext()) {
+      SteadyLoad load = new SteadyLoad(rounds.next(), rounds.next());
+      System.out.println(
+          load.measure(rounds.nextInt(), rounds.nextInt(), new BrokerProcesses(rounds.nextLine())));
+    }
+  }
+
+  private String measure(int rate, int seconds, BrokerProcesses brokers) throws Exception {
+    List<Thread> clients = new ArrayList<>();
+    UUID round = UUID.randomUUID();
     for (int i = 0; i < GROUPS * MEMBERS; i++) {
-      String group = "steady-" + ProcessHandle.current().pid() + "-" + i % GROUPS;
-      new Thread(() -> load.consume(group)).start();
+      String group = round + "-" + i % GROUPS;
+      clients.add(new Thread(() -> consume(group)));
     }
     for (int i = 0; i < PRODUCERS; i++) {
-      new Thread(() -> load.produce(rate / PRODUCERS)).start();
+      clients.add(new Thread(() -> produce(rate / PRODUCERS)));
     }
-    TimeUnit.SECONDS.sleep(Integer.parseInt(args[4]));
+    clients.forEach(Thread::start);
+    TimeUnit.SECONDS.sleep(REBALANCE_SECONDS);
 
-    load.latencies.begin();
+    latencies.begin();
     double cpuBefore = brokers.cpu();
     TimeUnit.SECONDS.sleep(seconds);
-    load.latencies.end();
-    System.out.printf(
-        "\"cores\":%.3f,\"rss_mib\":%d,\"delivered\":%.3f%s%n",
-        (brokers.cpu() - cpuBefore) / seconds,
-        brokers.rss(),
-        (double) load.latencies.count() / GROUPS / rate / seconds,
-        load.latencies.fields(""));
-    System.exit(0);
+    latencies.end();
+    double cores = (brokers.cpu() - cpuBefore) / seconds;
+    over = true;
+    for (Thread client : clients) {
+      client.join();
+    }
+    double delivered = (double) latencies.count() / GROUPS / rate / seconds;
+    return "\"cores\":%.3f,\"rss_mib\":%d,\"delivered\":%.3f%s"
+        .formatted(cores, brokers.rss(), delivered, latencies.fields(""));
   }
 
   /** A load that has lost one of its clients must not report a result. */
@@ -73,7 +100,7 @@ public record SteadyLoad(String servers, String topic, LatencySamples latencies)
             new ByteArraySerializer())) {
       producer.partitionsFor(topic);
       FixedRate pace = new FixedRate(rate);
-      for (long i = 0; ; i++) {
+      for (long i = 0; !over; i++) {
         byte[] value = ByteBuffer.allocate(1024).putLong(pace.await(i)).array();
         producer.send(
             new ProducerRecord<>(topic, ThreadLocalRandom.current().nextInt(), value),
@@ -87,8 +114,8 @@ public record SteadyLoad(String servers, String topic, LatencySamples latencies)
     try (var consumer =
         new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
       consumer.subscribe(List.of(topic));
-      while (true) {
-        for (var record : consumer.poll(Duration.ofSeconds(1))) {
+      while (!over) {
+        for (var record : consumer.poll(Duration.ofMillis(200))) {
           latencies.add(System.nanoTime() - ByteBuffer.wrap(record.value()).getLong());
         }
       }

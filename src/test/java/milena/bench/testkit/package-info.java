@@ -1,4 +1,2 @@
-/**
- * These programs measure the test kit, for {@code bench/testkit.sh} and {@code bench/overload.sh}.
- */
+/** These programs measure the test kit, for {@code bench/overload.sh}. */
 package milena.bench.testkit;
