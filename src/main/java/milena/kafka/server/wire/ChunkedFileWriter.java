@@ -20,6 +20,9 @@ import java.util.concurrent.TimeUnit;
 public final class ChunkedFileWriter extends ChannelOutboundHandlerAdapter {
   public static final int PIECE_BYTES = 256 << 10;
 
+  /** The kernel sends this much in about the time that it takes to encrypt a chunk. */
+  private static final int SENDFILE_BYTES = 1 << 20;
+
   /**
    * A connection sends for a quarter of the time that it has waited, and at least one chunk. So
    * producers that keep the loop busy don't starve followers and consumers.
@@ -50,8 +53,9 @@ public final class ChunkedFileWriter extends ChannelOutboundHandlerAdapter {
   @Override
   public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
     if (message instanceof SliceRegion region) {
-      for (long from = 0; from < region.count(); from += PIECE_BYTES) {
-        long bytes = Math.min(PIECE_BYTES, region.count() - from);
+      int pieceBytes = encrypted ? PIECE_BYTES : SENDFILE_BYTES;
+      for (long from = 0; from < region.count(); from += pieceBytes) {
+        long bytes = Math.min(pieceBytes, region.count() - from);
         boolean isLast = from + bytes == region.count();
         waiting.add(region.piece(from, bytes), isLast ? promise : ctx.voidPromise());
       }

@@ -128,7 +128,7 @@ public class ChunkedFileWriterTest extends JUnitSuite {
   public void keepsTheFileOpenWhileTheKernelSendsAPiece() throws IOException {
     EmbeddedChannel plain = new EmbeddedChannel(new ChunkedFileWriter(false));
     plain.freezeTime();
-    Slice slice = slice(new byte[BYTES]);
+    Slice slice = slice(new byte[4 * BYTES]);
     plain.writeAndFlush(new SliceRegion(slice), plain.voidPromise());
     plain.close();
     long sentBytes = 0;
