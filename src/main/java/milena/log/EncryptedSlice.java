@@ -90,7 +90,7 @@ record EncryptedSlice(LogSlice stored, LogCipher cipher) implements LogSlice {
     if (nextOffset < 0) {
       throw new OffsetOutOfLogException("The log has been truncated");
     }
-    return new DecryptedSlice(plain.flip(), nextOffset);
+    return new HeapSlice(plain.flip(), nextOffset);
   }
 
   @Override

@@ -40,7 +40,7 @@ public interface LogSlice extends AutoCloseable {
         RecordBatch.NO_TIMESTAMP,
         false,
         false);
-    return new DecryptedSlice(batch.flip(), offset + 1);
+    return new HeapSlice(batch.flip(), offset + 1);
   }
 
   /** The file; null if the slice {@link #isInMemory}. */

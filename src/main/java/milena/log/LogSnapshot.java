@@ -1,6 +1,7 @@
 package milena.log;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -133,6 +134,16 @@ record LogSnapshot(
       }
     }
     return LogSlice.empty(fromOffset);
+  }
+
+  @Override
+  public LogSlice readCached(long fromOffset, long upToOffset, int maxBytes) {
+    long end = Math.min(upToOffset, logEndOffset);
+    if (fromOffset < localStartOffset || fromOffset >= end) {
+      return null;
+    }
+    ByteBuffer batches = segments[segments.length - 1].cached().read(fromOffset, end, maxBytes);
+    return batches == null ? null : new HeapSlice(batches, end);
   }
 
   /** Returns null if the segment has no batch that ends at or past the offset. */

@@ -62,6 +62,14 @@ public interface LogView {
       throws IOException;
 
   /**
+   * Returns all batches between the two offsets as a plaintext copy, without a system call. Returns
+   * null unless they are among the newest, small ones, and fit {@code maxBytes}.
+   */
+  default LogSlice readCached(long fromOffset, long upToOffset, int maxBytes) {
+    return null;
+  }
+
+  /**
    * Whether the record at this offset is certainly in the page cache, because it was written
    * recently. Only decides which thread reads it.
    *

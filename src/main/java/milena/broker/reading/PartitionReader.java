@@ -115,6 +115,16 @@ public record PartitionReader(
             offset, Math.min(end, loaded.end()), Math.min(maxBytes, loaded.bytes()), minOneBatch);
   }
 
+  /** Copies all records from the offset on out of memory. Returns null if they aren't cached. */
+  public ReadResult readCached(long offset, int maxBytes) {
+    LogSlice slice = view.log().readCached(offset, end, maxBytes);
+    try {
+      return slice == null ? null : recordsOf(offset, slice);
+    } catch (IOException e) {
+      return loadingOrFailed(offset, e);
+    }
+  }
+
   /** Reads at least one batch if there is any. It may wait for the disk, but not for a download. */
   public ReadResult readBlocking(long offset, int maxBytes) {
     return read(offset, end, maxBytes, true);

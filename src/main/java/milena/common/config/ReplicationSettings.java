@@ -46,7 +46,7 @@ final class ReplicationSettings {
             .doc("The maximum size of one partition's records in a follower's fetch."),
         integer("replica.fetch.response.max.bytes", 10 * 1024 * 1024)
             .atLeast(0)
-            .doc("The maximum size of a follower's fetch."),
+            .doc("The maximum total size of a follower's fetches from one leader."),
         integer("replica.fetch.min.bytes", 1).doc("The size for which a follower's fetch waits."),
         integer("replica.fetch.wait.max.ms", 500).doc("The maximum wait of a follower's fetch."),
         integer("replica.fetch.backoff.ms", 1000)

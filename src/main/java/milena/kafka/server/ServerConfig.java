@@ -12,7 +12,7 @@ import milena.quota.ConnectionRates;
  * Holds the server's settings, as Kafka defines them.
  *
  * @param listeners the listeners to bind
- * @param ioThreads event loops ({@code num.network.threads})
+ * @param ioThreads the number of event loops
  * @param limits the initial connection limits
  * @param quotaWindows over which rates of clients and connections are measured
  */

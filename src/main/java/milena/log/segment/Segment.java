@@ -44,6 +44,7 @@ public final class Segment implements SegmentFacts {
   private final SegmentFile file;
   private final SegmentIndexes indexes;
   private final TransactionIndex aborted;
+  private final CachedBatches cached;
   private volatile int size;
   private volatile boolean sealed;
   private volatile boolean cutUnforced;
@@ -69,6 +70,7 @@ public final class Segment implements SegmentFacts {
     this.aborted =
         new TransactionIndex(
             path(directory, baseOffset, LogFiles.TRANSACTION_INDEX, suffix), hasAborted);
+    this.cached = new CachedBatches(directory.hashCode());
     this.size = size;
     this.stagedSize = size;
     this.kind = size == 0 ? Kind.NO_DATA : null;
@@ -110,6 +112,10 @@ public final class Segment implements SegmentFacts {
 
   public SegmentIndexes indexes() {
     return indexes;
+  }
+
+  public CachedBatches cached() {
+    return cached;
   }
 
   public TransactionIndex aborted() {
@@ -202,6 +208,7 @@ public final class Segment implements SegmentFacts {
     indexes
         .indexer()
         .add(batch.lastOffset(), timestampMs, stagedSize, batchSize, indexIntervalBytes);
+    cached.add(batch, bytes);
     if (stagedCount == staged.length) {
       staged = Arrays.copyOf(staged, Math.max(4, stagedCount * 2));
     }

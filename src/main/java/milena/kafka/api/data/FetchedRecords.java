@@ -24,6 +24,9 @@ final class FetchedRecords {
   private static final int PARTITION_BYTES_MAX =
       MessageLimits.LIST_ENTRIES_MAX * RecordBatch.HEADER_SIZE;
 
+  /** Limits the heap that one response takes for copies of cached batches. */
+  private static final int CACHED_BYTES_MAX = 512 << 10;
+
   /** Old records that were read, and the offset after them. */
   private record Old(ReadAhead.Range range, long nextOffset) {}
 
@@ -92,6 +95,11 @@ final class FetchedRecords {
       return null;
     }
     prefetched = null;
+    // A fetch that waits for more bytes would copy the same batches after each append.
+    boolean mayCopy = params.minBytes() <= 1 && bytes < CACHED_BYTES_MAX;
+    if (mayCopy && reader.readCached(offset, room) instanceof ReadRecords cached) {
+      return count(reader, offset, cached);
+    }
     ReadResult result =
         reader.read(
             offset,

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
 /** Holds plaintext batches on the heap, such as decrypted ones, from 0 to the buffer's limit. */
-record DecryptedSlice(ByteBuffer bytes, long nextOffset) implements LogSlice {
+record HeapSlice(ByteBuffer bytes, long nextOffset) implements LogSlice {
   @Override
   public FileChannel channel() {
     return null;
