@@ -32,7 +32,8 @@ import org.apache.kafka.common.utils.Utils;
  * uses one event loop on each side, so a node with many cores has several for each leading broker.
  */
 public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
-  private static final int CORES_PER_FETCHER = 4;
+  /** More fetchers send more and smaller requests, which costs CPU time under a light load. */
+  private static final int CORES_PER_FETCHER = 8;
 
   /** Each fetcher takes one of its leader's fetch session slots. */
   private static final int FETCHERS_PER_LEADER_MAX = 4;

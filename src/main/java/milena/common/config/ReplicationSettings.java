@@ -39,7 +39,7 @@ final class ReplicationSettings {
         integer("num.replica.fetchers", 1)
             .atLeast(1)
             .clusterWide()
-            .idle("a leader gets one fetcher for every four cores, up to four")
+            .idle("a leader gets one fetcher for every eight cores, up to four")
             .doc("Fetchers from each leading broker."),
         integer("replica.fetch.max.bytes", 1024 * 1024)
             .atLeast(0)

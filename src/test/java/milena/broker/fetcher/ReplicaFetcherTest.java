@@ -98,7 +98,7 @@ public class ReplicaFetcherTest extends JUnitSuite {
                       "replica.fetch.max.bytes", 1000, "replica.fetch.response.max.bytes", 10_000))
               .replication()
               .fetching(),
-          16,
+          32,
           throttles,
           true,
           () -> true);
@@ -130,7 +130,7 @@ public class ReplicaFetcherTest extends JUnitSuite {
   }
 
   @Test
-  public void aNodeWith16CoresSpreadsALeadersPartitionsOverFourFetchers() throws Exception {
+  public void aNodeWith32CoresSpreadsALeadersPartitionsOverFourFetchers() throws Exception {
     ActorRef<FetcherCommand> fetchers = kit.spawn(ReplicaFetchers.create(setup));
     for (int partition = 0; partition < 400; partition += 4) {
       Position start = new Position(id(partition), LEADER_EPOCH, 0, LEADER_EPOCH, 0);
