@@ -31,14 +31,14 @@ start_steady_clients() {
 }
 
 steady_load() { # SYSTEM SECONDS
-  echo "$(address "$1") steady $((nodes > 1 ? rate_three : rate_one)) $2 ${pid[$1]}" >&"$to_clients"
+  echo "$(address "$1") steady0 $((nodes > 1 ? rate_three : rate_one)) $2 ${pid[$1]}" >&"$to_clients"
   timeout $(($2 + 180)) grep -m1 '^"' <&"$from_clients"
 }
 steady() { record "$1" steady "$(steady_load "$1" "$seconds")"; }
 
 warm_up() { # SYSTEM SECONDS
   up "$1"
-  topics "$1" steady 48
+  load create "$(address "$1")" steady 1 48 >/dev/null
   steady_load "$1" "$2" >/dev/null
 }
 
@@ -97,7 +97,7 @@ start_alone() { started "$1" start; drop "$1"; }
 part_start() { with_warm_client repeat start_alone; }
 
 run_as() { exec env ${stalls:+"LD_PRELOAD=$stalls"} "${@:2}"; }
-stalled() { record "$1" disk "$(program DirectoryLatency "$(address "$1")" steady $((seconds / 2)) "$seconds")"; }
+stalled() { record "$1" disk "$(program DirectoryLatency "$(address "$1")" steady0 $((seconds / 2)) "$seconds")"; }
 
 part_disk() {
   local stalls=$work/stall.so
@@ -107,7 +107,8 @@ part_disk() {
 }
 
 with_replicas() { # SYSTEM JAVA-VERSION
-  local options="-Xlog:safepoint:file=$work/$1.pauses::filecount=0"
+  # Without its list of classes, a node builds no class-data archive during the measurement.
+  local options="-XX:DumpLoadedClassList=/dev/null -Xlog:safepoint:file=$work/$1.pauses::filecount=0"
   [ "$1" != zgc ] || options+=" -XX:+UseZGC"
   [ "$1 $2" != "zgc 21" ] || options+=" -XX:+ZGenerational"
   rm -f "$work/$1.pauses" "$work/$1-1.log"

@@ -15,8 +15,8 @@
  * RetryingRead} repeats them.
  *
  * <p><b>Encrypted records:</b> {@code ReadRecords} → {@code EncryptedSlice} → {@code LogCipher} →
- * {@code DecryptedSlice}. Records are decrypted when a client takes them: a fetch when its response
- * is certain to be sent, and a share group before it acquires them. Only followers get the stored
+ * {@code HeapSlice}. Records are decrypted when a client takes them: a fetch when its response is
+ * certain to be sent, and a share group before it acquires them. Only followers get the stored
  * bytes. A batch whose key is erased has no records, and a missing key fails only the read that
  * needs it.
  */

@@ -18,7 +18,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * <pre>TransactionLoad SYSTEM SERVERS PIDS SECONDS</pre>
  */
 public final class TransactionLoad {
-  private static final int WARM_SECONDS = 2;
+  private static final int WARM_SECONDS = 8;
   private static final int PARTITIONS = 6;
   private static final byte[] VALUE = new byte[100];
 

@@ -18,9 +18,10 @@
  * <p><b>Fetch:</b> {@code FetchHandler} → {@code FetchCall} → {@code FetchSession} → {@code
  * FetchPass} → {@code FetchedRecords} → {@link milena.broker.reading.PartitionReader} → {@code
  * RecordsSlice} → {@code FetchResult}. The response refers to regions of segment files, which are
- * sent with {@code sendfile}, 256 KiB at a time so that the event loop also serves its other
- * connections. With too few bytes, the call waits for a partition to change or for its deadline.
- * Idle partitions cost a fetch session nothing.
+ * sent with {@code sendfile}, in chunks so that the event loop also serves its other connections.
+ * The newest small batches come from {@code CachedBatches} instead. With too few bytes, the call
+ * waits for a partition to change or for its deadline. Idle partitions cost a fetch session
+ * nothing.
  *
  * <p><b>Starting a follower after the remote data:</b> {@code FetchPass} → {@code MovedPartitions}
  * → {@code TieredHistory} → {@code ReplicaFetcher} → {@code FollowerState} → {@code PartitionLog}.
