@@ -79,7 +79,9 @@ final class AvroSchema implements ParsedSchema {
 
   @Override
   public void validate(ByteBuffer payload) {
-    AvroValidator.validate(schema, payload);
+    if (!isRaw(schema)) {
+      AvroValidator.validate(schema, payload);
+    }
   }
 
   @Override
@@ -91,6 +93,11 @@ final class AvroSchema implements ParsedSchema {
   @Override
   public byte[] fromJson(String json) {
     return JsonToAvro.convert(schema, json);
+  }
+
+  /** Confluent's serializers omit the length if the whole schema is {@code bytes}. */
+  static boolean isRaw(Schema root) {
+    return root.getType() == Schema.Type.BYTES;
   }
 
   private void forEachField(BiConsumer<String, Schema.Field> action) {

@@ -41,8 +41,14 @@ final class AvroToJson {
   static String convert(Schema schema, ByteBuffer payload) {
     Writer text = new LimitedWriter();
     try (JsonGenerator out = JSON.createGenerator(text)) {
-      new AvroToJson(DecoderFactory.get().binaryDecoder(Utils.toArray(payload.slice()), null), out)
-          .value(schema);
+      AvroToJson printer =
+          new AvroToJson(
+              DecoderFactory.get().binaryDecoder(Utils.toArray(payload.slice()), null), out);
+      if (AvroSchema.isRaw(schema)) {
+        printer.bytes(schema, payload.remaining());
+      } else {
+        printer.value(schema);
+      }
     } catch (IOException | AvroRuntimeException e) {
       throw new InvalidPayload(e.getMessage());
     }

@@ -41,9 +41,11 @@ final class JsonToAvro {
   }
 
   static byte[] convert(Schema schema, String json) {
+    JsonNode value = ExactJson.read(json, InvalidPayload::new);
     try {
-      return new JsonToAvro((long) ATTEMPTS_PER_CHAR * json.length())
-          .encode(schema, ExactJson.read(json, InvalidPayload::new));
+      return AvroSchema.isRaw(schema) && hasShape(schema, value)
+          ? bytes(schema, value)
+          : new JsonToAvro((long) ATTEMPTS_PER_CHAR * json.length()).encode(schema, value);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

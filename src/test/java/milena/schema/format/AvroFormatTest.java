@@ -7,6 +7,7 @@ import static milena.schema.format.FormatChecks.quoted;
 import static milena.schema.format.FormatChecks.roundTrip;
 import static org.junit.Assert.assertEquals;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -169,6 +170,25 @@ public class AvroFormatTest extends JUnitSuite {
     assertRejects(schema, hex("00 00 00 00"), "extra bytes");
     assertRejects(schema, hex("00 00 80a8d6b907 00"), "/gaps: too many");
     assertRejects(AVRO.parse(record("Loop", "next", "'Loop'")), hex(""), "too deeply");
+  }
+
+  @Test
+  public void everyByteOfAStringIsChecked() {
+    ParsedSchema schema = AVRO.parse("'string'");
+    for (int length = 1; length <= 25; length++) {
+      for (int at = 1; at <= length; at++) {
+        ByteBuffer payload = ByteBuffer.allocate(1 + length).put(0, (byte) (2 * length));
+        assertRejects(schema, payload.put(at, (byte) 0xff), "UTF-8");
+      }
+    }
+  }
+
+  @Test
+  public void aSchemaOfOnlyBytesHasNoLength() {
+    ParsedSchema schema = AVRO.parse("'bytes'");
+    assertEquals("\"dGVh\"", schema.toJson(hex("746561")));
+    assertEquals("'dGVh'", roundTrip(schema, "'dGVh'"));
+    assertEquals("1.50", roundTrip(AVRO.parse(PRICE), "1.5"));
   }
 
   @Test
