@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import milena.schema.format.InvalidSchema;
 
 /**
@@ -69,15 +70,20 @@ public final class RuleSet {
 
   /** Returns the texts that the GUID covers, in order. */
   List<String> guidParts() {
-    return values.values().stream().flatMap(List::stream).toList();
+    return Stream.concat(
+            values.values().stream().flatMap(List::stream), Stream.ofNullable(enableAt()))
+        .toList();
+  }
+
+  private String enableAt() {
+    return json.path("enableAt").textValue();
   }
 
   @Override
   public boolean equals(Object other) {
     return other instanceof RuleSet rules
         && values.equals(rules.values)
-        && Objects.equals(
-            json.path("enableAt").textValue(), rules.json.path("enableAt").textValue());
+        && Objects.equals(enableAt(), rules.enableAt());
   }
 
   @Override

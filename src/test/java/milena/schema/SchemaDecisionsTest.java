@@ -5,6 +5,7 @@ import static milena.schema.InMemoryRegistry.json;
 import static milena.schema.InMemoryRegistry.record;
 import static milena.schema.InMemoryRegistry.schema;
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertNotEquals;
 import static org.junit.Assert.assertTrue;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -156,6 +157,15 @@ public class SchemaDecisionsTest extends JUnitSuite {
     assertEquals(
         json("{'properties':{'a':'default','b':'own','c':'override'}}"), latest.get("metadata"));
     assertEquals(first.get("ruleSet"), latest.get("ruleSet"));
+  }
+
+  @Test
+  public void rulesThatRunElsewhereHaveAnotherGuid() {
+    for (String place : List.of("CLIENT", "SERVER")) {
+      ObjectNode rules = json("{'domainRules':[{'name':'r'}]}").put("enableAt", place);
+      registry.register(place, schema("'int'").set("ruleSet", rules));
+    }
+    assertNotEquals(registry.image().byId(1).guid(), registry.image().byId(2).guid());
   }
 
   @Test
