@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
+import static milena.schema.SchemaRecord.LOST_IDS;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -36,16 +37,24 @@ import org.apache.kafka.common.compress.Compression;
  */
 public record RestoredSchemas(ClusterImage image, long nowMs) {
 
-  private static final int IDS_SKIPPED = 1_000_000;
+  /** Keeps a wrong clock from using up the ids; about three years. */
+  private static final long MAX_AGE_SECONDS = 100_000_000;
+
   private static final TopicPartition NAME = new TopicPartition(SchemaImage.TOPIC, 0);
 
-  /** Skips ids in the log that a backup has put into one of these directories. */
+  /**
+   * Skips ids in the log that a backup has put into one of these directories. A backup does not
+   * know its earlier restores, so one more id is skipped for each second of its age.
+   */
   public void afterBackup(List<LogDirectory> directories) throws IOException {
+    // A backup stores its time as the next producer id.
+    int ageSeconds =
+        (int) Math.min(Math.max(0, nowMs - image.nextProducerId()) / 1000, MAX_AGE_SECONDS);
     for (LogDirectory directory : directories) {
       if (TopicOwnership.isOwned(image, NAME.topic())
           && Files.exists(directory.partitionPath(NAME))) {
         try (PartitionLog log = open(directory)) {
-          appendSkip(log, log.logEndOffset(), 1);
+          appendSkip(log, log.logEndOffset(), LOST_IDS + ageSeconds);
         }
       }
     }
@@ -70,22 +79,23 @@ public record RestoredSchemas(ClusterImage image, long nowMs) {
               batches.next(); ) {
             append(log, batches.readWhole());
           }
-          appendSkip(log, Math.max(skipOffset, log.logEndOffset()), owner - copy.owner());
+          appendSkip(
+              log, Math.max(skipOffset, log.logEndOffset()), (owner - copy.owner()) * LOST_IDS);
           report.schemasCopiedAt(copy.timeMs());
           return;
         }
         report.damaged(directory + copy.name());
       }
-      appendSkip(log, skipOffset, owner);
+      appendSkip(log, skipOffset, owner * LOST_IDS);
     }
   }
 
   /** Another registry's topic gets an empty batch, which only moves the log's end. */
-  private void appendSkip(PartitionLog log, long offset, int restores) throws IOException {
+  private void appendSkip(PartitionLog log, long offset, int ids) throws IOException {
     BatchBuilder batch =
         new BatchBuilder(Compression.NONE).baseOffset(offset).leaderEpoch(leaderEpoch());
     if (TopicOwnership.isOwned(image, NAME.topic())) {
-      SchemaRecord skip = SchemaRecord.skipIds(offset, restores * IDS_SKIPPED);
+      SchemaRecord skip = SchemaRecord.skipIds(offset, ids);
       batch.append(nowMs, skip.key(), skip.value());
     }
     append(log, RecordBatch.at(batch.lastOffset(offset).build(), 0));

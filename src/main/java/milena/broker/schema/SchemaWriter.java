@@ -22,6 +22,7 @@ import milena.broker.partition.PartitionReplica;
 import milena.broker.partition.PartitionReplica.AppendResult;
 import milena.common.CborSerializable;
 import milena.metadata.ClusterImage;
+import milena.metadata.mirror.MirrorTopic;
 import milena.metadata.ownership.TopicOwnership;
 import milena.record.AppendOrigin;
 import milena.schema.ChangeResult;
@@ -202,13 +203,17 @@ final class SchemaWriter extends AbstractBehavior<SchemaWriter.Command> {
       Write write = waiting.remove().write();
       getContext()
           .pipeToSelf(
-              catchUp.get().thenComposeAsync(loaded -> write(write.change(), loaded), parsers),
+              write(write.change()),
               (result, failure) ->
                   new Finished(
                       write,
                       failure == null ? result : Written.failed(RegistryFailures.of(failure))));
     }
     return this;
+  }
+
+  private CompletionStage<Written> write(SchemaChange change) {
+    return catchUp.get().thenComposeAsync(loaded -> write(change, loaded), parsers);
   }
 
   private CompletionStage<Written> write(SchemaChange change, SchemaFollower.Loaded loaded) {
@@ -220,12 +225,27 @@ final class SchemaWriter extends AbstractBehavior<SchemaWriter.Command> {
     if (!log.end().equals(loaded.position())) {
       throw RegistryFailures.noLeader(); // The sender retries until the log's tail is committed.
     }
+    if (isFirstWriteSincePromotion(cluster, log)) {
+      // The source may have assigned ids that were never copied.
+      SchemaRecord skip = SchemaRecord.skipIds(log.end().offset(), SchemaRecord.LOST_IDS);
+      return append(log, List.of(skip)).thenCompose(committed -> write(change));
+    }
     int maxBytes = registry.settings().topic(cluster, SchemaImage.TOPIC).batches().maxBytes();
     SchemaDecision decision =
         decisions.decide(loaded.image(), change, Math.min(maxBytes, SchemaLog.MAX_RECORD_BYTES));
     return decision.records().isEmpty()
         ? CompletableFuture.completedFuture(Written.of(decision))
         : append(log, decision.records()).thenApply(committed -> Written.of(decision));
+  }
+
+  private static boolean isFirstWriteSincePromotion(ClusterImage cluster, SchemaLog log) {
+    return MirrorTopic.find(cluster, SchemaImage.TOPIC)
+        .map(MirrorTopic::config)
+        .filter(
+            mirror ->
+                mirror.isReadOnlyIn(log.end().lastEpoch())
+                    && !mirror.isReadOnlyIn(log.view().leaderEpoch()))
+        .isPresent();
   }
 
   /** Serializers register their schema on every start, so that works even on a read-only topic. */

@@ -47,7 +47,8 @@ public class MirroredSchemasIT extends JUnitSuite {
     assertEquals(42205, errorOfNewSchema(registry));
 
     side.mirror("promote", "old", "--all", "--force").succeeded();
-    assertEquals(2, registry.register("b", "B"));
+    assertEquals(1_000_002, registry.register("b", "B"));
+    assertEquals(1_000_003, registry.register("c", "C"));
     registry.assertHas(1, "A");
   }
 

@@ -2,6 +2,7 @@ package milena.it.restore;
 
 import static milena.it.restore.SingleNode.milena;
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,15 +40,23 @@ public class SchemaRestoreIT extends JUnitSuite {
       "milena.encryption.key-file="
           + Files.writeString(root.resolve("keys"), "shop-1 = " + TestKeys.base64(1))
     };
+    long startMs = System.currentTimeMillis();
     try (SingleNode first = SingleNode.start(SingleNode.config(root, "first", REST))) {
       assertEquals(1, new RegistryNode(first.node()).register("a", "A"));
       first.run("backup", root.resolve("backup")).succeeded();
     }
 
+    long backupMs = System.currentTimeMillis();
+    Await.until("the backup is a second old", () -> System.currentTimeMillis() > backupMs + 1000);
     Path config = SingleNode.config(root, "second", tiered);
     milena("restore", root.resolve("backup"), "--config", config).succeeded();
+    int idOfB;
     try (SingleNode second = SingleNode.start(config)) {
-      assertEquals(1_000_002, new RegistryNode(second.node()).register("b", "B"));
+      idOfB = new RegistryNode(second.node()).register("b", "B");
+      long maxAgeSeconds = (System.currentTimeMillis() - startMs) / 1000;
+      assertTrue(
+          "the backup's age counts: " + idOfB,
+          idOfB > 1_000_002 && idOfB <= 1_000_002 + maxAgeSeconds);
       Path cluster = store.resolve(second.admin().describeCluster().clusterId().get());
       Uuid id =
           second
@@ -68,8 +77,8 @@ public class SchemaRestoreIT extends JUnitSuite {
     try (SingleNode third = SingleNode.start(config)) {
       RegistryNode registry = new RegistryNode(third.node());
       registry.assertHas(1, "A");
-      registry.assertHas(1_000_002, "B");
-      assertEquals(2_000_003, registry.register("c", "C"));
+      registry.assertHas(idOfB, "B");
+      assertEquals(idOfB + 1_000_001, registry.register("c", "C"));
     }
   }
 
