@@ -49,8 +49,8 @@ final class RegistryFailures {
   static RegistryError notOwned() {
     return new RegistryError(
         RegistryError.NOT_PERMITTED,
-        "The registry is read-only, because it does not own topic _schemas. Stop the other registry or promote the mirror,"
-            + " and then set milena.schema.owned=true on that topic.");
+        "The registry is read-only, because it does not own topic _schemas. Stop any other registry, promote the topic if it is a mirror,"
+            + " and run 'milena configs set topic _schemas milena.schema.owned=true'.");
   }
 
   static RegistryError storageFailed(String reason) {

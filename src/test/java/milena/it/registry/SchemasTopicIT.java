@@ -5,6 +5,7 @@ import static milena.it.fixture.RegistryNode.schema;
 import static org.junit.Assert.assertEquals;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import milena.it.fixture.Await;
@@ -29,12 +30,13 @@ import org.junit.Test;
 import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** Milena follows another registry's topic, and then takes it over. Its leader has no REST port. */
+/** Milena follows another registry's topic, and then takes it over. */
 @Category(Slow.class)
 public class SchemasTopicIT extends JUnitSuite {
 
   private static final String TOPIC = "_schemas";
 
+  /** The topic's leader has no REST port. */
   @Test
   public void anotherRegistrysTopicIsReadOnlyUntilMilenaOwnsAndProtectsIt() throws Exception {
     try (MilenaCluster cluster =
@@ -57,11 +59,7 @@ public class SchemasTopicIT extends JUnitSuite {
                       .configs(Map.of("cleanup.policy", "compact"))))
           .all()
           .get();
-      ProducerRecord<String, String> foreign =
-          new ProducerRecord<>(
-              TOPIC,
-              "{\"subject\":\"old\",\"version\":1,\"magic\":0,\"keytype\":\"SCHEMA\"}",
-              new ObjectMapper().writeValueAsString(Map.of("id", 7, "schema", schema("Old"))));
+      ProducerRecord<String, String> foreign = foreign("old", 7, "Old");
       producer.send(new ProducerRecord<>(TOPIC, "garbage", "garbage"));
       producer.send(foreign).get();
       registry.assertHas(7, "Old");
@@ -90,6 +88,59 @@ public class SchemasTopicIT extends JUnitSuite {
       Await.until("the schemas are gone", () -> errorOf(registry.get("/schemas/ids/7")) == 40403);
       assertEquals(1, registry.register("new", "New"));
     }
+  }
+
+  /** The producer creates the topic automatically. */
+  @Test
+  public void neitherADeletedSchemaNorItsIdReturnsAfterCompactionAndARestart() throws Exception {
+    try (MilenaCluster cluster =
+            MilenaCluster.builder()
+                .nodes(1)
+                .schemas()
+                .config("num.partitions", "3")
+                .config("log.roll.ms", "1")
+                .config("log.cleaner.backoff.ms", "50")
+                .config("log.cleaner.delete.retention.ms", "0")
+                .config("log.cleaner.min.cleanable.ratio", "0")
+                .start();
+        Admin admin = Admin.create(cluster.clientProperties());
+        var producer =
+            new KafkaProducer<>(
+                cluster.clientProperties(), new StringSerializer(), new StringSerializer())) {
+      producer.send(foreign("kept", 3, "Kept")).get();
+      producer.send(foreign("old", 7, "Old")).get();
+      set(admin, "milena.schema.owned", "true").get();
+      RegistryNode registry = new RegistryNode(cluster.node(1));
+      Await.until("the leader owns the topic", () -> errorOfNewSchema(registry) == 0);
+      for (String subject : List.of("old", "new")) {
+        registry.send("DELETE", "/subjects/" + subject, Map.of());
+        registry.send("DELETE", "/subjects/" + subject + "?permanent=true", Map.of());
+      }
+      Await.until(
+          "the cleaner has removed both schemas and their tombstones",
+          () -> {
+            // Each write rolls the active segment.
+            registry.send("PUT", "/config", Map.of("compatibility", "NONE"));
+            return cluster.contents().records(TOPIC).stream()
+                    .filter(record -> record.key().contains("SCHEMA"))
+                    .count()
+                == 1;
+          });
+      cluster.stopNode(1);
+      cluster.startNode(1);
+      assertEquals("[\"kept\"]", registry.get("/subjects?deleted=true").toString());
+      registry.assertHas(3, "Kept");
+      assertEquals(9, registry.register("next", "Next"));
+    }
+  }
+
+  /** Returns another registry's record, with an old spelling of the key. */
+  private static ProducerRecord<String, String> foreign(String subject, int id, String name)
+      throws IOException {
+    return new ProducerRecord<>(
+        TOPIC,
+        "{\"subject\":\"%s\",\"version\":1,\"magic\":0,\"keytype\":\"SCHEMA\"}".formatted(subject),
+        new ObjectMapper().writeValueAsString(Map.of("id", id, "schema", schema(name))));
   }
 
   private static int errorOfNewSchema(RegistryNode registry) {

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import milena.broker.controller.Controller;
 import milena.common.config.BrokerConfig;
+import milena.common.config.LogConfig;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.InternalTopics;
 import milena.metadata.CreatedTopic;
@@ -101,17 +102,17 @@ final class AutoCreation {
   }
 
   private static NewTopic topic(String name, BrokerConfig config) {
+    short replicas =
+        isConfigured(config, "default.replication.factor")
+            ? config.topics().replicationFactor()
+            : -1;
+    if (name.equals(LogConfig.SCHEMAS_TOPIC)) {
+      // Every schema registry needs this layout, and retention would delete schemas.
+      return new NewTopic(name, 1, replicas, List.of(), Map.of("cleanup.policy", "compact"));
+    }
+    int partitions = isConfigured(config, "num.partitions") ? config.topics().partitions() : -1;
     return InternalTopics.find(name, config)
-        .orElseGet(
-            () ->
-                new NewTopic(
-                    name,
-                    isConfigured(config, "num.partitions") ? config.topics().partitions() : -1,
-                    isConfigured(config, "default.replication.factor")
-                        ? config.topics().replicationFactor()
-                        : -1,
-                    List.of(),
-                    Map.of()));
+        .orElseGet(() -> new NewTopic(name, partitions, replicas, List.of(), Map.of()));
   }
 
   /** Whether the broker's settings name this one; otherwise the controller's default applies. */
