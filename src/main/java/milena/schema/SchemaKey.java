@@ -1,7 +1,10 @@
 package milena.schema;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.Optional;
 
 /**
@@ -41,16 +44,26 @@ record SchemaKey(Type type, String subject, int version) {
         .filter(key -> key.type != Type.DELETE_SUBJECT || subject != null);
   }
 
-  /** Returns the standard spelling. */
+  /**
+   * Returns the standard spelling. Loading needs it for every record, so it builds no JSON tree.
+   */
   byte[] toBytes() {
-    ObjectNode json = RegistryJson.newObject().put("keytype", type.name());
+    StringBuilder json = new StringBuilder("{\"keytype\":\"").append(type).append('"');
     if (type != Type.NOOP || subject != null) {
-      json.put("subject", subject);
+      json.append(",\"subject\":").append(subject == null ? "null" : quoted(subject));
     }
-    if (type == Type.SCHEMA) {
-      json.put("version", version);
+    json.append(
+        type == Type.SCHEMA ? ",\"version\":" + version + ",\"magic\":1}" : ",\"magic\":0}");
+    return json.toString().getBytes(UTF_8);
+  }
+
+  private static String quoted(String text) {
+    for (char each : text.toCharArray()) {
+      if (each < ' ' || each > '~' || each == '"' || each == '\\') {
+        return new String(RegistryJson.write(TextNode.valueOf(text)), UTF_8);
+      }
     }
-    return RegistryJson.write(json.put("magic", type == Type.SCHEMA ? 1 : 0));
+    return '"' + text + '"';
   }
 
   /** Returns a record whose value has the subject, if any, and then the given fields. */

@@ -41,6 +41,14 @@ public class SchemaLoaderTest extends JUnitSuite {
   }
 
   @Test
+  public void aKeyEscapesItsSubject() {
+    for (String subject : List.of("a\"b", "a\\b", "a\nb", "thé")) {
+      SchemaKey key = new SchemaKey(SchemaKey.Type.SCHEMA, subject, 1);
+      assertEquals(key, SchemaKey.parse(key.toBytes()).orElseThrow());
+    }
+  }
+
+  @Test
   public void neitherADeletedNorASkippedIdReturnsAfterCompaction() {
     registry.register("s", schema("'int'"));
     registry.deletePermanently("s");

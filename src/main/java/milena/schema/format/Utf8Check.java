@@ -20,6 +20,12 @@ public final class Utf8Check {
     while (at + Long.BYTES <= end && (in.getLong(at) & HIGH_BITS) == 0) {
       at += Long.BYTES;
     }
+    // One read that overlaps the checked bytes is faster than a loop over the last few.
+    if (lengthBytes >= Long.BYTES
+        && end - at < Long.BYTES
+        && (in.getLong(end - Long.BYTES) & HIGH_BITS) == 0) {
+      return;
+    }
     while (at < end && in.get(at) >= 0) {
       at++;
     }
