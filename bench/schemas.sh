@@ -13,6 +13,7 @@ run_as() {
   exec "${@:2}"
 }
 more() {
+  echo log.segment.delete.delay.ms=0
   [ -z "${LOGIN:-}" ] || cat <<P
 listeners=PLAINTEXT://$(endpoint milena 1),CONTROLLER://$(endpoint milena 1 1),USERS://$(endpoint milena 1 3)
 listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,USERS:SASL_PLAINTEXT
@@ -30,7 +31,7 @@ part_start() {
   OFF=1 started milena "schemas: start without the registry"
   started milena "schemas: start with the registry"
 }
-part_register() { nodes=3 schemas register 500; }
+part_register() { nodes=3 schemas register 3000; }
 part_ids() {
   schemas ids 200000
   drop milena

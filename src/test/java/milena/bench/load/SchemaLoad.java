@@ -38,6 +38,8 @@ public final class SchemaLoad {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final List<String> TYPES = List.of("AVRO", "PROTOBUF", "JSON");
   private static final int READERS = 8;
+  private static final int PASSES = 9;
+  private static final int WARM_UP_PASSES = 4;
 
   /** A record has this many string fields, and about 1 KiB. */
   private static final int FIELDS = 15;
@@ -77,8 +79,12 @@ public final class SchemaLoad {
       ms[i] = timeMs("/subjects/s" + i + "/versions", schema("AVRO", FIELDS, "s" + i));
     }
     print("first registration", "ms", ms[0]);
-    Arrays.sort(ms);
-    print("later registrations", "ms", ms[count / 2]);
+    print("registrations on young nodes", "ms", median(ms, 0, count / 6));
+    print("registrations on warm nodes", "ms", median(ms, count - count / 6, count));
+  }
+
+  private static double median(double[] values, int from, int to) {
+    return Arrays.stream(values, from, to).sorted().toArray()[(to - from) / 2];
   }
 
   private void readsById(int count) throws Exception {
@@ -177,19 +183,27 @@ public final class SchemaLoad {
   }
 
   private void validation(int records) throws Exception {
-    // The first pass warms the node up.
-    for (int pass = 0; pass < 2; pass++) {
-      for (String each :
-          List.of("none AVRO", "id AVRO", "data AVRO", "data PROTOBUF", "data JSON")) {
-        String[] modeAndType = each.split(" ");
-        String topic = each.replace(' ', '-') + pass;
-        int id = register(topic + "-value", schema(modeAndType[1], FIELDS, "f"));
-        createTopic(topic, Map.of("milena.schema.value", modeAndType[0]));
-        double cost = cpuSecondsPerGb(topic, value(modeAndType[1], id), records);
-        if (pass > 0) {
-          print("validation " + each, "cpu_s_per_gb", cost);
+    List<String> checks =
+        List.of("none AVRO", "id AVRO", "data AVRO", "data PROTOBUF", "data JSON");
+    double[][] costs = new double[checks.size()][PASSES];
+    try (Admin admin = Admin.create(client)) {
+      for (int pass = 0; pass < PASSES; pass++) {
+        for (int i = 0; i < checks.size(); i++) {
+          String[] modeAndType = checks.get(i).split(" ");
+          String topic = String.join("-", modeAndType) + pass;
+          int id = register(topic + "-value", schema(modeAndType[1], FIELDS, "f"));
+          createTopic(topic, Map.of("milena.schema.value", modeAndType[0]));
+          costs[i][pass] = cpuSecondsPerGb(topic, value(modeAndType[1], id), records);
+          // The next topic reuses the freed page cache. In a virtual machine, new pages cost more
+          // than validation.
+          admin.deleteTopics(List.of(topic)).all().get();
+          Thread.sleep(200);
         }
       }
+    }
+    for (int i = 0; i < checks.size(); i++) {
+      print(
+          "validation " + checks.get(i), "cpu_s_per_gb", median(costs[i], WARM_UP_PASSES, PASSES));
     }
   }
 
