@@ -16,6 +16,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import milena.it.fixture.Await;
+import milena.it.fixture.RegistryNode;
 import milena.metadata.ownership.TopicOwnership;
 import milena.schema.format.Framing;
 import milena.streams.ProducerSettings;
@@ -300,12 +301,15 @@ public class SchemaValidationIT extends JUnitSuite {
       NewTopic schemas = new NewTopic("_schemas", Map.of(0, List.of(leader)));
       admin.createTopics(List.of(schemas.configs(TopicOwnership.NEW_TOPIC_CONFIGS))).all().get();
       RegistryCalls first = new RegistryCalls(three.node(leader).schemaRegistryUrl());
+      RegistryNode second = new RegistryNode(three.node(three.nodeIds().get(1)));
       int id = 0;
-      for (int i = 0; i < 200; i++) {
+      for (int i = 0; i < 1000; i++) {
         id = first.register("order-" + i, Map.of("schema", "{\"type\":\"int\",\"n\":" + i + "}"));
         // Only a pause of over a second can cause the retriable error.
         Errors error = topic.errorOf(framed(id, "02"));
         assertTrue(error.name(), error == Errors.NONE || error == Errors.NOT_ENOUGH_REPLICAS);
+        assertEquals(
+            id, second.get("/subjects/order-" + i + "/versions/latest").path("id").asInt());
       }
       byte[] known = framed(id, "02");
       Await.until("the last id is known", () -> topic.errorOf(known) == Errors.NONE);
