@@ -14,7 +14,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import milena.broker.controller.Controller.Command;
@@ -71,8 +70,7 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
   /** Whether the leader's address is unknown. Where no setting has it, a later image will. */
   private volatile boolean isLeaderMissing;
 
-  /** How often a probe has found the present leader dead. */
-  private final AtomicInteger deaths = new AtomicInteger();
+  private final ElectionRounds rounds = new ElectionRounds();
 
   private record Waiting(Command command, boolean isRemote, long deadlineNanos) {}
 
@@ -223,7 +221,9 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
           .thenAccept(
               finding -> {
                 if (finding == NodeProbe.Finding.DEAD) {
-                  setup.log.challenge(node.id(), deaths.getAndIncrement());
+                  rounds
+                      .next(System.nanoTime())
+                      .ifPresent(round -> setup.log.challenge(node.id(), round));
                 }
               });
     }
@@ -235,7 +235,7 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
       formerLeader = leader;
       leader = now.nodeId();
     }
-    deaths.set(0);
+    rounds.reset();
     isLeaderMissing = true;
     findLeader();
     return this;

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import milena.broker.controller.Controller;
+import milena.common.Backoff;
 import milena.common.config.QuorumConfig.Address;
 import milena.metadata.BrokerImage;
 import milena.metadata.BrokerImage.Endpoint;
@@ -28,7 +29,8 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
  * follows.
  */
 public final class PeerWatch extends AbstractActor {
-  private static final Duration RECONNECT_DELAY = Duration.ofMillis(200);
+  /** A dying process closes its sockets one by one, so the first probe may find its port open. */
+  private static final Backoff RECONNECT_MS = new Backoff(30, 200);
 
   private final int nodeId;
   private final String listener;
@@ -106,9 +108,11 @@ public final class PeerWatch extends AbstractActor {
   /** The connection to one broker. It shares only thread-safe fields with its parent. */
   private final class PeerConnection extends AbstractActorWithTimers {
     private final Peer peer;
+    private long delayMs;
 
     private enum Due {
-      CONNECT
+      CONNECT,
+      RESET_BACKOFF
     }
 
     PeerConnection(Peer peer) {
@@ -133,6 +137,7 @@ public final class PeerWatch extends AbstractActor {
           .match(Tcp.ConnectionClosed.class, closed -> onClosed())
           .match(Tcp.CommandFailed.class, this::onFailed)
           .matchEquals(Due.CONNECT, due -> connect())
+          .matchEquals(Due.RESET_BACKOFF, due -> delayMs = 0)
           .matchAny(other -> {})
           .build();
     }
@@ -140,6 +145,7 @@ public final class PeerWatch extends AbstractActor {
     private void onConnected() {
       refusing.remove(peer.id());
       getSender().tell(TcpMessage.register(getSelf()), getSelf());
+      schedule(Due.RESET_BACKOFF, RECONNECT_MS.max());
     }
 
     private void onFailed(Tcp.CommandFailed failed) {
@@ -156,7 +162,13 @@ public final class PeerWatch extends AbstractActor {
 
     private void onClosed() {
       controller.tell(new Controller.SuspectNode(peer.id(), peer.uid()));
-      getTimers().startSingleTimer(Due.CONNECT, Due.CONNECT, RECONNECT_DELAY);
+      delayMs = RECONNECT_MS.next(delayMs);
+      schedule(Due.CONNECT, delayMs);
+    }
+
+    /** Replaces the previous timer, so a connection that closes at once keeps its backoff. */
+    private void schedule(Due due, long afterMs) {
+      getTimers().startSingleTimer(Due.class, due, Duration.ofMillis(afterMs));
     }
   }
 }

@@ -181,7 +181,7 @@ public final class BrokerWiring {
             DataWiring.apis(
                 parts, verifier, node.throttle(), readAhead, selector, checks, invalidRecords),
             TransactionWiring.apis(parts, transactions, markers),
-            TopicWiring.apis(parts),
+            TopicWiring.apis(parts, core.refusing()::contains),
             ConfigWiring.apis(
                 parts,
                 false,

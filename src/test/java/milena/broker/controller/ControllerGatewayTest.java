@@ -8,16 +8,18 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import java.time.Duration;
-import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
+import java.util.OptionalInt;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import milena.broker.raft.MetadataLog;
+import milena.it.fixture.Await;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberEvent;
 import milena.metadata.MemberNode;
@@ -136,9 +138,8 @@ public class ControllerGatewayTest extends JUnitSuite {
   public void eachRoundOfADeadLeaderIsCalled() throws Exception {
     MemberNode leader = new MemberNode(2, "host", 9, 7, true);
     log.image = log.image.apply(new MemberEvent.NodePresent(leader));
-    Queue<NodeProbe.Finding> findings =
-        new ArrayDeque<>(
-            List.of(NodeProbe.Finding.UNDECIDED, NodeProbe.Finding.DEAD, NodeProbe.Finding.DEAD));
+    Iterator<NodeProbe.Finding> findings =
+        Stream.iterate(NodeProbe.Finding.UNDECIDED, last -> NodeProbe.Finding.DEAD).iterator();
     ActorRef<Controller.Command> gateway =
         kit.spawn(
             ControllerGateway.create(
@@ -147,13 +148,26 @@ public class ControllerGatewayTest extends JUnitSuite {
                     this::controllerOf,
                     Duration.ofSeconds(30),
                     node -> Optional.empty(),
-                    (host, port) -> CompletableFuture.completedFuture(findings.remove()))));
+                    (host, port) -> CompletableFuture.completedFuture(findings.next()))));
     log.observer.join().onLeader(leader.id());
-    for (int i = 0; i < 3; i++) {
-      gateway.tell(new Controller.SuspectNode(leader.id(), leader.uid()));
-    }
+    Await.until(
+        "two rounds have started",
+        () -> {
+          gateway.tell(new Controller.SuspectNode(leader.id(), leader.uid()));
+          return log.challenges.size() >= 2;
+        });
     assertEquals(0, (int) log.challenges.poll(30, TimeUnit.SECONDS));
     assertEquals(1, (int) log.challenges.poll(30, TimeUnit.SECONDS));
+  }
+
+  @Test
+  public void aCandidateGetsTimeBeforeTheNextRound() {
+    ElectionRounds rounds = new ElectionRounds();
+    assertEquals(OptionalInt.of(0), rounds.next(0));
+    assertEquals(OptionalInt.empty(), rounds.next(ElectionRounds.ROUND_MIN_NANOS - 1));
+    assertEquals(OptionalInt.of(1), rounds.next(ElectionRounds.ROUND_MIN_NANOS));
+    rounds.reset();
+    assertEquals(OptionalInt.of(0), rounds.next(ElectionRounds.ROUND_MIN_NANOS));
   }
 
   @Test

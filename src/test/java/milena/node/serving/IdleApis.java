@@ -51,7 +51,7 @@ final class IdleApis {
         List.of(
             DataWiring.apis(parts, null, null, null, Optional.empty(), null, null),
             TransactionWiring.apis(parts, new TransactionAccess(null, null), null),
-            TopicWiring.apis(parts),
+            TopicWiring.apis(parts, broker -> false),
             ConfigWiring.apis(parts, false, null, null, RequestSender.NONE, "sticky"),
             ClusterWiring.apis(parts, null),
             ClusterWiring.ofDirectories(parts, List.of(), null, null),

@@ -85,6 +85,9 @@ final class AdminFixture {
   /** Whether partitions open as soon as the image has them. */
   volatile boolean opens = true;
 
+  /** The broker whose port refuses connections. */
+  volatile int crashedBroker = -1;
+
   /** What the sender of the next request may do. */
   RequestQuota quota = RequestQuota.NONE;
 
@@ -123,7 +126,7 @@ final class AdminFixture {
     List<ReplicaDirectory> directories = directory == null ? List.of() : List.of(directory);
     List<List<Api<?>>> subjects =
         List.of(
-            TopicWiring.apis(parts),
+            TopicWiring.apis(parts, broker -> broker == crashedBroker),
             ConfigWiring.apis(
                 parts, false, loggers(), certificates(), RequestSender.NONE, "sticky"),
             ClusterWiring.apis(parts, new DescribeClusterHandler(1, images)),

@@ -8,6 +8,8 @@ import static org.junit.Assert.assertTrue;
 import akka.actor.testkit.typed.javadsl.TestKitJunitResource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import milena.common.TopicIdPartition;
 import milena.kafka.api.AuthorizedOperations;
 import milena.kafka.api.ConnectionClosing;
 import milena.kafka.api.UnknownTopics;
@@ -57,6 +59,35 @@ public class MetadataHandlerTest extends JUnitSuite {
       assertEquals(List.of(1), partition.replicaNodes());
       assertEquals(List.of(1), partition.isrNodes());
     }
+  }
+
+  @Test
+  public void waitsForTheSuccessorOfACrashedLeader() {
+    crashLeaderOfWords();
+    assertTrue("other requests don't wait", admin.start(12, request(12)).isDone());
+    PartitionImage old = admin.images.current().topic(WORDS).partition(0);
+    var elected =
+        new TopicEvent.PartitionChanged(
+            new TopicIdPartition(WORDS, 0),
+            new PartitionImage(old.replicas(), old.directories(), List.of(1), List.of(), 1, 6, 1));
+    CompletableFuture<MetadataResponseData> response = admin.start(12, request(12, "words"));
+    admin.images.apply(elected, new BrokerEvent.BrokerStateChanged(2, 12, true, false));
+    assertEquals(1, response.join().topics().find("words").partitions().get(0).leaderId());
+  }
+
+  @Test
+  public void waitsOnlyOnceForACrashedLeaderThatIsNotReplaced() {
+    crashLeaderOfWords();
+    MetadataResponseData response = admin.call(12, request(12, "words"));
+    assertEquals(2, response.topics().find("words").partitions().get(0).leaderId());
+    assertTrue(admin.start(12, request(12, "words")).isDone());
+  }
+
+  private void crashLeaderOfWords() {
+    admin.images.apply(
+        new BrokerEvent.BrokerRegistered(AdminFixture.broker(2, false, "PLAINTEXT")));
+    addWords(2, 1);
+    admin.crashedBroker = 2;
   }
 
   @Test

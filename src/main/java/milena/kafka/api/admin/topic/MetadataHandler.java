@@ -5,7 +5,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.broker.tier.upkeep.StoredImage;
 import milena.common.Keyed;
@@ -44,7 +43,8 @@ record MetadataHandler(
     ImageSource images,
     EffectiveSettings settings,
     AutoCreation creation,
-    MutationAdmission admission)
+    MutationAdmission admission,
+    FailoverWaits failovers)
     implements ApiHandler<MetadataRequestData> {
   private static final short WITH_TAGS = 9;
   private static final short BY_TOPIC_ID = 12;
@@ -58,7 +58,7 @@ record MetadataHandler(
     if (missing.isEmpty()
         || !request.allowAutoTopicCreation()
         || !settings.broker().topics().autoCreate()) {
-      return CompletableFuture.completedFuture(answer(context, request, Map.of()));
+      return failovers.respond(() -> answer(context, request, Map.of()));
     }
     return admission
         .countCreated(context, missing.size() * settings.broker().topics().partitions())

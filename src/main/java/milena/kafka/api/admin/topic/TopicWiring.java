@@ -1,6 +1,7 @@
 package milena.kafka.api.admin.topic;
 
 import java.util.List;
+import java.util.function.IntPredicate;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ApiSpec;
 import milena.kafka.api.ControllerClient;
@@ -17,17 +18,22 @@ import org.apache.kafka.common.message.CreateTopicsRequestData;
 public final class TopicWiring {
   private TopicWiring() {}
 
-  public static List<Api<?>> apis(ApiParts parts) {
+  /**
+   * @param refusesConnections whether a broker is down, though the controller has not fenced it yet
+   */
+  public static List<Api<?>> apis(ApiParts parts, IntPredicate refusesConnections) {
     ImageSource images = parts.images();
     EffectiveSettings settings = parts.settings();
     ControllerClient controller = parts.controller();
     TopicReadiness readiness = readiness(parts);
     AutoCreation creation = new AutoCreation(controller, settings, readiness);
     MutationAdmission admission = new MutationAdmission(controller);
+    FailoverWaits failovers =
+        new FailoverWaits(parts.waits(), refusesConnections, parts.blocking());
     return List.of(
         Api.of(
             ApiSpec.METADATA,
-            new MetadataHandler(parts.nodeId(), images, settings, creation, admission),
+            new MetadataHandler(parts.nodeId(), images, settings, creation, admission, failovers),
             () -> TopicPermissions.metadata(images, () -> settings.broker().topics().autoCreate())),
         Api.of(
             ApiSpec.DESCRIBE_TOPIC_PARTITIONS,
