@@ -8,7 +8,7 @@ warm=${WARM:-120}
 seconds=${SECONDS_EACH:-15}
 records=${RECORDS:-600000}
 rate_one=${RATE:-10000}
-rate_three=$((rate_one / 5))
+rate_three=$((rate_one / 20))
 thousands=${THOUSANDS:-20}
 
 more() { # SYSTEM
@@ -27,7 +27,8 @@ describe_run() {
 start_steady_clients() {
   rm -f "$work/rounds"
   mkfifo "$work/rounds"
-  exec {from_clients}< <(LIMIT=1d program SteadyLoad <"$work/rounds") {to_clients}>"$work/rounds"
+  exec {from_clients}< <(LIMIT=1d program SteadyLoad <"$work/rounds")
+  exec {to_clients}>"$work/rounds"
 }
 
 steady_load() { # SYSTEM SECONDS
@@ -45,19 +46,21 @@ warm_up() { # SYSTEM SECONDS
 # Each load has code of its own to compile, so its first round doesn't count.
 warm_repeat() { WARMING=1 both 0 "$@"; repeat "$@"; } # FUNCTION ARGS...
 
-stock_tool() { # SYSTEM ROW PATTERN TOOL ARGS...: the pattern finds the throughput in the tool's last line
-  local before rate
+stock_tool() { # SYSTEM ROW RECORDS PATTERN TOOL ARGS...: the pattern finds the throughput in the tool's last line
+  local before rate to=(--bootstrap-server "$(endpoint "$1" 1 ${tls:+2})" ${tls:+--command-config "$keys.properties"})
   before=$(cpu "$1")
-  rate=$(tool "${@:4}" --topic backlog --num-records "$records" | tail -1 | sed -E "s|$3|\1|")
-  record "$1" "$2" "\"records_per_s\":$rate,\"cpu_s_per_gb\":$(calc "($(cpu "$1") - $before) / (1024 * $records / 1e9)")"
+  rate=$(tool "${@:5}" "${to[@]}" --topic backlog --num-records "$3" | tail -1 | sed -E "s|$4|\1|")
+  record "$1" "$2${tls:+ tls}" "\"records_per_s\":$rate,\"cpu_s_per_gb\":$(calc "($(cpu "$1") - $before) / (1024 * $3 / 1e9)")"
 }
 
-produce_and_consume() { # SYSTEM [tls]
-  local to=(--bootstrap-server "$(endpoint "$1" 1 ${2:+2})" ${2:+--command-config "$keys.properties"})
+produce() { # SYSTEM
   sync
   warm_pages $((records >> 10))
-  stock_tool "$1" "produce${2:+ $2}" '.* ([0-9.]+) records/sec.*' ProducerPerformance "${to[@]}" --record-size 1024 --throughput -1
-  stock_tool "$1" "consume${2:+ $2}" '.*, *(.*)' ConsumerPerformance "${to[@]}" --group "bench-$RANDOM$RANDOM" --timeout 60000
+  stock_tool "$1" produce "$records" '.* ([0-9.]+) records/sec.*' ProducerPerformance --record-size 1024 --throughput -1
+}
+
+consume() { # SYSTEM
+  stock_tool "$1" consume $((records * (rounds + 1))) '.*, *(.*)' ConsumerPerformance --group "bench-$RANDOM$RANDOM" --timeout 60000
 }
 
 readers() { "$here/readers.py" "$1" "$(address "$1")" "${pid[$1]}" 1 $((seconds / 4)) 50 | keep; }
@@ -68,9 +71,11 @@ part_one() {
   both 1 warm_up "$warm"
   repeat steady
   both 1 topics backlog,readers 6
-  warm_repeat produce_and_consume
-  warm_repeat produce_and_consume tls
+  warm_repeat produce
   warm_repeat readers
+  warm_repeat consume
+  tls=1 warm_repeat produce
+  tls=1 warm_repeat consume
   warm_repeat measure TransactionLoad $((seconds / 2))
 }
 
@@ -86,7 +91,8 @@ fail_over() { # SYSTEM FAULT
 
 part_three() {
   local nodes=3
-  both 1 warm_up $((warm * 3 / 2))
+  # The measured rate leaves Kafka idle CPU on two cores, but would warm the brokers too slowly.
+  rate_three=$((rate_three * 4)) both 1 warm_up $((warm * 3 / 2))
   repeat steady
   IDLE=$seconds repeat idle idle
   repeat fail_over kill-leader

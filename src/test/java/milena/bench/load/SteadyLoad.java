@@ -66,17 +66,20 @@ public final class SteadyLoad {
     TimeUnit.SECONDS.sleep(REBALANCE_SECONDS);
 
     latencies.begin();
+    BrokerProcesses self = new BrokerProcesses("self");
+    double clientCpuBefore = self.cpu();
     double cpuBefore = brokers.cpu();
     TimeUnit.SECONDS.sleep(seconds);
     latencies.end();
     double cores = (brokers.cpu() - cpuBefore) / seconds;
+    double clientCores = (self.cpu() - clientCpuBefore) / seconds;
     over = true;
     for (Thread client : clients) {
       client.join();
     }
     double delivered = (double) latencies.count() / GROUPS / rate / seconds;
-    return "\"cores\":%.3f,\"rss_mib\":%d,\"delivered\":%.3f%s"
-        .formatted(cores, brokers.rss(), delivered, latencies.fields(""));
+    return "\"cores\":%.3f,\"client_cores\":%.3f,\"rss_mib\":%d,\"delivered\":%.3f%s"
+        .formatted(cores, clientCores, brokers.rss(), delivered, latencies.fields(""));
   }
 
   /** A load that has lost one of its clients must not report a result. */
