@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Copies from one Apache Kafka node to one Milena node, with `milena mirror` and with MirrorMaker 2.
-# Parts: backlog, tls, latency, idle, promote, and distant, which needs user namespaces and netem.
+# Parts: backlog, tls, latency, idle, promote, and distant, which needs user namespaces and /dev/net/tun.
 # Sizes: RECORDS of a backlog and its ROUNDS, DURATION of the latency run in seconds, PARTITIONS to promote.
 set -euo pipefail
 # shellcheck source=bench/node.sh
@@ -11,16 +11,20 @@ copiers=${COPIERS:-mirrormaker milena}
 files=$work/mirror
 from=$(address kafka)
 to=$(address milena)
-trap 'stop KILL mirrormaker 1; clean_up' EXIT
+distant=192.0.2.2:9092
+trap 'stop KILL mirrormaker 1; stop KILL delay 1; clean_up' EXIT
 
 more() { # SYSTEM
   echo auto.create.topics.enable=false
   if [ "$1" = milena ]; then
     echo "milena.mirror.sources=$files"
+  elif [ "$part" = distant ]; then
+    echo "listeners=PLAINTEXT://$from,CONTROLLER://$(endpoint kafka 1 1),DISTANT://:${distant#*:}"
+    echo "advertised.listeners=PLAINTEXT://$from,DISTANT://$distant"
+    echo "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,DISTANT:PLAINTEXT"
+    echo socket.send.buffer.bytes=-1
   else
-    echo "listeners=PLAINTEXT://$from,CONTROLLER://$(endpoint kafka 1 1),SSL://$(endpoint kafka 1 2)"
-    echo "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SSL:SSL"
-    printf '%s\n' "ssl.keystore.location=$files/keys" ssl.keystore.password=secret
+    tls_listener kafka "$files/keys"
   fi
 }
 
@@ -76,17 +80,21 @@ latency() { copy "$1" "$2" latency "${DURATION:-20}"; } # COPIER ROW
 part_backlog() { compare backlogs "mirror a backlog${1:-}" 6; }
 
 part_tls() {
-  printf '%s\n' "bootstrap.servers=$(endpoint kafka 1 2)" security.protocol=SSL \
-    "ssl.truststore.location=$files/keys" ssl.truststore.password=secret >"$files/old.properties"
+  echo "bootstrap.servers=$(endpoint kafka 1 2)" | cat - "$files/keys.properties" >"$files/old.properties"
   part_backlog " over TLS"
 }
 
 part_latency() { compare latency "mirror 5,000 records/s" 1; }
 
 part_distant() {
-  tc qdisc add dev lo root netem delay 25ms limit 100000 || fail "The part 'distant' needs a kernel with netem."
-  # The producer that writes the backlog is delayed too, so the backlog is smaller.
-  records=$((records / 4)) copiers=milena compare backlogs "mirror one partition over a round trip of 50 ms" 1
+  ip tuntap add mode tun name distant
+  ip address add 192.0.2.1 peer "${distant%:*}" dev distant
+  ip link set distant mtu 9000 txqueuelen 10000 up
+  "$here/delay.py" distant 25 &
+  process["delay-1"]=$!
+  disown
+  echo "bootstrap.servers=$distant" >"$files/old.properties"
+  records=$((records / 2)) copiers=milena compare backlogs "mirror one partition over a round trip of 50 ms" 1
 }
 
 part_idle() {
@@ -112,12 +120,12 @@ part_promote() {
 prepare
 rm -rf "$files"
 mkdir -p "$files"
-keytool -genkeypair -keyalg RSA -dname CN=node -ext san=ip:127.0.0.1 -keystore "$files/keys" -storepass secret 2>/dev/null
+make_keys "$files/keys"
 [ $# -gt 0 ] || set -- backlog tls latency idle promote
 for part in "$@"; do
   declare -F "part_$part" >/dev/null || fail "There is no part '$part'."
   if [[ $part = distant && -z ${IN_OWN_NETWORK:-} ]]; then
-    # The delay must not slow the machine's own loopback interface.
+    # The delaying device must not appear in the machine's own network.
     IN_OWN_NETWORK=1 unshare -rn sh -c "ip link set lo up && exec \"\$0\" distant" "$0"
     continue
   fi
