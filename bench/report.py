@@ -12,6 +12,7 @@ from typing import NamedTuple
 
 ROUNDS_MIN = 3
 DELIVERED_MIN = 0.95
+LEVEL_WITHIN = 1.1
 
 
 class Row(NamedTuple):
@@ -90,6 +91,8 @@ def table(header, lines):
 
 def ahead(row, results):
     milena, kafka = row.costs(results, "milena"), row.costs(results, "kafka")
+    if 1 / LEVEL_WITHIN < median(milena) / median(kafka) < LEVEL_WITHIN:
+        return "level"
     return "Milena" if max(milena) < min(kafka) else "Kafka" if max(kafka) < min(milena) else "level"
 
 
