@@ -2,6 +2,7 @@ package milena.schema.avro;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,10 +28,14 @@ public final class AvroFormat implements Format {
         new Schema.Parser(isNew ? NameValidator.UTF_VALIDATOR : NameValidator.NO_VALIDATION)
             .setValidateDefaults(false);
     source.references().values().stream().distinct().forEach(text -> parse(parser, text));
-    Map<String, Schema> referenced = Map.copyOf(parser.getTypes());
+    Map<String, Schema> referenced = new HashMap<>(parser.getTypes());
     Schema unresolved = parse(parser, source.text());
     Map<String, Schema> types = parser.getTypes();
     Schema schema = resolve(unresolved, types);
+    if (source.text().stripLeading().startsWith("{")) {
+      // A reference may define the root type too, but clients cannot parse a schema that is a name.
+      referenced.remove(schema.getFullName());
+    }
     checkDepth(schema, new HashSet<>(referenced.keySet()), 0);
     return new AvroSchema(schema, List.copyOf(types.values()), print(schema, referenced.values()));
   }

@@ -46,6 +46,11 @@ public class AvroFormatTest extends JUnitSuite {
   }
 
   @Test
+  public void aRootTypeKeepsItsDefinitionIfAReferenceHasItToo() {
+    assertEquals(quoted(SIZE), AVRO.parse(SIZE, "Size", SIZE).canonicalText());
+  }
+
+  @Test
   public void aChainOfAThousandReferencesIsParsed() {
     List<String> references = new ArrayList<>(List.of("R0", record("R0")));
     for (int i = 1; i < 1000; i++) {
