@@ -13,8 +13,12 @@ public final class LogLines implements AutoCloseable {
   private final Level before;
   private final ListAppender<ILoggingEvent> events = new ListAppender<>();
 
-  public LogLines(Class<?> teller) {
-    logger = (Logger) LoggerFactory.getLogger(teller);
+  public LogLines(Class<?> source) {
+    this(source.getName());
+  }
+
+  public LogLines(String loggerName) {
+    logger = (Logger) LoggerFactory.getLogger(loggerName);
     before = logger.getLevel();
     logger.setLevel(Level.INFO);
     events.start();

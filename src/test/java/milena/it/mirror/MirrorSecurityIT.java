@@ -23,6 +23,9 @@ import milena.testing.LogLines;
 import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -32,6 +35,8 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.BeforeClass;
@@ -39,6 +44,7 @@ import org.junit.ClassRule;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
+import org.slf4j.Logger;
 
 /** Credentials and ACLs on both sides of a mirror. */
 @Category(Slow.class)
@@ -65,7 +71,7 @@ public class MirrorSecurityIT extends JUnitSuite {
         .nodes(1)
         .sasl("root", SECRET + "root")
         .sasl("ann", SECRET + "ann")
-        .sasl("bob", SECRET + "bob")
+        .config("sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256")
         .config("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer")
         .config("super.users", "User:root");
   }
@@ -73,20 +79,47 @@ public class MirrorSecurityIT extends JUnitSuite {
   @Test
   public void readPermissionSufficesAndChangedCredentialsNeedNoRestart() throws Exception {
     allow(source, acl("ann", AclOperation.READ, ResourceType.TOPIC, "orders"));
-    clusters.defineSource("old", settings(source, "ann"));
-    run(destination, "root", "mirror start old --topics orders").succeeded();
-    assertCopied("first");
-    awaitOutput("mirror describe old", "cannot read the settings of orders");
+    try (LogLines log = new LogLines(Logger.ROOT_LOGGER_NAME)) {
+      changePassword("ann", SECRET + "first");
+      run(destination, "root", "mirror start old --topics orders").succeeded();
+      assertCopied("first");
+      awaitOutput("mirror describe old", "cannot read the settings of orders");
 
-    allow(source, acl("bob", AclOperation.READ, ResourceType.TOPIC, "orders"));
-    clusters.defineSource("old", settings(source, "bob"));
-    revoke(acl("ann", AclOperation.READ, ResourceType.TOPIC, "orders"));
-    source.stopNode(source.controllerId());
-    source.startNode(source.nodeIds().get(0));
-    assertCopied("second");
+      changePassword("ann", SECRET + "second");
+      source.stopNode(source.controllerId());
+      source.startNode(source.nodeIds().get(0));
+      assertCopied("second");
+
+      assertEquals(1, log.containing("started the mirror source old").size());
+      assertEquals(List.of(), log.containing(SECRET));
+    }
     String metadata = metadataLog();
     assertTrue(metadata.contains("mirror/old/"));
     assertFalse(metadata.contains(SECRET));
+  }
+
+  /** Sets a SCRAM password at the source, and in the file of the source "old". */
+  private static void changePassword(String user, String password) throws Exception {
+    Map<String, Object> settings = settings(source, "root");
+    try (Admin admin = Admin.create(settings)) {
+      var mechanism = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096);
+      admin
+          .alterUserScramCredentials(
+              List.of(new UserScramCredentialUpsertion(user, mechanism, password)))
+          .all()
+          .get();
+      Await.until(
+          "the user exists",
+          () -> admin.describeUserScramCredentials().users().get().contains(user));
+    }
+    settings.put("sasl.mechanism", "SCRAM-SHA-256");
+    settings.put("sasl.jaas.config", jaas(ScramLoginModule.class, user, password));
+    clusters.defineSource("old", settings);
+  }
+
+  private static String jaas(Class<?> module, String user, String password) {
+    return "%s required username=\"%s\" password=\"%s\";"
+        .formatted(module.getName(), user, password);
   }
 
   private static String metadataLog() throws IOException {
@@ -171,10 +204,7 @@ public class MirrorSecurityIT extends JUnitSuite {
 
   private static Map<String, Object> settings(MilenaCluster cluster, String user) {
     Map<String, Object> settings = cluster.clientProperties();
-    settings.put(
-        "sasl.jaas.config",
-        "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"%s\" password=\"%s\";"
-            .formatted(user, SECRET + user));
+    settings.put("sasl.jaas.config", jaas(PlainLoginModule.class, user, SECRET + user));
     return settings;
   }
 

@@ -7,8 +7,10 @@ import static org.junit.Assert.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import milena.it.fixture.Await;
 import milena.it.fixture.RegistryNode;
+import milena.it.fixture.ToolProcess;
 import milena.keys.TestKeys;
 import milena.testing.Slow;
 import milena.tier.upkeep.SnapshotObject;
@@ -42,7 +44,10 @@ public class SchemaRestoreIT extends JUnitSuite {
     };
     long startMs = System.currentTimeMillis();
     try (SingleNode first = SingleNode.start(SingleNode.config(root, "first", REST))) {
-      assertEquals(1, new RegistryNode(first.node()).register("a", "A"));
+      assertEquals(1, new RegistryNode(first.node()).register("a-value", "A"));
+      first.create("a", Map.of());
+      ToolProcess.milena("{}", "produce", "a", "--encode", "-b", first.node().bootstrapServers())
+          .succeeded();
       first.run("backup", root.resolve("backup")).succeeded();
     }
 
@@ -52,6 +57,7 @@ public class SchemaRestoreIT extends JUnitSuite {
     milena("restore", root.resolve("backup"), "--config", config).succeeded();
     int idOfB;
     try (SingleNode second = SingleNode.start(config)) {
+      assertEquals("{}", second.run("consume", "a").succeeded().strip());
       idOfB = new RegistryNode(second.node()).register("b", "B");
       long maxAgeSeconds = (System.currentTimeMillis() - startMs) / 1000;
       assertTrue(
@@ -79,6 +85,16 @@ public class SchemaRestoreIT extends JUnitSuite {
       registry.assertHas(1, "A");
       registry.assertHas(idOfB, "B");
       assertEquals(idOfB + 1_000_001, registry.register("c", "C"));
+    }
+
+    long ageMs = (idOfB - 1_000_001) * 1000L;
+    Await.until(
+        "the backup is a second older", () -> System.currentTimeMillis() > backupMs + ageMs);
+    config = SingleNode.config(root, "again", REST);
+    milena("restore", root.resolve("backup"), "--config", config).succeeded();
+    try (SingleNode again = SingleNode.start(config)) {
+      int id = new RegistryNode(again.node()).register("d", "D");
+      assertTrue("a second restore of the backup starts above the first: " + id, id > idOfB);
     }
   }
 
