@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import milena.broker.raft.RaftSettings;
 import milena.metadata.ClusterImage;
+import milena.testing.FileTrees;
 import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
@@ -184,10 +185,6 @@ public class OneClusterIT extends JUnitSuite {
     if (Files.exists(to)) {
       delete(to);
     }
-    try (Stream<Path> all = Files.walk(from)) {
-      for (Path path : all.toList()) {
-        Files.copy(path, to.resolve(from.relativize(path).toString()));
-      }
-    }
+    FileTrees.copy(from, to);
   }
 }

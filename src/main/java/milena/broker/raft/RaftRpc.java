@@ -20,6 +20,9 @@ import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.ServerFactory;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
 
 /**
  * Makes Ratis talk to other voters through our {@link Transport}. Ratis finds this class by name
@@ -65,10 +68,12 @@ public final class RaftRpc implements RpcType {
 
   @Override
   public RpcFactory newFactory(Parameters parameters) {
-    return new Factory(this, parameters.getNonNull(TRANSPORT, Transport.class));
+    return new Factory(
+        this, parameters.getNonNull(TRANSPORT, Transport.class), new FollowerRollbacks());
   }
 
-  private record Factory(RpcType type, Transport transport) implements ServerFactory {
+  private record Factory(RpcType type, Transport transport, FollowerRollbacks rollbacks)
+      implements ServerFactory {
     @Override
     public RpcType getRpcType() {
       return type;
@@ -76,16 +81,27 @@ public final class RaftRpc implements RpcType {
 
     @Override
     public RaftServerRpc newRaftServerRpc(RaftServer server) {
-      return new Caller(type, transport);
+      return new Caller(type, transport, rollbacks);
+    }
+
+    @Override
+    public LogAppender newLogAppender(
+        RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+      rollbacks.track(server.getInfo().getCurrentTerm(), follower);
+      return ServerFactory.super.newLogAppender(server, leader, follower);
     }
   }
 
-  private record Caller(RpcType type, Transport transport) implements RaftServerRpc {
+  private record Caller(RpcType type, Transport transport, FollowerRollbacks rollbacks)
+      implements RaftServerRpc {
     @Override
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request)
         throws IOException {
-      return AppendEntriesReplyProto.parseFrom(
-          call(request.getServerRequest(), Kind.APPEND_ENTRIES, request.toByteArray()));
+      AppendEntriesReplyProto reply =
+          AppendEntriesReplyProto.parseFrom(
+              call(request.getServerRequest(), Kind.APPEND_ENTRIES, request.toByteArray()));
+      rollbacks.onReply(request, reply);
+      return reply;
     }
 
     @Override

@@ -1,14 +1,12 @@
 package milena.broker.membership;
 
+import static milena.testing.FileTrees.copy;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import milena.broker.raft.TestVoters;
 import milena.broker.raft.TestVoters.Leading;
 import milena.metadata.ClusterEvent.ClusterNamed;
@@ -75,13 +73,5 @@ public class VoterAdmissionTest extends JUnitSuite {
     start(lost.get(0), true);
     Leading second = voters.leader();
     assertEquals(Optional.of("kept"), voters.log(second.id()).image().clusterId());
-  }
-
-  private static void copy(Path from, Path to) throws IOException {
-    try (Stream<Path> all = Files.walk(from)) {
-      for (Path path : all.toList()) {
-        Files.copy(path, to.resolve(from.relativize(path)));
-      }
-    }
   }
 }

@@ -7,11 +7,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import milena.broker.raft.TestVoters.Leading;
+import milena.it.fixture.Await;
 import milena.metadata.ClusterEvent.ClusterNamed;
 import milena.metadata.ClusterEvent.ProducerIdsAllocated;
 import milena.metadata.ClusterImage;
+import milena.testing.FileTrees;
 import milena.testing.Slow;
+import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
@@ -98,6 +102,61 @@ public class VotersTest extends JUnitSuite {
   }
 
   @Test
+  public void aVoterRestoredFromADiskSnapshotCatchesUpWithoutANewEntry() throws Exception {
+    voters.startNewCluster();
+    Leading leader = voters.leader();
+    voters.append(leader, 1, new ClusterNamed("three"));
+    int restored = others(leader).get(0);
+    voters.awaitImage(restored, 1);
+    voters.stop(restored);
+
+    runAndRollBack(restored, leader);
+
+    assertEquals(3000, voters.awaitImage(restored, 3).nextProducerId());
+  }
+
+  @Test
+  public void aVoterRestoredWithAnUncommittedEntryCatchesUp() throws Exception {
+    voters.startNewCluster();
+    Leading first = voters.leader();
+    voters.append(first, 1, new ClusterNamed("three"));
+    others(first).forEach(voters::stop);
+    Assert.assertThrows(
+        ExecutionException.class, () -> voters.append(first, 2, new ProducerIdsAllocated(1)));
+    voters.stop(first.id());
+    for (int id : others(first)) {
+      voters.start(id);
+    }
+    Leading second = voters.leader();
+
+    runAndRollBack(first.id(), second);
+    voters.append(second, 4, new ProducerIdsAllocated(4000));
+
+    assertEquals(voters.log(second.id()).image(), voters.awaitImage(first.id(), 4));
+  }
+
+  /** Lets a stopped voter acknowledge events 2 and 3, and restarts it with its earlier files. */
+  private void runAndRollBack(int id, Leading leader) throws Exception {
+    Path snapshot = voters.directory(id).resolveSibling("snapshot");
+    FileTrees.copy(voters.directory(id), snapshot);
+    voters.start(id);
+    voters.append(leader, 2, new ProducerIdsAllocated(2000));
+    voters.append(leader, 3, new ProducerIdsAllocated(3000));
+    Await.until(
+        "the leader knows that all voters have its log",
+        () ->
+            voters.log(leader.id()).quorum().progress().stream()
+                    .map(QuorumState.Progress::lastEntry)
+                    .distinct()
+                    .count()
+                == 1);
+    voters.stop(id);
+    voters.wipe(id);
+    Files.move(snapshot, voters.directory(id));
+    voters.start(id);
+  }
+
+  @Test
   public void whoCrashesWhileItLearnsBeginsAgain() throws Exception {
     voters.startNewCluster();
     Leading first = voters.leader();
@@ -107,9 +166,7 @@ public class VotersTest extends JUnitSuite {
     voters.stop(wiped);
     voters.wipe(wiped);
     voters.start(wiped);
-    // The controller commits the voter's return. Only the next entry shows the leader that the
-    // voter
-    // lost its log.
+    // The controller commits the voter's return.
     voters.append(first, 2, new ProducerIdsAllocated(1000));
     voters.log(wiped).learn();
     assertEquals(1000, voters.awaitImage(wiped, 2).nextProducerId());

@@ -1,10 +1,10 @@
 package milena.it.storage;
 
+import static milena.testing.FileTrees.copy;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
-import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -197,14 +197,5 @@ public class OperatorSlipsIT extends JUnitSuite {
 
   private Path segment(String topic, long baseOffset) {
     return data.resolve(topic + "-0").resolve("%020d.log".formatted(baseOffset));
-  }
-
-  private static Path copy(Path from, Path to) throws IOException {
-    try (Stream<Path> files = Files.walk(from)) {
-      for (Path file : files.toList()) {
-        Files.copy(file, to.resolve(from.relativize(file)));
-      }
-    }
-    return to;
   }
 }

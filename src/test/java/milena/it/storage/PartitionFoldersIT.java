@@ -1,5 +1,6 @@
 package milena.it.storage;
 
+import static milena.testing.FileTrees.copy;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 
@@ -92,14 +93,6 @@ public class PartitionFoldersIT extends JUnitSuite {
     try (var producer =
         new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
       return producer.send(new ProducerRecord<>(topic, "record")).get().offset();
-    }
-  }
-
-  private static void copy(Path from, Path to) throws IOException {
-    try (Stream<Path> files = Files.walk(from)) {
-      for (Path file : files.toList()) {
-        Files.copy(file, to.resolve(from.relativize(file)));
-      }
     }
   }
 
