@@ -660,6 +660,7 @@
           <forkCount>${test.jvms}</forkCount>
           <!-- The simulation takes longest, so it starts early. -->
           <runOrder>reversealphabetical</runOrder>
+          <properties><listener>milena.testing.TestLimits</listener></properties>
           <argLine>-Xmx1g -XX:+UseSerialGC ${test.jit} ${test.properties} --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</argLine>
         </configuration>
       </plugin>
@@ -696,6 +697,7 @@
         <configuration>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <runOrder>alphabetical</runOrder>
+          <properties><listener>milena.testing.TestLimits</listener></properties>
           <systemPropertyVariables>
             <maven.home>${maven.home}</maven.home>
             <maven.settings>${session.request.userSettingsFile.path}</maven.settings>

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import milena.testing.Programs;
 import org.junit.Rule;
 import org.junit.Test;
 import org.junit.rules.TemporaryFolder;
@@ -97,7 +98,7 @@ public class ImageSettingsTest extends JUnitSuite {
 
   private void assertSettings(List<String> variables, String... expected) throws Exception {
     ProcessBuilder command =
-        new ProcessBuilder("deploy/image/settings", folder.getRoot().toString())
+        Programs.command("deploy/image/settings", folder.getRoot().toString())
             .redirectErrorStream(true);
     command.environment().keySet().removeIf(name -> name.startsWith("KAFKA_"));
     for (String variable : variables) {

@@ -19,6 +19,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import milena.testing.Programs;
 import milena.testing.Slow;
 import org.junit.Assume;
 import org.junit.Rule;
@@ -47,7 +48,7 @@ public class ReadyNoticeTest extends JUnitSuite {
     String file = folder.getRoot().toPath().resolve("notify").toString();
     String withoutLibrary = "-Dio.netty.transport.noNative=true";
     ProcessBuilder sender =
-        new ProcessBuilder(
+        Programs.command(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             withoutLibrary,
             "-cp",

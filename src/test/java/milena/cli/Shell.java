@@ -8,6 +8,8 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.Stream;
+import milena.testing.Programs;
 
 /** Runs the project's scripts as a user's shell would. */
 final class Shell {
@@ -18,10 +20,9 @@ final class Shell {
 
   /** Runs a command that must succeed, with these variables. Returns all that it printed. */
   static String run(Map<String, String> variables, Object... command) throws Exception {
-    ProcessBuilder builder = new ProcessBuilder().redirectErrorStream(true);
-    for (Object word : command) {
-      builder.command().add(word.toString());
-    }
+    ProcessBuilder builder =
+        Programs.command(Stream.of(command).map(Object::toString).toList())
+            .redirectErrorStream(true);
     builder.environment().keySet().removeIf(name -> name.matches("(KAFKA|MILENA)_.*|CLASSPATH"));
     builder.environment().putAll(variables);
     Process process = builder.start();

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import milena.node.FreePorts;
+import milena.testing.Programs;
 
 /** Starts the JVMs of a test, some of them again, and waits for their ends: one object for each. */
 final class Launcher {
@@ -59,7 +60,7 @@ final class Launcher {
 
   private void start() throws IOException {
     process =
-        new ProcessBuilder(command)
+        Programs.command(command)
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
             .start();

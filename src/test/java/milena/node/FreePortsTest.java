@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import milena.testing.Programs;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -21,7 +22,7 @@ public class FreePortsTest extends JUnitSuite {
   public void anotherJvmIsGivenOthers() throws Exception {
     List<Integer> own = FreePorts.some(COUNT);
     Process other =
-        new ProcessBuilder(
+        Programs.command(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-cp",
                 System.getProperty(

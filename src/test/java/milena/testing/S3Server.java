@@ -88,7 +88,7 @@ public final class S3Server extends TemporaryFolder implements AutoCloseable {
           StandardOpenOption.APPEND);
     }
     process =
-        new ProcessBuilder(
+        Programs.command(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",
                 "-XX:+UseSerialGC",

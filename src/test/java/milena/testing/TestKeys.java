@@ -68,7 +68,7 @@ public final class TestKeys {
     }
     try {
       Files.deleteIfExists(file);
-      Process keytool = new ProcessBuilder(command).redirectErrorStream(true).start();
+      Process keytool = Programs.command(command).redirectErrorStream(true).start();
       String output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       if (keytool.waitFor() != 0) {
         throw new AssertionError(output);

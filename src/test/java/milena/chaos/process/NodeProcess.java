@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import milena.testing.Programs;
 import milena.testing.ShortLivedNodes;
 
 /** One node as a process, started and broken as often as wanted, on the data it left. */
@@ -44,7 +45,7 @@ public final class NodeProcess {
             List.of(
                 release.resolve("bin/milena").toString(), "start", "--config", config.toString()));
     ProcessBuilder builder =
-        new ProcessBuilder(command)
+        Programs.command(command)
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
     ShortLivedNodes.tune(builder);

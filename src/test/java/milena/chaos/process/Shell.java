@@ -3,6 +3,7 @@ package milena.chaos.process;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import milena.testing.Programs;
 
 /** Brief commands of the system. */
 public final class Shell {
@@ -31,7 +32,7 @@ public final class Shell {
   private static Result tried(String command) {
     try {
       Process process =
-          new ProcessBuilder(List.of(command.split(" "))).redirectErrorStream(true).start();
+          Programs.command(List.of(command.split(" "))).redirectErrorStream(true).start();
       process.getOutputStream().close();
       String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       return new Result(process.waitFor(), output.strip());

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import milena.common.config.LogConfig;
 import milena.it.fixture.Await;
 import milena.it.fixture.BrokerRule;
+import milena.it.fixture.Installed;
 import milena.it.fixture.Read;
 import milena.it.fixture.StockTool;
 import milena.it.fixture.ToolProcess;
@@ -38,6 +39,7 @@ import milena.streams.ProducerSettings;
 import milena.streams.Subscriptions;
 import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Producer;
+import milena.testing.Slow;
 import milena.testing.WireClient;
 import milena.testkit.MilenaCluster;
 import milena.testkit.TopicRecord;
@@ -71,6 +73,7 @@ import org.junit.AfterClass;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -81,7 +84,7 @@ import org.scalatestplus.junit.JUnitSuite;
 public class EncryptedTopicsIT extends JUnitSuite {
   @ClassRule public static final TemporaryFolder FILES = new TemporaryFolder();
 
-  private static final List<String> KEYS = List.of("shop", "lost", "gone");
+  private static final List<String> KEYS = List.of("shop", "lost", "gone", "retired");
   private static final int WIRE_VERSION = 12;
 
   private static MilenaCluster cluster;
@@ -173,8 +176,38 @@ public class EncryptedTopicsIT extends JUnitSuite {
 
   @Test
   public void allReadersPassOverErasedRecords() throws Exception {
-    String topic = create("accounts", "gone");
-    try (var producer = producer("transactional.id", "accounts", "compression.type", "lz4")) {
+    writeAndErase("accounts", "gone");
+
+    assertAllRead("accounts", List.of("first", "second"));
+  }
+
+  @Test
+  @Category(Slow.class)
+  public void librdkafkaSkipsErasedAndAbortedRecords() throws Exception {
+    Installed.require("kcat", "-V");
+    String topic = "payments";
+    writeAndErase(topic, "retired");
+    useKey(topic, "shop");
+    try (var producer = producer("transactional.id", topic)) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>(topic, "aborted")).get();
+      producer.abortTransaction();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>(topic, "third"));
+      producer.commitTransaction();
+    }
+    cluster.contents().awaitRecords(topic, 3);
+
+    List<String> kcat =
+        List.of("kcat", "-b", cluster.bootstrapServers(), "-C", "-t", topic, "-e", "-q");
+    assertEquals(List.of("first", "second", "third"), StockTool.run("", kcat).lines());
+  }
+
+  /** Leaves the encrypted record "first" and the plaintext "second", each after an erased one. */
+  private static void writeAndErase(String topic, String key) throws Exception {
+    create(topic, key);
+    try (var producer = producer("transactional.id", topic, "compression.type", "lz4")) {
       producer.initTransactions();
       producer.beginTransaction();
       producer.send(new ProducerRecord<>(topic, "erased"));
@@ -182,14 +215,12 @@ public class EncryptedTopicsIT extends JUnitSuite {
     }
     useKey(topic, "shop");
     send(topic, "first");
-    useKey(topic, "gone");
+    useKey(topic, key);
     send(topic, "erased");
     useKey(topic, "");
     send(topic, "second");
-    replaceLine(2, line("gone"), "gone = erased " + new EncryptionKey(secret("gone")).id());
+    replaceLine(2, line(key), key + " = erased " + new EncryptionKey(secret(key)).id());
     Await.until("the key is erased", () -> cluster.contents().records(topic).size() == 2);
-
-    assertAllRead(topic, List.of("first", "second"));
   }
 
   @Test
@@ -213,7 +244,7 @@ public class EncryptedTopicsIT extends JUnitSuite {
     }
   }
 
-  /** Reads with the Java consumers, librdkafka, a stream, the console and the test kit. */
+  /** Reads with the Java consumers, a stream, the console and the test kit. */
   private static void assertAllRead(String topic, List<String> committed) throws Exception {
     assertEquals(
         committed,
@@ -225,9 +256,6 @@ public class EncryptedTopicsIT extends JUnitSuite {
     }
     assertEquals(committed, shared(topic, committed.size()));
     assertEquals(committed, streamed(topic, committed.size()));
-    String servers = cluster.bootstrapServers();
-    List<String> kcat = List.of("kcat", "-b", servers, "-C", "-t", topic, "-e", "-q");
-    assertEquals(committed, StockTool.run("", kcat).lines());
     int port = cluster.node(1).httpAddress().orElseThrow().getPort();
     URL records = new URL("http", "127.0.0.1", port, "/api/topic/records?name=" + topic);
     try (InputStream in = records.openStream()) {

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import milena.it.fixture.Await;
 import milena.it.fixture.StockTool;
 import milena.it.fixture.TestBroker;
+import milena.testing.Programs;
 
 /** A {@link GroupMember} in a process of its own, and all that it has said so far. */
 final class MemberProcess implements AutoCloseable {
@@ -56,10 +57,7 @@ final class MemberProcess implements AutoCloseable {
     Path directory = Files.createDirectories(TestBroker.PROJECT.resolve("target/it"));
     this.output = Files.createTempFile(directory, "member-", ".out");
     this.process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
+        Programs.command(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();
   }
 
   /** Reads on in the output, up to the last whole line. */

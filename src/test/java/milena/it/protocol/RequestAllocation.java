@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
+import milena.it.fixture.Await;
 import milena.node.MilenaNode;
 import milena.testing.WireClient;
 import org.apache.kafka.clients.admin.Admin;
@@ -85,9 +86,7 @@ final class RequestAllocation implements AutoCloseable {
       admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1))).all().get();
     }
     byte[] produce = WireClient.frame(produce(topic, records, type), PRODUCE_VERSION, 0);
-    while (!written(produce)) {
-      Thread.onSpinWait();
-    }
+    Await.until("the partition accepts records", () -> written(produce));
     byte[] fetch = WireClient.frame(fetch(topic, 1), FETCH_VERSION, 0);
     if (fetchedBytes(fetch) == 0) {
       throw new IllegalStateException("a fetch does not bring the batch");

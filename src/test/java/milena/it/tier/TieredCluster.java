@@ -14,6 +14,7 @@ import milena.it.fixture.StockTool;
 import milena.it.fixture.TestBroker;
 import milena.node.MilenaNode;
 import milena.streams.Brokers;
+import milena.testing.Programs;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
@@ -104,7 +105,7 @@ final class TieredCluster {
     Path output = TestBroker.PROJECT.resolve("target/tiered-kafka-" + id + ".log");
     kafkas.put(
         id,
-        new ProcessBuilder(TestBroker.kafkaCommand(List.of("-Xmx512m"), "kafka.Kafka", "" + file))
+        Programs.command(TestBroker.kafkaCommand(List.of("-Xmx512m"), "kafka.Kafka", "" + file))
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start());

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import milena.common.config.ListenerSecurity;
 import milena.common.config.SettingsException;
+import milena.it.fixture.Await;
 import milena.kafka.api.ImageBox;
 import milena.kafka.authentication.SaslOutcome.Accepted;
 import milena.kafka.authentication.SaslOutcome.Challenge;
@@ -153,9 +154,7 @@ public class SignedTokensTest extends JUnitSuite {
             "100");
     issuer.rotate("second");
     String token = issuer.token("ann", 600);
-    while (!(login(listener, token) instanceof Accepted)) {
-      Thread.onSpinWait();
-    }
+    Await.until("the new key is accepted", () -> login(listener, token) instanceof Accepted);
     issuer.close();
     assertTrue(login(listener, token) instanceof Accepted);
   }

@@ -5,6 +5,7 @@ import static org.junit.Assert.assertFalse;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import milena.it.fixture.Await;
 import org.junit.Test;
 
 /** Tests fetches of records that have left the page cache. */
@@ -69,9 +70,7 @@ public class ColdFetchTest extends FetchFixture {
     first.append("a").recentFrom(1);
     assertEquals(0, topics.pace(0).diskPercent());
     var answer = fetch(12, request(500, at(0, 0)));
-    while (topics.pace(0).diskPercent() == 0) {
-      Thread.onSpinWait(); // the wait has just begun
-    }
+    Await.until("the fetch waits for the disk", () -> topics.pace(0).diskPercent() > 0);
     readFromDisk();
     loop.runPendingTasks();
     now(answer);
