@@ -10,12 +10,17 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import milena.broker.fetcher.FetcherConnection;
@@ -35,7 +40,10 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.requests.ResponseHeader;
 
-/** Sends one request at a time to a broker. After a failure, the owner opens a new connection. */
+/**
+ * Sends requests to a broker in order, each after the response to the previous one. A failure
+ * closes the connection and fails all its requests. Thread-safe.
+ */
 final class BrokerConnection implements FetcherConnection {
   /** The first version with the follower's broker epoch and directory; every Milena serves it. */
   private static final short FETCH_VERSION = 17;
@@ -43,7 +51,10 @@ final class BrokerConnection implements FetcherConnection {
   private final ChannelFuture connecting;
   private final String clientId;
   private final int timeoutMs;
-  private int correlationId;
+  private final AtomicInteger correlationIds = new AtomicInteger();
+
+  /** The unfinished calls, of which the first is in progress; used on the event loop. */
+  private final Queue<Call<?>> calls = new ArrayDeque<>();
 
   /** Null if the broker needs no authentication. */
   private final ConnectionLogin login;
@@ -97,9 +108,8 @@ final class BrokerConnection implements FetcherConnection {
   @Override
   public CompletionStage<Answer> fetch(FetchRequestData request) {
     return send(
-        request,
         new Call<>(
-            ApiKeys.FETCH,
+            request,
             FETCH_VERSION,
             (response, memory) ->
                 new Answer(new FetchResponseData(response, FETCH_VERSION), memory)));
@@ -107,13 +117,13 @@ final class BrokerConnection implements FetcherConnection {
 
   /** Sends a request whose response holds no records. */
   CompletionStage<ApiMessage> send(ApiMessage request, short version) {
-    return send(request, callWithoutRecords(request, version));
+    return send(callWithoutRecords(request, version));
   }
 
-  private static Call<ApiMessage> callWithoutRecords(ApiMessage request, short version) {
+  private Call<ApiMessage> callWithoutRecords(ApiMessage request, short version) {
     ApiKeys api = ApiKeys.forId(request.apiKey());
     return new Call<>(
-        api,
+        request,
         version,
         (bytes, memory) -> {
           ApiMessage response = api.messageType.newResponse();
@@ -125,7 +135,7 @@ final class BrokerConnection implements FetcherConnection {
 
   private CompletionStage<ApiMessage> sendOfLogin(ApiMessage request, short version) {
     Call<ApiMessage> call = callWithoutRecords(request, version);
-    write(serialize(request, call, 0), call);
+    write(call);
     return call;
   }
 
@@ -147,65 +157,78 @@ final class BrokerConnection implements FetcherConnection {
     return !connecting.isDone() || connecting.channel().isActive();
   }
 
-  private <R> CompletionStage<R> send(ApiMessage request, Call<R> call) {
-    ByteBuffer body = serialize(request, call, ++correlationId);
+  private <R> CompletionStage<R> send(Call<R> call) {
     connecting.addListener(
         connected -> {
           if (!connecting.isSuccess()) {
             call.completeExceptionally(connecting.cause());
-          } else if (login == null) {
-            write(body, call);
-          } else {
-            login
-                .ready()
-                .whenComplete(
-                    (ready, failure) -> {
-                      if (failure == null) {
-                        write(body, call);
-                      } else {
-                        fail(call, Errors.maybeUnwrapException(failure));
-                      }
-                    });
+            return;
+          }
+          calls.add(call);
+          if (calls.size() == 1) {
+            sendNext();
           }
         });
     return call;
   }
 
-  private ByteBuffer serialize(ApiMessage request, Call<?> call, int id) {
-    RequestHeader header = new RequestHeader(call.api, call.version, clientId, id);
-    return RequestUtils.serialize(header.data(), header.headerVersion(), request, call.version);
+  private void sendNext() {
+    Call<?> call = calls.peek();
+    if (call == null) {
+      return;
+    }
+    if (login == null) {
+      write(call);
+      return;
+    }
+    login
+        .ready()
+        .whenComplete(
+            (ready, failure) -> {
+              if (failure == null) {
+                write(call);
+              } else {
+                connecting
+                    .channel()
+                    .eventLoop()
+                    .execute(() -> fail(Errors.maybeUnwrapException(failure)));
+              }
+            });
   }
 
-  private void write(ByteBuffer body, Call<?> call) {
+  private void write(Call<?> call) {
     Channel channel = connecting.channel();
     if (!channel.eventLoop().inEventLoop()) {
-      channel.eventLoop().execute(() -> write(body, call)); // after a step of the login
+      channel.eventLoop().execute(() -> write(call)); // after a step of the login
       return;
     }
     pending = call;
+    ByteBuffer body = call.body;
     ByteBuf framed = channel.alloc().directBuffer(Integer.BYTES + body.remaining());
     channel
         .writeAndFlush(framed.writeInt(body.remaining()).writeBytes(body))
         .addListener(
             written -> {
               if (!written.isSuccess()) {
-                fail(call, written.cause());
+                fail(written.cause());
               }
             });
     var deadline =
         channel
             .eventLoop()
             .schedule(
-                () -> fail(call, new IOException("No response in " + timeoutMs + " ms")),
+                () -> fail(new IOException("No response in " + timeoutMs + " ms")),
                 timeoutMs,
                 TimeUnit.MILLISECONDS);
     call.whenComplete((response, failure) -> deadline.cancel(false));
   }
 
-  private void fail(Call<?> call, Throwable cause) {
-    if (call.completeExceptionally(cause)) {
-      close();
-    }
+  private void fail(Throwable cause) {
+    List<Call<?>> failed = Stream.concat(calls.stream(), Stream.ofNullable(pending)).toList();
+    calls.clear();
+    pending = null;
+    close();
+    failed.forEach(call -> call.completeExceptionally(cause));
   }
 
   @Override
@@ -214,20 +237,36 @@ final class BrokerConnection implements FetcherConnection {
   }
 
   /** A request of any API that awaits its response. */
-  private static final class Call<R> extends CompletableFuture<R> {
+  private final class Call<R> extends CompletableFuture<R> {
+    private final int correlationId = correlationIds.incrementAndGet();
     private final ApiKeys api;
     private final short version;
+    private final ByteBuffer body;
     private final BiFunction<Readable, ResponseMemory, R> parser;
 
-    Call(ApiKeys api, short version, BiFunction<Readable, ResponseMemory, R> parser) {
-      this.api = api;
+    Call(ApiMessage request, short version, BiFunction<Readable, ResponseMemory, R> parser) {
+      this.api = ApiKeys.forId(request.apiKey());
       this.version = version;
       this.parser = parser;
+      RequestHeader header = new RequestHeader(api, version, clientId, correlationId);
+      this.body = RequestUtils.serialize(header.data(), header.headerVersion(), request, version);
     }
 
-    void answered(ResponseReader.Frame frame) {
-      ResponseHeader.parse(frame.bytes(), api.responseHeaderVersion(version));
-      complete(parser.apply(new ByteBufferAccessor(frame.bytes()), frame.memory()));
+    void onResponse(ResponseReader.Frame frame) throws IOException {
+      int received =
+          ResponseHeader.parse(frame.bytes(), api.responseHeaderVersion(version)).correlationId();
+      if (received != correlationId) {
+        throw new IOException(
+            "The response has correlation id " + received + " instead of " + correlationId);
+      }
+      R response = parser.apply(new ByteBufferAccessor(frame.bytes()), frame.memory());
+      pending = null;
+      if (calls.peek() == this) { // otherwise, a step of the authentication
+        wasAnswered = true;
+        calls.remove();
+        sendNext();
+      }
+      complete(response);
     }
   }
 
@@ -248,52 +287,40 @@ final class BrokerConnection implements FetcherConnection {
       ByteBuf bytes = (ByteBuf) received;
       try {
         if (!encrypted) {
-          answer(context);
+          onBytes();
         }
         while (encrypted && bytes.isReadable()) {
           reader.copy(bytes);
-          answer(context);
+          onBytes();
         }
       } finally {
         bytes.release();
       }
     }
 
-    private void answer(ChannelHandlerContext context) throws IOException {
+    private void onBytes() throws IOException {
       ResponseReader.Frame frame = reader.next();
       if (frame == null) {
         return;
       }
-      Call<?> call = pending;
-      pending = null;
-      if (call == null) {
-        context.close();
-        return;
-      }
-      wasAnswered |= call.api != ApiKeys.SASL_HANDSHAKE && call.api != ApiKeys.SASL_AUTHENTICATE;
       try {
-        call.answered(frame);
-      } catch (RuntimeException e) {
-        call.completeExceptionally(e);
-        context.close();
+        if (pending == null) {
+          throw new IOException("The broker sent a response without a request");
+        }
+        pending.onResponse(frame);
+      } catch (IOException | RuntimeException e) {
+        fail(e);
       }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-      failPending(new IOException("The connection was closed"));
+      fail(new IOException("The connection was closed"));
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      failPending(encrypted ? new SSLException(SecurityValues.reason(cause), cause) : cause);
-      context.close();
-    }
-
-    private void failPending(Throwable cause) {
-      if (pending != null) {
-        pending.completeExceptionally(cause);
-      }
+      fail(encrypted ? new SSLException(SecurityValues.reason(cause), cause) : cause);
     }
   }
 }

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Sends requests to brokers. Each broker gets one at a time: the caller awaits its response. */
+/** Sends requests to brokers. Thread-safe. */
 @FunctionalInterface
 public interface RequestSender {
   /** Reaches no broker, as a controller listener does. */

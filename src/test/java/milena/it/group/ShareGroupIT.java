@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import milena.it.fixture.Await;
@@ -19,6 +20,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.ClassRule;
@@ -92,6 +94,35 @@ public class ShareGroupIT extends JUnitSuite {
       }
     }
     assertEquals(Map.of(2, "accepted after 1 deliveries"), ends);
+  }
+
+  @Test
+  public void oneRequestReturnsTheLagOfSeveralGroups() throws Exception {
+    Map<String, ListShareGroupOffsetsSpec> groups = new TreeMap<>();
+    Map<String, List<Optional<Long>>> expected = new TreeMap<>();
+    try (var producer = kafka.producer()) {
+      for (long lag = 1; lag <= 2; lag++) {
+        String topic = kafka.topic("lagging", 1);
+        for (int record = 0; record < lag; record++) {
+          producer.send(new ProducerRecord<>(topic, "waiting")).get();
+        }
+        kafka
+            .admin()
+            .alterShareGroupOffsets(group + lag, Map.of(new TopicPartition(topic, 0), 0L))
+            .all()
+            .get();
+        groups.put(group + lag, new ListShareGroupOffsetsSpec());
+        expected.put(group + lag, List.of(Optional.of(lag)));
+      }
+    }
+
+    var listed = kafka.admin().listShareGroupOffsets(groups).all().get();
+
+    Map<String, List<Optional<Long>>> lags = new TreeMap<>();
+    listed.forEach(
+        (name, offsets) ->
+            lags.put(name, offsets.values().stream().map(each -> each.lag()).toList()));
+    assertEquals(expected, lags);
   }
 
   private void work(KafkaShareConsumer<String, String> consumer) {
