@@ -12,8 +12,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
+import milena.client.BrokerClient;
 import milena.kafka.api.Answers;
-import milena.kafka.api.RequestSender;
 import milena.kafka.api.data.ConsumerStats;
 import milena.kafka.api.data.ConsumerStatsRequest;
 import milena.metadata.ClusterImage;
@@ -53,17 +53,17 @@ public final class ClusterOffsets {
 
   private static final short SHARE_OFFSETS_VERSION = 1;
 
-  private final RequestSender brokers;
+  private final BrokerClient brokers;
   private final Supplier<ToIntFunction<TopicPartition>> leaders;
 
   /** Creates an instance for a node, which finds the leaders in its image. */
-  public ClusterOffsets(RequestSender brokers, Supplier<ClusterImage> images) {
+  public ClusterOffsets(BrokerClient brokers, Supplier<ClusterImage> images) {
     this.brokers = brokers;
     this.leaders = () -> leadersIn(images.get());
   }
 
   /** Creates an instance for a client, which has looked up the leaders. */
-  public ClusterOffsets(RequestSender brokers, Map<TopicPartition, Node> known) {
+  public ClusterOffsets(BrokerClient brokers, Map<TopicPartition, Node> known) {
     this.brokers = brokers;
     this.leaders = () -> partition -> known.getOrDefault(partition, Node.noNode()).id();
   }
@@ -76,7 +76,7 @@ public final class ClusterOffsets {
         name ->
             request.groups().add(new OffsetFetchRequestGroup().setGroupId(name).setTopics(null)));
     return brokers
-        .send(broker, request, OFFSET_FETCH_VERSION)
+        .call(broker, request, OFFSET_FETCH_VERSION)
         .thenApply(response -> committed((OffsetFetchResponseData) response))
         .exceptionally(failure -> missing(broker, failure));
   }
@@ -113,7 +113,7 @@ public final class ClusterOffsets {
                 .groups()
                 .add(new DescribeShareGroupOffsetsRequestGroup().setGroupId(name).setTopics(null)));
     return brokers
-        .send(broker, request, SHARE_OFFSETS_VERSION)
+        .call(broker, request, SHARE_OFFSETS_VERSION)
         .thenApply(response -> shared((DescribeShareGroupOffsetsResponseData) response))
         .exceptionally(failure -> missing(broker, failure));
   }
@@ -253,7 +253,7 @@ public final class ClusterOffsets {
         topics.iterator().next().partitions().get(0).timestamp()
             == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP;
     return brokers
-        .send(leader, request, asksStore ? TIERED_OFFSETS_VERSION : LIST_OFFSETS_VERSION)
+        .call(leader, request, asksStore ? TIERED_OFFSETS_VERSION : LIST_OFFSETS_VERSION)
         .thenApply(response -> found((ListOffsetsResponseData) response, read))
         .exceptionally(failure -> missing(leader, failure));
   }

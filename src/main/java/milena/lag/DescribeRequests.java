@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import milena.client.BrokerClient;
 import milena.common.TaggedField;
-import milena.kafka.api.RequestSender;
 import milena.lag.GroupDescription.Member;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
@@ -33,7 +33,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
 /** Asks one coordinator to describe groups. Each type of group has an API of its own for that. */
-record DescribeRequests(RequestSender brokers, int coordinator) {
+record DescribeRequests(BrokerClient brokers, int coordinator) {
 
   /** Groups that don't exist have a description, too. Fails if the broker doesn't respond. */
   CompletionStage<List<GroupDescription>> describe(GroupType type, List<String> names) {
@@ -61,7 +61,7 @@ record DescribeRequests(RequestSender brokers, int coordinator) {
   }
 
   private CompletionStage<ApiMessage> send(ApiMessage request, int version) {
-    return brokers.send(coordinator, request, (short) version);
+    return brokers.call(coordinator, request, (short) version);
   }
 
   private GroupDescription classic(DescribedGroup group) {

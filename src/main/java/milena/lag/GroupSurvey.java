@@ -12,7 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
-import milena.kafka.api.RequestSender;
+import milena.client.BrokerClient;
+import milena.client.Calls;
 import milena.lag.GroupDescription.Member;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
@@ -30,7 +31,7 @@ import org.apache.kafka.common.protocol.Errors;
  * @param brokers reaches the coordinators, with the permissions of the user who will see the
  *     results
  */
-public record GroupSurvey(RequestSender brokers, ClusterOffsets offsets) {
+public record GroupSurvey(BrokerClient brokers, ClusterOffsets offsets) {
 
   private static final short LIST_VERSION = 5;
 
@@ -44,7 +45,7 @@ public record GroupSurvey(RequestSender brokers, ClusterOffsets offsets) {
   /** The groups of one coordinator. Fails if it doesn't respond. */
   public CompletionStage<List<GroupListing>> list(int coordinator) {
     return brokers
-        .send(coordinator, new ListGroupsRequestData(), LIST_VERSION)
+        .call(coordinator, new ListGroupsRequestData(), LIST_VERSION)
         .thenApply(
             answer ->
                 ((ListGroupsResponseData) answer)
@@ -94,8 +95,7 @@ public record GroupSurvey(RequestSender brokers, ClusterOffsets offsets) {
         .describe(type, List.of(group.name()))
         .thenApply(all -> Optional.of(better(before.get(), all.get(0))))
         // An older broker lacks the type, but one that is gone may have had the group.
-        .exceptionally(
-            failure -> isTransient(Errors.forException(failure)) ? Optional.empty() : before);
+        .exceptionally(failure -> isTransient(Calls.error(failure)) ? Optional.empty() : before);
   }
 
   /** Whether asking again may help, perhaps at another coordinator. */

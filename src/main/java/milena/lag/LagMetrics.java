@@ -8,7 +8,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import milena.kafka.api.RequestSender;
+import milena.client.BrokerClient;
 import milena.metadata.ImageSource;
 import milena.metrics.Family;
 import milena.metrics.Family.Kind;
@@ -61,7 +61,7 @@ public final class LagMetrics implements Metrics.Source {
    * @param brokers reaches all brokers, this one included
    */
   public LagMetrics(
-      int nodeId, RequestSender brokers, ImageSource images, ScheduledExecutorService timer) {
+      int nodeId, BrokerClient brokers, ImageSource images, ScheduledExecutorService timer) {
     this.survey = new LagSurvey(nodeId, brokers, images, System::currentTimeMillis);
     this.nodeId = nodeId;
     this.timer = timer;

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
-import milena.kafka.api.RequestSender;
+import milena.client.BrokerClient;
 import milena.kafka.api.data.ConsumerStats;
 import milena.kafka.api.data.ConsumerStatsRequest;
 import milena.metadata.ImageSource;
@@ -48,7 +48,7 @@ final class LagSurvey {
   /**
    * @param brokers reaches all brokers, this one included
    */
-  LagSurvey(int coordinator, RequestSender brokers, ImageSource images, LongSupplier wallMs) {
+  LagSurvey(int coordinator, BrokerClient brokers, ImageSource images, LongSupplier wallMs) {
     this.coordinator = coordinator;
     this.offsets = new ClusterOffsets(brokers, images::current);
     this.groups = new GroupSurvey(brokers, offsets);

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import milena.broker.tier.work.TierWork;
+import milena.client.BrokerClient;
 import milena.common.config.BrokerConfig;
 import milena.group.GroupPlugins;
 import milena.kafka.api.ControllerClient;
@@ -17,7 +18,6 @@ import milena.node.plugins.ControllerPolicies;
 import milena.node.plugins.NodeGroupPlugins;
 import milena.node.settings.NodeConfig;
 import milena.node.tier.TieredStorage;
-import milena.streams.link.BrokerLink;
 
 /**
  * Opens the optional features of one run of a node. A new {@link NodeFeature} needs one line in
@@ -37,7 +37,7 @@ final class NodeFeatures {
       NodeConfig config,
       Supplier<ClusterImage> image,
       Supplier<ControllerClient> controller,
-      CompletionStage<BrokerLink> brokers) {
+      CompletionStage<? extends BrokerClient> brokers) {
     BrokerConfig settings = config.broker();
     Policies policies = add(ControllerPolicies.load(settings)).policies();
     GroupPlugins groupPlugins = add(new NodeGroupPlugins(settings)).plugins();

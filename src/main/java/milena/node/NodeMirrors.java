@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import milena.client.BrokerClient;
 import milena.common.TaggedField;
 import milena.kafka.api.ApiHandler;
-import milena.kafka.api.RequestSender;
 import milena.kafka.mirror.MirrorResponses;
 import milena.kafka.mirror.control.MirrorContext;
 import milena.kafka.mirror.control.MirrorRequests;
@@ -18,7 +18,6 @@ import milena.metadata.ClusterImage;
 import milena.node.actors.BrokerParts;
 import milena.node.actors.NodeCore;
 import milena.node.actors.NodeFeature;
-import milena.streams.link.BrokerLink;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
@@ -26,14 +25,14 @@ import org.apache.kafka.common.protocol.ApiMessage;
  */
 final class NodeMirrors implements NodeFeature {
   private final SourceFiles files;
-  private final CompletionStage<BrokerLink> link;
+  private final CompletionStage<? extends BrokerClient> link;
   private final CompletableFuture<RunningSources> sources = new CompletableFuture<>();
   private final CompletableFuture<MirrorRequests> requests = new CompletableFuture<>();
 
   /**
    * @param link reaches all brokers, once this one serves clients
    */
-  NodeMirrors(Path directory, CompletionStage<BrokerLink> link) {
+  NodeMirrors(Path directory, CompletionStage<? extends BrokerClient> link) {
     this.files = new SourceFiles(directory);
     this.link = link;
   }
@@ -50,9 +49,9 @@ final class NodeMirrors implements NodeFeature {
   @Override
   public void startBroker(BrokerParts broker, Map<String, BrokerImage.Endpoint> advertised) {
     NodeCore core = broker.core();
-    Duration timeout = Duration.ofMillis(MirrorResponses.TIMEOUT_MS);
-    RequestSender brokers =
-        (id, request, version) ->
+
+    BrokerClient brokers =
+        (id, request, version, timeout) ->
             link.thenCompose(open -> open.call(id, request, version, timeout));
     MirrorContext context =
         new MirrorContext(
@@ -60,7 +59,7 @@ final class NodeMirrors implements NodeFeature {
             core.images(),
             broker.registry(),
             core.controllerClient(),
-            brokers,
+            brokers.withDefaultTimeout(Duration.ofMillis(MirrorResponses.TIMEOUT_MS)),
             core.problems(),
             core.forRequests());
     RunningSources running = new RunningSources(files, context);

@@ -3,6 +3,7 @@ package milena.lag;
 import static org.junit.Assert.assertEquals;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,8 @@ public class GroupSizesTest extends JUnitSuite {
     return new ListedGroup().setGroupId(id).setGroupType(type).setGroupState(state);
   }
 
-  private static CompletionStage<ApiMessage> send(int broker, ApiMessage request, short version) {
+  private static CompletionStage<ApiMessage> send(
+      int broker, ApiMessage request, short version, Duration timeout) {
     if (request instanceof ListGroupsRequestData) {
       List<ListedGroup> groups =
           List.of(

@@ -6,7 +6,7 @@ import static org.junit.Assert.assertTrue;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import milena.kafka.api.RequestSender;
+import milena.client.BrokerClient;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
@@ -31,8 +31,8 @@ public class GroupSurveyTest extends JUnitSuite {
 
   /** Asks a broker that has only the APIs of these answers. */
   private static GroupDescription find(ApiMessage... answers) {
-    RequestSender broker =
-        (id, request, version) -> {
+    BrokerClient broker =
+        (id, request, version, timeout) -> {
           for (ApiMessage answer : answers) {
             if (answer.apiKey() == request.apiKey()) {
               return CompletableFuture.completedFuture(answer);
@@ -65,8 +65,8 @@ public class GroupSurveyTest extends JUnitSuite {
 
   @Test
   public void aCoordinatorThatFallsSilentHasNotAnswered() {
-    RequestSender broker =
-        (id, request, version) ->
+    BrokerClient broker =
+        (id, request, version, timeout) ->
             request.apiKey() == DEAD.apiKey()
                 ? CompletableFuture.completedFuture(DEAD)
                 : CompletableFuture.failedFuture(Errors.REQUEST_TIMED_OUT.exception());

@@ -4,6 +4,7 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -68,7 +69,8 @@ public class LagSurveyTest extends JUnitSuite {
         List.of(id), List.of(new Uuid(3, id)), List.of(id), List.of(), id, 0, 0);
   }
 
-  private CompletionStage<ApiMessage> send(int broker, ApiMessage request, short version) {
+  private CompletionStage<ApiMessage> send(
+      int broker, ApiMessage request, short version, Duration timeout) {
     if (broker == silent) {
       return CompletableFuture.failedFuture(new IOException("down"));
     }

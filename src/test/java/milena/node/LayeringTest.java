@@ -48,10 +48,10 @@ public class LayeringTest extends JUnitSuite {
               "schema",
               "mirror",
               "tier"),
-          List.of("store"),
+          List.of("store", "client"),
           List.of("broker"),
           List.of("kafka", "streams"),
-          List.of("client", "keys", "lag", "restore"),
+          List.of("interbroker", "keys", "lag", "restore"),
           List.of("http"),
           List.of("node"),
           List.of("cli", "testkit"));

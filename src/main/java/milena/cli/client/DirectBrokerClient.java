@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
-import milena.kafka.api.RequestSender;
+import milena.client.BrokerClient;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.ClientRequest;
 import org.apache.kafka.clients.ClientResponse;
@@ -128,10 +128,10 @@ public final class DirectBrokerClient implements AutoCloseable {
   }
 
   /** Returns a blocking sender for these brokers, which falls back to older API versions. */
-  public RequestSender to(Collection<Node> brokers) {
+  public BrokerClient to(Collection<Node> brokers) {
     Map<Integer, Node> byId = new HashMap<>();
     brokers.forEach(broker -> byId.put(broker.id(), broker));
-    return (id, request, version) -> {
+    return (id, request, version, timeout) -> {
       try {
         return CompletableFuture.completedFuture(send(byId.get(id), request, version));
       } catch (KafkaException e) {

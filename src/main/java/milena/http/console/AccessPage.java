@@ -45,7 +45,7 @@ record AccessPage(boolean secured, List<User> users, List<Rule> rules, List<Quot
     boolean isSecured = true;
     List<Rule> rules = null;
     try {
-      rules = rules(BrokerQueries.one(cluster.ask(self, allRules(), (short) 3)));
+      rules = rules(BrokerQueries.one(cluster.call(self, allRules(), (short) 3)));
     } catch (HttpFailure failure) {
       isSecured = failure.status() != HttpFailure.NOT_SERVED;
     }
@@ -107,7 +107,7 @@ record AccessPage(boolean secured, List<User> users, List<Rule> rules, List<Quot
   private static List<User> users(ClusterAccess cluster, int self) {
     DescribeUserScramCredentialsResponseData answer =
         BrokerQueries.one(
-            cluster.ask(
+            cluster.call(
                 self, new DescribeUserScramCredentialsRequestData().setUsers(null), (short) 0));
     HttpFailure.check(answer.errorCode(), answer.errorMessage());
     return answer.results().stream()
@@ -125,7 +125,7 @@ record AccessPage(boolean secured, List<User> users, List<Rule> rules, List<Quot
 
   private static List<Quota> quotas(ClusterAccess cluster, int self) {
     DescribeClientQuotasResponseData answer =
-        BrokerQueries.one(cluster.ask(self, new DescribeClientQuotasRequestData(), (short) 1));
+        BrokerQueries.one(cluster.call(self, new DescribeClientQuotasRequestData(), (short) 1));
     HttpFailure.check(answer.errorCode(), answer.errorMessage());
     return answer.entries().stream()
         .map(

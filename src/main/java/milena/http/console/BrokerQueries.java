@@ -1,5 +1,6 @@
 package milena.http.console;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -9,10 +10,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import milena.client.BrokerClient;
 import milena.common.Keyed;
 import milena.common.TaggedField;
 import milena.kafka.api.Answers;
-import milena.kafka.api.RequestSender;
 import milena.kafka.api.share.group.LostDeadLetters;
 import milena.lag.ClusterOffsets;
 import milena.lag.GroupSurvey;
@@ -31,7 +32,7 @@ import org.apache.kafka.common.protocol.Errors;
 /** Sends requests to brokers and waits for the responses, on the console's own threads. */
 final class BrokerQueries {
   /** A page with a gap is better than one that comes late. */
-  private static final long PATIENCE_MS = 3_000;
+  private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(3);
 
   private static final short DIRECTORIES_VERSION = 4;
   private static final short QUORUM_VERSION = 2;
@@ -67,7 +68,7 @@ final class BrokerQueries {
         brokers,
         broker ->
             impatient(cluster)
-                .send(broker, directoriesRequest(topics), DIRECTORIES_VERSION)
+                .call(broker, directoriesRequest(topics), DIRECTORIES_VERSION)
                 .thenApply(DescribeLogDirsResponseData.class::cast));
   }
 
@@ -92,7 +93,7 @@ final class BrokerQueries {
             byLeader.keySet(),
             leader ->
                 impatient(cluster)
-                    .send(leader, quorumRequest(topic, byLeader.get(leader)), QUORUM_VERSION)
+                    .call(leader, quorumRequest(topic, byLeader.get(leader)), QUORUM_VERSION)
                     .thenApply(DescribeQuorumResponseData.class::cast))
         .values();
   }
@@ -119,13 +120,8 @@ final class BrokerQueries {
     return one(LostDeadLetters.of(group, live(cluster.image()), impatient(cluster)));
   }
 
-  static RequestSender impatient(ClusterAccess cluster) {
-    return (broker, request, version) ->
-        cluster
-            .ask(broker, request, version)
-            .toCompletableFuture()
-            .copy()
-            .orTimeout(PATIENCE_MS, TimeUnit.MILLISECONDS);
+  static BrokerClient impatient(ClusterAccess cluster) {
+    return cluster.withDefaultTimeout(SHORT_TIMEOUT);
   }
 
   /** Waits for one response, and fails with Kafka's reason. */

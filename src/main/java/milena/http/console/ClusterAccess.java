@@ -1,26 +1,27 @@
 package milena.http.console;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import milena.broker.schema.SchemaRegistry;
+import milena.client.BrokerClient;
 import milena.common.Problem;
 import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
 import milena.metadata.ClusterImage;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Accesses the cluster with one user's permissions. The node implements this interface.
- * Thread-safe.
+ * Accesses the cluster with one user's permissions. Calls that the user may not make are rejected
+ * as by Kafka. The node implements this interface. Thread-safe.
  */
-public interface ClusterAccess {
+public interface ClusterAccess extends BrokerClient {
   /** Brokers that are down are fenced in it, even if the controllers can't decide that. */
   ClusterImage image();
 
@@ -44,12 +45,10 @@ public interface ClusterAccess {
   /** The name of the listener that the user would connect to. */
   String listener();
 
-  /**
-   * Sends Kafka's own request to a broker. What the user may not do is rejected as by Kafka.
-   *
-   * @param broker its id
-   */
-  CompletionStage<ApiMessage> ask(int broker, ApiMessage request, short version);
+  @Override
+  default Duration defaultTimeout() {
+    return Duration.ofSeconds(10);
+  }
 
   /** Reads committed records from the partition's leader; needs no permission by itself. */
   CompletionStage<Chunk> read(int leader, TopicIdPartition partition, long offset, int maxBytes);

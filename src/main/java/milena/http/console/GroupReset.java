@@ -106,7 +106,7 @@ record GroupReset(boolean executed, List<Move> moves) {
     }
     OffsetCommitResponseData answer =
         BrokerQueries.one(
-            cluster.ask(
+            cluster.call(
                 GroupPage.coordinator(cluster.image(), group),
                 new OffsetCommitRequestData()
                     .setGroupId(group)

@@ -61,7 +61,7 @@ record MirrorPage(List<String> sources, Shown shown) {
     MirrorReport report =
         BrokerQueries.one(
             cluster
-                .ask(self, MirrorMessages.request(request), MirrorMessages.QUERY_VERSION)
+                .call(self, MirrorMessages.request(request), MirrorMessages.QUERY_VERSION)
                 .thenApply(response -> MirrorMessages.resultIn(response, MirrorReport.class)));
     List<MirrorReport.Topic> topics =
         report.topics().stream()

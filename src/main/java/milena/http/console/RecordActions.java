@@ -68,7 +68,7 @@ final class RecordActions {
         request.topicData(),
         new TopicProduceData().setTopicId(topic.id()).setPartitionData(List.of(data)));
     ProduceResponseData answer =
-        BrokerQueries.one(cluster.ask(partition.leader(), request, VERSION));
+        BrokerQueries.one(cluster.call(partition.leader(), request, VERSION));
     var produced = answer.responses().iterator().next().partitionResponses().get(0);
     HttpFailure.check(produced.errorCode(), produced.errorMessage());
     return Map.of("partition", index, "offset", produced.baseOffset());

@@ -34,7 +34,7 @@ record SettingsPage(List<Row> settings) {
   static SettingsPage of(ClusterAccess cluster, int broker, ConfigResource.Type type, String name) {
     DescribeConfigsResponseData answer =
         BrokerQueries.one(
-            cluster.ask(
+            cluster.call(
                 broker,
                 new DescribeConfigsRequestData()
                     .setResources(

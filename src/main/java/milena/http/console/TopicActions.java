@@ -59,7 +59,8 @@ final class TopicActions {
     }
     CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
     Keyed.add(request.topics(), topic);
-    CreateTopicsResponseData answer = BrokerQueries.one(cluster.ask(self, request, CREATE_VERSION));
+    CreateTopicsResponseData answer =
+        BrokerQueries.one(cluster.call(self, request, CREATE_VERSION));
     CreatableTopicResult created = answer.topics().iterator().next();
     HttpFailure.check(created.errorCode(), created.errorMessage());
     return Map.of("name", created.name());
@@ -90,7 +91,7 @@ final class TopicActions {
     IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
     Keyed.add(request.resources(), resource);
     IncrementalAlterConfigsResponseData answer =
-        BrokerQueries.one(cluster.ask(broker, request, ALTER_VERSION));
+        BrokerQueries.one(cluster.call(broker, request, ALTER_VERSION));
     var altered = answer.responses().get(0);
     HttpFailure.check(altered.errorCode(), altered.errorMessage());
     return Map.of("name", name);

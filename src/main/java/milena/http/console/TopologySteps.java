@@ -28,7 +28,7 @@ final class TopologySteps {
             .setIncludeTopologyDescription(true);
     return BrokerQueries.each(
             List.of(coordinator),
-            broker -> BrokerQueries.impatient(cluster).send(broker, request, DESCRIBE_VERSION))
+            broker -> BrokerQueries.impatient(cluster).call(broker, request, DESCRIBE_VERSION))
         .values()
         .stream()
         .flatMap(answer -> ((StreamsGroupDescribeResponseData) answer).groups().stream())

@@ -3,6 +3,7 @@ package milena.kafka.mirror;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import milena.client.PartitionLeader;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -10,8 +11,7 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopi
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
-import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
-import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
+import org.apache.kafka.common.requests.RequestUtils;
 
 /**
  * Identifies a partition's leader at the source. Fetches name its epoch, so they fail after any
@@ -19,17 +19,22 @@ import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
  *
  * @param topicId zero before Kafka 2.8
  */
-record SourceLeader(Node broker, Uuid topicId, Optional<Integer> epoch) {
+public record SourceLeader(Node broker, Uuid topicId, Optional<Integer> epoch) {
   /** Returns the partitions that have a leader. */
-  static Map<TopicPartition, SourceLeader> allIn(MetadataResponse metadata) {
+  public static Map<TopicPartition, SourceLeader> allIn(MetadataResponse metadata) {
     Map<TopicPartition, SourceLeader> leaders = new HashMap<>();
-    for (TopicMetadata topic : metadata.topicMetadata()) {
-      for (PartitionMetadata each : topic.partitionMetadata()) {
-        each.leaderId
-            .map(metadata.brokersById()::get)
-            .map(broker -> new SourceLeader(broker, topic.topicId(), each.leaderEpoch))
-            .ifPresent(leader -> leaders.put(each.topicPartition, leader));
-      }
+    for (MetadataResponseTopic topic : metadata.data().topics()) {
+      PartitionLeader.allOf(topic)
+          .forEach(
+              (partition, leader) -> {
+                Node broker = metadata.brokersById().get(leader.broker());
+                if (broker != null) {
+                  leaders.put(
+                      new TopicPartition(topic.name(), partition),
+                      new SourceLeader(
+                          broker, topic.topicId(), RequestUtils.getLeaderEpoch(leader.epoch())));
+                }
+              });
     }
     return leaders;
   }

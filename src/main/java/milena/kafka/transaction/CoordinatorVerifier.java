@@ -3,7 +3,6 @@ package milena.kafka.transaction;
 import static milena.transaction.message.TransactionRequest.EPOCH_PER_TRANSACTION;
 
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -11,9 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import milena.broker.coordinator.Coordinators;
+import milena.client.BrokerClient;
+import milena.client.CallBatcher;
 import milena.common.Keyed;
 import milena.common.ProducerIdAndEpoch;
-import milena.kafka.api.RequestSender;
 import milena.metadata.ImageSource;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
@@ -35,14 +35,12 @@ public final class CoordinatorVerifier implements TransactionVerifier {
   private final int nodeId;
   private final ImageSource images;
   private final TransactionPartitions local;
-  private final RequestSender brokers;
+  private final BrokerClient brokers;
   private final BooleanSupplier verifies;
 
-  /**
-   * The next request to each broker that has one under way, by transactional id. Guarded by this
-   * object.
-   */
-  private final Map<Integer, Map<String, PendingVerification>> waiting = new HashMap<>();
+  /** The next request to each broker, by transactional id. */
+  private final CallBatcher<Integer, Map<String, PendingVerification>> batches =
+      new CallBatcher<>(LinkedHashMap::new, this::send);
 
   /**
    * @param local the transactions that this node coordinates
@@ -52,7 +50,7 @@ public final class CoordinatorVerifier implements TransactionVerifier {
       int nodeId,
       ImageSource images,
       TransactionPartitions local,
-      RequestSender brokers,
+      BrokerClient brokers,
       BooleanSupplier verifies) {
     this.nodeId = nodeId;
     this.images = images;
@@ -92,15 +90,8 @@ public final class CoordinatorVerifier implements TransactionVerifier {
   }
 
   private void ask(int broker, PendingVerification asked) {
-    PendingVerification outdated;
-    boolean isFree;
-    synchronized (this) {
-      isFree = waiting.putIfAbsent(broker, new LinkedHashMap<>()) == null;
-      outdated = isFree ? null : enqueue(waiting.get(broker), asked);
-    }
-    if (isFree) {
-      send(broker, Map.of(asked.id(), asked));
-    } else if (outdated != null) {
+    PendingVerification outdated = batches.add(broker, batch -> enqueue(batch, asked));
+    if (outdated != null) {
       boolean isFenced = outdated == asked || outdated.epoch() < asked.epoch();
       outdated.refused(isFenced ? Errors.PRODUCER_FENCED : Errors.NETWORK_EXCEPTION);
     }
@@ -121,28 +112,14 @@ public final class CoordinatorVerifier implements TransactionVerifier {
     return other;
   }
 
-  private void send(int broker, Map<String, PendingVerification> asked) {
+  private CompletionStage<?> send(int broker, Map<String, PendingVerification> asked) {
     AddPartitionsToTxnRequestData request = new AddPartitionsToTxnRequestData();
     asked.values().forEach(each -> Keyed.add(request.transactions(), each.toRequest()));
-    brokers
-        .send(broker, request, VERSION)
+    return brokers
+        .call(broker, request, VERSION)
         .whenComplete(
-            (response, failure) -> {
-              sendNext(broker);
-              answer(asked.values(), (AddPartitionsToTxnResponseData) response);
-            });
-  }
-
-  private void sendNext(int broker) {
-    Map<String, PendingVerification> next;
-    synchronized (this) {
-      next = waiting.remove(broker);
-      if (next.isEmpty()) {
-        return;
-      }
-      waiting.put(broker, new LinkedHashMap<>());
-    }
-    send(broker, next);
+            (response, failure) ->
+                answer(asked.values(), (AddPartitionsToTxnResponseData) response));
   }
 
   /**

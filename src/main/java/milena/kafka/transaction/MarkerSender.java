@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import milena.broker.coordinator.Coordinators;
-import milena.kafka.api.RequestSender;
+import milena.client.BrokerClient;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
 import milena.metadata.PartitionImage;
@@ -84,7 +84,7 @@ public final class MarkerSender extends AbstractBehavior<MarkerSender.Command> {
   private final int nodeId;
   private final ImageSource images;
   private final TransactionAccess coordinators;
-  private final RequestSender brokers;
+  private final BrokerClient brokers;
   private final Map<String, EndedTransaction> transactions = new HashMap<>();
 
   /** The markers that wait for each broker, in requests of limited size. */
@@ -97,7 +97,7 @@ public final class MarkerSender extends AbstractBehavior<MarkerSender.Command> {
    * @param brokers reaches this node as well
    */
   public static Behavior<Command> create(
-      int nodeId, ImageSource images, TransactionAccess coordinators, RequestSender brokers) {
+      int nodeId, ImageSource images, TransactionAccess coordinators, BrokerClient brokers) {
     return Behaviors.supervise(
             Behaviors.<Command>setup(
                 context ->
@@ -114,7 +114,7 @@ public final class MarkerSender extends AbstractBehavior<MarkerSender.Command> {
       int nodeId,
       ImageSource images,
       TransactionAccess coordinators,
-      RequestSender brokers) {
+      BrokerClient brokers) {
     super(context);
     this.self = context.getSelf();
     this.timers = timers;
@@ -222,7 +222,7 @@ public final class MarkerSender extends AbstractBehavior<MarkerSender.Command> {
     }
     MarkerBatch batch = queue.remove();
     brokers
-        .send(broker, batch.toRequest(), VERSION)
+        .call(broker, batch.toRequest(), VERSION)
         .whenComplete(
             (response, failure) ->
                 self.tell(new Answered(broker, batch, (WriteTxnMarkersResponseData) response)));

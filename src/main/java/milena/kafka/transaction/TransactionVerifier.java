@@ -3,10 +3,10 @@ package milena.kafka.transaction;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import milena.client.RetryPolicy;
 import milena.common.Backoff;
 import milena.common.ProducerIdAndEpoch;
 import milena.common.config.BrokerConfig;
-import milena.kafka.api.RetryPolicy;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -47,7 +47,7 @@ public interface TransactionVerifier {
     RetryPolicy retries =
         new RetryPolicy(new Backoff(1, settings.retryBackoffMs()), settings.retryMaxMs());
     return (id, producer, partitions, mode) ->
-        retries.ask(
+        retries.retryWhile(
             () -> verify(id, producer, partitions, mode),
             errors -> errors.containsValue(Errors.CONCURRENT_TRANSACTIONS));
   }

@@ -16,14 +16,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import milena.access.Requester;
-import milena.client.BrokerConnections;
-import milena.client.LinkCheck;
+import milena.client.BrokerClient;
 import milena.common.Problems;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
+import milena.interbroker.BrokerConnections;
+import milena.interbroker.LinkCheck;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.NodeIdentityCheck;
-import milena.kafka.api.RequestSender;
 import milena.kafka.api.wiring.ApiTable;
 import milena.kafka.authentication.InterBrokerSecurity;
 import milena.kafka.authentication.SecureListener;
@@ -42,7 +42,6 @@ import milena.node.plugins.ConfiguredPlugins;
 import milena.node.plugins.NodeAuthorizer;
 import milena.node.plugins.NodeTelemetry;
 import milena.node.plugins.QuotaPlugin;
-import milena.streams.link.BrokerLink;
 import milena.streams.link.LocalBroker;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.replica.ReplicaSelector;
@@ -173,7 +172,7 @@ public final class BrokerNetwork {
     ownPrincipal().ifPresent(self -> authorizer.requireReplication(core.images().current(), self));
     started = authorizer.start(core, advertised, config.listeners().interBroker());
     BrokerWiring wiring = new BrokerWiring(parts, connections, started);
-    apis = wiring.table(telemetry, selector, new ServerCertificates(server()), this::askSelf);
+    apis = wiring.table(telemetry, selector, new ServerCertificates(server()), this::callSelf);
     features.forEach(feature -> apis = apis.extendedBy(feature.taggedHandlers()));
     unchecked = apis.unchecked();
     wiring.startActors();
@@ -189,10 +188,10 @@ public final class BrokerNetwork {
   }
 
   /** Serves a request of this broker to itself, without network and permissions. */
-  private CompletionStage<ApiMessage> askSelf(int nodeId, ApiMessage request, short version) {
+  private CompletionStage<ApiMessage> callSelf(
+      int nodeId, ApiMessage request, short version, Duration timeout) {
     return connection("broker-" + nodeId, Requester.anonymous(InetAddress.getLoopbackAddress()))
-        .send(unchecked::find, "broker-" + nodeId, version, request)
-        .thenApply(answer -> answer);
+        .call(unchecked::find, request, version, timeout);
   }
 
   /** The broker that it serves, once it does. */
@@ -227,13 +226,19 @@ public final class BrokerNetwork {
    *
    * @param link reaches all brokers
    */
-  public void showLag(BrokerParts parts, BrokerLink link) {
+  public void showLag(BrokerParts parts, BrokerClient link) {
     NodeCore core = parts.core();
-    RequestSender brokers =
-        (broker, request, version) ->
-            link.call(broker, request, version, LAG_TIMEOUT)
+    BrokerClient brokers =
+        (broker, request, version, timeout) ->
+            link.call(broker, request, version, timeout)
                 .thenApplyAsync(Function.identity(), core.blocking());
-    core.metrics().add(new LagMetrics(config.nodeId(), brokers, core.images(), eventLoop()));
+    core.metrics()
+        .add(
+            new LagMetrics(
+                config.nodeId(),
+                brokers.withDefaultTimeout(LAG_TIMEOUT),
+                core.images(),
+                eventLoop()));
     core.metrics().add(new TopicMetrics(core.images(), parts.registry()));
   }
 

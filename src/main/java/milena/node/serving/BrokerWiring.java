@@ -7,16 +7,15 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import milena.broker.group.GroupCoordinators;
 import milena.broker.reading.ReadAhead;
 import milena.broker.share.state.ShareStateUpkeep;
-import milena.client.BrokerConnections;
-import milena.client.BrokerRequests;
+import milena.client.BrokerClient;
 import milena.common.config.BrokerConfig;
+import milena.interbroker.BrokerConnections;
+import milena.interbroker.BrokerRequests;
 import milena.kafka.api.ApiSpec;
 import milena.kafka.api.InternalTopics;
-import milena.kafka.api.RequestSender;
 import milena.kafka.api.admin.cluster.ClusterWiring;
 import milena.kafka.api.admin.cluster.DescribeClusterHandler;
 import milena.kafka.api.admin.config.Certificates;
@@ -74,9 +73,6 @@ import org.apache.kafka.server.authorizer.Authorizer;
 public final class BrokerWiring {
   private static final String READ_AHEAD = "milena.read-ahead-dispatcher";
 
-  /** Share groups are spread over this many connections to each broker. */
-  private static final int SHARE_STATE_CONNECTIONS = 4;
-
   private final BrokerParts node;
   private final NodeCore core;
   private final ApiParts parts;
@@ -128,7 +124,7 @@ public final class BrokerWiring {
       NodeTelemetry telemetry,
       Optional<ReplicaSelector> selector,
       Certificates certificates,
-      RequestSender self) {
+      BrokerClient self) {
     CoordinatorActors coordinators = node.coordinators();
     GroupCoordinators groups = coordinators.groups();
     GroupProtocols protocols =
@@ -138,11 +134,7 @@ public final class BrokerWiring {
     CoordinatorTopic stateTopic = coordinatorTopic(InternalTopics.shareState(parts.config()));
     ShareStateClient states =
         new ShareStateClient(
-            parts.nodeId(),
-            parts.images(),
-            stateTopic,
-            coordinators.shareStates(),
-            Stream.generate(this::brokers).limit(SHARE_STATE_CONNECTIONS).toList());
+            parts.nodeId(), parts.images(), stateTopic, coordinators.shareStates(), brokers());
     GroupStates groupStates = new GroupStates(groups, states);
     DeadLetterCounters letterCounts = new DeadLetterCounters(Time.SYSTEM::hiResClockMs);
     core.metrics().add(letterCounts);
@@ -247,12 +239,12 @@ public final class BrokerWiring {
   }
 
   /** Sends transaction markers to other brokers, and writes this broker's own directly. */
-  private RequestSender forMarkers() {
-    RequestSender others = brokers();
-    return (broker, request, version) ->
+  private BrokerClient forMarkers() {
+    BrokerClient others = brokers();
+    return (broker, request, version, timeout) ->
         broker == parts.nodeId()
             ? markers.write((WriteTxnMarkersRequestData) request).thenApply(ApiMessage.class::cast)
-            : others.send(broker, request, version);
+            : others.call(broker, request, version, timeout);
   }
 
   private TransactionVerifier verifier() {
@@ -273,20 +265,20 @@ public final class BrokerWiring {
    * Sends dead-letter records as the broker's user. With ACLs, even those for this broker pass its
    * listener, so that the ACLs see the same user and address wherever a partition's leader is.
    */
-  private RequestSender forLetters(RequestSender self) {
-    RequestSender others =
+  private BrokerClient forLetters(BrokerClient self) {
+    BrokerClient others =
         new BrokerRequests(
             connections,
             parts.images(),
             parts.config().listeners().interBroker(),
             "ShareGroupDLQManager-client-" + parts.nodeId());
-    return (broker, request, version) ->
+    return (broker, request, version, timeout) ->
         (broker == parts.nodeId() && parts.authorizer().isEmpty() ? self : others)
-            .send(broker, request, version);
+            .call(broker, request, version, timeout);
   }
 
   /** Each use has connections of its own: markers wait for followers, verifications must not. */
-  private RequestSender brokers() {
+  private BrokerClient brokers() {
     return new BrokerRequests(
         connections, parts.images(), parts.config().listeners().interBroker());
   }

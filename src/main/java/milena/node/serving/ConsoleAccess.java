@@ -48,7 +48,6 @@ record ConsoleAccess(
     InProcessConnection connection,
     String listener)
     implements ClusterAccess {
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   @Override
   public ClusterImage image() {
@@ -83,16 +82,12 @@ record ConsoleAccess(
   }
 
   @Override
-  public CompletionStage<ApiMessage> ask(int broker, ApiMessage request, short version) {
+  public CompletionStage<ApiMessage> call(
+      int broker, ApiMessage request, short version, Duration timeout) {
     ApiHandler<ApiMessage> remote =
-        (context, passed) -> link.call(broker, passed, version, TIMEOUT);
-    return connection
-        .send(
-            api -> onCopies(apis.inFrontOf(api, remote, authorizer)),
-            connection.id(),
-            version,
-            request)
-        .thenApply(answer -> answer);
+        (context, passed) -> link.call(broker, passed, version, timeout);
+    return connection.call(
+        api -> onCopies(apis.inFrontOf(api, remote, authorizer)), request, version, timeout);
   }
 
   /**

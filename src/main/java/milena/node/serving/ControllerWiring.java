@@ -7,12 +7,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import milena.broker.partition.PartitionRegistry;
+import milena.client.BrokerClient;
 import milena.common.config.BrokerConfig;
 import milena.common.config.ListenersConfig.Listener;
 import milena.common.config.QuorumConfig.Address;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.ApiSpec;
-import milena.kafka.api.RequestSender;
 import milena.kafka.api.ServedFeatures;
 import milena.kafka.api.admin.cluster.ClusterWiring;
 import milena.kafka.api.admin.cluster.DescribeControllersHandler;
@@ -86,7 +86,7 @@ final class ControllerWiring {
                 true,
                 LogbackLevels.ofThisProcess(),
                 UNCHANGED,
-                RequestSender.NONE,
+                BrokerClient.NONE,
                 core.taskAssignor()),
             UserWiring.apis(parts));
     return new ApiTable(announced(), subjects, parts).forClients();

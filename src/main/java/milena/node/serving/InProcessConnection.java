@@ -1,10 +1,12 @@
 package milena.node.serving;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 import milena.access.Requester;
+import milena.client.Calls;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ApiSpec;
 import milena.kafka.api.Connection;
@@ -59,6 +61,15 @@ record InProcessConnection(
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /** Serves a call of a {@link milena.client.BrokerClient}. */
+  CompletionStage<ApiMessage> call(
+      Function<ApiKeys, ApiHandler<ApiMessage>> handlers,
+      ApiMessage request,
+      short version,
+      Duration timeout) {
+    return Calls.within(timeout, send(handlers, id, version, request));
   }
 
   RequestContext context(ApiKeys api, short version, String clientId) {

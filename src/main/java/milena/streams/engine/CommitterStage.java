@@ -11,6 +11,7 @@ import akka.stream.stage.GraphStage;
 import akka.stream.stage.GraphStageLogic;
 import akka.stream.stage.InHandler;
 import akka.stream.stage.OutHandler;
+import milena.client.Calls;
 import milena.streams.CommitterSettings;
 import milena.streams.ConsumerMessage.Committable;
 import milena.streams.ConsumerMessage.CommittableOffsetBatch;

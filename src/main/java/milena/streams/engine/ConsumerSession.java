@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import milena.client.Calls;
 import milena.streams.AutoSubscription;
 import milena.streams.ConsumerSettings;
 import milena.streams.ManualSubscription;

@@ -9,6 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import milena.client.Calls;
+import milena.client.CoordinatorLink;
 import milena.streams.AutoSubscription;
 import milena.streams.ConsumerSettings;
 import milena.streams.Subscription;

@@ -13,6 +13,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import milena.client.Calls;
+import milena.client.CoordinatorLink;
 import milena.common.LibraryBridge;
 import milena.streams.ConsumerSettings;
 import milena.streams.core.AuthorizationErrors;

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import milena.client.Calls;
 import milena.streams.RestrictedConsumer;
 import milena.streams.core.OffsetReset;
 import milena.streams.core.Position;

@@ -10,10 +10,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import milena.client.Calls;
+import milena.client.CoordinatorLink;
+import milena.client.RetryPolicy;
+import milena.common.Backoff;
 import milena.streams.ConsumerSettings;
 import milena.streams.KafkaConnectionFailed;
 import milena.streams.core.AuthorizationErrors;
@@ -25,7 +27,6 @@ import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidGroupIdException;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
-import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
@@ -50,7 +51,7 @@ public final class MetadataQueries implements AutoCloseable {
   private final BrokerLink link;
   private final TopicDirectory topics;
   private final CoordinatorLink coordinator;
-  private final Executor afterBackoff;
+
   private volatile boolean isClosed;
 
   public MetadataQueries(ConsumerSettings<?, ?> settings) {
@@ -62,9 +63,6 @@ public final class MetadataQueries implements AutoCloseable {
             .groupId()
             .map(id -> new CoordinatorLink(link, CoordinatorType.GROUP, id))
             .orElse(null);
-    this.afterBackoff =
-        CompletableFuture.delayedExecutor(
-            settings.number("retry.backoff.ms"), TimeUnit.MILLISECONDS, Runnable::run);
   }
 
   public BrokerLink link() {
@@ -273,48 +271,15 @@ public final class MetadataQueries implements AutoCloseable {
   }
 
   private <T> CompletableFuture<T> retried(Supplier<CompletionStage<T>> lookup, Duration limit) {
-    Attempts<T> attempts = new Attempts<>(lookup);
-    attempts.result.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
-    attempts.run();
-    return attempts.result.exceptionally(
-        failure -> {
-          throw failure instanceof java.util.concurrent.TimeoutException
-              ? new TimeoutException(
-                  "The lookup did not succeed within " + limit.toMillis() + " ms", attempts.last)
-              : Calls.cause(failure);
-        });
-  }
-
-  private final class Attempts<T> implements Runnable {
-    final CompletableFuture<T> result = new CompletableFuture<>();
-    final Supplier<CompletionStage<T>> lookup;
-    volatile RuntimeException last;
-
-    Attempts(Supplier<CompletionStage<T>> lookup) {
-      this.lookup = lookup;
-    }
-
-    @Override
-    public void run() {
-      if (isClosed) {
-        result.completeExceptionally(new IllegalStateException("The consumer is closed"));
-      } else if (!result.isDone()) {
-        lookup.get().whenComplete(this::onResult);
-      }
-    }
-
-    private void onResult(T found, Throwable failure) {
-      if (failure == null) {
-        result.complete(found);
-        return;
-      }
-      last = Calls.cause(failure);
-      if (last instanceof RetriableException) {
-        afterBackoff.execute(this);
-      } else {
-        result.completeExceptionally(last);
-      }
-    }
+    long backoffMs = settings.number("retry.backoff.ms");
+    return new RetryPolicy(new Backoff(backoffMs, backoffMs), limit.toMillis())
+        .retryFailures(
+            () -> {
+              if (isClosed) {
+                throw new IllegalStateException("The consumer is closed");
+              }
+              return lookup.get();
+            });
   }
 
   @Override

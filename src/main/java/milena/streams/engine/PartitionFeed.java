@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import milena.client.Calls;
 import milena.streams.ConsumerMessage.GroupTopicPartition;
 import milena.streams.core.Chunk;
 import milena.streams.core.FeedCursor;

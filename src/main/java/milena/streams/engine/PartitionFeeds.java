@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import milena.client.Calls;
 import milena.streams.ConsumerSettings;
 import milena.streams.ManualSubscription;
 import milena.streams.Subscription;

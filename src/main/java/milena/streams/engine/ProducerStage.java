@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import milena.client.Calls;
 import milena.common.ProducerIdAndEpoch;
 import milena.streams.ConsumerMessage;
 import milena.streams.ConsumerMessage.Committable;
@@ -116,7 +117,7 @@ public final class ProducerStage<K, V, P> extends WritingStage<K, V, P> {
               .setTransactionalId(null)
               .setTransactionTimeoutMs(ANY_TRANSACTION_TIMEOUT_MS);
       onComplete(
-          Calls.call(link, BrokerLink.ANY, request, IDENTIFY_VERSION, IDENTIFY_TIMEOUT)
+          link.call(BrokerLink.ANY, request, IDENTIFY_VERSION, IDENTIFY_TIMEOUT)
               .thenApply(Logic::identity),
           (producer, cause) -> onIdentified(producer, cause, sinceNanos));
     }

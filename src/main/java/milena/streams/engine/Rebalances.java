@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import milena.client.Calls;
 import milena.streams.core.GroupMember.Assigned;
 import milena.streams.source.RebalanceCallbacks;
 import org.apache.kafka.common.TopicPartition;

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import milena.client.Calls;
 import milena.common.ProducerIdAndEpoch;
 import milena.streams.core.ProducerWindow.Entry;
 import milena.streams.core.SinkConfig;

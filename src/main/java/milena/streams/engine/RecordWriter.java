@@ -2,6 +2,7 @@ package milena.streams.engine;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import milena.client.Calls;
 import milena.common.ProducerIdAndEpoch;
 import milena.record.RecordBatch;
 import milena.streams.core.ProducerPlugins;

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import milena.streams.link.BrokerLink;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -24,7 +24,7 @@ final class TimestampLookup {
    * @param timestamps in ms, or Kafka's special values
    * @param committedOnly whether the log's end is the last stable offset
    */
-  static CompletableFuture<Map<TopicPartition, ListOffsetsPartitionResponse>> ask(
+  static CompletionStage<Map<TopicPartition, ListOffsetsPartitionResponse>> ask(
       BrokerLink link, int leader, Map<TopicPartition, Long> timestamps, boolean committedOnly) {
     Map<String, ListOffsetsTopic> topics = new HashMap<>();
     timestamps.forEach(
@@ -41,7 +41,7 @@ final class TimestampLookup {
             .setReplicaId(-1)
             .setIsolationLevel((byte) (committedOnly ? 1 : 0))
             .setTopics(new ArrayList<>(topics.values()));
-    return Calls.call(link, leader, request, VERSION, TIMEOUT)
+    return link.call(leader, request, VERSION, TIMEOUT)
         .thenApply(response -> byPartition((ListOffsetsResponseData) response));
   }
 

@@ -13,6 +13,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import milena.client.Calls;
+import milena.client.PartitionLeader;
 import milena.streams.link.BrokerLink;
 import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.Node;
@@ -149,16 +151,14 @@ public final class TopicDirectory {
         new MetadataRequestData()
             .setTopics(topics)
             .setAllowAutoTopicCreation(mayCreate && topics != null);
-    return Calls.call(link, BrokerLink.ANY, request, VERSION, TIMEOUT)
+    return link.call(BrokerLink.ANY, request, VERSION, TIMEOUT)
         .thenApply(answer -> (MetadataResponseData) answer);
   }
 
   private static Topic topicOf(MetadataResponseTopic found, MetadataResponseData answer) {
-    Integer[] leaders = new Integer[found.partitions().size()];
-    for (MetadataResponsePartition each : found.partitions()) {
-      leaders[each.partitionIndex()] = each.leaderId();
-    }
-    return new Topic(found.name(), found.topicId(), List.of(leaders), clusterOf(found, answer));
+    List<Integer> leaders =
+        PartitionLeader.allOf(found).values().stream().map(PartitionLeader::broker).toList();
+    return new Topic(found.name(), found.topicId(), leaders, clusterOf(found, answer));
   }
 
   private static Cluster clusterOf(MetadataResponseTopic found, MetadataResponseData answer) {

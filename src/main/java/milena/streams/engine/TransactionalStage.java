@@ -9,6 +9,8 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import milena.client.Calls;
+import milena.client.CoordinatorLink;
 import milena.streams.ConsumerMessage.Committable;
 import milena.streams.ProducerMessage.Envelope;
 import milena.streams.ProducerSettings;

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import milena.client.Calls;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
@@ -36,14 +37,11 @@ public record MemberLink(
   public CompletionStage<ApiMessage> call(
       int broker, ApiMessage request, short version, Duration timeout) {
     if (isOwn(broker)) {
-      return own.call(clientId, request, version);
+      return Calls.within(timeout, own.call(clientId, request, version));
     }
     short api = request.apiKey();
-    return send(
-            broker,
-            Payloads.of(new Payloads.Call(clientId, version, request)),
-            Duration.ZERO,
-            timeout)
+    ByteString payload = Payloads.of(new Payloads.Call(clientId, version, request));
+    return Calls.within(timeout, send(broker, payload, Duration.ZERO, timeout))
         .thenApply(bytes -> Payloads.called(bytes, api, version));
   }
 

@@ -2,10 +2,10 @@ package milena.streams.port;
 
 import java.util.HashMap;
 import java.util.Map;
+import milena.client.PartitionLeader;
 import milena.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -15,11 +15,9 @@ import org.apache.kafka.common.protocol.Errors;
  * leader.
  */
 final class KnownTopics {
-  private record Leader(int broker, int epoch) {}
 
-  private record Topic(String name, Map<Integer, Leader> leaders) {}
+  private record Topic(String name, Map<Integer, PartitionLeader> leaders) {}
 
-  private static final Leader NO_LEADER = new Leader(-1, -1);
   private static final Topic UNKNOWN = new Topic("", Map.of());
 
   private final Map<String, Uuid> ids = new HashMap<>();
@@ -37,12 +35,9 @@ final class KnownTopics {
       throw new UnsupportedVersionException(
           "The topic " + topic.name() + " has no id. Streams need Kafka 3.0 or later.");
     }
-    Map<Integer, Leader> leaders = new HashMap<>();
-    for (MetadataResponsePartition each : topic.partitions()) {
-      leaders.put(each.partitionIndex(), new Leader(each.leaderId(), each.leaderEpoch()));
-    }
+
     ids.put(topic.name(), topic.topicId());
-    topics.put(topic.topicId(), new Topic(topic.name(), leaders));
+    topics.put(topic.topicId(), new Topic(topic.name(), PartitionLeader.allOf(topic)));
   }
 
   /** Empty if the topic is unknown, which brokers respond to with an error. */
@@ -64,10 +59,10 @@ final class KnownTopics {
     return leader(partition).epoch();
   }
 
-  private Leader leader(TopicIdPartition partition) {
+  private PartitionLeader leader(TopicIdPartition partition) {
     return topics
         .getOrDefault(partition.topicId(), UNKNOWN)
         .leaders()
-        .getOrDefault(partition.partition(), NO_LEADER);
+        .getOrDefault(partition.partition(), PartitionLeader.NONE);
   }
 }

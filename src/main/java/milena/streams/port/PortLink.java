@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import milena.client.Calls;
 import milena.connection.Network;
 import milena.connection.PortConfig;
 import milena.streams.link.BrokerLink;
@@ -91,8 +92,11 @@ final class PortLink implements BrokerLink {
   public CompletionStage<ApiMessage> call(
       int broker, ApiMessage request, short version, Duration timeout) {
     long deadlineMs = System.currentTimeMillis() + timeout.toMillis();
-    return submit(
-        (router, result) -> router.call(broker, Request.of(request, version, deadlineMs), result));
+    return Calls.within(
+        timeout,
+        this.<ApiMessage>submit(
+            (router, result) ->
+                router.call(broker, Request.of(request, version, deadlineMs), result)));
   }
 
   @Override

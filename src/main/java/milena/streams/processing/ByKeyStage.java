@@ -17,11 +17,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import milena.client.Calls;
 import milena.streams.ConsumerMessage.CommittableMessage;
 import milena.streams.ConsumerMessage.CommittableOffset;
 import milena.streams.ParallelSettings;
 import milena.streams.core.KeyedWindow;
-import milena.streams.engine.Calls;
 import milena.streams.engine.TaskLogic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 

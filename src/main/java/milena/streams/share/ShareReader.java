@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import milena.client.Calls;
 import milena.common.TopicIdPartition;
 import milena.streams.ConsumerSettings;
 import milena.streams.core.AuthorizationErrors;
 import milena.streams.core.ChunkReader;
-import milena.streams.engine.Calls;
 import milena.streams.engine.MetadataQueries;
 import milena.streams.engine.SerialExecutor;
 import milena.streams.source.SourceMetrics;
@@ -131,12 +131,9 @@ final class ShareReader implements AutoCloseable {
   private void call(int broker, ApiMessage request) {
     if (request != null) {
       owner.onComplete(
-          Calls.call(
-              queries.link(),
-              broker,
-              request,
-              VERSION,
-              TIMEOUT.plusMillis(options.fetchMaxWaitMs())),
+          queries
+              .link()
+              .call(broker, request, VERSION, TIMEOUT.plusMillis(options.fetchMaxWaitMs())),
           (response, failure) -> answered(fetchers.get(broker), response, failure));
     }
   }

@@ -17,6 +17,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import milena.broker.coordinator.Coordinators;
 import milena.broker.partition.PartitionHandle;
+import milena.client.BrokerClient;
 import milena.common.TopicIdPartition;
 import milena.lag.ClusterOffsets;
 import milena.lag.GroupDescription;
@@ -41,8 +42,9 @@ final class LiveBrokers {
 
   private final Supplier<Map<Integer, MilenaNode>> reachable;
   private final Map<Integer, BrokerParts> latestRuns = new ConcurrentHashMap<>();
+  private final BrokerClient client = ((BrokerClient) this::send).withDefaultTimeout(CALL_TIMEOUT);
   private final GroupSurvey survey =
-      new GroupSurvey(this::send, new ClusterOffsets(this::send, this::image));
+      new GroupSurvey(client, new ClusterOffsets(client, this::image));
 
   LiveBrokers(Supplier<Map<Integer, MilenaNode>> reachable) {
     this.reachable = reachable;
@@ -173,14 +175,15 @@ final class LiveBrokers {
 
   /** Sends a request to a broker, and waits for its response. */
   <R extends ApiMessage> R call(int broker, ApiMessage request, int version, Class<R> response) {
-    return response.cast(join(send(broker, request, (short) version)));
+    return response.cast(join(client.call(broker, request, (short) version)));
   }
 
-  private CompletionStage<ApiMessage> send(int broker, ApiMessage request, short version) {
+  private CompletionStage<ApiMessage> send(
+      int broker, ApiMessage request, short version, Duration timeout) {
     MilenaNode node = reachable.get().get(broker);
     return node == null
         ? CompletableFuture.failedFuture(Errors.BROKER_NOT_AVAILABLE.exception())
-        : node.brokers().link().call(broker, request, version, CALL_TIMEOUT);
+        : node.brokers().link().call(broker, request, version, timeout);
   }
 
   static <T> T join(CompletionStage<T> answer) {

@@ -3,13 +3,13 @@ package milena.testkit.inside;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.locks.LockSupport;
+import milena.client.RetryPolicy;
+import milena.common.Backoff;
 import milena.common.Keyed;
 import milena.node.MilenaNode;
 import milena.streams.link.BrokerLink;
 import milena.testkit.Nodes.Topic;
 import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
@@ -21,7 +21,6 @@ import org.apache.kafka.common.protocol.Errors;
 final class TopicCreation {
   private static final short CREATE_VERSION = 7;
   private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(60);
-  private static final long RETRY_NANOS = 1_000_000;
 
   private TopicCreation() {}
 
@@ -60,19 +59,14 @@ final class TopicCreation {
   /** Retries, because a node's in-process link opens shortly after its port. */
   private static CreateTopicsResponseData create(MilenaNode node, CreateTopicsRequestData request) {
     BrokerLink link = node.brokers().link();
-    long deadlineNanos = System.nanoTime() + CREATE_TIMEOUT.toNanos();
-    while (true) {
-      try {
-        return (CreateTopicsResponseData)
-            link.call(BrokerLink.ANY, request, CREATE_VERSION, CREATE_TIMEOUT)
-                .toCompletableFuture()
-                .join();
-      } catch (CompletionException e) {
-        if (!(e.getCause() instanceof DisconnectException) || System.nanoTime() > deadlineNanos) {
-          throw new IllegalStateException("Can't create the topics", e.getCause());
-        }
-        LockSupport.parkNanos(RETRY_NANOS);
-      }
+    try {
+      return (CreateTopicsResponseData)
+          new RetryPolicy(new Backoff(1, 10), CREATE_TIMEOUT.toMillis())
+              .retryFailures(
+                  () -> link.call(BrokerLink.ANY, request, CREATE_VERSION, CREATE_TIMEOUT))
+              .join();
+    } catch (CompletionException e) {
+      throw new IllegalStateException("Can't create the topics", e.getCause());
     }
   }
 }

@@ -2,6 +2,7 @@ package milena.http.console;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -150,7 +151,8 @@ final class FakeCluster implements ClusterAccess {
   }
 
   @Override
-  public CompletionStage<ApiMessage> ask(int broker, ApiMessage request, short version) {
+  public CompletionStage<ApiMessage> call(
+      int broker, ApiMessage request, short version, Duration timeout) {
     if (!(request instanceof ListOffsetsRequestData asked)) {
       return CompletableFuture.failedFuture(new UnsupportedVersionException("not here"));
     }

@@ -73,7 +73,8 @@ public class LeanStreamsIT extends JUnitSuite {
               .filter(line -> line.startsWith("milena."))
               .filter(
                   line ->
-                      !line.matches("milena\\.(it|streams|common|record|threads|connection)\\..*"))
+                      !line.matches(
+                          "milena\\.(it|streams|common|record|threads|client|connection)\\..*"))
               .filter(line -> !line.startsWith("milena.log.LogView$AbortedTransaction"))
               .toList());
     }

@@ -101,7 +101,7 @@ public class MarkerSenderTest extends JUnitSuite {
             SELF,
             images,
             coordinators.access(),
-            (broker, request, version) -> {
+            (broker, request, version, timeout) -> {
               CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
               sent.getRef().tell(new Sent(broker, (WriteTxnMarkersRequestData) request, answer));
               return answer;
@@ -251,7 +251,7 @@ public class MarkerSenderTest extends JUnitSuite {
               SELF,
               images,
               coordinators.access(),
-              (broker, request, version) -> {
+              (broker, request, version, timeout) -> {
                 if (calls.incrementAndGet() == 1) {
                   throw new IllegalStateException("A fault of this test");
                 }

@@ -3,10 +3,10 @@ package milena.node.serving;
 import java.util.List;
 import java.util.Optional;
 import milena.broker.partition.PartitionRegistry;
+import milena.client.BrokerClient;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.ImageWaits;
-import milena.kafka.api.RequestSender;
 import milena.kafka.api.admin.cluster.ClusterWiring;
 import milena.kafka.api.admin.config.ConfigWiring;
 import milena.kafka.api.admin.topic.TopicWiring;
@@ -52,7 +52,7 @@ final class IdleApis {
             DataWiring.apis(parts, null, null, null, Optional.empty(), null, null),
             TransactionWiring.apis(parts, new TransactionAccess(null, null), null),
             TopicWiring.apis(parts, broker -> false),
-            ConfigWiring.apis(parts, false, null, null, RequestSender.NONE, "sticky"),
+            ConfigWiring.apis(parts, false, null, null, BrokerClient.NONE, "sticky"),
             ClusterWiring.apis(parts, null),
             ClusterWiring.ofDirectories(parts, List.of(), null, null),
             GroupWiring.apis(parts, null, null, null, null, null),

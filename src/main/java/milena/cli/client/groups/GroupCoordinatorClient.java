@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import milena.cli.client.DirectBrokerClient;
-import milena.kafka.api.RequestSender;
+import milena.client.BrokerClient;
 import milena.lag.ClusterOffsets;
 import milena.lag.GroupDescription;
 import milena.lag.GroupListing;
@@ -66,7 +66,7 @@ record GroupCoordinatorClient(DirectBrokerClient brokers, String group) {
     while (System.currentTimeMillis() < endMs) {
       Node coordinator = coordinator();
       if (coordinator != null) {
-        RequestSender sender = brokers.to(List.of(coordinator));
+        BrokerClient sender = brokers.to(List.of(coordinator));
         GroupSurvey survey = new GroupSurvey(sender, new ClusterOffsets(sender, Map.of()));
         Optional<T> answer = question.apply(survey, coordinator.id()).toCompletableFuture().join();
         if (answer.isPresent()) {

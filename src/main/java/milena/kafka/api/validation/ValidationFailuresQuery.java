@@ -5,12 +5,12 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import milena.client.BrokerClient;
 import milena.common.LibraryBridge;
 import milena.common.TaggedField;
 import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
-import milena.kafka.api.RequestSender;
 import milena.kafka.api.validation.ValidationFailures.Tally;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;
@@ -31,18 +31,18 @@ public record ValidationFailuresQuery(
 
   /** Returns the sum and the latest reason of the brokers that respond. */
   public static CompletionStage<Optional<Tally>> send(
-      String topic, Collection<Integer> brokers, RequestSender sender) {
+      String topic, Collection<Integer> brokers, BrokerClient sender) {
     return Answers.all(brokers.stream().map(broker -> send(topic, broker, sender)).toList())
         .thenApply(
             all -> all.stream().flatMap(Optional::stream).reduce(ValidationFailuresQuery::sum));
   }
 
   private static CompletionStage<Optional<Tally>> send(
-      String topic, int broker, RequestSender sender) {
+      String topic, int broker, BrokerClient sender) {
     var request = TaggedField.VALIDATION_FAILURES.put(new DescribeProducersRequestData());
     LibraryBridge.topics(request).add(new TopicRequest().setName(topic));
     return sender
-        .send(broker, request, VERSION)
+        .call(broker, request, VERSION)
         .thenApply(
             response ->
                 Optional.ofNullable(TaggedField.VALIDATION_FAILURES.get(response))

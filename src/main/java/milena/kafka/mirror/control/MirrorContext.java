@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import milena.broker.controller.Controller;
 import milena.broker.controller.MirrorCommands.MirrorsChanged;
 import milena.broker.partition.PartitionRegistry;
+import milena.client.BrokerClient;
 import milena.common.Problems;
 import milena.kafka.api.ControllerClient;
-import milena.kafka.api.RequestSender;
 import milena.kafka.api.mirror.MirrorMessages;
 import milena.kafka.api.mirror.MirrorQuery;
 import milena.metadata.ClusterImage;
@@ -26,7 +26,7 @@ import milena.metadata.TopicImage;
 /**
  * Holds the broker's components that mirroring uses.
  *
- * @param brokers reaches all brokers, with concurrent requests and without authorization
+ * @param brokers reaches all brokers, without authorization
  * @param blocking reads local logs
  */
 public record MirrorContext(
@@ -34,7 +34,7 @@ public record MirrorContext(
     ImageSource images,
     PartitionRegistry replicas,
     ControllerClient controller,
-    RequestSender brokers,
+    BrokerClient brokers,
     Problems problems,
     Executor blocking) {
   ClusterImage image() {
@@ -57,7 +57,7 @@ public record MirrorContext(
             .map(
                 id ->
                     brokers
-                        .send(id, MirrorMessages.request(query), MirrorMessages.QUERY_VERSION)
+                        .call(id, MirrorMessages.request(query), MirrorMessages.QUERY_VERSION)
                         .thenApplyAsync(
                             response -> MirrorMessages.resultIn(response, type), blocking)
                         .exceptionally(failure -> null))

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import milena.common.config.MirrorConfig;
 import milena.kafka.mirror.SourceClient;
+import milena.kafka.mirror.SourceLeader;
 import milena.metadata.mirror.SourceTopic;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
@@ -127,22 +128,20 @@ record SourceQueries(SourceClient client, MetadataResponse metadata) {
 
   private Map<Node, Map<TopicPartition, ListOffsetsPartition>> byLeader(Set<String> topics) {
     Map<Node, Map<TopicPartition, ListOffsetsPartition>> byLeader = new HashMap<>();
-    for (var topic : metadata.data().topics()) {
-      for (var partition : topic.partitions()) {
-        Node leader = metadata.brokersById().get(partition.leaderId());
-        if (leader != null && topics.contains(topic.name())) {
-          int index = partition.partitionIndex();
-          byLeader
-              .computeIfAbsent(leader, any -> new HashMap<>())
-              .put(
-                  new TopicPartition(topic.name(), index),
-                  new ListOffsetsPartition()
-                      .setPartitionIndex(index)
-                      .setCurrentLeaderEpoch(partition.leaderEpoch())
-                      .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP));
-        }
-      }
-    }
+    SourceLeader.allIn(metadata)
+        .forEach(
+            (partition, leader) -> {
+              if (topics.contains(partition.topic())) {
+                byLeader
+                    .computeIfAbsent(leader.broker(), any -> new HashMap<>())
+                    .put(
+                        partition,
+                        new ListOffsetsPartition()
+                            .setPartitionIndex(partition.partition())
+                            .setCurrentLeaderEpoch(leader.epoch().orElse(-1))
+                            .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP));
+              }
+            });
     return byLeader;
   }
 

@@ -3,9 +3,9 @@ package milena.kafka.mirror.offsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import milena.client.BrokerClient;
 import milena.common.Keyed;
 import milena.group.offsets.CopiedOffsets;
-import milena.kafka.api.RequestSender;
 import milena.metadata.PartitionImage;
 import milena.metadata.mirror.MirrorTopic;
 import org.apache.kafka.common.TopicPartition;
@@ -31,8 +31,7 @@ final class CopiedEnds {
   private final Map<TopicPartition, Long> highWatermarks = new HashMap<>();
   private final Map<TopicPartition, Long> promotionOffsets = new HashMap<>();
 
-  CopiedEnds(
-      RequestSender brokers, Map<TopicPartition, MirrorTopic> wanted, CopyFailures failures) {
+  CopiedEnds(BrokerClient brokers, Map<TopicPartition, MirrorTopic> wanted, CopyFailures failures) {
     Map<Integer, Map<TopicPartition, ListOffsetsPartition>> ends = new HashMap<>();
     Map<Integer, OffsetForLeaderEpochRequestData> promoted = new HashMap<>();
     for (TopicPartition at : wanted.keySet()) {
@@ -66,13 +65,13 @@ final class CopiedEnds {
                   .setReplicaId(-1)
                   .setTopics(ListOffsetsRequest.toListOffsetsTopics(partitions));
           failures
-              .await(brokers.send(leader, request, LIST_OFFSETS_VERSION))
+              .await(brokers.call(leader, request, LIST_OFFSETS_VERSION))
               .ifPresent(this::readHighWatermarks);
         });
     promoted.forEach(
         (leader, request) ->
             failures
-                .await(brokers.send(leader, request, EPOCH_END_VERSION))
+                .await(brokers.call(leader, request, EPOCH_END_VERSION))
                 .ifPresent(this::readPromotionOffsets));
   }
 

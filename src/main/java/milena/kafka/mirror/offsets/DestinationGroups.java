@@ -10,16 +10,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import milena.broker.coordinator.Coordinators;
+import milena.client.BrokerClient;
+import milena.client.CoordinatorLink;
 import milena.common.TaggedField;
 import milena.group.message.CommittedOffset;
-import milena.kafka.api.RequestSender;
 import milena.metadata.ClusterImage;
 import milena.metadata.TopicImage;
 import milena.metadata.mirror.MirrorSource;
 import milena.metadata.mirror.MirrorTopic;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
@@ -28,12 +28,13 @@ import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /** Sends the requests about copied offsets to this cluster's group coordinators. */
-public record DestinationGroups(RequestSender brokers, ClusterImage image) {
+public record DestinationGroups(BrokerClient brokers, ClusterImage image) {
   private static final short COMMIT_VERSION = 10;
   private static final short FETCH_VERSION = 9;
-  private static final short FIND_COORDINATOR_VERSION = 3;
+
   private static final short LIST_VERSION = 4;
 
   /**
@@ -50,7 +51,7 @@ public record DestinationGroups(RequestSender brokers, ClusterImage image) {
             .map(
                 broker ->
                     brokers
-                        .send(broker.id(), new ListGroupsRequestData(), LIST_VERSION)
+                        .call(broker.id(), new ListGroupsRequestData(), LIST_VERSION)
                         .thenCompose(
                             listed -> moved(broker.id(), (ListGroupsResponseData) listed, topics)))
             .toList();
@@ -85,7 +86,7 @@ public record DestinationGroups(RequestSender brokers, ClusterImage image) {
                         active.contains(group.groupId())
                             || offset.committedLeaderEpoch() != CommittedOffset.COPY_EPOCH);
     return brokers
-        .send(broker, request, FETCH_VERSION)
+        .call(broker, request, FETCH_VERSION)
         .thenApply(
             response ->
                 ((OffsetFetchResponseData) response)
@@ -98,34 +99,20 @@ public record DestinationGroups(RequestSender brokers, ClusterImage image) {
   /** A new cluster creates its offsets topic when it is first asked for a coordinator. */
   void createOffsetsTopic() {
     if (image.topic(Topic.GROUP_METADATA_TOPIC_NAME) == null) {
-      image.brokers().values().stream()
-          .filter(broker -> !broker.fenced())
-          .findAny()
-          .ifPresent(
-              broker ->
-                  brokers.send(
-                      broker.id(),
-                      new FindCoordinatorRequestData().setKey("mirror"),
-                      FIND_COORDINATOR_VERSION));
+      new CoordinatorLink(brokers, CoordinatorType.GROUP, "mirror").find();
     }
   }
 
   /** Stores copies that were read at {@code readMs}. The request names its topics by id. */
   CompletionStage<OffsetCommitResponseData> store(OffsetCommitRequestData request, long readMs) {
     TopicImage offsets = image.topic(Topic.GROUP_METADATA_TOPIC_NAME);
-    int coordinator =
-        offsets == null
-            ? -1
-            : offsets
-                .partition(
-                    Coordinators.partitionFor(request.groupId(), offsets.partitions().size()))
-                .leader();
+    int coordinator = Coordinators.brokerFor(request.groupId(), offsets);
     if (coordinator < 0) {
       return CompletableFuture.failedFuture(
           new KafkaException("group " + request.groupId() + " has no coordinator in this cluster"));
     }
     return brokers
-        .send(coordinator, TaggedField.COPIED_OFFSETS.putLongs(request, readMs), COMMIT_VERSION)
+        .call(coordinator, TaggedField.COPIED_OFFSETS.putLongs(request, readMs), COMMIT_VERSION)
         .thenApply(OffsetCommitResponseData.class::cast);
   }
 }

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
+import milena.client.BrokerClient;
 import milena.group.offsets.CopiedOffsets;
-import milena.kafka.api.RequestSender;
 import milena.kafka.mirror.MirrorResponses;
 import milena.kafka.mirror.SourceClient;
 import milena.metadata.ClusterImage;
@@ -35,7 +35,7 @@ import org.apache.kafka.common.requests.MetadataResponse;
 public final class OffsetCopier {
   private final MirrorSource source;
   private final SourceClient client;
-  private final RequestSender brokers;
+  private final BrokerClient brokers;
   private final ClusterImage image;
   private final SourceGroups sourceGroups;
   private final DestinationGroups destination;
@@ -50,10 +50,10 @@ public final class OffsetCopier {
   private record GroupCopy(OffsetCommitRequestData request, Map<TopicPartition, String> pending) {}
 
   /**
-   * @param brokers reaches the brokers of this cluster, and accepts concurrent requests
+   * @param brokers reaches the brokers of this cluster
    */
   public OffsetCopier(
-      MirrorSource source, SourceClient client, RequestSender brokers, ClusterImage image) {
+      MirrorSource source, SourceClient client, BrokerClient brokers, ClusterImage image) {
     this.source = source;
     this.client = client;
     this.brokers = brokers;

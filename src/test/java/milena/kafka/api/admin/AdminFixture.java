@@ -22,6 +22,7 @@ import milena.broker.partition.PartitionView;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.partition.TestReplica;
 import milena.broker.raft.QuorumState;
+import milena.client.BrokerClient;
 import milena.common.Outcome;
 import milena.common.Problems;
 import milena.common.TopicIdPartition;
@@ -34,7 +35,6 @@ import milena.kafka.api.ControllerClient;
 import milena.kafka.api.ImageBox;
 import milena.kafka.api.ImageWaits;
 import milena.kafka.api.RequestContexts;
-import milena.kafka.api.RequestSender;
 import milena.kafka.api.admin.cluster.ClusterWiring;
 import milena.kafka.api.admin.cluster.DescribeClusterHandler;
 import milena.kafka.api.admin.config.Certificates;
@@ -127,8 +127,7 @@ final class AdminFixture {
     List<List<Api<?>>> subjects =
         List.of(
             TopicWiring.apis(parts, broker -> broker == crashedBroker),
-            ConfigWiring.apis(
-                parts, false, loggers(), certificates(), RequestSender.NONE, "sticky"),
+            ConfigWiring.apis(parts, false, loggers(), certificates(), BrokerClient.NONE, "sticky"),
             ClusterWiring.apis(parts, new DescribeClusterHandler(1, images)),
             ClusterWiring.ofDirectories(parts, directories, null, new Problems(1)));
     Set<ApiKeys> keys =

@@ -51,7 +51,7 @@ public class CoordinatorVerifierTest extends JUnitSuite {
         nodeId,
         images,
         partitions,
-        (broker, request, version) -> {
+        (broker, request, version, timeout) -> {
           assertEquals(COORDINATOR, broker);
           CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
           sent.add(new Sent((AddPartitionsToTxnRequestData) request, answer));

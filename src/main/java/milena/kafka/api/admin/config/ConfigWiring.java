@@ -1,8 +1,8 @@
 package milena.kafka.api.admin.config;
 
 import java.util.List;
+import milena.client.BrokerClient;
 import milena.kafka.api.ApiSpec;
-import milena.kafka.api.RequestSender;
 import milena.kafka.api.changes.ClusterChanges;
 import milena.kafka.api.permission.ConfigPermissions;
 import milena.kafka.api.wiring.Api;
@@ -25,7 +25,7 @@ public final class ConfigWiring {
       boolean isForAnyBroker,
       LogLevels logLevels,
       Certificates certificates,
-      RequestSender brokers,
+      BrokerClient brokers,
       String taskAssignor) {
     IncrementalAlterConfigsHandler incremental =
         new IncrementalAlterConfigsHandler(

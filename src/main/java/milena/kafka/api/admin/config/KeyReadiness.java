@@ -1,14 +1,14 @@
 package milena.kafka.api.admin.config;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import milena.client.BrokerClient;
+import milena.client.RetryPolicy;
 import milena.common.config.LogConfig;
-import milena.kafka.api.RequestSender;
 import milena.metadata.ConfigChange;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.config.ConfigResource;
@@ -27,17 +27,12 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
  */
 final class KeyReadiness {
   private static final short DESCRIBE_VERSION = 4;
-  private static final long TIMEOUT_MS = 5_000;
-  private static final Executor AFTER_PAUSE =
-      CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, Runnable::run);
+  private static final RetryPolicy RETRIES = RetryPolicy.upTo(Duration.ofSeconds(5));
 
   private final ImageSource images;
-  private final RequestSender brokers;
+  private final BrokerClient brokers;
 
-  /** The end of the last wait. Waits take turns, since a broker gets one request at a time. */
-  private CompletableFuture<Void> last = completedFuture(null);
-
-  KeyReadiness(ImageSource images, RequestSender brokers) {
+  KeyReadiness(ImageSource images, BrokerClient brokers) {
     this.images = images;
     this.brokers = brokers;
   }
@@ -46,54 +41,32 @@ final class KeyReadiness {
    * Completes normally when the brokers show the changes, can't be asked, or time is up: the
    * changes are committed either way.
    */
-  synchronized CompletionStage<Void> await(List<ConfigChange> committed) {
-    CompletableFuture<Void> over = new CompletableFuture<>();
-    CompletableFuture<Void> before = last;
+  CompletionStage<Void> await(List<ConfigChange> committed) {
+    List<CompletableFuture<?>> waits = new ArrayList<>();
     for (ConfigChange change : committed) {
       for (ConfigChange.Op op : change.ops()) {
         if (op.name().equals(LogConfig.ENCRYPTION_KEY)) {
-          last = last.thenCompose(turn -> askAll(change.resource(), op, over));
+          for (int broker : images.current().brokers().keySet()) {
+            waits.add(await(broker, change.resource(), op));
+          }
         }
       }
     }
-    if (last == before) {
-      return completedFuture(null);
-    }
-    last.thenAccept(over::complete);
-    return over.completeOnTimeout(null, TIMEOUT_MS, TimeUnit.MILLISECONDS);
+    return CompletableFuture.allOf(waits.toArray(CompletableFuture<?>[]::new))
+        .exceptionally(failure -> null)
+        .completeOnTimeout(null, RETRIES.timeoutMs(), TimeUnit.MILLISECONDS);
   }
 
-  private CompletionStage<Void> askAll(
-      ConfigResource resource, ConfigChange.Op op, CompletableFuture<Void> over) {
-    return CompletableFuture.allOf(
-        images.current().brokers().keySet().stream()
-            .map(broker -> ask(broker, resource, op, over))
-            .toArray(CompletableFuture<?>[]::new));
-  }
-
-  private CompletableFuture<Void> ask(
-      int broker, ConfigResource resource, ConfigChange.Op op, CompletableFuture<Void> over) {
-    if (over.isDone()) {
-      return completedFuture(null);
-    }
+  private CompletableFuture<?> await(int broker, ConfigResource resource, ConfigChange.Op op) {
     DescribeConfigsResource wanted =
         new DescribeConfigsResource()
             .setResourceType(resource.type().id())
             .setResourceName(resource.name())
             .setConfigurationKeys(List.of(LogConfig.ENCRYPTION_KEY));
-    return brokers
-        .send(
-            broker,
-            new DescribeConfigsRequestData().setResources(List.of(wanted)),
-            DESCRIBE_VERSION)
-        .toCompletableFuture()
-        .handle((answer, failure) -> failure == null && isBehind(answer, resource, op))
-        .thenCompose(
-            isBehind ->
-                isBehind
-                    ? CompletableFuture.runAsync(() -> {}, AFTER_PAUSE)
-                        .thenCompose(paused -> ask(broker, resource, op, over))
-                    : completedFuture(null));
+    ApiMessage request = new DescribeConfigsRequestData().setResources(List.of(wanted));
+    return RETRIES.retryWhile(
+        () -> brokers.call(broker, request, DESCRIBE_VERSION),
+        response -> isBehind(response, resource, op));
   }
 
   /** Other errors say that the setting is another broker's, or that this one may not ask. */

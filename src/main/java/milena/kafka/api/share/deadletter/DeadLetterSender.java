@@ -15,11 +15,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import milena.broker.share.delivery.DeadLetters;
 import milena.broker.share.delivery.ShareLog;
+import milena.client.BrokerClient;
 import milena.common.ClientText;
 import milena.common.Keyed;
 import milena.common.TopicIdPartition;
 import milena.kafka.api.RateLimitedLog;
-import milena.kafka.api.RequestSender;
 import milena.kafka.api.share.deadletter.DeadLetterTopics.Target;
 import milena.share.deadletter.DeadLetterBatch;
 import milena.share.deadletter.DeadLetterResult;
@@ -65,7 +65,7 @@ public final class DeadLetterSender implements DeadLetters {
   private final RateLimitedLog log =
       new RateLimitedLog(LoggerFactory.getLogger(DeadLetterSender.class));
   private final DeadLetterTopics topics;
-  private final RequestSender brokers;
+  private final BrokerClient brokers;
   private final Supplier<CompletionStage<Long>> producerIds;
   private final Executor disk;
   private final DeadLetterCounters counters;
@@ -80,7 +80,7 @@ public final class DeadLetterSender implements DeadLetters {
    */
   public DeadLetterSender(
       DeadLetterTopics topics,
-      RequestSender brokers,
+      BrokerClient brokers,
       Supplier<CompletionStage<Long>> producerIds,
       Executor disk,
       DeadLetterCounters counters,
@@ -172,7 +172,7 @@ public final class DeadLetterSender implements DeadLetters {
     }
     if (!sent.isEmpty()) {
       brokers
-          .send(broker, request, VERSION)
+          .call(broker, request, VERSION)
           .whenComplete(
               (response, failure) -> {
                 sent.values().forEach(each -> answer(each, (ProduceResponseData) response));

@@ -4,11 +4,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import milena.client.BrokerClient;
 import milena.common.Keyed;
 import milena.common.TopicIdPartition;
 import milena.common.config.GroupDefaults;
 import milena.common.config.LogConfig;
-import milena.kafka.api.RequestSender;
 import milena.metadata.ClusterImage;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
@@ -48,7 +48,7 @@ public final class DeadLetterTopics {
   private final int nodeId;
   private final ImageSource images;
   private final EffectiveSettings settings;
-  private final RequestSender creator;
+  private final BrokerClient creator;
 
   /** Topics are created one after the other. Guarded by this object. */
   private CompletionStage<?> lastCreation = CompletableFuture.completedFuture(null);
@@ -57,7 +57,7 @@ public final class DeadLetterTopics {
    * @param creator reaches this node as the broker's user
    */
   public DeadLetterTopics(
-      int nodeId, ImageSource images, EffectiveSettings settings, RequestSender creator) {
+      int nodeId, ImageSource images, EffectiveSettings settings, BrokerClient creator) {
     this.nodeId = nodeId;
     this.images = images;
     this.settings = settings;
@@ -175,7 +175,7 @@ public final class DeadLetterTopics {
     CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(CREATE_TIMEOUT_MS);
     Keyed.add(request.topics(), wanted);
     return creator
-        .send(nodeId, request, CREATE_VERSION)
+        .call(nodeId, request, CREATE_VERSION)
         .exceptionally(
             failure -> {
               // An authentication failure may be transient too, although its error is not

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.ToLongFunction;
+import milena.client.BrokerClient;
 import milena.common.TaggedField;
 import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
-import milena.kafka.api.RequestSender;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
@@ -32,16 +32,16 @@ public record LostDeadLetters(
 
   /** Returns the sum over the brokers that respond. */
   public static CompletionStage<Long> of(
-      String group, Collection<Integer> brokers, RequestSender sender) {
+      String group, Collection<Integer> brokers, BrokerClient sender) {
     return Answers.all(brokers.stream().map(broker -> ask(group, broker, sender)).toList())
         .thenApply(all -> all.stream().mapToLong(Long::longValue).sum());
   }
 
-  private static CompletionStage<Long> ask(String group, int broker, RequestSender sender) {
+  private static CompletionStage<Long> ask(String group, int broker, BrokerClient sender) {
     var asked = new DescribeShareGroupOffsetsRequestGroup().setGroupId(group).setTopics(List.of());
     TaggedField.LOST_DEAD_LETTERS.put(asked);
     return sender
-        .send(broker, new DescribeShareGroupOffsetsRequestData().setGroups(List.of(asked)), VERSION)
+        .call(broker, new DescribeShareGroupOffsetsRequestData().setGroups(List.of(asked)), VERSION)
         .thenApply(answer -> ((DescribeShareGroupOffsetsResponseData) answer).groups().get(0))
         .thenApply(TaggedField.LOST_DEAD_LETTERS::getLongs)
         .thenApply(lost -> lost.length == 0 ? 0 : lost[0])

@@ -2,17 +2,15 @@ package milena.kafka.api.share.state;
 
 import java.time.Duration;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.broker.coordinator.Coordinators;
 import milena.broker.share.state.ShareStateCoordinators;
 import milena.broker.share.state.ShareStates;
-import milena.common.Backoff;
+import milena.client.BrokerClient;
+import milena.client.RetryPolicy;
 import milena.common.TopicIdPartition;
-import milena.kafka.api.RequestSender;
-import milena.kafka.api.RetryPolicy;
 import milena.kafka.api.group.CoordinatorTopic;
 import milena.metadata.ImageSource;
 import milena.metadata.PartitionImage;
@@ -32,8 +30,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public final class ShareStateClient implements ShareStates {
   /** Gives up before consumers do. */
-  private static final RetryPolicy RETRIES =
-      new RetryPolicy(new Backoff(20, 500), Duration.ofSeconds(15).toMillis());
+  private static final RetryPolicy RETRIES = RetryPolicy.upTo(Duration.ofSeconds(15));
 
   private static final Set<Errors> UNREACHABLE =
       EnumSet.of(
@@ -50,34 +47,33 @@ public final class ShareStateClient implements ShareStates {
 
   /**
    * @param topic is created with the first state
-   * @param senders each with connections of its own
    */
   public ShareStateClient(
       int nodeId,
       ImageSource images,
       CoordinatorTopic topic,
       ShareStateCoordinators local,
-      List<RequestSender> senders) {
+      BrokerClient brokers) {
     this.nodeId = nodeId;
     this.images = images;
     this.topic = topic;
     this.local = local;
-    this.remote = new RemoteShareStates(senders);
+    this.remote = new RemoteShareStates(brokers);
   }
 
   @Override
   public CompletionStage<ShareStateResponse> ask(SharePartitionKey key, ShareStateRequest request) {
     return RETRIES
-        .ask(() -> askOnce(key, request), answer -> isPassing(key, answer.error()))
+        .retryWhile(() -> askOnce(key, request), answer -> isRetriable(key, answer.error()))
         .thenApply(
             last ->
-                isPassing(key, last.error())
+                isRetriable(key, last.error())
                     ? new Refused(Errors.COORDINATOR_NOT_AVAILABLE)
                     : last);
   }
 
   /** Another node may learn later than this one that the partition exists. */
-  private boolean isPassing(SharePartitionKey key, Errors error) {
+  private boolean isRetriable(SharePartitionKey key, Errors error) {
     return UNREACHABLE.contains(error)
         || error == Errors.UNKNOWN_TOPIC_OR_PARTITION && exists(key.partition());
   }

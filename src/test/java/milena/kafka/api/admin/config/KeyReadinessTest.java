@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import milena.client.BrokerClient;
 import milena.common.config.LogConfig;
-import milena.kafka.api.RequestSender;
 import milena.kafka.api.data.LocalTopics;
 import milena.metadata.ConfigChange;
 import org.apache.kafka.common.config.ConfigResource;
@@ -24,7 +24,7 @@ import org.scalatestplus.junit.JUnitSuite;
 /** When a change of the encryption key is answered. */
 public class KeyReadinessTest extends JUnitSuite {
   private final Queue<String> shown = new ConcurrentLinkedQueue<>(List.of("", "old", "new", "x"));
-  private final RequestSender broker = (id, request, version) -> completedFuture(showing());
+  private final BrokerClient broker = (id, request, version, timeout) -> completedFuture(showing());
 
   @Test
   public void theAnswerWaitsUntilTheBrokerShowsTheKey() {
@@ -49,7 +49,7 @@ public class KeyReadinessTest extends JUnitSuite {
   public void otherSettingsAndBrokersThatAreDownDelayNothing() {
     assertTrue(set(broker, "retention.ms").isDone());
     assertEquals(4, shown.size());
-    assertTrue(set(RequestSender.NONE, LogConfig.ENCRYPTION_KEY).isDone());
+    assertTrue(set(BrokerClient.NONE, LogConfig.ENCRYPTION_KEY).isDone());
   }
 
   private ApiMessage showing() {
@@ -65,11 +65,11 @@ public class KeyReadinessTest extends JUnitSuite {
     return new DescribeConfigsResponseData().setResults(List.of(result));
   }
 
-  private static CompletableFuture<Void> set(RequestSender brokers, String setting) {
+  private static CompletableFuture<Void> set(BrokerClient brokers, String setting) {
     return change(brokers, new ConfigChange.Op(setting, ConfigChange.Kind.SET, "new"));
   }
 
-  private static CompletableFuture<Void> change(RequestSender brokers, ConfigChange.Op op) {
+  private static CompletableFuture<Void> change(BrokerClient brokers, ConfigChange.Op op) {
     ConfigChange change =
         new ConfigChange(new ConfigResource(ConfigResource.Type.TOPIC, "t"), false, List.of(op));
     return new KeyReadiness(new LocalTopics().partitions().images(), brokers)

@@ -2,14 +2,15 @@ package milena.kafka.api.share.state;
 
 import static org.junit.Assert.assertEquals;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import milena.client.BrokerClient;
 import milena.common.TopicIdPartition;
-import milena.kafka.api.RequestSender;
 import milena.kafka.api.share.state.ShareStateMessages.Question;
 import milena.share.state.DeliveryState;
 import milena.share.state.SharePartitionKey;
@@ -40,7 +41,7 @@ public class RemoteShareStatesTest extends JUnitSuite {
   private static final Uuid TOPIC = new Uuid(1, 2);
 
   private final OtherBroker broker = new OtherBroker();
-  private final RemoteShareStates states = new RemoteShareStates(List.of(broker));
+  private final RemoteShareStates states = new RemoteShareStates(broker);
 
   @Test
   public void everyRequestArrivesAsItWas() {
@@ -62,7 +63,7 @@ public class RemoteShareStatesTest extends JUnitSuite {
       answers.add(states.ask(2, key("g", k), new Initialize(1, k)));
     }
     answers.add(states.ask(2, key("other", 0), new Initialize(1, 0)));
-    assertEquals("one at a time", 1, broker.requests.size());
+    assertEquals("one at a time for each group", 2, broker.requests.size());
     broker.answerAll();
     assertEquals("the first, nine of its group, another group's", 3, broker.answered);
     answers.forEach(answer -> assertEquals(new Done(), answer.toCompletableFuture().join()));
@@ -70,10 +71,11 @@ public class RemoteShareStatesTest extends JUnitSuite {
   }
 
   @Test
-  public void nobodyWaitsForABrokerThatIsGone() {
+  public void aFailedRequestFailsItsOperationsAndTheNextRequestIsSent() {
     CompletionStage<ShareStateResponse> lost = states.ask(2, key("g", 0), new Read(1));
-    CompletionStage<ShareStateResponse> unsent = states.ask(2, key("other", 0), new Read(1));
+    CompletionStage<ShareStateResponse> unsent = states.ask(2, key("g", 1), new Read(1));
     broker.requests.remove(0).answer().completeExceptionally(new java.io.IOException("gone"));
+    broker.requests.remove(0).answer().completeExceptionally(new java.io.IOException("still gone"));
     assertEquals(new Refused(Errors.NETWORK_EXCEPTION), lost.toCompletableFuture().join());
     assertEquals(new Refused(Errors.NETWORK_EXCEPTION), unsent.toCompletableFuture().join());
     assertEquals(new Done(), ask(new Initialize(4, 5)));
@@ -93,7 +95,7 @@ public class RemoteShareStatesTest extends JUnitSuite {
     return new SharePartitionKey(group, new TopicIdPartition(TOPIC, partition));
   }
 
-  private static final class OtherBroker implements RequestSender {
+  private static final class OtherBroker implements BrokerClient {
     private final List<Sent> requests = new ArrayList<>();
     private final Map<SharePartitionKey, ShareState> stored = new HashMap<>();
     private int answered;
@@ -101,7 +103,8 @@ public class RemoteShareStatesTest extends JUnitSuite {
     private record Sent(ApiMessage request, CompletableFuture<ApiMessage> answer) {}
 
     @Override
-    public CompletionStage<ApiMessage> send(int brokerId, ApiMessage request, short version) {
+    public CompletionStage<ApiMessage> call(
+        int brokerId, ApiMessage request, short version, Duration timeout) {
       Sent sent = new Sent(request, new CompletableFuture<>());
       requests.add(sent);
       return sent.answer();

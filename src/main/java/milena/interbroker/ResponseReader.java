@@ -1,4 +1,4 @@
-package milena.client;
+package milena.interbroker;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -1,4 +1,4 @@
-package milena.client;
+package milena.interbroker;
 
 import java.util.HashMap;
 import java.util.List;

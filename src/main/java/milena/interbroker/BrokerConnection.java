@@ -1,4 +1,4 @@
-package milena.client;
+package milena.interbroker;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
@@ -55,6 +55,11 @@ final class BrokerConnection implements FetcherConnection {
 
   /** The unfinished calls, of which the first is in progress; used on the event loop. */
   private final Queue<Call<?>> calls = new ArrayDeque<>();
+
+  /** Counts those calls for other threads, including the ones on their way to the event loop. */
+  private final AtomicInteger load = new AtomicInteger();
+
+  private volatile boolean isClosed;
 
   /** Null if the broker needs no authentication. */
   private final ConnectionLogin login;
@@ -115,8 +120,8 @@ final class BrokerConnection implements FetcherConnection {
                 new Answer(new FetchResponseData(response, FETCH_VERSION), memory)));
   }
 
-  /** Sends a request whose response holds no records. */
-  CompletionStage<ApiMessage> send(ApiMessage request, short version) {
+  /** Sends a request whose response holds no records, unless it is cancelled before its turn. */
+  CompletableFuture<ApiMessage> send(ApiMessage request, short version) {
     return send(callWithoutRecords(request, version));
   }
 
@@ -154,10 +159,15 @@ final class BrokerConnection implements FetcherConnection {
 
   /** Whether it can carry another request: it is open, or still connecting. */
   boolean isUsable() {
-    return !connecting.isDone() || connecting.channel().isActive();
+    return !isClosed && (!connecting.isDone() || connecting.channel().isActive());
   }
 
-  private <R> CompletionStage<R> send(Call<R> call) {
+  int load() {
+    return load.get();
+  }
+
+  private <R> Call<R> send(Call<R> call) {
+    load.incrementAndGet();
     connecting.addListener(
         connected -> {
           if (!connecting.isSuccess()) {
@@ -172,7 +182,15 @@ final class BrokerConnection implements FetcherConnection {
     return call;
   }
 
+  private void removeFirst() {
+    calls.remove();
+    load.decrementAndGet();
+  }
+
   private void sendNext() {
+    while (!calls.isEmpty() && calls.peek().isCancelled()) {
+      removeFirst();
+    }
     Call<?> call = calls.peek();
     if (call == null) {
       return;
@@ -233,6 +251,7 @@ final class BrokerConnection implements FetcherConnection {
 
   @Override
   public void close() {
+    isClosed = true;
     connecting.channel().close();
   }
 
@@ -263,7 +282,7 @@ final class BrokerConnection implements FetcherConnection {
       pending = null;
       if (calls.peek() == this) { // otherwise, a step of the authentication
         wasAnswered = true;
-        calls.remove();
+        removeFirst();
         sendNext();
       }
       complete(response);

@@ -1,4 +1,4 @@
-package milena.client;
+package milena.interbroker;
 
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
@@ -24,6 +24,7 @@ import milena.metadata.BrokerEvent;
 import milena.metadata.BrokerImage;
 import milena.metadata.BrokerImage.Endpoint;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.NetworkException;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -119,7 +120,7 @@ public class BrokerRequestsTest extends JUnitSuite {
   }
 
   private CompletionStage<ApiMessage> send(int broker) {
-    return requests.send(broker, new AddPartitionsToTxnRequestData(), VERSION);
+    return requests.call(broker, new AddPartitionsToTxnRequestData(), VERSION);
   }
 
   private void reply(Errors error) throws InterruptedException {
@@ -135,7 +136,7 @@ public class BrokerRequestsTest extends JUnitSuite {
     Throwable failure =
         Assert.assertThrows(
             ExecutionException.class, () -> answer.toCompletableFuture().get(10, TimeUnit.SECONDS));
-    assertTrue(failure.toString(), failure.getCause() instanceof IOException);
+    assertTrue(failure.toString(), failure.getCause() instanceof NetworkException);
   }
 
   private final class Answers implements ApiHandler<AddPartitionsToTxnRequestData> {

@@ -1,4 +1,4 @@
-package milena.client;
+package milena.interbroker;
 
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;

@@ -1,4 +1,4 @@
-package milena.client;
+package milena.interbroker;
 
 import static org.junit.Assert.assertArrayEquals;
 import static org.junit.Assert.assertEquals;

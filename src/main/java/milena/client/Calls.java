@@ -1,27 +1,41 @@
-package milena.streams.engine;
+package milena.client;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import milena.streams.link.BrokerLink;
+import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Sends requests with a timeout, and converts their failures to Kafka's exceptions. */
+/** Applies deadlines to calls, and converts their failures to Kafka's exceptions. */
 public final class Calls {
   private Calls() {}
 
-  /** Calls a broker with a timeout, which also holds for the broker in this JVM. */
-  public static CompletableFuture<ApiMessage> call(
-      BrokerLink link, int broker, ApiMessage request, short version, Duration timeout) {
-    return link.call(broker, request, version, timeout)
-        .toCompletableFuture()
-        .copy()
-        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+  /** Fails with Kafka's TimeoutException unless the response arrives in time. */
+  public static <T> CompletableFuture<T> within(
+      Duration timeout, CompletionStage<? extends T> response) {
+    return within(
+        timeout.toMillis(),
+        response.<T>thenApply(result -> result).toCompletableFuture(),
+        () -> null);
+  }
+
+  /** Also completes {@code result} at the deadline, so that the work on it can stop. */
+  static <T> CompletableFuture<T> within(
+      long timeoutMs, CompletableFuture<T> result, Supplier<Throwable> reason) {
+    return result
+        .orTimeout(timeoutMs, TimeUnit.MILLISECONDS)
+        .exceptionally(
+            failure -> {
+              throw failure instanceof java.util.concurrent.TimeoutException
+                  ? new TimeoutException(
+                      "The request did not succeed within " + timeoutMs + " ms", reason.get())
+                  : cause(failure);
+            });
   }
 
   /** The exception that has failed a future. */
@@ -43,7 +57,7 @@ public final class Calls {
   }
 
   /** Whether a retry of the failed call can't succeed, as after a rejected authentication. */
-  static boolean isFatal(Throwable failure) {
+  public static boolean isFatal(Throwable failure) {
     RuntimeException cause = cause(failure);
     return cause instanceof KafkaException && !(cause instanceof RetriableException);
   }

@@ -1,4 +1,4 @@
-package milena.client;
+package milena.interbroker;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
