@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * fails on a machine that happens to have the program.
  */
 public final class Programs {
-  private static final Set<String> BASE_SYSTEM = Set.of("cp");
+  private static final Set<String> BASE_SYSTEM = Set.of("cp", "mv");
 
   private Programs() {}
 
