@@ -22,7 +22,7 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** Programs that were written against a release still compile and link. */
 public class PublicApiIT extends JUnitSuite {
-  private static final List<String> RELEASES = List.of("0.2", "0.3");
+  private static final List<String> RELEASES = List.of("0.1", "0.2", "0.3", "0.4");
 
   @Test
   public void nothingPublicIsTakenAwayOrChanged() {

@@ -11,11 +11,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.ExecutionException;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import milena.cli.client.DirectBrokerClient;
 import milena.common.TaggedField;
 import milena.it.fixture.Await;
+import milena.it.fixture.RegistryNode;
 import milena.kafka.api.admin.cluster.LogDirsQueries;
 import milena.metadata.keys.KeyStatus;
 import milena.node.MilenaNode;
@@ -23,8 +25,10 @@ import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.requests.DescribeLogDirsRequest;
+import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
@@ -101,9 +105,38 @@ public class ReleasedDataIT extends JUnitSuite {
   }
 
   @Test
+  public void oneNodeOfRelease04ThatWasStopped() throws Exception {
+    opensWhole("0.4/1-stop.zip", 1);
+  }
+
+  @Test
+  public void oneNodeOfRelease04ThatWasKilled() throws Exception {
+    opensWhole("0.4/1-kill.zip", 1);
+  }
+
+  @Test
+  public void threeNodesOfRelease04ThatWereStopped() throws Exception {
+    opensWhole("0.4/3-stop.zip", 3);
+  }
+
+  @Test
+  public void threeNodesOfRelease04ThatWereKilled() throws Exception {
+    opensWhole("0.4/3-kill.zip", 3);
+  }
+
+  @Test
   public void aBackupOfRelease03IsRestored() throws Exception {
+    restoresBackup("0.3/1-stop.zip");
+  }
+
+  @Test
+  public void aBackupOfRelease04IsRestored() throws Exception {
+    restoresBackup("0.4/1-stop.zip");
+  }
+
+  private void restoresBackup(String archive) throws Exception {
     Path directory = folder.getRoot().toPath();
-    unpack("0.3/1-stop.zip", directory);
+    unpack(archive, directory);
     Path config =
         Files.write(
             directory.resolve("restored.properties"),
@@ -139,7 +172,9 @@ public class ReleasedDataIT extends JUnitSuite {
     Path directory = folder.getRoot().toPath();
     unpack(archive, directory);
     String facts = Files.readString(directory.resolve(StoredCluster.FACTS)).strip();
-    try (MilenaCluster cluster = StoredCluster.plan(directory, nodes).start()) {
+    boolean hasMirrors = Files.exists(directory.resolve(StoredMirrors.SOURCES));
+    try (MilenaCluster source = hasMirrors ? StoredMirrors.startSource(directory) : null;
+        MilenaCluster cluster = StoredCluster.plan(directory, nodes).start()) {
       String servers = cluster.bootstrapServers();
       assertEquals(facts, String.join("\n", StoredCluster.facts(servers)));
       awaitAllInSync(servers);
@@ -152,7 +187,33 @@ public class ReleasedDataIT extends JUnitSuite {
         findsTheRetiredKeyInRemoteStorage(servers);
         uploadsAndEncryptsMore(servers, facts);
       }
+      if (hasMirrors) {
+        continuesToMirror(source.bootstrapServers(), servers);
+        servesTheSameSchemas(new RegistryNode(cluster.node(nodes)), directory);
+      }
     }
+  }
+
+  private static void continuesToMirror(String source, String servers) throws Exception {
+    ExecutionException rejection =
+        Assert.assertThrows(
+            ExecutionException.class,
+            () -> StoredCluster.produce(servers, "none", StoredMirrors.FOLLOWING, 1, 20));
+    assertEquals(PolicyViolationException.class, rejection.getCause().getClass());
+    StoredCluster.produce(servers, "none", StoredMirrors.PROMOTED, 5, 20);
+    StoredCluster.produce(source, "none", StoredMirrors.FOLLOWING, 10, 20);
+    StoredMirrors.awaitCopyOfCommit(source, servers, 32);
+    List<String> facts = StoredCluster.facts(servers);
+    assertTrue(facts.containsAll(List.of("mirrored-0 from 0 to 32", "promoted-0 from 0 to 25")));
+    assertEquals(30, recordsOf(facts).stream().filter(fact -> fact.startsWith("mirrored")).count());
+  }
+
+  private static void servesTheSameSchemas(RegistryNode registry, Path directory)
+      throws IOException {
+    assertEquals(
+        Files.readAllLines(directory.resolve(StoredSchemas.FACTS)), StoredSchemas.facts(registry));
+    int id = registry.register("new", "New");
+    assertTrue("id " + id + " was used before", id > StoredSchemas.LAST_ID);
   }
 
   private static void findsTheRetiredKeyInRemoteStorage(String servers) {

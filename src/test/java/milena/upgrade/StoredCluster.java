@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
+import milena.it.fixture.RegistryNode;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -55,9 +56,14 @@ final class StoredCluster {
     Path directory = Files.createDirectories(Path.of(args[0]));
     int nodes = Integer.parseInt(args[1]);
     StoredTiers.prepare(directory);
+    MilenaCluster source = StoredMirrors.startSource(directory);
     MilenaCluster cluster = plan(directory, nodes).start();
     fill(cluster, nodes);
     StoredTiers.fill(cluster.bootstrapServers(), (short) nodes);
+    StoredMirrors.fill(source.bootstrapServers(), cluster.bootstrapServers());
+    RegistryNode registry = new RegistryNode(cluster.node(1));
+    StoredSchemas.fill(registry);
+    Files.write(directory.resolve(StoredSchemas.FACTS), StoredSchemas.facts(registry));
     StoredFeatures.fill(cluster.bootstrapServers(), (short) nodes);
     Files.write(directory.resolve(FACTS), facts(cluster.bootstrapServers()));
     Files.write(
@@ -68,6 +74,7 @@ final class StoredCluster {
     if (args[2].equals("stop")) {
       cluster.nodeIds().parallelStream().forEach(cluster::stopNode);
       cluster.close();
+      source.close();
     }
     Runtime.getRuntime().halt(0);
   }
@@ -77,6 +84,10 @@ final class StoredCluster {
     MilenaCluster.Builder plan = MilenaCluster.builder();
     StoredFeatures.SETTINGS.forEach(plan::config);
     StoredTiers.settings(directory).forEach(plan::config);
+    Path sources = directory.resolve(StoredMirrors.SOURCES);
+    if (Files.exists(sources)) {
+      plan.schemas().config("milena.mirror.sources", sources.toString());
+    }
     return plan.nodes(nodes)
         .directory(directory)
         .config("offsets.topic.num.partitions", "2")
@@ -157,7 +168,7 @@ final class StoredCluster {
     }
   }
 
-  private static void commit(String servers, String group, String topic, long offset) {
+  static void commit(String servers, String group, String topic, long offset) {
     Properties config = config(servers);
     config.put("group.id", group);
     try (KafkaConsumer<String, String> consumer = consumer(config)) {
@@ -176,6 +187,7 @@ final class StoredCluster {
       facts.add("brokers " + changed(admin, new ConfigResource(ConfigResource.Type.BROKER, "")));
       Collection<String> names = new TreeSet<>(admin.listTopics().names().get());
       names.remove(StoredFeatures.TOPIC);
+      names.remove("_schemas");
       Map<String, TopicDescription> topics =
           new TreeMap<>(admin.describeTopics(names).allTopicNames().get());
       for (TopicDescription topic : topics.values()) {
