@@ -273,6 +273,12 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
           "The topic %s currently has %d partition(s); %d would not be an increase."
               .formatted(wanted.topic(), present, wanted.count()));
     }
+    if (Topic.isInternal(topic.name())) {
+      throw Errors.INVALID_PARTITIONS.exception(
+          ("%s must keep its %d partition(s). Coordinators find their state by that number, so"
+                  + " committed offsets or transactions would be lost.")
+              .formatted(topic.name(), present));
+    }
     int added = wanted.count() - present;
     requireRoom(addedBefore + added);
     int replicationFactor = topic.partitions().get(0).replicasWanted().size();

@@ -225,6 +225,18 @@ public class TopicDecisionsTest extends JUnitSuite {
     assertGrowth(Errors.NONE, new NewPartitions("old.name", 5, Optional.empty()));
   }
 
+  @Test
+  public void aCoordinatorTopicKeepsItsPartitionCount() {
+    for (String name :
+        List.of("__consumer_offsets", "__transaction_state", "__share_group_state")) {
+      ClusterImage image = Images.withTopic(three, name, Images.partition(1));
+      Proposal<List<Outcome>> decision =
+          topics.grow(image, List.of(new NewPartitions(name, 2, Optional.empty())), new Random(1));
+      assertEquals(name, Errors.INVALID_PARTITIONS, decision.reply().get(0).toError());
+      assertEquals(List.of(), decision.events());
+    }
+  }
+
   private void assertGrowth(Errors error, NewPartitions wanted) {
     Proposal<List<Outcome>> decision = topics.grow(three, List.of(wanted), new Random(1));
     assertEquals(wanted.toString(), error, decision.reply().get(0).toError());
