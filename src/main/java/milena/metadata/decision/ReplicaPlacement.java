@@ -6,28 +6,36 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import milena.metadata.AnnouncedLogDirs;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicTotals;
-import milena.metadata.decision.Balance.Part;
+import milena.metadata.placement.Balance;
+import milena.metadata.placement.Balance.Part;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Places new partitions. Each broker gets its share of a topic's leaders and replicas, and the rest
- * goes to the brokers that have the fewest of all topics. Each partition's replicas are spread over
- * the racks, and each broker's over its log directories. The same input always gives the same
- * placement.
+ * Places new partitions. An even spread over the racks comes first, even if that takes a broker
+ * that is down: an outage ends, but the placement stays. Next, each active broker gets its share of
+ * a topic's leaders and replicas, and the rest goes to the brokers that have the fewest of all
+ * topics. Each broker's replicas are spread over its log directories. The same input always gives
+ * the same placement.
  */
 final class ReplicaPlacement {
   private final int start;
   private final List<Integer> active = new ArrayList<>();
-  private final List<Integer> fenced = new ArrayList<>();
+
+  /** The brokers that are fenced or shutting down. */
+  private final Set<Integer> inactive = new TreeSet<>();
+
   private final Map<Integer, String> racks = new HashMap<>();
   private final Map<Integer, Integer> placedOn = new HashMap<>();
 
@@ -49,14 +57,11 @@ final class ReplicaPlacement {
           broker.id(), new AnnouncedLogDirs(image, broker.id()).uncordoned(broker.directories()));
       if (AnnouncedLogDirs.isCordoned(image, broker)) {
         hasCordoned = true;
-      } else if (broker.active()) {
-        active.add(broker.id());
+      } else {
+        (broker.active() ? active : inactive).add(broker.id());
         racks.put(broker.id(), broker.rack().orElse(""));
-      } else if (!broker.stopping()) {
-        fenced.add(broker.id());
       }
     }
-    Collections.sort(fenced);
     Collections.sort(active);
     this.start = Math.floorMod(start, Math.max(1, active.size()));
     Collections.rotate(active, this.start);
@@ -68,7 +73,7 @@ final class ReplicaPlacement {
    * @param present the partitions that the topic has
    */
   List<List<Integer>> place(List<PartitionImage> present, int count, int replicationFactor) {
-    int known = active.size() + fenced.size();
+    int known = racks.size();
     if (replicationFactor > known) {
       throw unreachable(
           replicationFactor,
@@ -83,16 +88,8 @@ final class ReplicaPlacement {
           replicationFactor,
           "All brokers are currently fenced" + (hasCordoned ? " or cordoned." : "."));
     }
-    List<List<Integer>> placed =
-        new TopicPlacement(present).place(count, Math.min(replicationFactor, active.size()));
-    for (int i = 0; i < count; i++) {
-      List<Integer> brokers = new ArrayList<>(placed.get(i));
-      cluster.add(brokers);
-      for (int more = 0; brokers.size() < replicationFactor; more++) {
-        brokers.add(fenced.get((present.size() + i + more) % fenced.size()));
-      }
-      placed.set(i, brokers);
-    }
+    List<List<Integer>> placed = new TopicPlacement(present).place(count, replicationFactor);
+    placed.forEach(cluster::add);
     return placed;
   }
 
@@ -141,8 +138,10 @@ final class ReplicaPlacement {
     }
   }
 
-  /** Places the new partitions of one topic on the active brokers. */
+  /** Places the new partitions of one topic. */
   private final class TopicPlacement {
+    private final List<Integer> usable = Stream.concat(active.stream(), inactive.stream()).toList();
+    private final Comparator<Integer> activeFirst = Comparator.comparing(inactive::contains);
     private final Load before = new Load();
     private final Load added = new Load();
 
@@ -179,7 +178,7 @@ final class ReplicaPlacement {
      */
     private List<Integer> next(int factor) {
       rackLoads.putAll(
-          active.stream()
+          usable.stream()
               .collect(
                   Collectors.groupingBy(
                       racks::get,
@@ -188,24 +187,27 @@ final class ReplicaPlacement {
       chosen.add(Collections.min(active, byLeaders.thenComparing(byReplicas)));
       Comparator<Integer> asFollower =
           Comparator.<Integer>comparingInt(b -> chosen.contains(b) ? factor : inRackOf(b, chosen))
+              .thenComparing(activeFirst)
               .thenComparing(byReplicas)
               .thenComparing(byLeaders.reversed())
               .thenComparingInt(b -> pairs.getOrDefault(List.of(chosen.get(0), b), 0));
       while (chosen.size() < factor) {
-        chosen.add(Collections.min(active, asFollower));
+        chosen.add(Collections.min(usable, asFollower));
       }
-      Integer leader = Collections.min(chosen, byLeaders.thenComparing(byReplicas.reversed()));
+      Integer leader =
+          Collections.min(
+              chosen, activeFirst.thenComparing(byLeaders).thenComparing(byReplicas.reversed()));
       chosen.remove(leader);
       // The first follower takes over when the leader fails, so it shouldn't always be the same.
-      chosen.sort(Comparator.comparingInt(b -> pairs.getOrDefault(List.of(leader, b), 0)));
+      chosen.sort(activeFirst.thenComparingInt(b -> pairs.getOrDefault(List.of(leader, b), 0)));
       chosen.stream().limit(1).forEach(b -> pairs.merge(List.of(leader, b), 1, Integer::sum));
       chosen.add(0, leader);
       return chosen;
     }
 
-    /** 1 if the broker's rack has one of the chosen, else 0. */
+    /** Counts the chosen brokers in this broker's rack. */
     private int inRackOf(int broker, List<Integer> chosen) {
-      return chosen.stream().anyMatch(b -> racks.get(b).equals(racks.get(broker))) ? 1 : 0;
+      return (int) chosen.stream().filter(b -> racks.get(b).equals(racks.get(broker))).count();
     }
 
     private boolean isEven() {
@@ -217,12 +219,16 @@ final class ReplicaPlacement {
     /** Choosing one partition at a time can end in a corner: then some followers change places. */
     private List<List<Integer>> evened(List<List<Integer>> placed) {
       List<Part> parts =
-          placed.stream()
-              .map(its -> new Part("", 0, its, its.subList(0, 1), racks.keySet()))
-              .toList();
+          placed.stream().map(its -> new Part("", 0, its, pinned(its), active)).toList();
       Balance balance = new Balance(racks, parts).evenCounts(this::others);
-      return new ArrayList<>(
-          IntStream.range(0, parts.size()).mapToObj(balance::brokersOf).toList());
+      return IntStream.range(0, parts.size()).mapToObj(balance::brokersOf).toList();
+    }
+
+    /** The leader stays, and an inactive broker was chosen only because no active one could be. */
+    private List<Integer> pinned(List<Integer> brokers) {
+      return brokers.stream()
+          .filter(b -> b.equals(brokers.get(0)) || inactive.contains(b))
+          .toList();
     }
 
     /** The topic's earlier replicas on a broker, and as a fraction its rank in the cluster. */

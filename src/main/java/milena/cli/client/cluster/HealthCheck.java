@@ -66,6 +66,9 @@ final class HealthCheck {
   /** The online replicas of each broker that has described its log directories. */
   private final Map<Integer, Set<TopicPartition>> held = new HashMap<>();
 
+  /** The brokers with a log directory that is online and not cordoned. */
+  private final Set<Integer> usable = new HashSet<>();
+
   private List<Problem> problems = List.of();
 
   /**
@@ -107,6 +110,7 @@ final class HealthCheck {
               .formatted(topics(seen.size())));
     }
     partitions(metadata.topics());
+    RackCheck.run(metadata, usable, findings);
     return held.size() == metadata.brokers().size()
         && !seen.contains(Topic.GROUP_METADATA_TOPIC_NAME);
   }
@@ -214,6 +218,9 @@ final class HealthCheck {
                 broker.id(),
                 "Log directory %s of broker %d is offline. See the broker's log."
                     .formatted(disk.logDir(), broker.id())));
+      }
+      if (disk.errorCode() == 0 && !disk.isCordoned()) {
+        usable.add(broker.id());
       }
       for (var topic : disk.topics()) {
         topic

@@ -170,6 +170,14 @@ final class DrainCommand extends ClientCommand {
     targets.remove(broker);
     // Partitions of other brokers count for the shares, if they can stay where they are.
     now.values().removeIf(its -> !its.contains(broker) && !targets.keySet().containsAll(its));
+    Map<Integer, String> down = Moves.down(admin);
+    // The brokers of a rack that is permanently lost must not wait for each other.
+    if (!down.containsKey(broker) && !new ReassignmentPlan(now).needing(down, targets).isEmpty()) {
+      throw new CommandFailure(
+          ("While brokers %s are down, draining broker %d would put too many replicas into one"
+                  + " rack. Start those brokers, or drain them first.")
+              .formatted(down.keySet(), broker));
+    }
     Map<TopicPartition, Long> bytes = Moves.bytes(admin, Topics.ids(up));
     ReassignmentPlan plan = new ReassignmentPlan(now).drained(bytes, targets);
     plan.replicas().entrySet().removeIf(each -> each.getValue().equals(now.get(each.getKey())));

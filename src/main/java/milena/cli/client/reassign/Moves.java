@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import milena.cli.client.BrokerChecks;
 import milena.cli.client.Configs;
 import milena.cli.client.Topics;
 import milena.common.Cordon;
@@ -90,6 +91,15 @@ final class Moves {
                 racks.remove(broker);
               }
             });
+    return racks;
+  }
+
+  /** The registered brokers that are down, with their racks. */
+  static Map<Integer, String> down(Admin admin) {
+    Map<Integer, String> racks = new TreeMap<>();
+    BrokerChecks.byId(admin).values().stream()
+        .filter(Node::isFenced)
+        .forEach(node -> racks.put(node.id(), node.rack()));
     return racks;
   }
 

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,10 +23,12 @@ import milena.cli.client.Numbers;
 import milena.cli.client.ResultTable;
 import milena.cli.client.Topics;
 import milena.common.PartitionOrder;
+import milena.metadata.placement.Racks;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -55,7 +58,7 @@ public final class ReassignCommand extends ClusterCommandGroup {
   @Command(
       name = "plan",
       description = {
-        "Prints a plan (JSON) that gives each broker its share of replicas, leaders and bytes, with the fewest moves.",
+        "Prints a plan (JSON) that spreads each partition over the racks, and gives each broker its share of replicas, leaders and bytes, with the fewest moves.",
         "Changes nothing. To decommission a broker, use 'drain'."
       })
   static final class Plan extends ClientCommand {
@@ -63,7 +66,8 @@ public final class ReassignCommand extends ClusterCommandGroup {
         names = {"-t", "--topic"},
         paramLabel = "TOPIC",
         split = ",",
-        description = "Topics to balance (default: all but the internal ones).")
+        description =
+            "Topics to balance (default: all, but internal ones only to repair their rack spread).")
     private List<String> topics = List.of();
 
     @Option(
@@ -88,8 +92,42 @@ public final class ReassignCommand extends ClusterCommandGroup {
       }
       Collection<String> which = topics.isEmpty() ? await(admin.listTopics().names()) : topics;
       Map<TopicPartition, Long> bytes = Moves.bytes(admin, Topics.ids(up));
-      showJson(
-          Moves.wanted(admin, () -> Topics.describe(admin, which)).spread(bytes, racks).asJson());
+      Map<Integer, String> down = brokers.isEmpty() ? Moves.down(admin) : Map.of();
+      Map<TopicPartition, List<Integer>> planned = new HashMap<>();
+      // Internal topics are balanced separately, so that a plan without them moves nothing back.
+      for (Collection<String> names : List.of(which, poorlySpreadInternalTopics(admin, racks))) {
+        ReassignmentPlan current = Moves.wanted(admin, () -> Topics.describe(admin, names));
+        Map<TopicPartition, List<Integer>> kept = current.needing(down, racks);
+        if (!kept.isEmpty()) {
+          err()
+              .printf(
+                  "%d partitions stay unchanged, because their spread over racks needs brokers %s, which"
+                      + " are down. To move them anyway, pass --brokers.%n",
+                  kept.size(), down.keySet())
+              .flush();
+        }
+        current.replicas().keySet().removeAll(kept.keySet());
+        planned.putAll(current.spread(bytes, racks).replicas());
+        planned.putAll(kept);
+      }
+      showJson(new ReassignmentPlan(planned).asJson());
+    }
+
+    private List<String> poorlySpreadInternalTopics(
+        Admin admin, Map<Integer, String> racksByBroker) {
+      List<String> internal =
+          topics.isEmpty()
+              ? Topics.all(admin).stream().filter(Topic::isInternal).toList()
+              : List.of();
+      Racks racks = new Racks(racksByBroker);
+      return Moves.wanted(admin, () -> Topics.describe(admin, internal))
+          .replicas()
+          .entrySet()
+          .stream()
+          .filter(each -> racks.isPoorSpread(each.getValue()))
+          .map(each -> each.getKey().topic())
+          .distinct()
+          .toList();
     }
   }
 

@@ -16,8 +16,9 @@ import java.util.stream.Stream;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.Json;
 import milena.common.PartitionOrder;
-import milena.metadata.decision.Balance;
-import milena.metadata.decision.Balance.Part;
+import milena.metadata.placement.Balance;
+import milena.metadata.placement.Balance.Part;
+import milena.metadata.placement.Racks;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -57,6 +58,24 @@ record ReassignmentPlan(Map<TopicPartition, List<Integer>> replicas) {
     List<Part> parts = parts(bytes, racks, true);
     Balance copies = new Balance(racks, parts).evenCounts().evenBytes();
     return planned(copies, leaders(parts, copies, racks));
+  }
+
+  /**
+   * Returns the partitions that have to move, and whose spread over racks depends on brokers that
+   * are down.
+   *
+   * @param racks the brokers to use
+   * @param down the racks of the brokers that are down
+   */
+  Map<TopicPartition, List<Integer>> needing(
+      Map<Integer, String> down, Map<Integer, String> racks) {
+    Map<Integer, String> all = new HashMap<>(racks);
+    all.putAll(down);
+    Racks with = new Racks(all);
+    Racks without = new Racks(racks);
+    Map<TopicPartition, List<Integer>> needing = new HashMap<>(replicas);
+    needing.values().removeIf(its -> without.sharedPairs(its) <= with.sharedPairs(its));
+    return needing;
   }
 
   private List<Part> parts(

@@ -1,4 +1,4 @@
-package milena.metadata.decision;
+package milena.metadata.placement;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -8,15 +8,15 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 
 /**
- * Moves replicas until each broker has its share, and keeps each partition in as many racks as it
- * can have. It balances leaders, too: a leadership is a single replica that only the partition's
- * brokers may hold. The same input always gives the same result. Not thread-safe.
+ * Moves replicas until each broker has its share, and gives each partition the best spread over
+ * {@link Racks} that its pinned replicas allow. It balances leaders, too: a leadership is a single
+ * replica that only the partition's brokers may hold. The same input always gives the same result.
+ * Not thread-safe.
  *
  * <p>The counts are a flow of least cost. Each step shifts one replica along the cheapest chain of
  * brokers from a fuller to an emptier one. A hop costs one if it needs a copy, and gives one back
@@ -52,9 +52,11 @@ public final class Balance {
   /** Stands for a broker while a replica has none. */
   private final int nowhere;
 
-  private final int[] racks;
+  private final Racks racks;
   private final int[][] holders;
-  private final int[] racksNeeded;
+
+  /** No hop may make more pairs of a part's replicas share a rack. */
+  private final int[] maxSharedPairs;
 
   /** The parts that may hop, by the broker they leave, the one they come to, and cost plus one. */
   private final BitSet[][][] hops;
@@ -72,14 +74,12 @@ public final class Balance {
    * @param racksByBroker the brokers that take part; all without a rack (null) count as one rack
    */
   public Balance(Map<Integer, String> racksByBroker, List<Part> parts) {
-    Map<Integer, String> sorted = new TreeMap<>(racksByBroker);
-    List<String> rackNames = sorted.values().stream().distinct().toList();
     this.parts = parts;
-    this.ids = List.copyOf(sorted.keySet());
+    this.ids = racksByBroker.keySet().stream().sorted().toList();
     this.nowhere = ids.size();
-    this.racks = sorted.values().stream().mapToInt(rackNames::indexOf).toArray();
+    this.racks = new Racks(racksByBroker);
     this.holders = new int[parts.size()][];
-    this.racksNeeded = new int[parts.size()];
+    this.maxSharedPairs = new int[parts.size()];
     this.hops = new BitSet[nowhere + 1][nowhere][COSTS];
     Arrays.stream(hops)
         .flatMap(Arrays::stream)
@@ -90,7 +90,7 @@ public final class Balance {
     Map<String, int[]> byTopic = new HashMap<>();
     for (int p = 0; p < parts.size(); p++) {
       topicCounts[p] = byTopic.computeIfAbsent(parts.get(p).topic(), any -> new int[nowhere + 1]);
-      seat(p, Math.min(rackNames.size(), parts.get(p).brokers().size()));
+      seat(p);
       enter(p, 1);
     }
     this.meanBytes = (double) Arrays.stream(bytes).sum() / Math.max(1, Arrays.stream(counts).sum());
@@ -98,29 +98,29 @@ public final class Balance {
   }
 
   /** Leaves the replicas where they are, but for those that crowd a rack. */
-  private void seat(int p, int racksWanted) {
+  private void seat(int p) {
     Part part = parts.get(p);
     int[] its =
         part.brokers().stream()
             .mapToInt(id -> ids.contains(id) ? ids.indexOf(id) : nowhere)
             .toArray();
-    for (int i = its.length - 1; i >= 0 && racksOf(its) < racksWanted; i--) {
+    for (int i = its.length - 1; i >= 0; i--) {
       int[] without = with(its, its[i], nowhere);
-      if (racksOf(without) > racksOf(its) && !part.pinned().contains(part.brokers().get(i))) {
+      if (sharedPairs(without) < sharedPairs(its)
+          && !part.pinned().contains(part.brokers().get(i))) {
         its = without;
       }
     }
     holders[p] = its;
-    racksNeeded[p] = Math.min(racksWanted, racksOf(its));
+    maxSharedPairs[p] = sharedPairs(its);
   }
 
-  /** The number of racks that these replicas can still reach. */
-  private int racksOf(int[] brokers) {
-    BitSet used = new BitSet();
-    for (int i = 0; i < brokers.length; i++) {
-      used.set(brokers[i] == nowhere ? nowhere + i : racks[brokers[i]]);
+  private int sharedPairs(int[] brokers) {
+    List<Integer> replicas = new ArrayList<>(brokers.length);
+    for (int broker : brokers) {
+      replicas.add(broker == nowhere ? null : ids.get(broker));
     }
-    return used.cardinality();
+    return racks.sharedPairs(replicas);
   }
 
   private static int[] with(int[] brokers, int from, int to) {
@@ -145,7 +145,7 @@ public final class Balance {
       for (int to = 0; mayLeave && to < nowhere; to++) {
         if (!now.contains(ids.get(to))
             && part.eligible().contains(ids.get(to))
-            && racksOf(with(holders[p], from, to)) >= racksNeeded[p]) {
+            && sharedPairs(with(holders[p], from, to)) <= maxSharedPairs[p]) {
           hops[from][to][1 + copies(part, to) - copies(part, from)].set(p, sign > 0);
         }
       }
@@ -175,7 +175,7 @@ public final class Balance {
   /**
    * @param others a broker's replicas that aren't among the parts; a fraction breaks ties
    */
-  Balance evenCounts(IntToDoubleFunction others) {
+  public Balance evenCounts(IntToDoubleFunction others) {
     double[] offsets = ids.stream().mapToDouble(others::applyAsDouble).toArray();
     for (List<Integer> chain = chain(offsets); !chain.isEmpty(); chain = chain(offsets)) {
       // All are chosen before any moves, since a move changes what may hop.
