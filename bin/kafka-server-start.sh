@@ -44,6 +44,9 @@ done
 
 # Here the heap's options are meant for the node, so they win over MILENA_HEAP.
 export KAFKA_OPTS="${KAFKA_HEAP_OPTS-} ${KAFKA_OPTS-}" KAFKA_HEAP_OPTS=
+# Scripts and Testcontainers wait for one of these lines of Kafka's log.
+export MILENA_READY_LINE="${MILENA_READY_LINE:-Transitioning from RECOVERY to RUNNING}
+Kafka Server started"
 [ -n "$daemon" ] || exec "${start[@]}"
 logs=${LOG_DIR:-$home/logs}
 mkdir -p "$logs"

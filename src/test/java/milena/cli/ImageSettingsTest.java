@@ -64,6 +64,52 @@ public class ImageSettingsTest extends JUnitSuite {
         "akka.loglevel = INFO", Files.readString(root.resolve("opt/kafka/application.conf")));
   }
 
+  @Test
+  public void namesMayHaveHyphensAndDots() throws Exception {
+    assertSettings(
+        List.of(
+            "KAFKA_LISTENER_NAME_SASL_SCRAM-SHA-256_SASL_JAAS_CONFIG=a b=c;",
+            "KAFKA_log.retention.hours=-1"),
+        "listener.name.sasl.scram-sha-256.sasl.jaas.config=a b=c;",
+        "log.retention.hours=-1");
+  }
+
+  @Test
+  public void anEntryPointCanSourceTheStepsAndWaitForKafkasLogLines() throws Exception {
+    Path root = install();
+    Shell.run(Map.of(), "cp", "bin/kafka-server-start.sh", root.resolve("opt/kafka/bin"));
+    Shell.script(root.resolve("opt/kafka/bin/milena"), "cat \"$3\"; echo \"$MILENA_READY_LINE\"");
+    Shell.script(
+        root.resolve("entry"),
+        "bash -c 'for step in bash-config configureDefaults configure launch; do . $0/$step; done' \"$1\"");
+
+    String output =
+        Shell.run(
+            Map.of("KAFKA_LOG_DIRS", root + "/data"),
+            root.resolve("entry"),
+            root.resolve("etc/kafka/docker"));
+
+    assertEquals(
+        List.of(
+            "log.dirs=" + root + "/data",
+            "Transitioning from RECOVERY to RUNNING",
+            "Kafka Server started"),
+        output.lines().toList());
+  }
+
+  @Test
+  public void settingsGoToTmpIfTheInstallationIsNotWritable() throws Exception {
+    Path root = install();
+    // Permissions would not stop a test that runs as root.
+    Files.delete(root.resolve("opt/kafka/config"));
+    Files.createDirectory(root.resolve("tmp"));
+
+    Shell.run(Map.of("KAFKA_LOG_DIRS", root + "/data"), root.resolve("etc/kafka/docker/run"));
+
+    assertEquals(
+        "log.dirs=" + root + "/data\n", Files.readString(root.resolve("tmp/server.properties")));
+  }
+
   private Path install() throws Exception {
     Path root = folder.getRoot().toPath();
     Files.createDirectories(root.resolve("opt/kafka/config"));
