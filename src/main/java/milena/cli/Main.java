@@ -21,6 +21,7 @@ import milena.cli.client.records.PerfCommand;
 import milena.cli.client.records.ProduceCommand;
 import milena.cli.client.schemas.SchemasCommand;
 import milena.common.StartFailure;
+import milena.node.NativeLibraries;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -70,6 +71,7 @@ final class Main implements Runnable {
   private Main() {}
 
   static int run(String... arguments) {
+    NativeLibraries.chooseDirectory(List.of());
     CommandLine line = new CommandLine(new Main());
     line.setExecutionExceptionHandler(
         (failure, command, parsed) -> {

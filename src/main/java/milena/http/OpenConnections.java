@@ -5,12 +5,16 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import milena.kafka.server.limits.DescriptorReserve;
 
 /**
  * Tracks the server's connections. Beyond the limit, the one that has been unused for longest is
  * closed, so that health checks always get in. Thread-safe.
  */
 final class OpenConnections {
+  private static final int LIMIT_WITHOUT_DESCRIPTORS = 8;
+
+  private final DescriptorReserve reserve = DescriptorReserve.forClients();
   private final int limit;
 
   /** The least recently used first. */
@@ -35,7 +39,7 @@ final class OpenConnections {
   /** Returns the connection that must make room, if any. */
   private synchronized Optional<Channel> add(Channel channel) {
     channels.add(channel);
-    if (channels.size() <= limit) {
+    if (channels.size() <= (reserve.isUsedBy(channel) ? LIMIT_WITHOUT_DESCRIPTORS : limit)) {
       return Optional.empty();
     }
     Channel unused = channels.iterator().next();

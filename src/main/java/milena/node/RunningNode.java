@@ -145,6 +145,7 @@ final class RunningNode implements NodeGuardian.EndListener {
   private void open() throws Exception {
     long began = System.nanoTime();
     BrokerConfig settings = config.broker();
+    NativeLibraries.chooseDirectory(settings.directories().logs());
     EncryptedDisks disks = EncryptedDisks.check(settings, config.own());
     if (settings.isBroker()) {
       network = Optional.of(new BrokerNetwork(settings, HttpSettings.of(config.own()).isPresent()));
@@ -158,8 +159,13 @@ final class RunningNode implements NodeGuardian.EndListener {
     CompletableFuture<MetadataLog> openLog = new CompletableFuture<>();
     nodes = new NodeNetwork(config, openLog);
     QuorumPeers peers = new QuorumPeers(config, nodes.port());
+    Optional<CompletableFuture<Void>> codecs =
+        network.map(
+            any ->
+                StartupThread.run("codecs", () -> NativeLibraries.loadCodecs(config.problems())));
     joinCluster(opened, peers, openLog);
     if (network.isPresent()) {
+      codecs.orElseThrow().get();
       serveClients(network.get(), opened);
     }
     nodes.serveTools(core, peers, network);

@@ -73,6 +73,7 @@ public final class BatchBuilder implements AutoCloseable {
     if (codec == CompressionType.NONE) {
       plain = first;
     } else {
+      NativeCodecs.require(codec);
       compressed = new CodecSink(first);
       records = compressed.compress(compression);
     }

@@ -86,6 +86,8 @@ public final class BatchValidator implements AutoCloseable {
       return check(records, config, origin, nowMs);
     } catch (InvalidRecordException e) {
       return Outcome.refused(Errors.INVALID_RECORD, e.getMessage());
+    } catch (CodecUnavailableException e) {
+      return Outcome.refused(Errors.KAFKA_STORAGE_ERROR, e.getMessage());
     } finally {
       walk.close();
       cursor.release();

@@ -38,11 +38,12 @@ final class Decompression {
             .position(batch.position() + RecordBatch.HEADER_SIZE);
     try {
       CompressionType codec = batch.compressionType();
+      NativeCodecs.require(codec);
       if (codec == CompressionType.SNAPPY) {
         checkSnappy(compressed.duplicate().order(ByteOrder.BIG_ENDIAN));
       }
       return buffers.decompress(Compression.of(codec).build(), compressed);
-    } catch (InvalidRecordException e) {
+    } catch (InvalidRecordException | CodecUnavailableException e) {
       throw e;
     } catch (RuntimeException | SnappyError e) {
       throw failed(e);

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
+import milena.kafka.server.limits.DescriptorReserve;
 
 /**
  * Admits a listener's new connections within the limits. A connection without a slot waits for one,
@@ -20,9 +21,11 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
 
   private final ServerContext server;
   private final String listenerName;
+  private final DescriptorReserve reserve;
   private final ArrayDeque<Channel> waiting = new ArrayDeque<>();
 
-  Acceptor(ServerContext server, String listenerName) {
+  Acceptor(ServerContext server, String listenerName, DescriptorReserve reserve) {
+    this.reserve = reserve;
     this.server = server;
     this.listenerName = listenerName;
     blocked(false);
@@ -34,8 +37,18 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object accepted) {
+    Channel connection = (Channel) accepted;
+    if (reserve.isUsedBy(connection)) {
+      server
+          .clientLog()
+          .info(
+              "Closing new connections to {}: this node is short of file descriptors. Raise its limit, or look for a client that leaks connections.",
+              listenerName);
+      connection.unsafe().closeForcibly();
+      return;
+    }
     boolean othersWait = !waiting.isEmpty();
-    waiting.add((Channel) accepted);
+    waiting.add(connection);
     if (!othersWait) { // else a retry is due already
       admitWaiting(ctx);
     }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import milena.common.PortErrors;
 import milena.kafka.authentication.SecureListener;
+import milena.kafka.server.limits.DescriptorReserve;
 import milena.kafka.server.wire.FileCountingEstimator;
 
 /** Holds the listening sockets of a server, by listener name. Thread-safe. */
@@ -152,6 +153,10 @@ final class Listeners {
     ServerConfig config = server.config();
     SecureListener security = server.secured().find(listenerName);
     NodeConnections ofNodes = nodes.get(listenerName);
+    DescriptorReserve reserve =
+        ofNodes != null || listenerName.equals(config.limits().protectedListener())
+            ? DescriptorReserve.forNodes()
+            : DescriptorReserve.forClients();
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(group)
@@ -159,7 +164,7 @@ final class Listeners {
             .option(ChannelOption.AUTO_READ, accepting)
             .option(ChannelOption.SO_REUSEADDR, true)
             .option(ChannelOption.SO_BACKLOG, config.sockets().backlog())
-            .handler(new Acceptor(server, listenerName))
+            .handler(new Acceptor(server, listenerName, reserve))
             .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)

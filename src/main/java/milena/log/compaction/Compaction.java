@@ -20,6 +20,7 @@ import milena.log.segment.LogCipher;
 import milena.log.segment.MissingKeyException;
 import milena.log.segment.Segment;
 import milena.log.segment.TransactionIndex;
+import milena.record.CodecUnavailableException;
 import milena.record.EncryptedBatch;
 import milena.record.OversizedRecordException;
 import milena.record.RecordBatch;
@@ -157,8 +158,8 @@ public final class Compaction {
         }
       }
       pace.accept(unpacedBytes);
-    } catch (OversizedRecordException e) {
-      throw new IOException(e.getMessage(), e); // no damage: a later try may have a higher limit
+    } catch (OversizedRecordException | CodecUnavailableException e) {
+      throw new IOException(e.getMessage(), e); // the log is intact, and a later run may succeed
     } catch (InvalidRecordException e) {
       throw new DamagedLogException("in " + directory + ": " + e.getMessage());
     }

@@ -1,10 +1,9 @@
 package milena.log.segment;
 
-import com.sun.management.UnixOperatingSystemMXBean;
-import java.lang.management.ManagementFactory;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import milena.common.FileDescriptors;
 
 /**
  * Limits the number of open segment files. At the limit, the files that were opened first are
@@ -15,7 +14,8 @@ import java.util.function.LongSupplier;
  */
 final class OpenSegments {
   /** Half of the process's descriptors; connections and other files need the rest. */
-  static final OpenSegments OF_PROCESS = new OpenSegments(() -> descriptorsMax() / 2);
+  static final OpenSegments OF_PROCESS =
+      new OpenSegments(() -> FileDescriptors.limit().orElse(Long.MAX_VALUE) / 2);
 
   /** This many files are always allowed, so a small node never looks up the limit. */
   static final int FEW = 128;
@@ -29,13 +29,6 @@ final class OpenSegments {
 
   OpenSegments(LongSupplier bound) {
     this.bound = bound;
-  }
-
-  private static long descriptorsMax() {
-    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-            && unix.getMaxFileDescriptorCount() > 0
-        ? unix.getMaxFileDescriptorCount()
-        : Long.MAX_VALUE;
   }
 
   synchronized void opened(SegmentFile file) {

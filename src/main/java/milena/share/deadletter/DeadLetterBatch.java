@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.stream.Stream;
 import milena.record.BatchBuilder;
+import milena.record.CodecUnavailableException;
 import milena.record.RecordBatch;
 import milena.record.RecordCursor;
 import milena.share.deadletter.DeadLetterWrite.Form;
@@ -116,7 +117,7 @@ public final class DeadLetterBatch {
       try (RecordCursor records = new RecordCursor().start(source)) {
         addRecords(records, copies);
         skipTo(source.nextOffset());
-      } catch (InvalidRecordException e) {
+      } catch (InvalidRecordException | CodecUnavailableException e) {
         // The other dead-letter records of the batch come without content.
       }
     }

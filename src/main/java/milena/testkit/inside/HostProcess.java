@@ -17,11 +17,6 @@ public final class HostProcess {
   /** The system property with the least level of Milena's log lines. */
   private static final String LOG_PROPERTY = "milena.test.log";
 
-  /** The system properties that tell libraries where to unpack native code. */
-  private static final String[] NATIVE_FOLDERS = {
-    "org.xerial.snappy.tempdir", "ZstdTempFolder", "io.netty.native.workdir"
-  };
-
   private static final long CLOSED_WITHIN_S = 3;
 
   private HostProcess() {}
@@ -30,9 +25,6 @@ public final class HostProcess {
     // Standard output carries the answers.
     System.setOut(System.err);
     HostDirectory folder = HostDirectory.create(Path.of(System.getProperty("java.io.tmpdir")));
-    for (String property : NATIVE_FOLDERS) {
-      System.setProperty(property, folder.path().toString());
-    }
     Logger log = (Logger) LoggerFactory.getLogger("milena");
     log.setLevel(Level.toLevel(System.getProperty(LOG_PROPERTY), Level.WARN));
     LocalHost host = new LocalHost(folder.path());

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import milena.kafka.api.ConnectionClosing;
+import milena.kafka.server.limits.DescriptorReserve;
 import milena.kafka.server.wire.FrameReader;
 import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -227,7 +228,8 @@ public class ClientConnectionTest extends ConnectionFixture {
 
   @Test
   public void connectionsWaitWhileNoneCanBeAccepted() {
-    EmbeddedChannel listener = new EmbeddedChannel(new Acceptor(server, "PLAINTEXT"));
+    EmbeddedChannel listener =
+        new EmbeddedChannel(new Acceptor(server, "PLAINTEXT", DescriptorReserve.forClients()));
     listener.pipeline().fireExceptionCaught(new IOException("Too many open files"));
     assertFalse(listener.config().isAutoRead());
     listener.advanceTimeBy(1, TimeUnit.SECONDS);

@@ -22,6 +22,7 @@ import milena.common.config.ThrottleConfig.Windows;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.RequestContext;
+import milena.kafka.server.limits.DescriptorReserve;
 import milena.kafka.server.limits.Throttling;
 import milena.quota.ConnectionRates;
 import milena.quota.Quotas;
@@ -97,7 +98,8 @@ public class ThrottlingTest extends JUnitSuite {
   }
 
   private EmbeddedChannel listener() {
-    EmbeddedChannel listener = new EmbeddedChannel(new Acceptor(server, "PLAINTEXT"));
+    EmbeddedChannel listener =
+        new EmbeddedChannel(new Acceptor(server, "PLAINTEXT", DescriptorReserve.forClients()));
     listener.freezeTime();
     return listener;
   }

@@ -13,6 +13,7 @@ import milena.broker.reading.TimeSearch;
 import milena.broker.tier.cache.NotLoadedException;
 import milena.log.LogView.TimestampAndOffset;
 import milena.log.segment.OffsetOutOfLogException;
+import milena.record.CodecUnavailableException;
 import milena.record.OversizedRecordException;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.protocol.Errors;
@@ -97,6 +98,8 @@ record OffsetLookup(
       return Errors.LEADER_NOT_AVAILABLE;
     } else if (failure instanceof OversizedRecordException) {
       return Errors.INVALID_RECORD;
+    } else if (failure instanceof CodecUnavailableException) {
+      return Errors.KAFKA_STORAGE_ERROR;
     } else if (failure instanceof IOException unreadable) {
       return reader.errorOf(unreadable);
     }

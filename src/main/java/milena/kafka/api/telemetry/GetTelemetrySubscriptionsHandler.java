@@ -6,6 +6,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
+import milena.record.NativeCodecs;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsRequestData;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
@@ -19,12 +20,9 @@ import org.apache.kafka.common.record.internal.CompressionType;
 record GetTelemetrySubscriptionsHandler(PushingClients clients, int maxBytes, LongSupplier nowMs)
     implements ApiHandler<GetTelemetrySubscriptionsRequestData> {
   /** The codecs that clients may use, the preferred one first. */
-  private static final List<Byte> CODECS =
+  private static final List<CompressionType> CODECS =
       List.of(
-          CompressionType.ZSTD.id,
-          CompressionType.LZ4.id,
-          CompressionType.GZIP.id,
-          CompressionType.SNAPPY.id);
+          CompressionType.ZSTD, CompressionType.LZ4, CompressionType.GZIP, CompressionType.SNAPPY);
 
   @Override
   public CompletionStage<GetTelemetrySubscriptionsResponseData> handle(
@@ -46,7 +44,11 @@ record GetTelemetrySubscriptionsHandler(PushingClients clients, int maxBytes, Lo
         .setClientInstanceId(instanceId)
         .setSubscriptionId(subscription.id())
         .setRequestedMetrics(subscription.metrics())
-        .setAcceptedCompressionTypes(CODECS)
+        .setAcceptedCompressionTypes(
+            CODECS.stream()
+                .filter(codec -> NativeCodecs.failureOf(codec).isEmpty())
+                .map(codec -> codec.id)
+                .toList())
         .setPushIntervalMs(subscription.intervalMs())
         .setTelemetryMaxBytes(maxBytes)
         .setDeltaTemporality(true);

@@ -10,6 +10,7 @@ import milena.broker.partition.PartitionReplica.Append;
 import milena.broker.partition.PartitionReplica.AppendResult;
 import milena.broker.schema.SchemaRegistry;
 import milena.record.BatchValidator.InvalidRecord;
+import milena.record.CodecUnavailableException;
 import milena.schema.RegistryError;
 import milena.schema.SchemaImage;
 import milena.schema.validation.BatchCheck;
@@ -114,6 +115,9 @@ record PendingValidation(
     }
     if (failure instanceof TimeoutException) {
       return AppendResult.refused(Errors.REQUEST_TIMED_OUT, failure.getMessage(), -1);
+    }
+    if (failure instanceof CodecUnavailableException) {
+      return AppendResult.refused(Errors.KAFKA_STORAGE_ERROR, failure.getMessage(), -1);
     }
     LOG.error("Schema validation for topic {} failed unexpectedly.", check.topic(), failure);
     return AppendResult.refused(Errors.UNKNOWN_SERVER_ERROR, null, -1);
