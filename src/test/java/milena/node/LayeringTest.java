@@ -13,6 +13,7 @@ import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,6 +22,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import milena.client.CoordinatorLink;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.ResponseHeader;
 import org.junit.BeforeClass;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -34,7 +40,7 @@ public class LayeringTest extends JUnitSuite {
   /** From the lowest layer up; packages of one layer don't import each other. */
   private static final List<List<String>> LAYERS =
       List.of(
-          List.of("common", "threads", "connection"),
+          List.of("common", "threads"),
           List.of("record", "metrics"),
           List.of("log"),
           List.of(
@@ -233,8 +239,7 @@ public class LayeringTest extends JUnitSuite {
         .resideOutsideOfPackages(
             "milena.cli.client..",
             "milena.testkit..",
-            "milena.streams.port",
-            "milena.connection",
+            "milena.client.network",
             "milena.kafka.mirror..")
         .should()
         .dependOnClassesThat(
@@ -253,6 +258,50 @@ public class LayeringTest extends JUnitSuite {
         .dependOnClassesThat()
         .resideInAnyPackage("org.apache.kafka.clients.*..", "akka..", "milena.broker..")
         .because("it is a link under the streams' own engine, in applications without a broker")
+        .check(classes);
+  }
+
+  @Test
+  public void theClientNeedsNeitherAkkaNorNettyNorTheBroker() {
+    noClasses()
+        .that()
+        .resideInAPackage("milena.client..")
+        .should()
+        .dependOnClassesThat()
+        .resideOutsideOfPackages(
+            "java..",
+            "org.slf4j",
+            "org.apache.kafka..",
+            "milena.client..",
+            "milena.common",
+            "milena.threads")
+        .because("streams use it in applications that have only kafka-clients")
+        .check(classes);
+  }
+
+  @Test
+  public void onlyTheTransportsReadResponsesFromAConnection() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages("milena.client.network", "milena.interbroker")
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching("org\\.apache\\.kafka\\..*\\.(NetworkClient|KafkaClient|Selector)")
+        .orShould()
+        .callMethod(ResponseHeader.class, "parse", ByteBuffer.class, short.class)
+        .orShould()
+        .callMethod(AbstractResponse.class, "parseResponse", ByteBuffer.class, RequestHeader.class)
+        .because("a second client would repeat deadlines and correlation ids: use a BrokerClient")
+        .check(classes);
+  }
+
+  @Test
+  public void coordinatorsAreLookedUpInOnePlace() {
+    noClasses()
+        .that()
+        .doNotBelongToAnyOf(CoordinatorLink.class)
+        .should()
+        .callConstructor(FindCoordinatorRequestData.class)
         .check(classes);
   }
 

@@ -1,83 +1,61 @@
 package milena.cli.client;
 
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Properties;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
 import milena.client.BrokerClient;
-import org.apache.kafka.clients.ApiVersions;
-import org.apache.kafka.clients.ClientRequest;
-import org.apache.kafka.clients.ClientResponse;
-import org.apache.kafka.clients.ClientUtils;
-import org.apache.kafka.clients.DefaultHostResolver;
-import org.apache.kafka.clients.ManualMetadataUpdater;
-import org.apache.kafka.clients.NetworkClient;
-import org.apache.kafka.clients.NetworkClientUtils;
-import org.apache.kafka.clients.admin.AdminClientConfig;
+import milena.client.Calls;
+import milena.client.RetryPolicy;
+import milena.client.network.AddressClient;
+import milena.client.network.AddressRoutes;
+import milena.client.network.Network;
+import milena.client.network.PortConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.message.OffsetFetchRequestData;
-import org.apache.kafka.common.message.OffsetFetchResponseData;
-import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
-import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.requests.OffsetFetchRequest;
-import org.apache.kafka.common.requests.OffsetFetchResponse;
-import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.common.utils.internals.LogContext;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Sends requests to specific brokers, without retries. Kafka's admin client can't be used for this:
  * it chooses brokers itself, including dead ones, and drops Milena's tagged fields.
  */
-public final class DirectBrokerClient implements AutoCloseable {
-  private static final int POLL_MS = 20;
-
-  private final Metrics metrics = new Metrics();
-  private final AdminClientConfig config;
-  private final NetworkClient client;
+public final class DirectBrokerClient extends AddressClient {
+  private final List<Node> bootstrapServers;
+  private final int timeoutMs;
 
   /**
    * @param settings of a Kafka client
    */
   public DirectBrokerClient(Properties settings) {
-    config = new AdminClientConfig(settings);
-    client =
-        ClientUtils.createNetworkClient(
-            config,
-            servers(),
-            config.getString(AdminClientConfig.CLIENT_ID_CONFIG),
-            metrics,
-            "milena-cli",
-            new LogContext(),
-            new ApiVersions(),
-            Time.SYSTEM,
-            1,
-            timeoutMs(),
-            null,
-            new ManualMetadataUpdater(),
-            new DefaultHostResolver(),
-            null,
-            null);
-  }
-
-  private List<String> servers() {
-    return config.getList(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG);
+    PortConfig config = new PortConfig(Utils.propsToMap(settings));
+    bootstrapServers = config.bootstrapNodes();
+    timeoutMs = config.getInt("request.timeout.ms");
+    try {
+      connect(
+          Network.create(config, config.getString("client.id"), Integer.MAX_VALUE),
+          network ->
+              new AddressRoutes(
+                  network, node -> node.host() + ":" + node.port(), anyCluster -> {}));
+    } catch (KafkaException e) {
+      throw new KafkaException("Failed to create the client", e);
+    }
+    start("milena-cli", () -> {});
   }
 
   /** Returns the configured request timeout. */
   public int timeoutMs() {
-    return config.getInt(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG);
+    return timeoutMs;
   }
 
   /**
@@ -86,84 +64,63 @@ public final class DirectBrokerClient implements AutoCloseable {
    * @throws KafkaException when none does in time
    */
   public Node first() {
-    List<Node> nodes = new ArrayList<>();
-    for (InetSocketAddress address :
-        ClientUtils.parseAndValidateAddresses(
-            servers(), config.getString(AdminClientConfig.CLIENT_DNS_LOOKUP_CONFIG))) {
-      nodes.add(new Node(-1 - nodes.size(), address.getHostString(), address.getPort()));
-    }
-    long endMs = System.currentTimeMillis() + timeoutMs();
-    KafkaException refusal = null;
-    while (!nodes.isEmpty() && System.currentTimeMillis() < endMs) {
-      for (Node node : List.copyOf(nodes)) {
-        if (client.authenticationException(node) != null) {
-          refusal = client.authenticationException(node);
-          nodes.remove(node);
-        } else if (client.ready(node, System.currentTimeMillis())) {
-          return node;
-        }
-      }
-      client.poll(POLL_MS, System.currentTimeMillis());
-    }
-    throw refusal == null ? new TimeoutException("No broker accepts a connection.") : refusal;
+    return await(firstToRespond());
   }
 
-  /**
-   * @param patienceMs the longest wait for the connection, and again for the answer
-   * @throws KafkaException when the broker doesn't answer, refuses the login or lacks the API
-   */
-  public AbstractResponse ask(Node broker, AbstractRequest.Builder<?> question, int patienceMs) {
-    try {
-      if (!NetworkClientUtils.awaitReady(client, broker, Time.SYSTEM, patienceMs)) {
-        throw new TimeoutException("The broker accepts no connection.");
-      }
-      ClientRequest request =
-          client.newClientRequest(
-              broker.idString(), question, System.currentTimeMillis(), true, patienceMs, null);
-      ClientResponse response = NetworkClientUtils.sendAndReceive(client, request, Time.SYSTEM);
-      return response.responseBody();
-    } catch (IOException e) {
-      throw new TimeoutException(e.getMessage());
+  /** If all servers fail, rejected credentials explain more than a server that is down. */
+  private CompletableFuture<Node> firstToRespond() {
+    CompletableFuture<Node> first = new CompletableFuture<>();
+    Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
+    var probe = new MetadataRequest.Builder(List.of(), false);
+    for (Node server : bootstrapServers) {
+      retried(
+              () ->
+                  first.isDone() ? first : send(server, probe, timeoutMs).thenApply(any -> server))
+          .thenAccept(first::complete)
+          .exceptionally(
+              failure -> {
+                failures.add(failure);
+                if (failures.size() == bootstrapServers.size()) {
+                  first.completeExceptionally(
+                      failures.stream().filter(Calls::isFatal).findAny().orElse(failure));
+                }
+                return null;
+              });
     }
-  }
-
-  /** Returns a blocking sender for these brokers, which falls back to older API versions. */
-  public BrokerClient to(Collection<Node> brokers) {
-    Map<Integer, Node> byId = new HashMap<>();
-    brokers.forEach(broker -> byId.put(broker.id(), broker));
-    return (id, request, version, timeout) -> {
-      try {
-        return CompletableFuture.completedFuture(send(byId.get(id), request, version));
-      } catch (KafkaException e) {
-        return CompletableFuture.failedFuture(e);
-      }
-    };
-  }
-
-  private ApiMessage send(Node broker, ApiMessage request, short newestVersion) {
-    if (request instanceof OffsetFetchRequestData fetch) {
-      // Before Kafka 3.0 this request had other fields, which the library translates.
-      OffsetFetchResponse answer =
-          (OffsetFetchResponse)
-              ask(broker, OffsetFetchRequest.Builder.forTopicNames(fetch, false), timeoutMs());
-      return new OffsetFetchResponseData()
-          .setGroups(fetch.groups().stream().map(each -> answer.group(each.groupId())).toList());
-    }
-    ApiKeys api = ApiKeys.forId(request.apiKey());
-    AbstractRequest.Builder<?> question =
-        new AbstractRequest.Builder<>(api, api.oldestVersion(), newestVersion) {
-          @Override
-          public AbstractRequest build(short version) {
-            ByteBufferAccessor bytes = MessageUtil.toByteBufferAccessor(request, version);
-            return AbstractRequest.parseRequest(api, version, bytes).request;
-          }
-        };
-    return ask(broker, question, timeoutMs()).data();
+    return first;
   }
 
   @Override
-  public void close() {
-    client.close();
-    metrics.close();
+  public <R extends AbstractResponse> CompletableFuture<R> sendToAny(
+      AbstractRequest.Builder<?> request) {
+    return firstToRespond().thenCompose(server -> send(server, request, timeoutMs));
+  }
+
+  /**
+   * @throws KafkaException when the broker doesn't respond, rejects the credentials or lacks the
+   *     API
+   */
+  public AbstractResponse ask(Node broker, AbstractRequest.Builder<?> request, int timeoutMs) {
+    return await(send(broker, request, timeoutMs));
+  }
+
+  @Override
+  public BrokerClient to(Collection<Node> brokers) {
+    return super.to(brokers).withDefaultTimeout(Duration.ofMillis(timeoutMs));
+  }
+
+  /** Retries a request until the configured timeout. */
+  public <T> CompletableFuture<T> retried(Supplier<CompletionStage<T>> request) {
+    return RetryPolicy.upTo(Duration.ofMillis(timeoutMs)).retryFailures(request);
+  }
+
+  /** Blocks for a result. Like Kafka's admin client, it reports a lost broker as a timeout. */
+  public static <T> T await(CompletableFuture<T> result) {
+    try {
+      return result.join();
+    } catch (CompletionException e) {
+      RuntimeException cause = Calls.cause(e);
+      throw cause instanceof DisconnectException ? new TimeoutException(cause.getMessage()) : cause;
+    }
   }
 }

@@ -119,7 +119,7 @@ final class MirrorFetcher {
     boolean refreshes = isRefreshDue;
     isRefreshDue = false;
     client
-        .fetch(broker, request.setMaxBytes(fetchBytes))
+        .<FetchResponse>send(broker, request.setMaxBytes(fetchBytes))
         .thenCompose(response -> onResponse(response, refreshes, maxBytes))
         .whenComplete(
             (done, failure) -> {

@@ -1,26 +1,22 @@
 package milena.kafka.mirror;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
+import milena.client.Calls;
+import milena.client.network.AddressClient;
+import milena.client.network.AddressRoutes;
+import milena.client.network.Network;
+import milena.client.network.PortConfig;
 import milena.common.config.ConfigProviders;
-import milena.connection.Network;
-import milena.connection.PortConfig;
 import milena.metadata.mirror.MirrorSource;
-import milena.threads.Threads;
-import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.AuthenticationException;
@@ -29,8 +25,6 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.requests.FetchRequest;
-import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.slf4j.Logger;
@@ -41,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * one thread does all network I/O and completes the futures, so callbacks must not block. Requests
  * are not retried, and their failures contain no credentials.
  */
-public final class SourceClient implements AutoCloseable {
+public final class SourceClient extends AddressClient {
   private static final Logger LOG = LoggerFactory.getLogger(SourceClient.class);
 
   /** Without a limit, a plaintext client reads a TLS alert as the length of a 336 MiB response. */
@@ -53,25 +47,15 @@ public final class SourceClient implements AutoCloseable {
   private static final int RELOAD_MS = 60_000;
   private static final int RELOAD_AFTER_FAILURE_MS = 5_000;
 
-  /** The precision of timeouts and backoffs. */
-  private static final int POLL_MS = 100;
-
-  /** A fetch waits at the source, so fetches have a connection of their own. */
-  private record Route(Node broker, boolean isForFetches) {}
+  /** Leaves a request for any broker the time to try another one. */
+  private static final int SETUP_TIMEOUT_MS = 8_000;
 
   private final String name;
   private final Consumer<MetadataResponse> verifier;
   private final Callable<Map<String, String>> settings;
-  private final Thread thread;
-  private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-  private final Map<Route, SourceConnection> connections = new HashMap<>();
-  private volatile boolean isClosed;
+
   private volatile Runnable afterPoll = () -> {};
 
-  /** Null while the settings are unusable, for the reason in {@link #unusable}. */
-  private volatile Network network;
-
-  private KafkaException unusable;
   private Map<String, String> appliedSettings;
   private List<Node> bootstrapServers = List.of();
   private Collection<Node> brokers = List.of();
@@ -86,8 +70,8 @@ public final class SourceClient implements AutoCloseable {
     this.name = name;
     this.verifier = verifier;
     this.settings = settings;
-    this.thread = Threads.daemon("milena-mirror-" + name, this::run);
-    thread.start();
+    execute(this::reload);
+    start("milena-mirror-" + name, () -> {});
   }
 
   /** Describes the failure of a request for an operator. */
@@ -105,66 +89,40 @@ public final class SourceClient implements AutoCloseable {
   /** Sends a request in the latest version that both sides support. */
   public <R extends AbstractResponse> CompletableFuture<R> send(
       Node broker, AbstractRequest.Builder<?> request) {
-    return send(new Route(broker, false), request);
+    return send(broker, request, REQUEST_TIMEOUT_MS);
   }
 
-  /** Sends a fetch that may wait at the source. */
-  CompletableFuture<FetchResponse> fetch(Node broker, FetchRequest.Builder request) {
-    return send(new Route(broker, true), request);
-  }
-
-  private <R> CompletableFuture<R> send(Route route, AbstractRequest.Builder<?> request) {
+  @Override
+  protected <R extends AbstractResponse> CompletableFuture<R> send(
+      Node broker, AbstractRequest.Builder<?> request, int timeoutMs) {
     return submit(
-        () -> connection(route).enqueue(request, REQUEST_TIMEOUT_MS, System.currentTimeMillis()));
+        routes -> super.<R>send(broker, request, timeoutMs).whenComplete(this::onResponse));
   }
 
   /** Tries the bootstrap servers and the known brokers, until one of them responds. */
+  @Override
   public <R extends AbstractResponse> CompletableFuture<R> sendToAny(
       AbstractRequest.Builder<?> request) {
     return submit(
-        () -> {
-          long nowMs = System.currentTimeMillis();
-          Iterator<SourceConnection> candidates =
-              Stream.concat(brokers.stream(), bootstrapServers.stream())
-                  .map(broker -> connection(new Route(broker, false)))
-                  .sorted(Comparator.comparingLong(each -> each.troubleMs(nowMs)))
-                  .toList()
-                  .iterator();
-          return sendToNext(candidates, request, nowMs + ANY_BROKER_TIMEOUT_MS);
+        routes -> {
+          List<Node> candidates = new ArrayList<>(brokers);
+          candidates.addAll(bootstrapServers);
+          candidates.sort(Comparator.comparingLong(routes::troubleMs));
+          long deadlineMs = System.currentTimeMillis() + ANY_BROKER_TIMEOUT_MS;
+          return sendToNext(candidates.iterator(), request, deadlineMs);
         });
   }
 
-  private CompletableFuture<AbstractResponse> sendToNext(
-      Iterator<SourceConnection> candidates, AbstractRequest.Builder<?> request, long deadlineMs) {
-    return candidates
-        .next()
-        .enqueue(request, ANY_BROKER_TIMEOUT_MS, System.currentTimeMillis())
+  private <R extends AbstractResponse> CompletableFuture<R> sendToNext(
+      Iterator<Node> candidates, AbstractRequest.Builder<?> request, long deadlineMs) {
+    return this.<R>send(candidates.next(), request, ANY_BROKER_TIMEOUT_MS)
         .exceptionallyCompose(
             failure ->
-                failure instanceof RetriableException
-                        && network != null
+                Calls.cause(failure) instanceof RetriableException
                         && candidates.hasNext()
                         && System.currentTimeMillis() < deadlineMs
                     ? sendToNext(candidates, request, deadlineMs)
                     : CompletableFuture.failedFuture(failure));
-  }
-
-  @SuppressWarnings("unchecked") // Kafka's requests don't declare the types of their responses.
-  private <R> CompletableFuture<R> submit(Supplier<CompletableFuture<AbstractResponse>> call) {
-    CompletableFuture<Void> started = new CompletableFuture<>();
-    CompletableFuture<R> response =
-        started
-            .thenCompose(
-                none ->
-                    network == null
-                        ? CompletableFuture.failedFuture(unusable)
-                        : call.get().whenComplete(this::onResponse))
-            .thenApply(body -> (R) body);
-    execute(() -> started.complete(null));
-    if (isClosed) {
-      response.completeExceptionally(closed());
-    }
-    return response;
   }
 
   private void onResponse(AbstractResponse response, Throwable failure) {
@@ -178,24 +136,9 @@ public final class SourceClient implements AutoCloseable {
     }
   }
 
-  private SourceConnection connection(Route route) {
-    String id = name + "/" + connections.size();
-    return connections.computeIfAbsent(
-        route, same -> new SourceConnection(network.client(), route.broker(), id, this::verify));
-  }
-
   private void verify(MetadataResponse metadata) {
     verifier.accept(metadata);
     brokers = metadata.brokers();
-  }
-
-  /** Runs a task on the client's thread, unless the client is closed. */
-  void execute(Runnable task) {
-    tasks.add(task);
-    Network polling = network;
-    if (polling != null && Thread.currentThread() != thread) {
-      polling.client().wakeup();
-    }
   }
 
   /** Sets the task that the client's thread runs after each event, and when it is idle. */
@@ -203,59 +146,32 @@ public final class SourceClient implements AutoCloseable {
     afterPoll = task;
   }
 
-  private void run() {
-    while (!isClosed) {
-      try {
-        if (System.currentTimeMillis() >= reloadAtMs) {
-          reload();
-        }
-        runTasks();
-        afterPoll.run();
-        runTasks();
-        poll();
-      } catch (RuntimeException | LinkageError e) {
-        // Kafka's client is unusable after a malformed response.
-        LOG.warn("The client of the source '{}' failed; reconnecting.", name, e);
-        disconnect(new KafkaException("the source's response could not be processed: " + e));
-        pause();
-      }
+  @Override
+  protected void afterPoll() {
+    if (System.currentTimeMillis() >= reloadAtMs) {
+      reload();
     }
-    disconnect(closed());
-    runTasks();
+    afterPoll.run();
   }
 
-  private void runTasks() {
-    for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-      task.run();
-    }
-  }
-
-  private void poll() {
-    if (network == null) {
-      pause();
-      return;
-    }
-    long nowMs = System.currentTimeMillis();
-    connections.values().forEach(connection -> connection.send(nowMs));
-    network.client().poll(tasks.isEmpty() ? POLL_MS : 0, nowMs);
-  }
-
-  private static void pause() {
-    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MS));
+  @Override
+  protected void onFailure(Throwable failure) {
+    LOG.warn("The client of the source '{}' failed; reconnecting.", name, failure);
+    suspend("the source's response could not be processed: " + failure);
   }
 
   private void reload() {
     try {
       Map<String, String> texts = settings.call();
       Map<String, String> resolved = ConfigProviders.of(texts).resolve(texts);
-      if (network == null || !resolved.equals(appliedSettings)) {
+      if (!isConnected() || !resolved.equals(appliedSettings)) {
         disconnect(new DisconnectException("reconnecting with the source's current settings"));
         connect(resolved);
         appliedSettings = resolved;
       }
       reloadAtMs = System.currentTimeMillis() + RELOAD_MS;
     } catch (Exception e) {
-      disconnect(new KafkaException(reason(e)));
+      suspend(reason(e));
     }
   }
 
@@ -263,16 +179,16 @@ public final class SourceClient implements AutoCloseable {
     if (properties.getOrDefault("bootstrap.servers", "").isBlank()) {
       throw new KafkaException("the source's settings lack bootstrap.servers");
     }
-    PortConfig config = new PortConfig(properties);
+    Map<String, Object> all = new HashMap<>(properties);
+    all.put("socket.connection.setup.timeout.max.ms", SETUP_TIMEOUT_MS);
+    all.put("request.timeout.ms", SETUP_TIMEOUT_MS); // Only the requests of the setup use it.
+    PortConfig config = new PortConfig(all);
     brokers = List.of();
-    bootstrapServers =
-        ClientUtils.parseAndValidateAddresses(
-                config.bootstrapServers(), config.getString("client.dns.lookup"))
-            .stream()
-            .map(address -> new Node(-1, address.getHostString(), address.getPort()))
-            .toList();
+    bootstrapServers = config.bootstrapNodes();
     try {
-      network = Network.create(config, MirrorSource.CLIENT_ID, RESPONSE_MAX_BYTES);
+      connect(
+          Network.create(config, MirrorSource.CLIENT_ID, RESPONSE_MAX_BYTES),
+          network -> new AddressRoutes(network, SourceClient::nameOf, this::verify));
     } catch (KafkaException e) {
       Throwable root = e;
       while (root.getCause() != null) {
@@ -285,27 +201,12 @@ public final class SourceClient implements AutoCloseable {
     }
   }
 
-  private void disconnect(KafkaException cause) {
-    Network old = network;
-    long nowMs = System.currentTimeMillis();
-    network = null;
-    unusable = cause;
-    reloadAtMs = nowMs + RELOAD_AFTER_FAILURE_MS;
-    connections.values().forEach(connection -> connection.close(cause, nowMs));
-    connections.clear();
-    if (old != null) {
-      old.close();
-    }
+  private static String nameOf(Node broker) {
+    return broker.id() < 0 ? "the source's bootstrap server" : "the source's broker " + broker.id();
   }
 
-  private static KafkaException closed() {
-    return new DisconnectException("the source's client is closed");
-  }
-
-  /** Fails all requests. The thread exits soon afterwards. */
-  @Override
-  public void close() {
-    isClosed = true;
-    execute(() -> {});
+  private void suspend(String reason) {
+    reloadAtMs = System.currentTimeMillis() + RELOAD_AFTER_FAILURE_MS;
+    disconnect(new KafkaException(reason));
   }
 }

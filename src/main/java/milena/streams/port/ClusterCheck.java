@@ -2,6 +2,7 @@ package milena.streams.port;
 
 import java.util.Objects;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.DisconnectException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,13 +18,12 @@ final class ClusterCheck {
     this.isEnabled = isEnabled;
   }
 
-  void bootstrapped(String clusterId) {
-    ownId = clusterId;
-  }
-
-  boolean accepts(Node broker, String clusterId) {
-    boolean isAccepted = !isEnabled || Objects.equals(ownId, clusterId);
-    if (!isAccepted && !broker.equals(reported)) {
+  void verify(Node broker, String clusterId) {
+    ownId = broker.id() < 0 ? clusterId : ownId;
+    if (!isEnabled || Objects.equals(ownId, clusterId)) {
+      return;
+    }
+    if (!broker.equals(reported)) {
       reported = broker;
       LOG.warn(
           "The address of broker {} leads to cluster {}, not {}; returning to the bootstrap servers",
@@ -31,6 +31,6 @@ final class ClusterCheck {
           clusterId,
           ownId);
     }
-    return isAccepted;
+    throw new DisconnectException("Broker " + broker + " belongs to another cluster");
   }
 }

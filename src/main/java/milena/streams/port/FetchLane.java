@@ -4,9 +4,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import milena.client.network.Lane;
+import milena.client.network.NetworkCall;
+import milena.client.network.PortConfig;
+import milena.client.network.PortConnection;
 import milena.common.TopicIdPartition;
-import milena.connection.PortConfig;
 import milena.streams.link.ReadAnswer;
 import milena.streams.port.FetchSchedule.Fetch;
 import milena.streams.port.FetchSchedule.Read;
@@ -17,7 +19,6 @@ import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Turns the reads for one broker into Fetch requests, as its {@link FetchSchedule} says. */
@@ -59,16 +60,10 @@ final class FetchLane implements Lane {
       return false;
     }
     Fetch fetch = schedule.take(due);
-    Request request =
-        new Request(
-            message(fetch),
-            ApiKeys.FETCH.oldestVersion(),
-            LATEST_VERSION,
-            fetch.waitMs(),
-            nowMs + fetch.waitMs() + timeoutMs,
-            new CompletableFuture<>());
+    NetworkCall request =
+        NetworkCall.of(message(fetch), LATEST_VERSION, nowMs + fetch.waitMs() + timeoutMs);
     request
-        .response()
+        .responseData()
         .thenApply(response -> answer(fetch, (FetchResponseData) response))
         .whenComplete(
             (hadRecords, failure) -> {
@@ -136,10 +131,5 @@ final class FetchLane implements Lane {
   @Override
   public void failWaiting(RuntimeException cause) {
     schedule.takeWaiting().forEach(read -> read.answer().completeExceptionally(cause));
-  }
-
-  @Override
-  public List<PortConnection> connections() {
-    return connections;
   }
 }

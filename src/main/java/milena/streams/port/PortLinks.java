@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import milena.connection.PortConfig;
+import milena.client.network.PortConfig;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.ReadAnswer;
 import milena.streams.link.ReadRequest;
@@ -23,6 +24,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * stream share a link, which is opened for the first of them.
  */
 public final class PortLinks implements BrokerLink {
+  private static final AtomicInteger NUMBERS = new AtomicInteger();
+
   private final Map<String, Object> defaults;
   private final Set<PortLink> open = new HashSet<>();
   private BrokerLink shared;
@@ -45,12 +48,13 @@ public final class PortLinks implements BrokerLink {
   public BrokerLink open(Map<String, String> properties) {
     Map<String, Object> all = new HashMap<>(defaults);
     all.putAll(properties);
-    PortLink link = new PortLink(new PortConfig(all), this::ended);
+    String name = "milena-stream-" + NUMBERS.incrementAndGet();
+    PortLink link = new PortLink(new PortConfig(all), name);
     synchronized (this) {
       if (isClosed) {
         link.close();
       } else {
-        link.start();
+        link.start(name, () -> ended(link));
         open.add(link);
       }
     }
@@ -104,7 +108,7 @@ public final class PortLinks implements BrokerLink {
     long deadlineMs = System.currentTimeMillis() + 2 * PortLink.CLOSE_TIMEOUT_MS;
     try {
       for (PortLink link : left) {
-        link.awaitEnd(Math.max(1, deadlineMs - System.currentTimeMillis()));
+        link.awaitStop(Math.max(1, deadlineMs - System.currentTimeMillis()));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -1,12 +1,13 @@
 package milena.streams.port;
 
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import milena.client.network.Lane;
+import milena.client.network.NetworkCall;
+import milena.client.network.PortConfig;
+import milena.client.network.PortConnection;
 import milena.common.Keyed;
 import milena.common.TopicIdPartition;
-import milena.connection.PortConfig;
 import milena.streams.link.WriteAnswer;
 import milena.streams.link.WriteRequest;
 import milena.streams.port.ProduceQueue.Write;
@@ -18,16 +19,12 @@ import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /** Turns the writes for one broker into Produce requests on one connection. */
 final class ProduceLane implements Lane {
   private static final short LATEST_VERSION = 13;
-
-  /** The first version with which the broker adds the partition to the transaction (KIP-890). */
-  private static final short TRANSACTIONS_V2_VERSION = 12;
 
   private final PortConnection connection;
   private final KnownTopics topics;
@@ -61,18 +58,9 @@ final class ProduceLane implements Lane {
 
   private void send(Map<TopicIdPartition, Write> writes, long nowMs) {
     ProduceRequestData message = message(writes);
-    Request request =
-        new Request(
-            message,
-            message.transactionalId() == null
-                ? ApiKeys.PRODUCE.oldestVersion()
-                : TRANSACTIONS_V2_VERSION,
-            LATEST_VERSION,
-            0,
-            nowMs + message.timeoutMs(),
-            new CompletableFuture<>());
+    NetworkCall request = NetworkCall.of(message, LATEST_VERSION, nowMs + message.timeoutMs());
     request
-        .response()
+        .responseData()
         .thenAccept(response -> answer(writes, (ProduceResponseData) response))
         .exceptionally(
             failure -> {
@@ -141,10 +129,5 @@ final class ProduceLane implements Lane {
   @Override
   public void failWaiting(RuntimeException cause) {
     waiting.takeAll().forEach(write -> write.answer().completeExceptionally(cause));
-  }
-
-  @Override
-  public List<PortConnection> connections() {
-    return List.of(connection);
   }
 }

@@ -1,6 +1,5 @@
 package milena.streams.port;
 
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -10,11 +9,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import milena.connection.PortConfig;
+import java.util.concurrent.CompletionStage;
+import milena.client.network.BrokerLanes;
+import milena.client.network.CallQueue;
+import milena.client.network.Network;
+import milena.client.network.NetworkCall;
+import milena.client.network.NetworkLoop;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.ReadAnswer;
+import milena.streams.link.ReadRequest;
 import milena.streams.link.WriteAnswer;
-import org.apache.kafka.clients.NetworkClient;
+import milena.streams.link.WriteRequest;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
@@ -29,7 +34,7 @@ import org.apache.kafka.common.protocol.Errors;
  * FindCoordinator responses that pass through it, and returns to the bootstrap servers when no
  * known broker responds.
  */
-final class Router {
+final class Router implements NetworkLoop.Routes {
   /** Brokers take turns at the calls for any broker, so that stale metadata doesn't persist. */
   private static final int TURN_MS = 1_000;
 
@@ -40,14 +45,13 @@ final class Router {
           .thenComparing(BrokerLanes::isBootstrapServer)
           .thenComparingLong(BrokerLanes::chosenMs);
 
-  private final NetworkClient client;
-  private final PortConfig config;
+  private final Network network;
   private final ClusterCheck clusterCheck;
   private final KnownTopics topics = new KnownTopics();
   private final CallQueue anyCalls = new CallQueue();
 
   /** By id; bootstrap servers have negative ids. */
-  private final Map<Integer, BrokerLanes> brokers = new HashMap<>();
+  private final Map<Integer, StreamLanes> brokers = new HashMap<>();
 
   /** The brokers of the latest metadata, which leaves out fenced ones. */
   private Set<Integer> inService = Set.of();
@@ -55,53 +59,40 @@ final class Router {
   private BrokerLanes chosen;
   private long nextInquiryMs;
 
-  Router(NetworkClient client, PortConfig config, List<InetSocketAddress> bootstrapServers) {
-    this.client = client;
-    this.config = config;
-    this.clusterCheck = new ClusterCheck(config.checksCluster());
-    int id = BrokerLink.ANY;
-    for (InetSocketAddress server : bootstrapServers) {
-      locate(--id, server.getHostString(), server.getPort());
-    }
+  Router(Network network) {
+    this.network = network;
+    this.clusterCheck = new ClusterCheck(network.config().checksCluster());
+    network.config().bootstrapNodes().forEach(each -> locate(each.id(), each.host(), each.port()));
   }
 
-  /**
-   * @param result completed after the router has learnt from the response
-   */
-  void call(int broker, Request call, CompletableFuture<ApiMessage> result) {
-    call.response()
-        .thenApply(this::learn)
-        .whenComplete(
-            (response, failure) -> {
-              if (failure == null) {
-                result.complete(response);
-              } else {
-                result.completeExceptionally(failure);
-              }
-            });
+  /** Completes after the router has learnt from the response. */
+  CompletionStage<ApiMessage> call(int broker, NetworkCall call) {
     if (broker == BrokerLink.ANY) {
       anyCalls.add(call);
     } else if (brokers.containsKey(broker)) {
       brokers.get(broker).call(call);
     } else {
-      result.completeExceptionally(new DisconnectException("Broker " + broker + " is unknown"));
+      throw new DisconnectException("Broker " + broker + " is unknown");
     }
+    return call.responseData().thenApply(this::learn);
   }
 
-  void read(int broker, FetchSchedule.Read read) {
-    if (brokers.containsKey(broker) && topics.isLedBy(read.request().partition(), broker)) {
-      brokers.get(broker).read(read);
-    } else {
-      read.answer().complete(ReadAnswer.empty(Errors.NOT_LEADER_OR_FOLLOWER, -1));
+  CompletionStage<ReadAnswer> read(int broker, ReadRequest request) {
+    if (!brokers.containsKey(broker) || !topics.isLedBy(request.partition(), broker)) {
+      return CompletableFuture.completedFuture(ReadAnswer.empty(Errors.NOT_LEADER_OR_FOLLOWER, -1));
     }
+    var read = new FetchSchedule.Read(request, new CompletableFuture<>());
+    brokers.get(broker).fetches.add(read);
+    return read.answer();
   }
 
-  void write(int broker, ProduceQueue.Write write) {
-    if (brokers.containsKey(broker)) {
-      brokers.get(broker).write(write);
-    } else {
-      write.answer().complete(WriteAnswer.refused(Errors.NOT_LEADER_OR_FOLLOWER));
+  CompletionStage<WriteAnswer> write(int broker, WriteRequest request) {
+    if (!brokers.containsKey(broker)) {
+      return CompletableFuture.completedFuture(WriteAnswer.refused(Errors.NOT_LEADER_OR_FOLLOWER));
     }
+    var write = new ProduceQueue.Write(request, new CompletableFuture<>());
+    brokers.get(broker).writes.add(write);
+    return write.answer();
   }
 
   private ApiMessage learn(ApiMessage response) {
@@ -129,22 +120,19 @@ final class Router {
     if (node.isEmpty() || known != null && known.node().equals(node)) {
       return;
     }
-    brokers.put(id, new BrokerLanes(client, node, topics, config, clusterCheck));
+    brokers.put(id, new StreamLanes(network, node, topics, clusterCheck));
     if (known != null) {
       chosen = null;
       known.disconnect(new DisconnectException("Broker " + id + " has a new address"));
     }
   }
 
-  /** Sends what can be sent now. */
-  void send(long nowMs) {
+  @Override
+  public void send(long nowMs) {
     boolean isAnySilent = false;
     for (BrokerLanes broker : brokers.values()) {
       broker.send(nowMs);
-      if (broker.isSilent(nowMs)) {
-        broker.suspect(nowMs);
-        isAnySilent = true;
-      }
+      isAnySilent |= broker.isSilent(nowMs);
     }
     if (isAnySilent && nowMs >= nextInquiryMs) {
       inquire(nowMs);
@@ -159,7 +147,7 @@ final class Router {
         || chosen.troubleMs() >= chosen.chosenMs()
         || nowMs - chosen.chosenMs() > TURN_MS) {
       List<BrokerLanes> candidates = new ArrayList<>(brokers.values());
-      boolean mayBootstrap = inService.isEmpty() || config.rebootstraps();
+      boolean mayBootstrap = inService.isEmpty() || network.config().rebootstraps();
       candidates.removeIf(
           each -> each.isBootstrapServer() ? !mayBootstrap : !inService.contains(each.node().id()));
       // Streams that start together should not all choose the same broker.
@@ -176,16 +164,15 @@ final class Router {
    */
   private void inquire(long nowMs) {
     nextInquiryMs = Long.MAX_VALUE;
-    CompletableFuture<ApiMessage> result = new CompletableFuture<>();
-    result.whenComplete(
-        (response, failure) -> {
-          long answeredMs = System.currentTimeMillis();
-          nextInquiryMs = answeredMs + BrokerLanes.PATIENCE_MS;
-          if (failure == null && !inService.isEmpty()) {
-            disconnectFenced(answeredMs);
-          }
-        });
-    call(BrokerLink.ANY, Request.brokers(nowMs + INQUIRY_TIMEOUT_MS), result);
+    call(BrokerLink.ANY, NetworkCall.brokers(nowMs + INQUIRY_TIMEOUT_MS))
+        .whenComplete(
+            (response, failure) -> {
+              long answeredMs = System.currentTimeMillis();
+              nextInquiryMs = answeredMs + BrokerLanes.SILENCE_MS;
+              if (failure == null && !inService.isEmpty()) {
+                disconnectFenced(answeredMs);
+              }
+            });
   }
 
   private void disconnectFenced(long nowMs) {
@@ -197,14 +184,14 @@ final class Router {
         });
   }
 
-  /** Whether a call to a certain broker is unfinished. */
-  boolean hasCalls() {
+  @Override
+  public boolean delaysClose() {
     return brokers.values().stream().anyMatch(BrokerLanes::hasCalls);
   }
 
-  /** Fails all requests. */
-  void fail(RuntimeException cause) {
+  @Override
+  public void disconnect(RuntimeException cause) {
     anyCalls.fail(cause);
-    brokers.values().forEach(broker -> broker.fail(cause));
+    brokers.values().forEach(broker -> broker.disconnect(cause));
   }
 }

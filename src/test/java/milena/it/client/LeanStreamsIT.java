@@ -72,9 +72,7 @@ public class LeanStreamsIT extends JUnitSuite {
           Files.readAllLines(classes).stream()
               .filter(line -> line.startsWith("milena."))
               .filter(
-                  line ->
-                      !line.matches(
-                          "milena\\.(it|streams|common|record|threads|client|connection)\\..*"))
+                  line -> !line.matches("milena\\.(it|streams|common|record|threads|client)\\..*"))
               .filter(line -> !line.startsWith("milena.log.LogView$AbortedTransaction"))
               .toList());
     }

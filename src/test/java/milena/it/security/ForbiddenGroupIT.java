@@ -105,6 +105,7 @@ public class ForbiddenGroupIT extends JUnitSuite {
     describe("open").printed("Empty, 0 members");
     StockTool refused = describe("secret");
     assertEquals(1, refused.exitCode());
-    assertTrue(refused.errors(), refused.errors().contains("authorization failure"));
+    assertTrue(
+        refused.errors(), refused.errors().contains("Not authorized to access group: secret"));
   }
 }

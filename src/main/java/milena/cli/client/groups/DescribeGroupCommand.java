@@ -59,8 +59,7 @@ final class DescribeGroupCommand extends ClientCommand {
     }
   }
 
-  private long lostLetters(DirectBrokerClient brokers, GroupDescription described)
-      throws InterruptedException {
+  private long lostLetters(DirectBrokerClient brokers, GroupDescription described) {
     if (!described.listing().isShared()) {
       return 0;
     }
@@ -88,8 +87,7 @@ final class DescribeGroupCommand extends ClientCommand {
   /**
    * End offsets come from the admin client, which follows leader changes and reports denied topics.
    */
-  private GroupLag lag(DirectBrokerClient brokers, GroupDescription described)
-      throws InterruptedException {
+  private GroupLag lag(DirectBrokerClient brokers, GroupDescription described) {
     GroupListing listing = described.listing();
     Map<TopicPartition, Long> positions =
         new GroupCoordinatorClient(brokers, group).positions(listing);

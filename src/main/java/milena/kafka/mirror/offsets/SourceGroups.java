@@ -6,13 +6,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import milena.client.CoordinatorLink;
 import milena.kafka.mirror.MirrorResponses;
 import milena.kafka.mirror.SourceClient;
 import milena.metadata.mirror.MirrorTopic;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
-import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
@@ -23,8 +24,7 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeGroupsRequest;
 import org.apache.kafka.common.requests.DescribeGroupsResponse;
-import org.apache.kafka.common.requests.FindCoordinatorRequest;
-import org.apache.kafka.common.requests.FindCoordinatorResponse;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.apache.kafka.common.requests.ListGroupsRequest;
 import org.apache.kafka.common.requests.ListGroupsResponse;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
@@ -53,14 +53,14 @@ record SourceGroups(SourceClient client, CopyFailures failures) {
   }
 
   Node coordinator(String group) {
-    FindCoordinatorRequestData request = new FindCoordinatorRequestData().setKey(group);
-    FindCoordinatorResponse response =
-        MirrorResponses.await(client.sendToAny(new FindCoordinatorRequest.Builder(request)));
-    var found = response.coordinators().get(0);
-    failures.check(
-        found.errorCode(), "finding the coordinator of group " + group + " at the source");
-    failures.throwFirst();
-    return new Node(found.nodeId(), found.host(), found.port());
+    try {
+      return MirrorResponses.await(
+          new CoordinatorLink(client.to(List.of()), CoordinatorType.GROUP, group).find());
+    } catch (KafkaException e) {
+      throw new KafkaException(
+          "finding the coordinator of group " + group + " at the source failed: " + e.getMessage(),
+          e);
+    }
   }
 
   /** ListGroups has the state of every type of group, but only since Kafka 2.6. */

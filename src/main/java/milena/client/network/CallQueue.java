@@ -1,4 +1,4 @@
-package milena.streams.port;
+package milena.client.network;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -6,14 +6,14 @@ import java.util.Iterator;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /** Queues requests until a connection is ready or their deadline passes. */
-final class CallQueue {
-  private final Deque<Request> calls = new ArrayDeque<>();
+public final class CallQueue {
+  private final Deque<NetworkCall> calls = new ArrayDeque<>();
 
-  void add(Request call) {
+  public void add(NetworkCall call) {
     calls.add(call);
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return calls.isEmpty();
   }
 
@@ -27,8 +27,8 @@ final class CallQueue {
   }
 
   private void expire(long nowMs) {
-    for (Iterator<Request> each = calls.iterator(); each.hasNext(); ) {
-      Request call = each.next();
+    for (Iterator<NetworkCall> each = calls.iterator(); each.hasNext(); ) {
+      NetworkCall call = each.next();
       if (call.deadlineMs() <= nowMs) {
         each.remove();
         call.response()
@@ -38,7 +38,7 @@ final class CallQueue {
     }
   }
 
-  void fail(RuntimeException cause) {
+  public void fail(RuntimeException cause) {
     while (!calls.isEmpty()) {
       calls.poll().response().completeExceptionally(cause);
     }

@@ -1,4 +1,4 @@
-package milena.connection;
+package milena.client.network;
 
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
@@ -23,7 +23,8 @@ import org.apache.kafka.common.utils.Time;
  * Holds Kafka's network client and the metrics that it needs. It is built by reflection, because
  * kafka-clients 4.4 has moved LogContext and added parameters to the constructor of 4.3.
  */
-public record Network(NetworkClient client, Metrics metrics) implements AutoCloseable {
+public record Network(NetworkClient client, Metrics metrics, PortConfig config)
+    implements AutoCloseable {
   /**
    * May block, to read key stores and to log in to Kerberos or an OAuth server.
    *
@@ -63,7 +64,7 @@ public record Network(NetworkClient client, Metrics metrics) implements AutoClos
                   false,
                   channels,
                   log);
-      return new Network(client(selector, config, clientId, log), metrics);
+      return new Network(client(selector, config, clientId, log), metrics, config);
     } catch (ReflectiveOperationException e) {
       Throwable cause = e instanceof InvocationTargetException ? e.getCause() : e;
       throw cause instanceof KafkaException known ? known : new KafkaException(cause);

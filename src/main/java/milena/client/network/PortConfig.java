@@ -1,9 +1,13 @@
-package milena.connection;
+package milena.client.network;
 
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import milena.client.BrokerClient;
+import org.apache.kafka.clients.ClientUtils;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.CaseInsensitiveValidString;
@@ -85,7 +89,18 @@ public final class PortConfig extends AbstractConfig {
     }
   }
 
-  public List<String> bootstrapServers() {
+  /** Resolves the bootstrap servers, and gives them ids below {@link BrokerClient#ANY}. Blocks. */
+  public List<Node> bootstrapNodes() {
+    List<Node> nodes = new ArrayList<>();
+    int id = BrokerClient.ANY;
+    for (var server :
+        ClientUtils.parseAndValidateAddresses(bootstrapServers(), getString("client.dns.lookup"))) {
+      nodes.add(new Node(--id, server.getHostString(), server.getPort()));
+    }
+    return nodes;
+  }
+
+  private List<String> bootstrapServers() {
     return getList(BOOTSTRAP_SERVERS).stream().filter(server -> !server.isEmpty()).toList();
   }
 

@@ -1,36 +1,29 @@
-package milena.streams.port;
+package milena.client.network;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
-import milena.connection.PortConfig;
+import java.util.concurrent.atomic.AtomicLong;
+import milena.client.Calls;
 import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.clients.NetworkClient;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.requests.MetadataResponse;
 
 /**
  * Opens one connection to a broker on demand, and tracks its requests in flight. It first asks for
  * the cluster's id, since a broker's former address may now belong to another cluster.
  */
-final class PortConnection {
-  /** The broker at the other end. */
-  interface Peer {
-    /** Whether a new connection that leads to this cluster may be used. */
-    boolean accepts(String clusterId);
+public final class PortConnection {
+  private static final AtomicLong NUMBERS = new AtomicLong();
 
-    void responded(long nowMs);
-  }
-
-  private record Sent(Request request, long dueMs) {}
+  private record Sent(NetworkCall request, long dueMs) {}
 
   private final NetworkClient client;
   private final Node node;
-  private final Peer peer;
+  private final BrokerLanes peer;
   private final int timeoutMs;
   private final long setupTimeoutMs;
   private final Deque<Sent> inFlight = new ArrayDeque<>();
@@ -39,15 +32,19 @@ final class PortConnection {
   private long awaitedSinceMs;
   private boolean isVerified;
 
+  /** Why this side aborted the last attempt to connect; null if it did not. */
+  private KafkaException abortCause;
+
   /**
-   * @param purpose distinguishes the connections to one broker, also in the log
+   * @param purpose names the connection in the log
    */
-  PortConnection(NetworkClient client, Node broker, String purpose, Peer peer, PortConfig config) {
-    String id = broker.id() + "/" + purpose;
-    this.client = client;
+  PortConnection(Network network, BrokerLanes peer, String purpose) {
+    Node broker = peer.node();
+    String id = broker.id() + "/" + purpose + "/" + NUMBERS.incrementAndGet();
+    this.client = network.client();
     this.peer = peer;
-    this.timeoutMs = config.getInt("request.timeout.ms");
-    this.setupTimeoutMs = config.getLong("socket.connection.setup.timeout.max.ms");
+    this.timeoutMs = network.config().getInt("request.timeout.ms");
+    this.setupTimeoutMs = network.config().getLong("socket.connection.setup.timeout.max.ms");
     this.node =
         new Node(broker.id(), broker.host(), broker.port()) {
           @Override
@@ -60,18 +57,19 @@ final class PortConnection {
   /**
    * Whether a request can be sent now. Starts to connect if necessary.
    *
-   * @throws ApiException when connecting has failed, until the reconnect backoff is over
+   * @throws KafkaException when connecting has failed, until the reconnect backoff is over
    */
-  boolean isReady(long nowMs) {
+  public boolean isReady(long nowMs) {
     wasOpened = true;
     boolean isLost = isLost();
     isVerified &= !isLost;
     // Without a backoff, connecting again at once would hide the failure of the last attempt.
     boolean isConnected = !(isLost && isAwaited) && client.ready(node, nowMs);
     awaitedSinceMs = isAwaited && !isConnected ? awaitedSinceMs : nowMs;
-    if (!isVerified && inFlight.isEmpty() && nowMs - awaitedSinceMs > setupTimeoutMs) {
+    abortCause = isLost() ? abortCause : null;
+    if (!isVerified && !isLost() && inFlight.isEmpty() && nowMs - awaitedSinceMs > setupTimeoutMs) {
       // The network client has no time limit for the handshakes of TLS and SASL.
-      client.disconnect(node.idString());
+      abort(new TimeoutException(peer.name() + " did not accept a connection in time"));
     }
     if (!isConnected && isLost()) {
       isAwaited = false;
@@ -85,33 +83,38 @@ final class PortConnection {
   }
 
   /** Whether the connection was closed or has failed, and is not being opened again. */
-  boolean isLost() {
+  public boolean isLost() {
     return client.connectionFailed(node);
   }
 
   private void verify(long nowMs) {
-    Request request = Request.brokers(nowMs + timeoutMs);
+    NetworkCall request = NetworkCall.brokers(nowMs + timeoutMs);
     request
         .response()
+        .thenAccept(response -> peer.verify((MetadataResponse) response))
         .whenComplete(
-            (response, failure) -> {
-              isVerified =
-                  failure == null && peer.accepts(((MetadataResponseData) response).clusterId());
+            (verified, failure) -> {
+              isVerified = failure == null;
               if (!isVerified && wasOpened) {
-                client.disconnect(node.idString());
+                abort(Calls.cause(failure) instanceof KafkaException known ? known : null);
               }
             });
     send(request, nowMs);
   }
 
+  private void abort(KafkaException cause) {
+    abortCause = cause;
+    client.disconnect(node.idString());
+  }
+
   /** Sends a request; the connection must be ready. */
-  void send(Request request, long nowMs) {
+  public void send(NetworkCall request, long nowMs) {
     Sent sent = new Sent(request, nowMs + request.waitMs());
     inFlight.add(sent);
     client.send(
         client.newClientRequest(
             node.idString(),
-            request.builder(),
+            request.request(),
             nowMs,
             request.expectsResponse(),
             (int) Math.min(request.deadlineMs() - nowMs, Integer.MAX_VALUE),
@@ -121,42 +124,34 @@ final class PortConnection {
 
   private void complete(Sent sent, ClientResponse response) {
     inFlight.removeIf(each -> each == sent);
-    Request request = sent.request();
+    NetworkCall request = sent.request();
     if (response.versionMismatch() != null) {
-      request.response().completeExceptionally(tooOld(request, response.versionMismatch()));
+      request
+          .response()
+          .completeExceptionally(peer.unsupported(request.api(), response.versionMismatch()));
     } else if (response.wasDisconnected()) {
       request
           .response()
           .completeExceptionally(response.wasTimedOut() ? timedOut(request) : failure());
     } else {
       peer.responded(response.receivedTimeMs());
-      request.response().complete(response.hasResponse() ? response.responseBody().data() : null);
+      request.response().complete(response.responseBody());
     }
   }
 
-  private ApiException failure() {
-    AuthenticationException rejected = client.authenticationException(node);
-    return rejected != null
-        ? rejected
-        : new DisconnectException("The connection to " + address() + " has failed");
+  private KafkaException failure() {
+    KafkaException known = abortCause != null ? abortCause : client.authenticationException(node);
+    return known != null
+        ? known
+        : new DisconnectException(
+            "the connection to "
+                + peer.name()
+                + " failed; check that it is running, and that bootstrap.servers and"
+                + " security.protocol (TLS, SASL) match its listener");
   }
 
-  private TimeoutException timedOut(Request request) {
-    return new TimeoutException(address() + " did not respond to " + request.api() + " in time");
-  }
-
-  private UnsupportedVersionException tooOld(Request request, UnsupportedVersionException cause) {
-    return new UnsupportedVersionException(
-        "The broker at "
-            + address()
-            + " has no version of "
-            + request.api().name
-            + " that this stream can use. Streams need Kafka 3.0, and 4.0 for transactions. "
-            + cause.getMessage());
-  }
-
-  private String address() {
-    return node.host() + ":" + node.port();
+  private TimeoutException timedOut(NetworkCall request) {
+    return new TimeoutException(peer.name() + " did not respond to " + request.api() + " in time");
   }
 
   boolean isIdle() {
@@ -168,14 +163,11 @@ final class PortConnection {
     return inFlight.isEmpty() ? Long.MAX_VALUE : inFlight.peek().dueMs();
   }
 
-  void disconnect() {
-    if (wasOpened) {
+  /** Closes the connection, and fails the requests in flight. */
+  void disconnect(RuntimeException cause) {
+    if (wasOpened && client.active()) {
       client.close(node.idString());
     }
-  }
-
-  /** Fails the requests in flight, after the connection or the whole client was closed. */
-  void abandon(RuntimeException cause) {
     wasOpened = false;
     isVerified = false;
     isAwaited = false;
