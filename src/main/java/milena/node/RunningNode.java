@@ -3,7 +3,6 @@ package milena.node;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
-import akka.cluster.typed.Cluster;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -131,10 +130,12 @@ final class RunningNode implements NodeGuardian.EndListener {
       return "It was waiting for its ports, its actor system and its metadata log to open.";
     }
     int leader = controllerId();
+    String advice = StartupWait.portAdvice(config.broker(), memberAddress());
     if (leader < 0) {
-      return awaited().orElse("It was waiting for " + StartupWait.what(config.broker(), -1) + ".");
+      return awaited()
+          .orElse("It was waiting for " + StartupWait.what(config.broker(), -1) + "." + advice);
     }
-    return StartupWait.withController(leader, system);
+    return StartupWait.withController(leader, system) + advice;
   }
 
   /** Makes a waiting start fail; does nothing once the node is up. */
@@ -211,7 +212,7 @@ final class RunningNode implements NodeGuardian.EndListener {
     List<MetadataEvent> founding = BootstrapEvents.events(config, log.image(), nodes.founding());
     system.tell(new NodeGuardian.Begin(log, founding, endpoints));
     NodeGuardian.Up parts =
-        new StartupWait(settings, this::controllerId, config.problems()).await(up);
+        new StartupWait(settings, memberAddress(), this::controllerId, config.problems()).await(up);
     core = parts.core();
     broker = parts.broker();
   }
@@ -240,7 +241,7 @@ final class RunningNode implements NodeGuardian.EndListener {
 
   /** The address for members of the Akka cluster. */
   String memberAddress() {
-    return ActorAddresses.nameOf(Cluster.get(system).selfMember().address()).toString();
+    return ActorAddresses.nameOf(system.address()).toString();
   }
 
   NodeExecutors executors() {

@@ -23,15 +23,18 @@ final class StartupWait {
   private static final String KEY = "start";
 
   private final BrokerConfig config;
+  private final String remoting;
   private final IntSupplier quorumLeader;
   private final Problems problems;
   private Problem reported;
 
   /**
+   * @param remoting the host and port at which other nodes connect to this one
    * @param quorumLeader the leader of the metadata log, -1 if unknown
    */
-  StartupWait(BrokerConfig config, IntSupplier quorumLeader, Problems problems) {
+  StartupWait(BrokerConfig config, String remoting, IntSupplier quorumLeader, Problems problems) {
     this.config = config;
+    this.remoting = remoting;
     this.quorumLeader = quorumLeader;
     this.problems = problems;
   }
@@ -79,7 +82,8 @@ final class StartupWait {
             Problem.Kind.STARTING,
             config.nodeId(),
             "Node %d waits for %s. It %s."
-                .formatted(config.nodeId(), what(config, quorumLeader.getAsInt()), until));
+                    .formatted(config.nodeId(), what(config, quorumLeader.getAsInt()), until)
+                + portAdvice(config, remoting));
     boolean isExplained =
         problems.own().stream()
             .anyMatch(each -> each.kind() == Problem.Kind.STARTING && !each.equals(reported));
@@ -97,6 +101,14 @@ final class StartupWait {
         ? "a leader of the metadata log: a majority of the controllers %s must run and be reachable, and all of them for a new cluster. If they run, they may be slow"
             .formatted(controllers(config))
         : "the controller, node %d, to accept it".formatted(leader);
+  }
+
+  /** A broker can't tell a blocked port from silent controllers, since all responses use it. */
+  static String portAdvice(BrokerConfig config, String remoting) {
+    return config.isController()
+        ? ""
+        : " All other nodes must also be able to connect to this broker at %s (milena.remote.port)."
+            .formatted(remoting);
   }
 
   /** Describes the last steps of a start, after the metadata log has found its leader. */

@@ -15,7 +15,7 @@ public class StartupWaitTest extends JUnitSuite {
   @Test
   public void aStartTakesNoLongerThanItMay() {
     BrokerConfig node = CombinedNode.config("server.max.startup.time.ms=1");
-    StartupWait admittance = new StartupWait(node, () -> -1, new Problems(1));
+    StartupWait admittance = new StartupWait(node, "localhost:9093", () -> -1, new Problems(1));
     Assert.assertThrows(TimeoutException.class, () -> admittance.await(new CompletableFuture<>()));
   }
 }

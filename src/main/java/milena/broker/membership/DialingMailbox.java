@@ -52,16 +52,18 @@ public class DialingMailbox
 
   @Override
   public MessageQueue create(Option<ActorRef> owner, Option<ActorSystem> system) {
-    return new Dialing(names);
+    return new Dialing(names, system.get());
   }
 
   /** Rewrites remoting's requests for connections. */
   @SuppressWarnings("serial") // Akka's queue is serializable only by descent.
   protected static class Dialing extends UnboundedMailbox.MessageQueue {
     private final ControllerNames names;
+    private final ActorSystem system;
 
-    protected Dialing(ControllerNames names) {
+    protected Dialing(ControllerNames names, ActorSystem system) {
       this.names = names;
+      this.system = system;
     }
 
     /** Only remoting's streams connect in pull mode. */
@@ -88,6 +90,7 @@ public class DialingMailbox
                   connect.timeout(),
                   true));
       if (!names.connecting(name)) {
+        system.getEventStream().publish(new UnreachablePorts.Connecting(name));
         tcp.tell(routed, stream);
         return;
       }

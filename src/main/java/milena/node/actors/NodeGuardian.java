@@ -22,6 +22,7 @@ import java.util.concurrent.Executor;
 import milena.broker.membership.ClusterMember;
 import milena.broker.membership.FastGossip;
 import milena.broker.membership.PeerWatch;
+import milena.broker.membership.UnreachablePorts;
 import milena.broker.raft.MetadataLog;
 import milena.broker.tier.work.TierWork;
 import milena.common.StartFailure;
@@ -231,6 +232,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             core.images(),
             core.refusing()),
         "peer-watch");
+    Adapter.actorOf(getContext(), UnreachablePorts.props(core.problems()), "unreachable-ports");
     Adapter.actorOf(getContext(), FastGossip.props(), "membership-pace");
     ActorRef<Command> self = getContext().getSelf();
     MetadataActors.clusterJoined(core).thenAccept(id -> self.tell(new ClusterKnown(id)));

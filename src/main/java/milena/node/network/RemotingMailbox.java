@@ -39,7 +39,7 @@ public final class RemotingMailbox extends DialingMailbox {
     ActorRef sockets =
         ((ExtendedActorSystem) system.get())
             .systemActorOf(RemotingSockets.props(port, names()), "remoting-sockets");
-    return new Diverting(names(), sockets, port.isSecure());
+    return new Diverting(names(), system.get(), sockets, port.isSecure());
   }
 
   @SuppressWarnings("serial") // Akka's queue is serializable only by descent.
@@ -50,8 +50,8 @@ public final class RemotingMailbox extends DialingMailbox {
     /**
      * @param dials whether the port opens the connections to other nodes, too
      */
-    Diverting(ControllerNames names, ActorRef sockets, boolean dials) {
-      super(names);
+    Diverting(ControllerNames names, ActorSystem system, ActorRef sockets, boolean dials) {
+      super(names, system);
       this.sockets = sockets;
       this.dials = dials;
     }

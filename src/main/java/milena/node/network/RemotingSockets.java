@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import milena.broker.membership.ControllerNames;
 import milena.broker.membership.DialingMailbox;
+import milena.broker.membership.UnreachablePorts;
 import milena.common.config.QuorumConfig.Address;
 
 /** Serves Akka's remoting with the sockets of a {@link NodePort}, as Akka's TCP manager would. */
@@ -84,6 +85,9 @@ final class RemotingSockets extends AbstractActor {
     Address name = DialingMailbox.nameIn(connect);
     Address address = names.addressOf(name);
     boolean isController = names.connecting(name);
+    if (!isController) {
+      getContext().getSystem().getEventStream().publish(new UnreachablePorts.Connecting(name));
+    }
     port.connect(address, isController ? found -> names.confirm(name, address, found) : any -> {})
         .whenComplete(
             (channel, failure) -> {
