@@ -81,7 +81,7 @@ final class SettingsCheck {
   }
 
   /**
-   * Validates the certificates and SASL settings of all listeners.
+   * Validates the certificates and SASL settings of the broker's listeners.
    *
    * @throws StartFailure when a listener can't be secured as configured
    */
@@ -94,7 +94,6 @@ final class SettingsCheck {
           security.close();
         }
       }
-      new NodeSecurity(config, List.of(), new CompletableFuture<>()).close();
     } catch (SettingsException e) {
       throw KafkaListeners.refusal(config, e);
     }
@@ -109,6 +108,10 @@ final class SettingsCheck {
   }
 
   private void controller() {
+    try (NodeSecurity security =
+        new NodeSecurity(config, node.voters(), new CompletableFuture<>())) {
+      warnings.addAll(security.warnings(node.remoting().host()));
+    }
     String listener = config.listeners().controller();
     node.voters().stream()
         .filter(voter -> voter.id() == config.nodeId())
@@ -140,6 +143,8 @@ final class SettingsCheck {
           if (security != null && security.usesSasl()) {
             password(security, host);
           }
+        } catch (SettingsException e) {
+          inCluster().add(e.getMessage());
         }
       }
     }
@@ -152,7 +157,7 @@ final class SettingsCheck {
         || settings.text("ssl.endpoint.identification.algorithm").orElse("").isEmpty()) {
       return;
     }
-    try (TlsEngines engines = TlsEngines.ofClient(settings.withSecrets())) {
+    try (TlsEngines engines = TlsEngines.of(settings.withSecrets())) {
       engines
           .hosts()
           .filter(hosts -> !hosts.include(host))

@@ -106,6 +106,16 @@ public class CredentialsCheckTest extends JUnitSuite {
   }
 
   @Test
+  public void mappingRulesMustCoverABrokerOnlyInACluster() {
+    settings.put("listener.security.protocol.map", "CLIENTS:SSL,CONTROLLER:PLAINTEXT");
+    settings.put("ssl.client.auth", "required");
+    settings.put("ssl.principal.mapping.rules", "RULE:^CN=(.*),OU=apps$/$1/");
+    assertOne(check().problems(), "no rule names this broker's own certificate");
+    settings.put("controller.quorum.voters", "1@127.0.0.1:9093");
+    assertEquals(List.of(), check().problems());
+  }
+
+  @Test
   public void warnsOfAPasswordThatItsOwnListenerRefuses() {
     settings.put(JAAS, LOGIN + "mistyped;");
     assertOne(check().warnings(), "rejects this broker's own user and password");

@@ -151,7 +151,7 @@ public final class TestKeys {
     }
   }
 
-  private static String pem(String kind, byte[] bytes) {
+  static String pem(String kind, byte[] bytes) {
     return Arrays.stream(
             new String[] {
               "-----BEGIN " + kind + "-----",

@@ -1,30 +1,34 @@
 package milena.broker.membership;
 
-import io.netty.util.NetUtil;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 
 /**
  * Distinguishes node certificates from other trusted certificates. A node has full control of the
- * cluster, and clients have trusted certificates, too. So a node's certificate must name the host
- * of a controller, or its subject must be a super user.
+ * cluster, and clients have trusted certificates, too. So a node's certificate must be valid for
+ * the host of a controller, have the same names as this node's own, or be in {@code super.users}.
  */
 public final class NodeCertificates {
-  /** The types of host names and addresses among a certificate's alternative names. */
-  private static final Set<Integer> HOSTS = Set.of(2, 7);
+  /** Names a node in {@code super.users} by its host, since a subject may be empty or shared. */
+  private static final String HOST = "Host:";
 
-  private final Set<String> controllers;
+  /** The extended key usages "serverAuth" and "any". */
+  private static final Set<String> SERVER_USAGES = Set.of("1.3.6.1.5.5.7.3.1", "2.5.29.37.0");
+
+  private static final String SAN_OID = "2.5.29.17";
+
+  private final List<String> hosts;
   private final Set<String> superUsers;
   private final SslPrincipalMapper subjects;
 
@@ -36,55 +40,75 @@ public final class NodeCertificates {
    */
   public NodeCertificates(
       Collection<String> controllers, Set<String> superUsers, String subjectRules) {
-    this.controllers =
-        controllers.stream()
-            .map(NodeCertificates::normalized)
-            .collect(Collectors.toUnmodifiableSet());
+    this.hosts = new ArrayList<>(controllers);
+    superUsers.stream()
+        .filter(each -> each.startsWith(HOST))
+        .forEach(each -> hosts.add(each.substring(HOST.length())));
     this.superUsers = superUsers;
     this.subjects = SslPrincipalMapper.fromRules(subjectRules);
   }
 
-  /** Why the peer of a session is no node; empty if it is one. */
-  public Optional<String> refusal(SSLSession session) {
+  /**
+   * Why the peer of a session is no node; empty if it is one.
+   *
+   * @param own the certificates of this node
+   */
+  public Optional<String> refusal(SSLSession session, List<X509Certificate> own) {
     try {
-      X509Certificate certificate = (X509Certificate) session.getPeerCertificates()[0];
-      return isOfNode(certificate)
-          ? Optional.empty()
-          : Optional.of(
-              "The certificate of %s is not a node certificate: it names no host of controller.quorum.voters, and"
-                      .formatted(certificate.getSubjectX500Principal())
-                  + " super.users doesn't name its subject");
+      return refusal((X509Certificate) session.getPeerCertificates()[0], own);
     } catch (SSLPeerUnverifiedException e) {
-      return Optional.of("A node must present a certificate");
+      return Optional.of(
+          "A node must present a certificate whose issuer is in the other node's ssl.truststore.location");
     }
   }
 
-  /** Whether this certificate belongs to a node of the cluster. */
-  private boolean isOfNode(X509Certificate certificate) {
-    try {
-      String name = subjects.getName(certificate.getSubjectX500Principal().getName());
-      if (superUsers.contains("User:" + name)) {
-        return true;
-      }
-    } catch (IOException e) {
-      // No rule names the subject, so only its hosts count.
+  /** Why a trusted certificate is not a node's, with the remedy; empty if it is a node's. */
+  public Optional<String> refusal(X509Certificate certificate, List<X509Certificate> own) {
+    CertificateHosts valid =
+        isForServers(certificate)
+            ? CertificateHosts.of(List.of(certificate))
+            : CertificateHosts.listedIn(certificate);
+    String name = name(certificate);
+    if (superUsers.contains("User:" + name)
+        || hosts.stream().anyMatch(valid::include)
+        || own.stream().anyMatch(each -> haveSameNames(each, certificate))) {
+      return Optional.empty();
     }
+    String remedy =
+        Stream.concat(
+                name.isEmpty() ? Stream.empty() : Stream.of("User:" + name),
+                Stream.concat(valid.names().stream(), valid.addresses().stream()).map(HOST::concat))
+            .findFirst()
+            .map("add %s to super.users on all nodes"::formatted)
+            .orElse("issue it with a subject for super.users");
+    return Optional.of(
+        "The certificate of %s is not a node certificate: it is valid for no controller's host. If it belongs to a node, %s"
+            .formatted(name.isEmpty() ? valid : name, remedy));
+  }
+
+  private String name(X509Certificate certificate) {
+    String subject = certificate.getSubjectX500Principal().getName();
     try {
-      Collection<List<?>> names = certificate.getSubjectAlternativeNames();
-      return names != null
-          && names.stream()
-              .filter(each -> HOSTS.contains(each.get(0)))
-              .anyMatch(each -> controllers.contains(normalized(each.get(1).toString())));
+      return subjects.getName(subject);
+    } catch (IOException noRule) {
+      return subject;
+    }
+  }
+
+  /** Compares names instead of keys, so that nodes can renew a shared certificate one by one. */
+  private static boolean haveSameNames(X509Certificate one, X509Certificate other) {
+    return one.getSubjectX500Principal().equals(other.getSubjectX500Principal())
+        && Arrays.equals(one.getExtensionValue(SAN_OID), other.getExtensionValue(SAN_OID))
+        && isForServers(one) == isForServers(other);
+  }
+
+  /** Whether the extended key usage allows a TLS server. */
+  public static boolean isForServers(X509Certificate certificate) {
+    try {
+      List<String> usages = certificate.getExtendedKeyUsage();
+      return usages == null || usages.stream().anyMatch(SERVER_USAGES::contains);
     } catch (CertificateParsingException e) {
       return false;
     }
-  }
-
-  /** One canonical form for all spellings of a host name or an IPv6 address. */
-  private static String normalized(String host) {
-    InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
-    return literal != null
-        ? literal.getHostAddress()
-        : host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
   }
 }

@@ -1,6 +1,7 @@
 package milena.broker.membership;
 
 import akka.remote.artery.tcp.SSLEngineProvider;
+import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
@@ -42,6 +43,6 @@ public record NodeTls(Engines accepting, Engines connecting, NodeCertificates ce
 
   private Option<Throwable> verify(SSLSession session) {
     return Option.apply(
-        certificates.refusal(session).<Throwable>map(SSLException::new).orElse(null));
+        certificates.refusal(session, List.of()).<Throwable>map(SSLException::new).orElse(null));
   }
 }

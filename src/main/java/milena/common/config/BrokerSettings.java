@@ -72,7 +72,7 @@ public final class BrokerSettings {
   }
 
   /** The setting's name with a listener's prefix. */
-  static String ofListener(String listener, String name) {
+  public static String ofListener(String listener, String name) {
     return "listener.name." + listener.toLowerCase(Locale.ROOT) + "." + name;
   }
 

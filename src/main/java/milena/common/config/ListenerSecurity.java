@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import milena.common.config.Setting.Support;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -81,6 +82,25 @@ public record ListenerSecurity(
   public ListenerSecurity withDefault(String name, Object value) {
     Map<String, Object> more = new HashMap<>(values);
     more.putIfAbsent(name, value);
+    return new ListenerSecurity(listener, protocol, more, providers);
+  }
+
+  /** Whether there is a keystore, or a plugin that may provide a key. */
+  public boolean hasKey() {
+    return Stream.of(
+                "ssl.keystore.location",
+                "ssl.keystore.key",
+                "ssl.engine.factory.class",
+                "ssl.provider")
+            .anyMatch(values::containsKey)
+        || !List.of("SunX509", "PKIX").contains(text("ssl.keymanager.algorithm").orElse(""));
+  }
+
+  /** The same settings with the keystore of another listener. */
+  public ListenerSecurity withKeyOf(ListenerSecurity other) {
+    Map<String, Object> more = new HashMap<>(other.values);
+    more.keySet().removeIf(name -> !name.startsWith("ssl.key"));
+    values.forEach(more::putIfAbsent);
     return new ListenerSecurity(listener, protocol, more, providers);
   }
 

@@ -6,7 +6,6 @@ import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLSession;
 import javax.security.sasl.SaslServer;
-import milena.common.config.BrokerSettings;
 import milena.common.config.ListenerSecurity;
 import milena.common.config.SettingsException;
 import org.apache.kafka.common.network.ChannelBuilders;
@@ -87,11 +86,13 @@ record ClientNames(ListenerSecurity settings, KafkaPrincipalBuilder builder) {
       return Optional.empty();
     } else if (settings.usesSasl()) {
       return self.user().map(ClientNames::user);
-    } else if (settings.text(BrokerSettings.CLIENT_AUTH).orElse("none").equals("none")) {
+    }
+    Optional<String> subject = self.subject();
+    if (subject.isEmpty()) {
       return Optional.of(KafkaPrincipal.ANONYMOUS);
     }
     try {
-      return Optional.of(user(subjectRules(settings).getName(self.subject().orElseThrow())));
+      return Optional.of(user(subjectRules(settings).getName(subject.get())));
     } catch (IOException e) {
       throw new SettingsException(
           "ssl.principal.mapping.rules: no rule names this broker's own certificate");

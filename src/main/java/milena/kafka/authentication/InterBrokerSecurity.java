@@ -17,32 +17,26 @@ public final class InterBrokerSecurity implements AutoCloseable {
   /**
    * Logs in with SASL; may wait for an authentication service.
    *
-   * @throws SettingsException when the listener has no account or no certificates for it
+   * @param tls those of the listener, which reloads and closes them
+   * @throws SettingsException when the listener has no account for it
    */
-  InterBrokerSecurity(ListenerSecurity settings) {
-    this.tls = settings.usesTls() ? TlsEngines.ofClient(settings) : null;
+  InterBrokerSecurity(ListenerSecurity settings, TlsEngines tls) {
+    this.tls = tls;
     this.account = settings.usesSasl() ? BrokerAccount.of(settings) : null;
   }
 
-  /** Uses these settings, and the current contents of their files, for new connections. */
-  boolean reload(ListenerSecurity settings) {
+  /** Uses the account of these settings for new connections. */
+  void reload(ListenerSecurity settings) {
     BrokerAccount old = account;
-    boolean isSame = old == null || old.settings().equals(settings);
-    BrokerAccount next = isSame ? old : BrokerAccount.of(settings);
-    try {
-      boolean changed = tls != null && tls.reload(settings);
-      account = next;
-      return changed;
-    } finally {
-      if (!isSame) {
-        (account == next ? old : next).close();
-      }
+    if (old != null && !old.settings().equals(settings)) {
+      account = BrokerAccount.of(settings);
+      old.close();
     }
   }
 
   /** An engine for a channel to a broker; empty without TLS. */
   public Optional<SSLEngine> engine(String host, int port) {
-    return Optional.ofNullable(tls).map(engines -> engines.createForChannel(host, port));
+    return Optional.ofNullable(tls).map(engines -> engines.connecting(host, port));
   }
 
   /** The user as whom this broker authenticates; empty without SASL. */
@@ -50,9 +44,9 @@ public final class InterBrokerSecurity implements AutoCloseable {
     return Optional.ofNullable(account).map(BrokerAccount::user);
   }
 
-  /** The subject of this broker's certificate; empty if it has none. */
+  /** The subject of the certificate that this broker presents to others; empty if none. */
   Optional<String> subject() {
-    return Optional.ofNullable(tls).flatMap(TlsEngines::subject);
+    return Optional.ofNullable(tls).flatMap(engines -> engines.selfTest().clientSubject());
   }
 
   public boolean usesSasl() {
@@ -64,14 +58,11 @@ public final class InterBrokerSecurity implements AutoCloseable {
     return account.begin(host);
   }
 
-  /** Releases native memory, and stops renewing tokens and tickets. */
+  /** Stops renewing tokens and tickets. */
   @Override
   public void close() {
     if (account != null) {
       account.close();
-    }
-    if (tls != null) {
-      tls.close();
     }
   }
 }

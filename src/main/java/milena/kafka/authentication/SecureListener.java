@@ -7,8 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
+import javax.net.ssl.X509ExtendedTrustManager;
 import javax.security.sasl.SaslException;
 import milena.common.config.ListenerSecurity;
 import milena.common.config.SettingsException;
@@ -60,16 +62,33 @@ public final class SecureListener implements AutoCloseable {
    */
   public SecureListener(
       ListenerSecurity asked, boolean betweenBrokers, CompletableFuture<ImageSource> images) {
+    this(asked, betweenBrokers, Optional.empty(), images);
+  }
+
+  /**
+   * Secures the controller listener.
+   *
+   * @param trust wraps the truststore's trust manager
+   */
+  public static SecureListener ofNodes(
+      ListenerSecurity asked,
+      UnaryOperator<X509ExtendedTrustManager> trust,
+      CompletableFuture<ImageSource> images) {
+    return new SecureListener(asked, true, Optional.of(trust), images);
+  }
+
+  private SecureListener(
+      ListenerSecurity asked,
+      boolean betweenNodes,
+      Optional<UnaryOperator<X509ExtendedTrustManager>> nodeTrust,
+      CompletableFuture<ImageSource> images) {
     ListenerSecurity settings = asked.withSecrets();
     this.asked = asked;
     this.images = images;
-    this.tls = settings.usesTls() ? TlsEngines.ofListener(settings, betweenBrokers) : null;
-    this.client = betweenBrokers ? new InterBrokerSecurity(settings) : null;
+    this.tls = settings.usesTls() ? new TlsEngines(settings, betweenNodes, nodeTrust) : null;
+    this.client = betweenNodes ? new InterBrokerSecurity(settings, tls) : null;
     try {
       this.state = state(settings);
-      if (betweenBrokers) {
-        ownPrincipal(); // fails if other brokers would refuse this one
-      }
     } catch (RuntimeException e) {
       close();
       throw e;
@@ -124,7 +143,7 @@ public final class SecureListener implements AutoCloseable {
     try {
       boolean newCertificates = tls != null && tls.reload(settings);
       if (client != null) {
-        newCertificates |= client.reload(settings);
+        client.reload(settings);
       }
       state = next;
       return next != old || newCertificates;
@@ -162,8 +181,7 @@ public final class SecureListener implements AutoCloseable {
 
   /** An engine for a client's channel; empty without TLS. */
   public Optional<SSLEngine> engine(String clientHost, int clientPort) {
-    return Optional.ofNullable(tls)
-        .map(engines -> engines.createForChannel(clientHost, clientPort));
+    return Optional.ofNullable(tls).map(engines -> engines.accepting(clientHost, clientPort));
   }
 
   public boolean usesSasl() {

@@ -1,82 +1,63 @@
 package milena.kafka.authentication;
 
-import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.handler.ssl.SslContext;
-import io.netty.util.ReferenceCountUtil;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
-import java.security.KeyStoreException;
+import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLParameters;
+import javax.net.ssl.X509ExtendedTrustManager;
+import milena.broker.membership.CertificateHosts;
 import milena.common.config.ListenerSecurity;
 import milena.common.config.SettingsException;
 import org.apache.kafka.common.config.ConfigException;
-import org.apache.kafka.common.network.ConnectionMode;
-import org.apache.kafka.common.security.ssl.SslFactory;
 
 /**
- * Makes the TLS engines of a listener, or of connections to the same listener of other brokers.
+ * Makes the TLS engines of a listener, and of connections to the same listener of other brokers.
  * Engines keep the certificates that they began with. Thread-safe.
  */
 public final class TlsEngines implements AutoCloseable {
-  /** Kafka's class tries the certificates against the trusted ones, and says so like this. */
-  private static final String SELF_TEST = " for configuration A client SSLEngine";
-
   private final String listener;
-  private final boolean isServer;
+  private final boolean betweenNodes;
+  private final Optional<UnaryOperator<X509ExtendedTrustManager>> nodeTrust;
 
-  private final Supplier<SslFactory> factories;
+  /** Held while {@link #context} is closed or a listener's engine is made from it. */
+  private final Object contextLock = new Object();
 
-  /** Held while {@link #source} is replaced or an engine for a channel is made from it. */
-  private final Object sourceLock = new Object();
-
-  private volatile Source source;
+  private volatile TlsContext context;
 
   /**
-   * The makers of engines with the same certificates.
-   *
-   * @param library empty where there is no native library for them
+   * @param betweenNodes whether other brokers or controllers connect to this listener
+   * @param nodeTrust wraps the trust manager of the controller listener; empty for other listeners
+   * @throws SettingsException when the certificates can't be used
    */
-  private record Source(SslFactory java, Optional<SslContext> library, String identification) {}
-
-  private TlsEngines(ListenerSecurity settings, boolean isServer, Supplier<SslFactory> factories) {
+  TlsEngines(
+      ListenerSecurity settings,
+      boolean betweenNodes,
+      Optional<UnaryOperator<X509ExtendedTrustManager>> nodeTrust) {
     this.listener = settings.listener();
-    this.isServer = isServer;
-    this.factories = factories;
-    try {
-      this.source = source(values(settings));
-    } catch (RuntimeException e) {
-      throw refusal(e);
+    this.betweenNodes = betweenNodes;
+    this.nodeTrust = nodeTrust;
+    if (!settings.hasKey()) {
+      throw new SettingsException(
+          "Listener %s has no certificate: set ssl.keystore.location or ssl.keystore.key"
+              .formatted(listener));
     }
+    this.context = load(settings).orElseThrow();
   }
 
   /**
-   * @param betweenBrokers whether brokers connect to this listener, so that its own certificates
-   *     must be among the trusted ones
-   * @throws SettingsException when the certificates can't be used
+   * Loads a listener's certificates without serving it.
+   *
+   * @throws SettingsException when they can't be used
    */
-  static TlsEngines ofListener(ListenerSecurity settings, boolean betweenBrokers) {
-    requireKey(settings);
-    return new TlsEngines(
-        settings, true, () -> new SslFactory(ConnectionMode.SERVER, null, betweenBrokers));
-  }
-
-  /**
-   * @throws SettingsException when the certificates can't be used
-   */
-  public static TlsEngines ofClient(ListenerSecurity settings) {
-    return new TlsEngines(settings, false, () -> new SslFactory(ConnectionMode.CLIENT));
+  public static TlsEngines of(ListenerSecurity settings) {
+    return new TlsEngines(settings, false, Optional.empty());
   }
 
   private static Map<String, Object> values(ListenerSecurity settings) {
@@ -102,71 +83,70 @@ public final class TlsEngines implements AutoCloseable {
     }
   }
 
-  private Source source(Map<String, Object> values) {
-    SslFactory java = factories.get();
-    java.configure(values);
-    return new Source(
-        java,
-        NativeTls.of(values, java.sslEngineFactory(), isServer),
-        (String) values.get("ssl.endpoint.identification.algorithm"));
-  }
-
-  private static void requireKey(ListenerSecurity settings) {
-    if (Stream.of("ssl.keystore.location", "ssl.keystore.key", "ssl.engine.factory.class")
-        .noneMatch(settings.values()::containsKey)) {
+  /** Reads and checks the certificates; empty if they are those in use. */
+  private Optional<TlsContext> load(ListenerSecurity settings) {
+    try {
+      Map<String, Object> values = values(settings);
+      if (context != null) {
+        if (!context.isOutdated(values)) {
+          return Optional.empty();
+        }
+        context.requireSameIdentity(values);
+      }
+      TlsContext next = new TlsContext(values, nodeTrust);
+      Optional<String> rejection = betweenNodes ? rejection(next) : Optional.empty();
+      if (rejection.isPresent()) {
+        next.close();
+        throw new ConfigException("other nodes would reject them: " + rejection.get());
+      }
+      return Optional.of(next);
+    } catch (GeneralSecurityException | RuntimeException e) {
       throw new SettingsException(
-          "Listener "
-              + settings.listener()
-              + " has no certificate: set ssl.keystore.location or ssl.keystore.key");
+          "Listener %s can't use its certificates: %s"
+              .formatted(listener, SecurityValues.reason(e)));
     }
-  }
-
-  private SettingsException refusal(Exception e) {
-    String reason = SecurityValues.reason(e);
-    int end = reason.indexOf(SELF_TEST);
-    return new SettingsException(
-        "Listener "
-            + listener
-            + " can't use its certificates: "
-            + (end < 0
-                ? reason
-                : "nodes with the same settings would refuse them, since "
-                    + reason.substring(0, end)));
   }
 
   /**
-   * The fastest engine for a Netty channel, whose {@code SslHandler} must release it.
-   *
-   * @param peerHost the name or address that was dialled; on a listener the client's address
+   * New certificates must work with nodes that still have the old ones, unless those have stopped
+   * working, as after their expiry. As in Kafka, the inter-broker listener must trust its own
+   * certificate, but the controller listener need not.
    */
-  SSLEngine createForChannel(String peerHost, int peerPort) {
-    synchronized (sourceLock) {
-      if (source.library().isEmpty()) {
-        return source.java().createSslEngine(peerHost, peerPort);
-      }
-      SSLEngine engine =
-          source.library().get().newEngine(PooledByteBufAllocator.DEFAULT, peerHost, peerPort);
-      if (!isServer) {
-        SSLParameters parameters = engine.getSSLParameters();
-        parameters.setEndpointIdentificationAlgorithm(source.identification());
-        engine.setSSLParameters(parameters);
-      }
-      return engine;
+  private Optional<String> rejection(TlsContext next) {
+    if (context != null && selfTest().failure().isEmpty()) {
+      return context.tryConnecting(next).failure().or(() -> next.tryConnecting(context).failure());
+    }
+    return nodeTrust.isPresent() ? Optional.empty() : next.tryConnecting(next).failure();
+  }
+
+  /** Connects to this listener as a node with the same settings would. */
+  public synchronized TrialHandshake selfTest() {
+    return context.tryConnecting(context);
+  }
+
+  /** The fastest engine for a client's Netty channel, whose {@code SslHandler} must release it. */
+  SSLEngine accepting(String clientHost, int clientPort) {
+    synchronized (contextLock) {
+      return context.accepting(clientHost, clientPort);
     }
   }
 
-  /** Releases the native memory of the old source, unless engines still need it. */
-  private void replaceSource(Source next) {
-    synchronized (sourceLock) {
-      source.library().ifPresent(ReferenceCountUtil::release);
-      source = next;
+  /** An engine for a connection to another node. */
+  SSLEngine connecting(String host, int port) {
+    return context.connecting(host, port);
+  }
+
+  private void replace(TlsContext next) {
+    synchronized (contextLock) {
+      context.close();
+      context = next;
     }
   }
 
   /** Releases native memory. Connections that still come use Java's engines. */
   @Override
   public synchronized void close() {
-    replaceSource(new Source(source.java(), Optional.empty(), source.identification()));
+    replace(context);
   }
 
   /**
@@ -175,65 +155,29 @@ public final class TlsEngines implements AutoCloseable {
    * @return whether anything has changed
    * @throws SettingsException when the new certificates can't replace the old ones, which stay
    */
-  public synchronized boolean reload(ListenerSecurity settings) {
-    boolean changes = check(settings);
-    if (changes) {
-      try {
-        replaceSource(source(values(settings)));
-      } catch (RuntimeException e) {
-        throw refusal(e);
-      }
-    }
-    return changes;
+  synchronized boolean reload(ListenerSecurity settings) {
+    Optional<TlsContext> next = load(settings);
+    next.ifPresent(this::replace);
+    return next.isPresent();
   }
 
-  /**
-   * Tells whether these settings, with the current contents of their files, differ from those in
-   * use. Reads files.
-   *
-   * @throws SettingsException when they can't replace those in use
-   */
-  synchronized boolean check(ListenerSecurity settings) {
-    try {
-      Map<String, Object> changes = values(settings);
-      if (!source.java().sslEngineFactory().shouldBeRebuilt(changes)) {
-        return false;
-      }
-      source.java().reconfigurableConfigs().forEach(name -> changes.putIfAbsent(name, null));
-      source.java().validateReconfiguration(changes);
-      return true;
-    } catch (RuntimeException e) {
-      throw refusal(e);
-    }
+  /** Throws what {@link #reload} would, but changes nothing. */
+  synchronized void check(ListenerSecurity settings) {
+    load(settings).ifPresent(TlsContext::close);
+  }
+
+  /** The certificates of this node's keys; none if a plugin hides them. */
+  public List<X509Certificate> own() {
+    return context.own();
   }
 
   /** The day on which the first of the own certificates expires; empty if there is none. */
   public Optional<Date> expiry() {
-    return own().map(X509Certificate::getNotAfter).min(Comparator.naturalOrder());
+    return own().stream().map(X509Certificate::getNotAfter).min(Comparator.naturalOrder());
   }
 
   /** The hosts of the own certificates; empty if there is none. */
   public Optional<CertificateHosts> hosts() {
-    return Optional.of(own().toList()).filter(own -> !own.isEmpty()).map(CertificateHosts::of);
-  }
-
-  /** The subject of the own certificate; empty if there is none. */
-  Optional<String> subject() {
-    return own().findFirst().map(each -> each.getSubjectX500Principal().getName());
-  }
-
-  private Stream<X509Certificate> own() {
-    KeyStore keys = source.java().sslEngineFactory().keystore();
-    List<X509Certificate> certificates = new ArrayList<>();
-    try {
-      for (String alias : keys == null ? List.<String>of() : Collections.list(keys.aliases())) {
-        if (keys.getCertificate(alias) instanceof X509Certificate certificate) {
-          certificates.add(certificate);
-        }
-      }
-    } catch (KeyStoreException e) {
-      throw new IllegalStateException(e); // only for a store that was never loaded
-    }
-    return certificates.stream();
+    return Optional.of(own()).filter(own -> !own.isEmpty()).map(CertificateHosts::of);
   }
 }

@@ -1,16 +1,20 @@
 package milena.node.network;
 
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLSession;
+import milena.broker.membership.CertificateHosts;
 import milena.broker.membership.NodeCertificates;
 import milena.broker.raft.MetadataLog;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
+import milena.common.config.BrokerSettings;
 import milena.common.config.ListenerSecurity;
+import milena.common.config.QuorumConfig.Address;
 import milena.common.config.QuorumConfig.Voter;
 import milena.common.config.SettingsException;
 import milena.interbroker.NodeDialer;
@@ -60,7 +64,7 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
    * @throws StartFailure when the certificates or the login can't be used
    */
   public NodeSecurity(BrokerConfig config, List<Voter> voters, CompletableFuture<MetadataLog> log) {
-    ListenerSecurity given = config.security().get(config.listeners().controller());
+    ListenerSecurity given = withKey(config);
     this.settings =
         config.isController() || !given.usesSasl()
             ? given
@@ -69,21 +73,87 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
     this.log = log;
     this.superUsers = AclSettings.superUsers(config);
     this.hasAuthorizer = config.layers().optional(AclSettings.CLASS_NAME).isPresent();
+    List<Address> controllers = new ArrayList<>(config.quorum().bootstrap());
+    voters.forEach(voter -> controllers.add(voter.address()));
     try {
       this.listener =
-          SecureListener.isNeeded(settings) ? new SecureListener(settings, true, users()) : null;
+          SecureListener.isNeeded(settings)
+              ? SecureListener.ofNodes(
+                  settings,
+                  store -> new NodeTrustManager(store, this::certificateRefusal, controllers),
+                  users())
+              : null;
     } catch (SettingsException e) {
       throw new StartFailure(
           e.getMessage().replace("is for brokers", "is for nodes") + advice(settings));
     }
-    List<String> hosts = new ArrayList<>();
-    voters.forEach(voter -> hosts.add(voter.address().host()));
-    config.quorum().bootstrap().forEach(address -> hosts.add(address.host()));
+    List<String> hosts = controllers.stream().map(Address::host).toList();
     this.certificates =
         settings.usesTls()
             ? new NodeCertificates(
                 hosts, superUsers, settings.text("ssl.principal.mapping.rules").orElseThrow())
             : null;
+  }
+
+  /** A broker of Kafka needs no key for the controller listener, so it may have only another. */
+  private static ListenerSecurity withKey(BrokerConfig config) {
+    ListenerSecurity given = config.security().get(config.listeners().controller());
+    if (config.isController() || !given.usesTls() || given.hasKey()) {
+      return given;
+    }
+    ListenerSecurity borrowed =
+        given.withKeyOf(config.security().get(config.listeners().interBroker()));
+    if (!borrowed.hasKey()) {
+      throw new StartFailure(
+          "Unlike in Kafka, a broker needs a certificate for the controller listener: set %s."
+              .formatted(BrokerSettings.ofListener(given.listener(), "ssl.keystore.location")));
+    }
+    return borrowed;
+  }
+
+  /**
+   * Names the settings that this node needs, but a node of Kafka would not. They are no errors,
+   * since the other nodes decide, by their own settings.
+   *
+   * @param host where other nodes connect to this one
+   */
+  public List<String> warnings(String host) {
+    if (!settings.usesTls()) {
+      return List.of();
+    }
+    List<String> warnings = new ArrayList<>();
+    listener
+        .tls()
+        .selfTest()
+        .failure()
+        .ifPresent(
+            why ->
+                warnings.add(
+                    ("Listener %s doesn't trust its own certificate: %s. All nodes connect to each other, so"
+                            + " ssl.truststore.location must cover every other controller and broker.")
+                        .formatted(settings.listener(), why)));
+    List<X509Certificate> own = listener.tls().own();
+    List<String> refusals =
+        own.stream()
+            .filter(each -> !settings.usesSasl() || !isValidServer(each, host))
+            .flatMap(each -> certificates.refusal(each, List.of()).stream())
+            .toList();
+    if (refusals.size() == own.size()) {
+      refusals.forEach(
+          why -> warnings.add("Nodes with another certificate may reject this node. " + why + "."));
+    }
+    return warnings;
+  }
+
+  /** With SASL, a certificate need not be a node's if the usual rules of TLS accept it. */
+  private boolean isValidServer(X509Certificate own, String host) {
+    return NodeCertificates.isForServers(own)
+        && (settings.text("ssl.endpoint.identification.algorithm").isEmpty()
+            || CertificateHosts.of(List.of(own)).include(host));
+  }
+
+  private Optional<String> certificateRefusal(X509Certificate certificate) {
+    return certificates.refusal(certificate, listener.tls().own());
   }
 
   private static String advice(ListenerSecurity settings) {
@@ -170,7 +240,7 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
     if (session == null || settings.usesSasl() && isLoginRequired()) {
       return Optional.of("a node must use " + settings.protocol() + " at this port");
     }
-    return certificates.refusal(session);
+    return certificates.refusal(session, listener.tls().own());
   }
 
   @Override

@@ -95,7 +95,7 @@ public final class NodeAuthorizer implements AutoCloseable {
    * @throws StartFailure when Milena's own authorizer would deny it
    */
   public void requireReplication(ClusterImage image, KafkaPrincipal self) {
-    if (own.isEmpty() || image.brokers().size() < 2) {
+    if (own.isEmpty()) {
       return;
     }
     BrokerImage broker = image.brokers().get(config.nodeId());

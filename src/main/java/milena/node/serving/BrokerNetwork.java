@@ -20,6 +20,7 @@ import milena.client.BrokerClient;
 import milena.common.Problems;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
+import milena.common.config.SettingsException;
 import milena.interbroker.BrokerConnections;
 import milena.interbroker.LinkCheck;
 import milena.kafka.api.ApiRegistry;
@@ -115,7 +116,11 @@ public final class BrokerNetwork {
   /** This broker's principal on other brokers; empty with a custom principal builder. */
   private Optional<KafkaPrincipal> ownPrincipal() {
     SecureListener listener = server().security(config.listeners().interBroker());
-    return listener == null ? Optional.of(KafkaPrincipal.ANONYMOUS) : listener.ownPrincipal();
+    try {
+      return listener == null ? Optional.of(KafkaPrincipal.ANONYMOUS) : listener.ownPrincipal();
+    } catch (SettingsException e) {
+      throw new StartFailure(e.getMessage(), e);
+    }
   }
 
   /** Secures connections to other brokers; null if they need no security. */
@@ -169,7 +174,10 @@ public final class BrokerNetwork {
     acceptClients();
     images.complete(core.images());
     OpenReplicas.of(config.nodeId(), core.images().current(), parts.registry(), OPEN_TIMEOUT).get();
-    ownPrincipal().ifPresent(self -> authorizer.requireReplication(core.images().current(), self));
+    if (core.images().current().brokers().size() > 1) {
+      ownPrincipal()
+          .ifPresent(self -> authorizer.requireReplication(core.images().current(), self));
+    }
     started = authorizer.start(core, advertised, config.listeners().interBroker());
     BrokerWiring wiring = new BrokerWiring(parts, connections, started);
     apis = wiring.table(telemetry, selector, new ServerCertificates(server()), this::callSelf);

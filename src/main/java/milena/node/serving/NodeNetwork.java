@@ -44,6 +44,7 @@ public final class NodeNetwork implements AutoCloseable {
     this.security = new NodeSecurity(config.broker(), config.voters(), log);
     Supplier<ApiRegistry> atStart = () -> ControllerWiring.atStart(config.broker(), tools);
     try {
+      security.warnings(config.remoting().host()).forEach(LOG::warn);
       boolean needsPort = config.broker().isController() || security.isSecure();
       this.port =
           needsPort ? Optional.of(new NodePort(config, security, atStart)) : Optional.empty();

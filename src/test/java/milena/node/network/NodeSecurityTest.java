@@ -1,48 +1,107 @@
 package milena.node.network;
 
+import static milena.testing.TestCertificate.CLIENT_AUTH;
+import static milena.testing.TestCertificate.SERVER_AUTH;
+import static milena.testing.TestCertificate.names;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import java.lang.reflect.Proxy;
-import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLSession;
 import milena.broker.raft.FollowedMetadataLog;
 import milena.broker.raft.MetadataLog;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
-import milena.testing.TestKeys;
+import milena.kafka.authentication.TrialHandshake;
+import milena.testing.TestCertificate;
 import org.junit.Assert;
-import org.junit.ClassRule;
 import org.junit.Test;
-import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 public class NodeSecurityTest extends JUnitSuite {
-  @ClassRule public static final TemporaryFolder FILES = new TemporaryFolder();
+  private final TestCertificate authority = TestCertificate.authority("CN=Authority");
+  private final TestCertificate voter = authority.issue("CN=a", names("voter.example"));
 
-  /** All of these are trusted, as if one authority had signed them. */
+  public NodeSecurityTest() throws GeneralSecurityException {}
+
   @Test
-  public void onlyCertificatesOfNodesMayJoinTheCluster() {
-    TestKeys voter = keys("voter", "CN=a", "dns:voter.example");
-    TestKeys address = keys("address", "CN=b", "dns:other", "ip:10.0.0.7");
-    TestKeys superUser = keys("super", "CN=broker,O=example");
-    TestKeys client = keys("client", "CN=ann,O=example", "dns:laptop.example");
-    Map<String, String> settings = settings(voter, voter, address, superUser, client);
-    BrokerConfig config = BrokerConfig.parse(settings).config();
-    try (NodeSecurity nodes = security(config)) {
-      assertEquals(Optional.empty(), nodes.refusal(null, session(voter)));
-      assertEquals(Optional.empty(), nodes.refusal(null, session(address)));
-      assertEquals(Optional.empty(), nodes.refusal(null, session(superUser)));
-      assertTrue(nodes.refusal(null, session(client)).isPresent());
+  public void onlyCertificatesOfNodesMayJoinTheCluster() throws Exception {
+    try (NodeSecurity nodes = security(authority.issue("CN=own", names("own.test")))) {
+      for (TestCertificate node :
+          List.of(
+              voter,
+              authority.issue("CN=address", names("other", "10.0.0.7")),
+              authority.issue("CN=wildcard", names("*.example")),
+              authority.issue("CN=voter.example"),
+              authority.issue("CN=second key", CLIENT_AUTH, names("voter.example")),
+              authority.issue("CN=own", names("own.test")),
+              authority.issue("CN=broker,O=example"),
+              authority.issue("", names("broker.test")))) {
+        assertEquals(Optional.empty(), nodes.refusal(null, session(node)));
+      }
+      for (TestCertificate client :
+          List.of(
+              authority.issue("CN=ann,O=example", names("laptop.example")),
+              authority.issue("CN=voter.example", names("laptop.example")),
+              authority.issue("CN=voter.example", CLIENT_AUTH),
+              authority.issue("CN=wildcard", CLIENT_AUTH, names("*.example")),
+              authority.issue("CN=own", names("laptop.example")),
+              authority.issue("CN=own", CLIENT_AUTH, names("own.test")),
+              authority.issue("", names("laptop.example")))) {
+        assertTrue("" + client.certificate(), nodes.refusal(null, session(client)).isPresent());
+      }
       assertTrue("without TLS", nodes.refusal(null, null).isPresent());
       assertFalse("changed files", nodes.listener().reload());
     }
+  }
+
+  @Test
+  public void onlyTrustedNodesMayUseACertificateAtTheOtherEnd() throws Exception {
+    String broker = "CN=broker,O=example";
+    TestCertificate namesake = TestCertificate.authority("CN=Authority");
+    assertTrue(connects(authority.issue(broker, SERVER_AUTH), voter, "voter.example"));
+    assertFalse(connects(authority.issue("CN=web", SERVER_AUTH), voter, "voter.example"));
+    assertFalse(connects(namesake.issue(broker, SERVER_AUTH), voter, "voter.example"));
+    for (byte[] usage : List.of(CLIENT_AUTH, SERVER_AUTH)) {
+      assertTrue(connects(voter, authority.issue(broker, usage), "any.test"));
+      assertFalse(connects(voter, authority.issue("CN=ann", usage), "any.test"));
+      assertFalse(connects(voter, namesake.issue(broker, usage), "any.test"));
+    }
+    assertFalse("a controller's host is verified", connects(voter, voter, "10.0.0.7"));
+  }
+
+  private boolean connects(TestCertificate client, TestCertificate server, String host)
+      throws Exception {
+    try (NodeSecurity from = security(client);
+        NodeSecurity to = security(server)) {
+      return TrialHandshake.between(
+              from.client().engine(host, 9093).orElseThrow(),
+              to.listener().engine("", 1).orElseThrow())
+          .failure()
+          .isEmpty();
+    }
+  }
+
+  @Test
+  public void namesTheSettingThatIsMissing() throws Exception {
+    try (NodeSecurity fine = security(voter);
+        NodeSecurity foreign =
+            security(TestCertificate.authority("CN=B").issue("CN=voter.example"))) {
+      assertEquals(List.of(), fine.warnings("voter.example"));
+      assertTrue(foreign.warnings("voter.example").get(0).contains("ssl.truststore.location"));
+    }
+    Map<String, String> settings = settings(voter);
+    settings.keySet().removeIf(name -> name.startsWith("ssl.keystore"));
+    BrokerConfig withoutKey = BrokerConfig.parse(settings).config();
+    String error = Assert.assertThrows(StartFailure.class, () -> security(withoutKey)).getMessage();
+    assertTrue(error, error.endsWith("set listener.name.controller.ssl.keystore.location."));
 
     settings.put("ssl.keystore.location", "/nowhere/node.pem");
     BrokerConfig wrong = BrokerConfig.parse(settings).config();
@@ -53,9 +112,9 @@ public class NodeSecurityTest extends JUnitSuite {
   }
 
   @Test
-  public void beforeTheMetadataACertificateReplacesTheLoginOnlyBesideAnEarlierRelease() {
-    TestKeys voter = keys("own", "CN=a", "dns:voter.example");
-    Map<String, String> settings = settings(voter, voter);
+  public void beforeTheMetadataACertificateReplacesTheLoginOnlyBesideAnEarlierRelease()
+      throws Exception {
+    Map<String, String> settings = settings(voter);
     settings.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_SSL");
     settings.put("sasl.mechanism.controller.protocol", "PLAIN");
     settings.put(
@@ -72,24 +131,21 @@ public class NodeSecurityTest extends JUnitSuite {
     }
   }
 
-  private static Map<String, String> settings(TestKeys own, TestKeys... trusted) {
-    Map<String, String> settings = new TreeMap<>();
+  private Map<String, String> settings(TestCertificate own) throws GeneralSecurityException {
+    Map<String, String> settings = own.settings();
     settings.put("process.roles", "broker");
     settings.put("node.id", "1");
     settings.put("listeners", "PLAINTEXT://127.0.0.1:0");
     settings.put("controller.listener.names", "CONTROLLER");
     settings.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL");
     settings.put("controller.quorum.voters", "2@Voter.example:9093,3@10.0.0.7:9093");
-    settings.put("super.users", "User:admin; User:CN=broker,O=example");
-    settings.put("ssl.keystore.type", "PKCS12");
-    settings.put("ssl.keystore.location", own.file().toString());
-    settings.put("ssl.keystore.password", TestKeys.PASSWORD);
-    settings.put("ssl.truststore.type", "PKCS12");
-    settings.put(
-        "ssl.truststore.location",
-        TestKeys.trust(path("trusted-" + trusted.length), trusted).toString());
-    settings.put("ssl.truststore.password", TestKeys.PASSWORD);
+    settings.put("super.users", "User:admin; User:CN=broker,O=example;Host:broker.test");
+    settings.put("ssl.truststore.certificates", TestCertificate.pem(authority.chain()));
     return settings;
+  }
+
+  private NodeSecurity security(TestCertificate own) throws GeneralSecurityException {
+    return security(BrokerConfig.parse(settings(own)).config());
   }
 
   private static NodeSecurity security(BrokerConfig config) {
@@ -97,19 +153,11 @@ public class NodeSecurityTest extends JUnitSuite {
   }
 
   /** A session whose peer has shown this certificate. */
-  private static SSLSession session(TestKeys peer) {
+  private static SSLSession session(TestCertificate peer) {
     return (SSLSession)
         Proxy.newProxyInstance(
             NodeSecurityTest.class.getClassLoader(),
             new Class<?>[] {SSLSession.class},
             (proxy, method, arguments) -> new Certificate[] {peer.certificate()});
-  }
-
-  private static TestKeys keys(String file, String subject, String... names) {
-    return TestKeys.make(path(file), subject, names);
-  }
-
-  private static Path path(String file) {
-    return FILES.getRoot().toPath().resolve(file + ".p12");
   }
 }

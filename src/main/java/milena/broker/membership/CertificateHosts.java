@@ -1,4 +1,4 @@
-package milena.kafka.authentication;
+package milena.broker.membership;
 
 import io.netty.util.NetUtil;
 import java.security.cert.CertificateParsingException;
@@ -7,8 +7,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.naming.NamingException;
+import javax.naming.directory.Attribute;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
 
 /**
  * Determines the hosts for which certificates are valid, as Java's clients judge them.
@@ -19,17 +22,38 @@ import java.util.regex.Pattern;
 public record CertificateHosts(List<String> names, List<String> addresses) {
   private static final int NAME = 2;
   private static final int ADDRESS = 7;
-  private static final Pattern COMMON_NAME = Pattern.compile("(?:^|,)CN=([^,]+)");
 
-  static CertificateHosts of(List<X509Certificate> certificates) {
+  public static CertificateHosts of(List<X509Certificate> certificates) {
     CertificateHosts hosts = new CertificateHosts(new ArrayList<>(), new ArrayList<>());
     for (X509Certificate certificate : certificates) {
       List<String> names = alternatives(certificate, NAME);
-      Matcher common = COMMON_NAME.matcher(certificate.getSubjectX500Principal().getName());
-      hosts.names.addAll(names.isEmpty() && common.find() ? List.of(common.group(1)) : names);
+      hosts.names.addAll(names.isEmpty() ? commonName(certificate) : names);
       hosts.addresses.addAll(alternatives(certificate, ADDRESS));
     }
     return hosts;
+  }
+
+  /** Only the hosts that the subject alternative names list literally. */
+  static CertificateHosts listedIn(X509Certificate certificate) {
+    return new CertificateHosts(
+        alternatives(certificate, NAME).stream().filter(name -> !name.contains("*")).toList(),
+        alternatives(certificate, ADDRESS));
+  }
+
+  /** Java uses only the most specific of several common names. */
+  private static List<String> commonName(X509Certificate certificate) {
+    try {
+      List<String> last = List.of();
+      for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
+        Attribute name = part.toAttributes().get("CN");
+        if (name != null) {
+          last = List.of(name.get().toString());
+        }
+      }
+      return last;
+    } catch (NamingException e) {
+      return List.of();
+    }
   }
 
   private static List<String> alternatives(X509Certificate certificate, int type) {
@@ -55,6 +79,8 @@ public record CertificateHosts(List<String> names, List<String> addresses) {
               each -> Arrays.equals(address, NetUtil.createByteArrayFromIpAddressString(each)));
     }
     return names.stream()
+        .map(name -> name.replaceFirst("\\.$", ""))
+        .filter(name -> name.lastIndexOf('*') <= name.lastIndexOf('.')) // not in the last label
         .map(name -> "(?i)" + Pattern.quote(name).replace("*", "\\E[^.]*\\Q") + "\\.?")
         .anyMatch(host::matches);
   }
