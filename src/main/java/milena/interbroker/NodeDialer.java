@@ -33,10 +33,9 @@ import milena.kafka.server.NodeConnections;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
-import org.apache.kafka.common.requests.ResponseHeader;
 
 /**
  * Opens connections to the port at which another node accepts nodes; see {@link NodeConnections}.
@@ -221,13 +220,7 @@ public record NodeDialer(
     ByteBuffer body =
         RequestUtils.serialize(header.data(), header.headerVersion(), request, version);
     return ask(channel, Unpooled.buffer().writeInt(body.remaining()).writeBytes(body))
-        .thenApply(
-            answer -> {
-              ResponseHeader.parse(answer, api.responseHeaderVersion(version));
-              ApiMessage response = api.messageType.newResponse();
-              response.read(new ByteBufferAccessor(answer), version);
-              return response;
-            });
+        .thenApply(answer -> AbstractResponse.parseResponse(answer, header).data());
   }
 
   private CompletionStage<ByteBuffer> ask(Channel channel, ByteBuf question) {
