@@ -1,9 +1,11 @@
 package milena.broker.raft;
 
+import akka.actor.Identify;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
@@ -130,7 +132,14 @@ public final class MetadataFollower extends AbstractBehavior<Object> {
     parts = null;
   }
 
+  /**
+   * After a voter has left the cluster, Akka drops messages to its address until a new incarnation
+   * makes contact, which it may have given up. Only an actor selection gets through before that.
+   */
   private Behavior<Object> onTimeout() {
+    Adapter.toClassic(getContext().getSystem())
+        .actorSelection(feeds.next(turn).path())
+        .tell(new Identify(NAME), akka.actor.ActorRef.noSender());
     askNext();
     return this;
   }

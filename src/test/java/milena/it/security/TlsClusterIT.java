@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import milena.it.fixture.Await;
 import milena.it.fixture.LocalNodes;
 import milena.node.CannotStart;
 import milena.testing.LogLines;
@@ -85,6 +86,26 @@ public class TlsClusterIT extends JUnitSuite {
     configure(1, settings);
     configure(2, settings);
     nodes.start(1, 2);
+    assertReplicates(shared);
+  }
+
+  /** As when the broker's certificate has expired, and the controller is restarted first. */
+  @Test
+  public void aBrokerThatARestartedControllerCouldNotReachRejoins() throws Exception {
+    TestCertificate shared = authority.issue("CN=node", names("127.0.0.1"));
+    configure(1, shared.settings());
+    configure(2, shared.settings());
+    nodes.start(1, 2);
+    TestCertificate untrusted =
+        TestCertificate.authority("CN=Other").issue("CN=node", names("127.0.0.1"));
+    try (LogLines log = new LogLines("milena.node")) {
+      for (TestCertificate next : List.of(untrusted, shared)) {
+        nodes.node(1).close();
+        configure(1, next.settings());
+        nodes.start(1);
+      }
+      Await.until("the broker is up again", () -> !log.containing("Node 2 of cluster").isEmpty());
+    }
     assertReplicates(shared);
   }
 
