@@ -292,7 +292,7 @@ public final class Group<A> {
   }
 
   private OffsetsDeleted deleteOffsets(DeleteOffsets delete, GroupTurn<A> turn) {
-    if (!isKnown()) {
+    if (!isKnown() || members.type() == GroupType.SHARE) {
       return new OffsetsDeleted(Errors.GROUP_ID_NOT_FOUND, List.of());
     }
     if (!members.allowsOffsetDeletion()) {

@@ -13,6 +13,7 @@ import milena.common.config.ConfigRules;
 import milena.common.config.LogConfig;
 import milena.common.config.MirrorConfig;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -25,10 +26,7 @@ public record ConfigVerdict(Outcome outcome, Map<String, String> settings) {
   /** Checks the change against the image and the rules. */
   public static ConfigVerdict of(ConfigRules rules, ClusterImage image, ConfigChange change) {
     ConfigResource resource = change.resource();
-    Outcome exists = exists(image, resource);
-    if (!exists.ok()) {
-      return new ConfigVerdict(exists, Map.of());
-    }
+
     Map<String, String> settings = new HashMap<>(image.config(resource));
     Optional<MirrorConfig> mirror =
         resource.type() == ConfigResource.Type.TOPIC ? MirrorConfig.in(settings) : Optional.empty();
@@ -54,9 +52,33 @@ public record ConfigVerdict(Outcome outcome, Map<String, String> settings) {
         return new ConfigVerdict(error, Map.of());
       }
     }
-    Outcome outcome = rules.validate(resource, settings, image::config);
+    // As in Kafka, an invalid name or value takes precedence over a missing resource.
+    Outcome outcome = checkName(resource);
+    if (outcome.ok()) {
+      outcome = rules.validate(resource, settings, image::config);
+    }
+    if (outcome.ok()) {
+      outcome = exists(image, resource);
+    }
     settings.values().removeIf(value -> value == null);
     return new ConfigVerdict(outcome, settings);
+  }
+
+  private static Outcome checkName(ConfigResource resource) {
+    String name = resource.name();
+    if (resource.type() == ConfigResource.Type.TOPIC && !Topic.isValid(name)) {
+      return Outcome.of(
+          name.isEmpty() ? Errors.INVALID_REQUEST : Errors.INVALID_TOPIC_EXCEPTION,
+          "'" + name + "' is not a valid topic name.");
+    }
+    if (resource.type() == ConfigResource.Type.BROKER && !name.isEmpty()) {
+      try {
+        Integer.parseInt(name);
+      } catch (NumberFormatException e) {
+        return Outcome.of(Errors.INVALID_REQUEST, "Invalid broker name " + name);
+      }
+    }
+    return Outcome.SUCCESS;
   }
 
   private static Outcome exists(ClusterImage image, ConfigResource resource) {
@@ -65,16 +87,10 @@ public record ConfigVerdict(Outcome outcome, Map<String, String> settings) {
       return Outcome.of(
           Errors.UNKNOWN_TOPIC_OR_PARTITION, "The topic '" + name + "' does not exist.");
     }
-    if (resource.type() == ConfigResource.Type.BROKER && !name.isEmpty()) {
-      int id;
-      try {
-        id = Integer.parseInt(name);
-      } catch (NumberFormatException e) {
-        return Outcome.of(Errors.INVALID_REQUEST, "Invalid broker name " + name);
-      }
-      if (!image.brokers().containsKey(id)) {
-        return Outcome.of(Errors.BROKER_ID_NOT_REGISTERED, "No broker with id " + id + " found.");
-      }
+    if (resource.type() == ConfigResource.Type.BROKER
+        && !name.isEmpty()
+        && !image.brokers().containsKey(Integer.parseInt(name))) {
+      return Outcome.of(Errors.BROKER_ID_NOT_REGISTERED, "No broker with id " + name + " found.");
     }
     return Outcome.SUCCESS;
   }

@@ -28,11 +28,11 @@ public class ConsumerGroupTest extends JUnitSuite {
   private ConsumerScript pair() {
     return group.play(
         "topic t 4",
-        "a joins t                  -> 1 t0 t1 t2 t3",
-        "b joins t                  -> 2 none",
-        "a at 1                     -> 1 t0 t1",
-        "a at 1 has t0 t1           -> 2",
-        "b at 2                     -> 2 t2 t3",
+        "a joins t                  -> 2 t0 t1 t2 t3",
+        "b joins t                  -> 3 none",
+        "a at 2                     -> 2 t0 t1",
+        "a at 2 has t0 t1           -> 3",
+        "b at 3                     -> 3 t2 t3",
         "state                      -> Stable");
   }
 
@@ -40,17 +40,17 @@ public class ConsumerGroupTest extends JUnitSuite {
   public void partitionsMoveWhenTheirOwnerHasLetGo() {
     group.play(
         "topic t 4",
-        "a at 1                     -> GROUP_ID_NOT_FOUND",
-        "a joins t                  -> 1 t0 t1 t2 t3",
-        "c at 1                     -> UNKNOWN_MEMBER_ID",
-        "b joins t                  -> 2 none",
+        "a at 2                     -> GROUP_ID_NOT_FOUND",
+        "a joins t                  -> 2 t0 t1 t2 t3",
+        "c at 2                     -> UNKNOWN_MEMBER_ID",
+        "b joins t                  -> 3 none",
         "state                      -> Reconciling",
-        "a at 1                     -> 1 t0 t1",
-        "a at 1                     -> 1",
-        "a at 1 has t0 t1 t2 t3     -> 1",
-        "b at 2                     -> 2",
-        "a at 1 has t0 t1           -> 2",
-        "b at 2                     -> 2 t2 t3",
+        "a at 2                     -> 2 t0 t1",
+        "a at 2                     -> 2",
+        "a at 2 has t0 t1 t2 t3     -> 2",
+        "b at 3                     -> 3",
+        "a at 2 has t0 t1           -> 3",
+        "b at 3                     -> 3 t2 t3",
         "state                      -> Stable");
   }
 
@@ -58,27 +58,27 @@ public class ConsumerGroupTest extends JUnitSuite {
   public void aMemberThatNeverLetsGoIsRemoved() {
     group.play(
         "topic t 4",
-        "a joins t                  -> 1 t0 t1 t2 t3",
-        "b joins t                  -> 2 none",
-        "a at 1                     -> 1 t0 t1",
+        "a joins t                  -> 2 t0 t1 t2 t3",
+        "b joins t                  -> 3 none",
+        "a at 2                     -> 2 t0 t1",
         "pass 30000",
-        "a at 1                     -> 1",
-        "b at 2                     -> 2",
+        "a at 2                     -> 2",
+        "b at 3                     -> 3",
         "pass 30000",
-        "a at 1                     -> UNKNOWN_MEMBER_ID",
-        "b at 2                     -> 3 t0 t1 t2 t3");
+        "a at 2                     -> UNKNOWN_MEMBER_ID",
+        "b at 3                     -> 4 t0 t1 t2 t3");
   }
 
   @Test
   public void aLostAnswerIsRepeatedAndOtherEpochsAreFenced() {
     pair()
         .play(
-            "a at 1 has t0 t1           -> 2 t0 t1",
-            "a at 1 has t2              -> FENCED_MEMBER_EPOCH",
-            "a at 1                     -> FENCED_MEMBER_EPOCH",
-            "a at 3                     -> FENCED_MEMBER_EPOCH",
-            "a joins t                  -> 2 t0 t1",
-            "a at 2                     -> 2");
+            "a at 2 has t0 t1           -> 3 t0 t1",
+            "a at 2 has t2              -> FENCED_MEMBER_EPOCH",
+            "a at 2                     -> FENCED_MEMBER_EPOCH",
+            "a at 4                     -> FENCED_MEMBER_EPOCH",
+            "a joins t                  -> 3 t0 t1",
+            "a at 3                     -> 3");
   }
 
   /** Otherwise it would hold up the rebalance until its timeout. */
@@ -86,9 +86,9 @@ public class ConsumerGroupTest extends JUnitSuite {
   public void aMemberNeedNotLetGoOfWhatItNeverHeardOf() {
     pair()
         .play(
-            "c joins t                  -> 3 none",
-            "b at 2 has                 -> 3 t2",
-            "c at 3                     -> 3 t3");
+            "c joins t                  -> 4 none",
+            "b at 3 has                 -> 4 t2",
+            "c at 4                     -> 4 t3");
   }
 
   @Test
@@ -96,13 +96,13 @@ public class ConsumerGroupTest extends JUnitSuite {
     pair()
         .play(
             "restart",
-            "a at 2                     -> 2",
-            "b at 2                     -> 2",
+            "a at 3                     -> 3",
+            "b at 3                     -> 3",
             "state                      -> Stable",
             "pass 44999",
-            "a at 2                     -> 2",
+            "a at 3                     -> 3",
             "pass 1",
-            "b at 2                     -> UNKNOWN_MEMBER_ID");
+            "b at 3                     -> UNKNOWN_MEMBER_ID");
   }
 
   @Test
@@ -110,13 +110,11 @@ public class ConsumerGroupTest extends JUnitSuite {
     pair()
         .play(
             "topic t 6",
-            "pass 1000",
-            "a at 2                     -> 3 t0 t1 t4",
-            "b at 2                     -> 3 t2 t3 t5",
-            "c joins x                  -> 4 none",
+            "a at 3                     -> 4 t0 t1 t4",
+            "b at 3                     -> 4 t2 t3 t5",
+            "c joins x                  -> 5 none",
             "topic x 1",
-            "pass 1000",
-            "c at 4                     -> 5 x0");
+            "c at 5                     -> 6 x0");
   }
 
   @Test
@@ -124,15 +122,15 @@ public class ConsumerGroupTest extends JUnitSuite {
     group.driver.settings.put("consumer.assignment.interval.ms", 1000);
     group.play(
         "topic t 4",
-        "a joins t                  -> 1 t0 t1 t2 t3",
-        "b joins t                  -> 1 none",
-        "c joins t                  -> 1 none",
+        "a joins t                  -> 2 t0 t1 t2 t3",
+        "b joins t                  -> 2 none",
+        "c joins t                  -> 2 none",
         "state                      -> Assigning",
         "pass 1000",
-        "a at 1                     -> 1 t0 t1",
-        "a at 1 has t0 t1           -> 3",
-        "b at 1                     -> 3 t3",
-        "c at 1                     -> 3 t2");
+        "a at 2                     -> 2 t0 t1",
+        "a at 2 has t0 t1           -> 4",
+        "b at 2                     -> 4 t3",
+        "c at 2                     -> 4 t2");
     assertEquals(
         2, group.driver.journal().stream().filter(TargetEpochStored.class::isInstance).count());
   }
@@ -141,12 +139,12 @@ public class ConsumerGroupTest extends JUnitSuite {
   public void whatIsWantedBackStaysUntilItWasLetGo() {
     group.play(
         "topic t 4",
-        "a joins t                  -> 1 t0 t1 t2 t3",
-        "b joins t                  -> 2 none",
-        "a at 1                     -> 1 t0 t1",
+        "a joins t                  -> 2 t0 t1 t2 t3",
+        "b joins t                  -> 3 none",
+        "a at 2                     -> 2 t0 t1",
         "b leaves                   -> -1",
-        "a at 1                     -> 1",
-        "a at 1 has t0 t1           -> 3 t0 t1 t2 t3");
+        "a at 2                     -> 2",
+        "a at 2 has t0 t1           -> 4 t0 t1 t2 t3");
   }
 
   @Test
@@ -155,8 +153,8 @@ public class ConsumerGroupTest extends JUnitSuite {
     group.play(
         "topic t 1",
         "topic u 1",
-        "a joins t u                -> 1 t0 u0",
-        "a at 1 wants t             -> 1 t0",
+        "a joins t u                -> 2 t0 u0",
+        "a at 2 wants t             -> 2 t0",
         "state                      -> Assigning");
   }
 
@@ -165,30 +163,30 @@ public class ConsumerGroupTest extends JUnitSuite {
     group.play(
         "topic foo1 1",
         "topic xfoo1 1",
-        "a joins /foo.*/            -> 1 none",
+        "a joins /foo.*/            -> 2 none",
         "match",
-        "a at 1                     -> 2 foo10",
+        "a at 2                     -> 3 foo10",
         "topic foo2 1",
-        "a at 2                     -> 2",
+        "a at 3                     -> 3",
         "match",
-        "a at 2                     -> 2",
+        "a at 3                     -> 3",
         "pass 10000",
-        "a at 2                     -> 2",
+        "a at 3                     -> 3",
         "match",
-        "a at 2                     -> 3 foo10 foo20");
+        "a at 3                     -> 4 foo10 foo20");
   }
 
   /** Matching all topics takes long, and the cluster's metadata may change all the time. */
   @Test
   public void patternsAreMatchedAgainOnlyWhenThatCanHelp() {
-    group.play("topic t 1", "a joins /t.*/ -> 1 none");
-    assertEquals("it is under way", Set.of(), toBeMatched(1));
+    group.play("topic t 1", "a joins /t.*/ -> 2 none");
+    assertEquals("it is under way", Set.of(), toBeMatched(2));
     group.play("pass 10000");
-    assertEquals("the result was lost", Set.of("t.*"), toBeMatched(1));
-    group.play("match", "a at 1 -> 2 t0", "topic t 2", "pass 10000", "a at 2 -> 3 t0 t1");
-    assertEquals("there is no new topic", Set.of(), toBeMatched(3));
+    assertEquals("the result was lost", Set.of("t.*"), toBeMatched(2));
+    group.play("match", "a at 2 -> 3 t0", "topic t 2", "pass 10000", "a at 3 -> 4 t0 t1");
+    assertEquals("there is no new topic", Set.of(), toBeMatched(4));
     group.play("topic u 1");
-    assertEquals(Set.of("t.*"), toBeMatched(3));
+    assertEquals(Set.of("t.*"), toBeMatched(4));
   }
 
   @Test
@@ -196,15 +194,15 @@ public class ConsumerGroupTest extends JUnitSuite {
     group.play(
         "topic t 1",
         "topic u 1",
-        "a joins /t.*/              -> 1 none",
+        "a joins /t.*/              -> 2 none",
         "match",
-        "a at 1                     -> 2 t0",
+        "a at 2                     -> 3 t0",
         "a leaves                   -> -1",
-        "a joins u                  -> 4 u0",
+        "a joins u                  -> 5 u0",
         "a leaves                   -> -1",
-        "a joins /t.*/              -> 6 none",
+        "a joins /t.*/              -> 7 none",
         "match",
-        "a at 6                     -> 7 t0");
+        "a at 7                     -> 8 t0");
   }
 
   private Set<String> toBeMatched(int epoch) {
@@ -218,8 +216,8 @@ public class ConsumerGroupTest extends JUnitSuite {
     group.play("topic t 2");
     group.act("a joins t");
     var heartbeat =
-        new Heartbeat("a", 1, null, null, "client", "/127.0.0.1", -1, null, null, "range", null);
-    assertEquals(2, ((ConsumerResponse.Heartbeat) group.driver.ask(heartbeat)).epoch());
+        new Heartbeat("a", 2, null, null, "client", "/127.0.0.1", -1, null, null, "range", null);
+    assertEquals(3, ((ConsumerResponse.Heartbeat) group.driver.ask(heartbeat)).epoch());
   }
 
   @Test
@@ -227,15 +225,15 @@ public class ConsumerGroupTest extends JUnitSuite {
     group.play("topic t 100");
     group.act("a joins t");
     group.act("m2 joins t");
-    assertEquals("a small group", 5_000, intervalMs("m2", 2));
+    assertEquals("a small group", 5_000, intervalMs("m2", 3));
     for (int i = 3; i <= 100; i++) {
       group.act("m" + i + " joins t");
     }
-    assertEquals(1_000, intervalMs("m100", 100));
+    assertEquals(1_000, intervalMs("m100", 101));
 
-    group.act("a at 1 has");
+    group.act("a at 2 has");
 
-    assertEquals("it has its partition", 5_000, intervalMs("m100", 100));
+    assertEquals("it has its partition", 5_000, intervalMs("m100", 101));
   }
 
   private int intervalMs(String id, int epoch) {
@@ -288,13 +286,13 @@ public class ConsumerGroupTest extends JUnitSuite {
   public void aStaticMemberComesBackToItsPartitions() {
     group.play(
         "topic t 2",
-        "a.x joins t                -> 1 t0 t1",
+        "a.x joins t                -> 2 t0 t1",
         "b.x joins t                -> UNRELEASED_INSTANCE_ID",
-        "b.x at 1                   -> FENCED_INSTANCE_ID",
-        "b.y at 1                   -> UNKNOWN_MEMBER_ID",
+        "b.x at 2                   -> FENCED_INSTANCE_ID",
+        "b.y at 2                   -> UNKNOWN_MEMBER_ID",
         "a.x rests                  -> -2",
-        "b.x joins t                -> 1 t0 t1",
-        "a.x at 1                   -> FENCED_INSTANCE_ID",
+        "b.x joins t                -> 2 t0 t1",
+        "a.x at 2                   -> FENCED_INSTANCE_ID",
         "b.x leaves                 -> -1",
         "state                      -> Empty");
   }
@@ -303,44 +301,44 @@ public class ConsumerGroupTest extends JUnitSuite {
   public void aStaticMemberThatStaysAwayIsRemoved() {
     group.play(
         "topic t 2",
-        "a.x joins t                -> 1 t0 t1",
-        "b joins t                  -> 2 none",
+        "a.x joins t                -> 2 t0 t1",
+        "b joins t                  -> 3 none",
         "a.x rests                  -> -2",
         "pass 30000",
-        "b at 2                     -> 2",
+        "b at 3                     -> 3",
         "pass 15000",
-        "b at 2                     -> 3 t0 t1");
+        "b at 3                     -> 4 t0 t1");
   }
 
   @Test
   public void aLostRecordOfAMemberBlocksNoPartition() {
-    group.play("topic t 1", "a joins t -> 1 t0");
+    group.play("topic t 1", "a joins t -> 2 t0");
     group.driver.journal().removeIf(event -> event instanceof MemberStored);
-    group.play("restart", "b joins t -> 2 t0");
+    group.play("restart", "b joins t -> 3 t0");
   }
 
   @Test
   public void anAdministratorRemovesMembersByTheirInstanceId() {
-    group.play("topic t 2", "a.x joins t -> 1 t0 t1", "b joins t -> 2 none");
+    group.play("topic t 2", "a.x joins t -> 2 t0 t1", "b joins t -> 3 none");
     Leave leave = new Leave(List.of(new Leaver("", "nobody"), new Leaver("", "x")));
     Left left = (Left) group.driver.ask(leave);
     assertEquals(Errors.UNKNOWN_MEMBER_ID.code(), left.members().get(0).errorCode());
     assertEquals(Errors.NONE.code(), left.members().get(1).errorCode());
-    group.play("b at 2 -> 3 t0 t1");
+    group.play("b at 3 -> 4 t0 t1");
   }
 
   @Test
   public void offsetsNeedAnEpochThatTheirPartitionHadToo() {
     pair()
         .play(
+            "a commits t0 at 3          -> NONE",
             "a commits t0 at 2          -> NONE",
-            "a commits t0 at 1          -> NONE",
-            "a commits t0 at 0          -> STALE_MEMBER_EPOCH",
-            "a commits t0 at 3          -> STALE_MEMBER_EPOCH",
-            "b commits t0 at 1          -> STALE_MEMBER_EPOCH",
-            "c commits t0 at 1          -> UNKNOWN_MEMBER_ID",
-            "a reads at 2               -> NONE",
-            "a reads at 1               -> STALE_MEMBER_EPOCH",
-            "c reads at 1               -> UNKNOWN_MEMBER_ID");
+            "a commits t0 at 1          -> STALE_MEMBER_EPOCH",
+            "a commits t0 at 4          -> STALE_MEMBER_EPOCH",
+            "b commits t0 at 2          -> STALE_MEMBER_EPOCH",
+            "c commits t0 at 2          -> UNKNOWN_MEMBER_ID",
+            "a reads at 3               -> NONE",
+            "a reads at 2               -> STALE_MEMBER_EPOCH",
+            "c reads at 2               -> UNKNOWN_MEMBER_ID");
   }
 }

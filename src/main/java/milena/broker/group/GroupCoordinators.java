@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -13,6 +14,7 @@ import milena.broker.coordinator.Coordinators;
 import milena.common.config.GroupDefaults;
 import milena.common.config.GroupsConfig;
 import milena.group.GroupView;
+import milena.group.consumer.assignor.Assignor;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupEvent.OffsetPending;
 import milena.group.message.GroupEvent.OffsetStored;
@@ -23,6 +25,7 @@ import milena.group.message.GroupRequest.Join;
 import milena.group.message.GroupRequest.TopicsDeleted;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Refused;
+import milena.group.modern.Assignors;
 import milena.group.record.GroupRecords;
 import milena.record.ControlRecord;
 import milena.record.RecordBatch;
@@ -48,6 +51,10 @@ public final class GroupCoordinators extends Coordinators<GroupRequest, GroupRes
     return descriptions;
   }
 
+  public Assignors<Assignor> consumerAssignors() {
+    return context.plugins().consumer();
+  }
+
   /** The name of the assignor that a streams group will use next. */
   public String taskAssignor(String groupId) {
     return context
@@ -59,6 +66,7 @@ public final class GroupCoordinators extends Coordinators<GroupRequest, GroupRes
   /** A deletion ends an empty streams group, and so does the join of a classic member. */
   @Override
   public CompletionStage<GroupResponse> ask(String groupId, GroupRequest request) {
+
     return request instanceof Delete || request instanceof Join
         ? descriptions.askToEnd(groupId, request)
         : super.ask(groupId, request);
@@ -77,6 +85,18 @@ public final class GroupCoordinators extends Coordinators<GroupRequest, GroupRes
       Function<Errors, T> onRefusal) {
     return askForReason(
         groupId, request, answered, onAnswer, refused -> onRefusal.apply(refused.error()));
+  }
+
+  /** Sends a request for APIs that reject the empty group id. */
+  public <R extends GroupResponse, T> CompletionStage<T> askNamed(
+      String groupId,
+      GroupRequest request,
+      Class<R> answered,
+      Function<R, T> onAnswer,
+      Function<Errors, T> onRefusal) {
+    return groupId.isEmpty()
+        ? CompletableFuture.completedFuture(onRefusal.apply(Errors.INVALID_GROUP_ID))
+        : ask(groupId, request, answered, onAnswer, onRefusal);
   }
 
   /** Sends a request for APIs whose responses say why the request was rejected. */

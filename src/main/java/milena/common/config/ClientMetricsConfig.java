@@ -134,13 +134,15 @@ public record ClientMetricsConfig(
       }
     }
     try {
-      int intervalMs = of(settings).intervalMs();
-      return intervalMs < MIN_INTERVAL_MS || intervalMs > MAX_INTERVAL_MS
-          ? Outcome.of(
-              Errors.INVALID_REQUEST,
-              "Invalid value %s for interval.ms, interval must be between 100 and 3600000 (1 hour)"
-                  .formatted(intervalMs))
-          : Outcome.SUCCESS;
+      int intervalMs = (Integer) value(settings, "interval.ms");
+      if (intervalMs < MIN_INTERVAL_MS || intervalMs > MAX_INTERVAL_MS) {
+        return Outcome.of(
+            Errors.INVALID_REQUEST,
+            "Invalid value %s for interval.ms, interval must be between 100 and 3600000 (1 hour)"
+                .formatted(intervalMs));
+      }
+      of(settings);
+      return Outcome.SUCCESS;
     } catch (ConfigException e) {
       return Outcome.of(Errors.INVALID_CONFIG, e.getMessage());
     }

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import milena.common.TopicIdPartition;
@@ -27,6 +28,8 @@ import milena.group.modern.CurrentAssignment;
 import milena.group.modern.CurrentAssignment.State;
 import milena.group.modern.GroupDelta;
 import milena.group.modern.ModernDescription;
+import milena.group.modern.ModernEvent.EpochStored;
+import milena.group.modern.ModernEvent.GroupEpoch;
 import milena.group.modern.ModernGroup;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -41,7 +44,7 @@ public final class ConsumerGroup<A> extends ModernGroup<A, ConsumerMember, Topic
   /** The metadata may change much faster than topics do, and large groups have many topics. */
   private static final int TOPIC_CHECK_MS = 1000;
 
-  /** The smallest group whose waiting members are asked to come back early. */
+  /** From this size on, waiting members come back early, and topics are checked at intervals. */
   private static final int LARGE_GROUP = 100;
 
   private static final int EARLY_INTERVAL_MIN_MS = 1_000;
@@ -89,11 +92,7 @@ public final class ConsumerGroup<A> extends ModernGroup<A, ConsumerMember, Topic
 
   private GroupResponse heartbeat(
       Heartbeat request, GroupDelta<ConsumerMember, TopicIdPartition> delta) {
-    if (request.assignor() != null && !assignors.has(request.assignor())) {
-      return new Refused(
-          Errors.UNSUPPORTED_ASSIGNOR,
-          "There is no assignor " + request.assignor() + ", only " + assignors.names() + ".");
-    }
+
     Errors error = admission.check(request);
     if (error != Errors.NONE) {
       return new Refused(error);
@@ -124,13 +123,32 @@ public final class ConsumerGroup<A> extends ModernGroup<A, ConsumerMember, Topic
 
   // Rebalances ------------------------------------------------------------------------------
 
+  /** A member without a subscription causes no rebalance, nor does an outvoted assignor. */
+  @Override
+  protected boolean setMember(
+      String id, ConsumerMember member, GroupDelta<ConsumerMember, TopicIdPartition> delta) {
+    ConsumerMember known = Objects.requireNonNullElse(state.member(id), ConsumerMember.UNKNOWN);
+    boolean resubscribes = !member.subscription().equals(known.subscription());
+    if (!resubscribes && !state.isStored()) {
+      delta.write(
+          new EpochStored(type(), new GroupEpoch(state.epoch(), delta.topics().hash(Set.of()))));
+    }
+    boolean onlyVotes = !resubscribes && !Objects.equals(member.assignor(), known.assignor());
+    String assignorBefore = onlyVotes ? assignor() : null;
+    delta.setMember(id, member);
+    return resubscribes || onlyVotes && !assignor().equals(assignorBefore);
+  }
+
   @Override
   protected void updateEpoch(
       boolean isChanged, GroupDelta<ConsumerMember, TopicIdPartition> delta) {
     long version = delta.topics().version();
     long nowMs = delta.turn().nowMs();
     boolean mayTopicsHaveChanged =
-        version != checkedVersion && (checkedVersion < 0 || nowMs - checkedMs >= TOPIC_CHECK_MS);
+        version != checkedVersion
+            && (checkedVersion < 0
+                || state.members().size() < LARGE_GROUP
+                || nowMs - checkedMs >= TOPIC_CHECK_MS);
     if (isChanged || mayTopicsHaveChanged) {
       patterns.forgetUnused(delta);
       super.updateEpoch(isChanged, delta);

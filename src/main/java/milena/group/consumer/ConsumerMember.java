@@ -36,7 +36,7 @@ public record ConsumerMember(
 
   @Override
   public Object subscription() {
-    return Arrays.asList(topics, pattern, assignor);
+    return Arrays.asList(topics, pattern);
   }
 
   @Override

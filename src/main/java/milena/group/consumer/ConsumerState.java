@@ -61,6 +61,19 @@ final class ConsumerState extends GroupState<ConsumerMember, TopicIdPartition> {
     return all;
   }
 
+  /**
+   * As in Kafka, a new group has epoch 1 and an empty target, so the first rebalance has epoch 2.
+   */
+  @Override
+  public int epoch() {
+    return Math.max(super.epoch(), 1);
+  }
+
+  @Override
+  public int targetEpoch() {
+    return Math.max(super.targetEpoch(), 1);
+  }
+
   @Override
   public Set<String> subscribedTopics() {
     Set<String> all = super.subscribedTopics();

@@ -23,7 +23,7 @@ public record MemberValidation<M extends ModernMember, P>(GroupState<M, P> state
     if (holder != null) {
       return checkSuccessor(request, holder);
     }
-    if (!request.isJoining() && state.epoch() == 0) {
+    if (!request.isJoining() && !state.isStored()) {
       return Errors.GROUP_ID_NOT_FOUND;
     }
     if (isMember) {

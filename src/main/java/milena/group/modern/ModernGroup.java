@@ -127,7 +127,7 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
       String id, M said, Set<P> owned, GroupDelta<M, P> delta) {
     GroupTurn<?> turn = delta.turn();
     timers.extendSession(id, turn.nowMs() + sessionTimeoutMs(said, turn));
-    boolean isChanged = delta.setMember(id, said);
+    boolean isChanged = setMember(id, said, delta);
     updateEpoch(isChanged, delta);
     if (isTargetDue(turn)) {
       try {
@@ -141,6 +141,11 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
       step(id, owned, delta);
     }
     return state.assignment(id);
+  }
+
+  /** Stores a member's metadata, and returns whether the change needs a new target assignment. */
+  protected boolean setMember(String id, M member, GroupDelta<M, P> delta) {
+    return delta.setMember(id, member);
   }
 
   /**

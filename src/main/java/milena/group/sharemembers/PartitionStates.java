@@ -94,6 +94,13 @@ final class PartitionStates {
     return new Initialization(state.epoch(), partitions, added);
   }
 
+  /** As in Kafka, the partitions that a reset of their topic omits later count as added. */
+  Initialization initializeForReset(Set<TopicIdPartition> partitions, GroupDelta<?, ?> delta) {
+    Initialization initialization = initialize(partitions, delta);
+    partitions.forEach(partition -> firstCounts.remove(partition.topicId()));
+    return initialization;
+  }
+
   /**
    * A partition may also lack its state because the first try failed. A new coordinator can't tell,
    * and takes it as added: the group may then get old records, but misses none.

@@ -149,7 +149,7 @@ public final class ShareGroup<A> extends ModernGroup<A, ShareMember, TopicIdPart
       delta.raiseEpoch(true);
       delta.setEmptyTarget();
     }
-    return states.initialize(partitions, delta);
+    return states.initializeForReset(partitions, delta);
   }
 
   // Rebalances ------------------------------------------------------------------------------
@@ -241,12 +241,7 @@ public final class ShareGroup<A> extends ModernGroup<A, ShareMember, TopicIdPart
 
   @Override
   public Errors checkFetch(FetchOffsets fetch) {
-    return Errors.GROUP_ID_NOT_FOUND;
-  }
-
-  @Override
-  public boolean allowsOffsetDeletion() {
-    return false;
+    return Errors.NONE;
   }
 
   @Override

@@ -14,7 +14,7 @@ final class TopologyView {
   /**
    * Where the state of each partition is.
    *
-   * @param epoch another one for another list
+   * @param epoch differs for each list; 0, as in a new member, for the empty list
    */
   record Endpoints(int epoch, List<EndpointPartitions> all) {}
 
@@ -40,7 +40,7 @@ final class TopologyView {
     if (endpoints == null) {
       List<EndpointPartitions> all = EndpointPartitions.of(state, topics);
       // The hash of a set is a sum, which stays the same when a partition moves to another set.
-      endpoints = new Endpoints(all.toString().hashCode(), all);
+      endpoints = new Endpoints(all.isEmpty() ? 0 : all.toString().hashCode(), all);
     }
     return endpoints;
   }

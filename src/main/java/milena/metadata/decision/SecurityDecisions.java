@@ -1,6 +1,5 @@
 package milena.metadata.decision;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -98,12 +97,11 @@ public final class SecurityDecisions {
   public static Proposal<List<List<AclBinding>>> deleteAcls(
       ClusterImage image, List<AclBindingFilter> filters) {
     MetadataDelta delta = new MetadataDelta(image);
-    List<List<AclBinding>> deleted = new ArrayList<>();
-    for (AclBindingFilter filter : filters) {
-      List<AclBinding> found = delta.image().security().acls().find(filter);
-      found.forEach(rule -> delta.add(new SecurityEvent.AclDeleted(rule)));
-      deleted.add(found);
-    }
+    List<List<AclBinding>> deleted = filters.stream().map(image.security().acls()::find).toList();
+    deleted.stream()
+        .flatMap(List::stream)
+        .distinct()
+        .forEach(acl -> delta.add(new SecurityEvent.AclDeleted(acl)));
     return delta.propose(deleted);
   }
 

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import milena.it.fixture.Await;
 import milena.it.fixture.BrokerRule;
-import milena.it.fixture.TestBroker;
 import milena.testing.WireClient;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
@@ -177,7 +176,7 @@ final class WireGroupExamples {
             .setTopicPartitions(List.of());
     var response = client.call(ConsumerGroupHeartbeatResponseData.class, request, version);
     assertEquals(topicId, response.assignment().topicPartitions().get(0).topicId());
-    assertEquals(TestBroker.isApacheKafka() ? 2 : 1, response.memberEpoch());
+    assertEquals(2, response.memberEpoch());
     return response;
   }
 

@@ -67,7 +67,7 @@ public class SecurityDecisionsTest extends JUnitSuite {
     assertEquals(List.of(), SecurityDecisions.createAcls(image, List.of(read)).events());
     assertRules(read, write, other);
     assertEquals(
-        List.of(List.of(read), List.of(), List.of(other)),
+        List.of(List.of(read), List.of(read), List.of(other)),
         change(
             SecurityDecisions.deleteAcls(
                 image, List.of(read.toFilter(), read.toFilter(), other.toFilter()))));

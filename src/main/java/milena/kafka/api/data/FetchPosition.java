@@ -52,7 +52,8 @@ final class FetchPosition {
   }
 
   void moveTo(FetchPartition wanted) {
-    currentLeaderEpoch = wanted.currentLeaderEpoch();
+    // Unlike ListOffsets, Fetch treats every negative epoch as unknown.
+    currentLeaderEpoch = Math.max(-1, wanted.currentLeaderEpoch());
     fetchOffset = wanted.fetchOffset();
     lastFetchedEpoch = wanted.lastFetchedEpoch();
     maxBytes = wanted.partitionMaxBytes();

@@ -1,7 +1,6 @@
 package milena.kafka.api.data;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +12,7 @@ import milena.broker.partition.PartitionView;
 import milena.broker.reading.FetchIsolation;
 import milena.broker.reading.PartitionReader;
 import milena.kafka.api.ApiHandler;
+import milena.kafka.api.Duplicates;
 import milena.kafka.api.RequestContext;
 import milena.metadata.ClusterImage;
 import milena.metadata.TopicImage;
@@ -43,7 +43,7 @@ public record ListOffsetsHandler(LocalPartitions partitions, Executor blocking)
       RequestContext context, ListOffsetsRequestData request) {
     ListOffsetsResponseData response = new ListOffsetsResponseData();
     List<Supplier<CompletableFuture<Void>>> lookups = new ArrayList<>();
-    Set<TopicPartition> seen = new HashSet<>();
+    Set<TopicPartition> repeated = repeatedPartitions(request);
     ClusterImage image = partitions.image();
     for (ListOffsetsTopic topic : request.topics()) {
       ListOffsetsTopicResponse topicResponse = new ListOffsetsTopicResponse().setName(topic.name());
@@ -54,9 +54,9 @@ public record ListOffsetsHandler(LocalPartitions partitions, Executor blocking)
             new ListOffsetsPartitionResponse().setPartitionIndex(wanted.partitionIndex());
         topicResponse.partitions().add(answer);
         Errors error =
-            seen.add(new TopicPartition(topic.name(), wanted.partitionIndex()))
-                ? answer(context, request, topicImage, wanted, answer, lookups)
-                : Errors.INVALID_REQUEST;
+            repeated.contains(new TopicPartition(topic.name(), wanted.partitionIndex()))
+                ? Errors.INVALID_REQUEST
+                : answer(context, request, topicImage, wanted, answer, lookups);
         answer.setErrorCode(error.code());
       }
     }
@@ -68,6 +68,16 @@ public record ListOffsetsHandler(LocalPartitions partitions, Executor blocking)
             blocking)
         .thenCompose(CompletableFuture::allOf)
         .thenApply(done -> response);
+  }
+
+  private static Set<TopicPartition> repeatedPartitions(ListOffsetsRequestData request) {
+    List<TopicPartition> all = new ArrayList<>();
+    for (ListOffsetsTopic topic : request.topics()) {
+      topic
+          .partitions()
+          .forEach(each -> all.add(new TopicPartition(topic.name(), each.partitionIndex())));
+    }
+    return Duplicates.in(all, partition -> partition);
   }
 
   private Errors answer(

@@ -61,7 +61,7 @@ public record LocalPartitions(
     if (handle.isOffline()) {
       return Errors.KAFKA_STORAGE_ERROR;
     }
-    if (clientEpoch >= 0 && clientEpoch < view.leaderEpoch()) {
+    if (clientEpoch != -1 && clientEpoch < view.leaderEpoch()) {
       return Errors.FENCED_LEADER_EPOCH;
     }
     return clientEpoch > view.leaderEpoch() ? Errors.UNKNOWN_LEADER_EPOCH : Errors.NONE;

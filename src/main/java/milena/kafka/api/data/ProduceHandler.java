@@ -67,7 +67,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
       RequestContext context, ProduceRequestData request) {
     TransactionalAppends transaction =
         TransactionalAppends.of(context, request, verifier, transactions);
-    Errors refusal = refusal(request, transaction);
+    Errors refusal = transaction == null ? Errors.NONE : transaction.refusal();
     ClusterImage image = partitions.image();
     ProduceCall call = new ProduceCall(context, request.acks(), image);
     long deadlineNanos =
@@ -82,7 +82,9 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         ByteBuffer records = buffer(partition);
         PartitionHandle handle = partitions.find(topic, index);
         Errors error =
-            refusal != Errors.NONE ? refusal : check(context, data, topic, index, handle, records);
+            refusal != Errors.NONE
+                ? refusal
+                : check(context, request.acks(), data, topic, index, handle, records);
         if (error != Errors.NONE) {
           part.refused(error);
           continue;
@@ -117,12 +119,6 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     }
   }
 
-  private static Errors refusal(ProduceRequestData request, TransactionalAppends transaction) {
-    Errors error = transaction == null ? Errors.NONE : transaction.refusal();
-    short acks = request.acks();
-    return error == Errors.NONE && (acks < -1 || acks > 1) ? Errors.INVALID_REQUIRED_ACKS : error;
-  }
-
   /**
    * The batch with which the records begin; null without a whole header. Valid ones have no other.
    */
@@ -139,29 +135,36 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     return batch != null && batch.isTransactional();
   }
 
+  /** Checks in Kafka's order, which decides the error code if several things are wrong. */
   private Errors check(
       RequestContext context,
+      short acks,
       TopicProduceData data,
       TopicImage topic,
       int partition,
       PartitionHandle handle,
       ByteBuffer records) {
-    if (topic != null
-        && Topic.isInternal(topic.name())
-        && !ADMIN_CLIENT.equals(context.clientId())) {
-      return Errors.INVALID_TOPIC_EXCEPTION;
-    }
-    if (handle == null && !opening.expects(topic, partition)) {
-      return LocalPartitions.whyMissing(topic, data.topicId(), partition);
+    Errors missing =
+        handle == null && !opening.expects(topic, partition)
+            ? LocalPartitions.whyMissing(topic, data.topicId(), partition)
+            : Errors.NONE;
+    if (missing == Errors.UNKNOWN_TOPIC_OR_PARTITION || missing == Errors.UNKNOWN_TOPIC_ID) {
+      return missing;
     }
     if (records == null) {
       return Errors.INVALID_RECORD;
     }
     RecordBatch batch = firstBatch(records);
     boolean zstd = batch != null && batch.compressionId() == CompressionType.ZSTD.id;
-    return zstd && context.apiVersion() < ZSTD_SINCE_VERSION
-        ? Errors.UNSUPPORTED_COMPRESSION_TYPE
-        : Errors.NONE;
+    if (zstd && context.apiVersion() < ZSTD_SINCE_VERSION) {
+      return Errors.UNSUPPORTED_COMPRESSION_TYPE;
+    }
+    if (acks < -1 || acks > 1) {
+      return Errors.INVALID_REQUIRED_ACKS;
+    }
+    return Topic.isInternal(topic.name()) && !ADMIN_CLIENT.equals(context.clientId())
+        ? Errors.INVALID_TOPIC_EXCEPTION
+        : missing;
   }
 
   static ByteBuffer buffer(PartitionProduceData partition) {

@@ -2,6 +2,7 @@ package milena.kafka.api.group;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import milena.broker.group.GroupCoordinators;
@@ -45,7 +46,7 @@ record ConsumerGroupDescribeHandler(
   }
 
   private CompletionStage<DescribedGroup> describe(String groupId, int operations) {
-    return groups.ask(
+    return groups.askNamed(
         groupId,
         new Describe(GroupType.CONSUMER),
         ConsumerResponse.Described.class,
@@ -83,7 +84,7 @@ record ConsumerGroupDescribeHandler(
         .setClientId(said.clientId())
         .setClientHost(said.clientHost())
         .setSubscribedTopicNames(said.topics())
-        .setSubscribedTopicRegex(said.pattern())
+        .setSubscribedTopicRegex(Objects.requireNonNullElse(said.pattern(), ""))
         .setAssignment(assignment(member.assignment().held(), image))
         .setTargetAssignment(assignment(member.target(), image))
         .setMemberType(said.classic() == null ? CONSUMER_MEMBER : CLASSIC_MEMBER);

@@ -38,6 +38,16 @@ record ConsumerGroupHeartbeatHandler(
     } catch (ApiException e) {
       return refused(Errors.forException(e), e.getMessage());
     }
+    String assignor = request.serverAssignor();
+    if (assignor != null && !groups.consumerAssignors().has(assignor)) {
+      return refused(
+          Errors.UNSUPPORTED_ASSIGNOR,
+          "There is no assignor "
+              + assignor
+              + ", only "
+              + groups.consumerAssignors().names()
+              + ".");
+    }
     String pattern = request.subscribedTopicRegex();
     if (pattern == null || pattern.isEmpty()) {
       return ask(context, request);

@@ -34,11 +34,20 @@ record LeaveGroupHandler(GroupCoordinators groups) implements ApiHandler<LeaveGr
         request.groupId(),
         new Leave(leavers),
         Left.class,
-        left ->
-            isBatch
-                ? new LeaveGroupResponseData().setMembers(left.members())
-                : new LeaveGroupResponseData().setErrorCode(left.members().get(0).errorCode()),
-        LeaveGroupHandler::failed);
+        left -> response(left, isBatch),
+        // Members are also unknown to a group of another type.
+        error ->
+            error == Errors.UNKNOWN_MEMBER_ID
+                ? response(
+                    new Left(leavers.stream().map(leaver -> leaver.answer(error)).toList()),
+                    isBatch)
+                : failed(error));
+  }
+
+  private static LeaveGroupResponseData response(Left left, boolean isBatch) {
+    return isBatch
+        ? new LeaveGroupResponseData().setMembers(left.members())
+        : new LeaveGroupResponseData().setErrorCode(left.members().get(0).errorCode());
   }
 
   private static LeaveGroupResponseData failed(Errors error) {

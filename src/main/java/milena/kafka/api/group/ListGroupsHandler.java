@@ -21,11 +21,12 @@ record ListGroupsHandler(GroupCoordinators groups) implements ApiHandler<ListGro
       return CompletableFuture.completedFuture(
           new ListGroupsResponseData().setErrorCode(Errors.COORDINATOR_LOAD_IN_PROGRESS.code()));
     }
+    List<String> states = request.statesFilter().stream().map(String::trim).toList();
     return CompletableFuture.completedFuture(
         new ListGroupsResponseData()
             .setGroups(
                 groups.list().stream()
-                    .filter(group -> passes(request.statesFilter(), group.state()))
+                    .filter(group -> passes(states, group.state()))
                     .filter(group -> passes(request.typesFilter(), group.type().displayName()))
                     .map(ListGroupsHandler::listed)
                     .toList()));

@@ -47,7 +47,7 @@ record OffsetDeleteHandler(GroupCoordinators groups, ImageSource images)
         }
       }
     }
-    return groups.ask(
+    return groups.askNamed(
         request.groupId(),
         new DeleteOffsets(partitions),
         OffsetsDeleted.class,

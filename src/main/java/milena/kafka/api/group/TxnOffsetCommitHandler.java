@@ -112,7 +112,7 @@ record TxnOffsetCommitHandler(
                 RecordBatch.NO_SEQUENCE,
                 addsPartition);
     if (guard == null) {
-      return send(request, accepted, null);
+      return send(request, accepted, null, version);
     }
     TopicPartition offsets = new TopicPartition(topic.name(), partition);
     return verifier
@@ -124,12 +124,15 @@ record TxnOffsetCommitHandler(
         .thenCompose(
             errors ->
                 errors.get(offsets) == Errors.NONE
-                    ? send(request, accepted, guard)
+                    ? send(request, accepted, guard, version)
                     : CompletableFuture.completedFuture(accepted.refuse(errors.get(offsets))));
   }
 
   private CompletionStage<Void> send(
-      TxnOffsetCommitRequestData request, OffsetsToCommit accepted, VerificationGuard guard) {
+      TxnOffsetCommitRequestData request,
+      OffsetsToCommit accepted,
+      VerificationGuard guard,
+      short version) {
     CommitOffsets commit =
         new CommitOffsets(
             request.memberId(),
@@ -137,7 +140,7 @@ record TxnOffsetCommitHandler(
             LibraryBridge.generation(request),
             -1,
             accepted.offsets(),
-            true);
+            version >= BY_TOPIC_ID);
     return accepted.sendTo(
         groups,
         request.groupId(),
@@ -152,8 +155,7 @@ record TxnOffsetCommitHandler(
           version >= WITH_LOADING
               ? Errors.COORDINATOR_LOAD_IN_PROGRESS
               : Errors.COORDINATOR_NOT_AVAILABLE;
-      case STALE_MEMBER_EPOCH, GROUP_ID_NOT_FOUND ->
-          version >= BY_TOPIC_ID ? error : Errors.ILLEGAL_GENERATION;
+      case STALE_MEMBER_EPOCH -> version >= BY_TOPIC_ID ? error : Errors.ILLEGAL_GENERATION;
       default -> error;
     };
   }

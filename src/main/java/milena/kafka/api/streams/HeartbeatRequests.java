@@ -39,6 +39,9 @@ final class HeartbeatRequests {
    * @throws StreamsInvalidTopologyException when no topics can satisfy the topology
    */
   static StreamsRequest read(RequestContext context, StreamsGroupHeartbeatRequestData request) {
+    if (request.topology() != null) {
+      request.topology().subtopologies().forEach(HeartbeatRequests::checkTopicNames);
+    }
     checkForm(request);
     return new Heartbeat(
         context.apiVersion(),
@@ -59,6 +62,18 @@ final class HeartbeatRequests {
             : new Endpoint(request.userEndpoint().host(), request.userEndpoint().port()),
         request.clientTags() == null ? null : pairs(request.clientTags()),
         request.shutdownApplication());
+  }
+
+  private static void checkTopicNames(StreamsGroupHeartbeatRequestData.Subtopology subtopology) {
+    List<String> names = new ArrayList<>(subtopology.sourceTopics());
+    names.addAll(subtopology.repartitionSinkTopics());
+    subtopology.repartitionSourceTopics().forEach(topic -> names.add(topic.name()));
+    subtopology.stateChangelogTopics().forEach(topic -> names.add(topic.name()));
+    for (String name : names) {
+      if (Topic.isInternal(name) || !Topic.isValid(name)) {
+        throw new StreamsInvalidTopologyException("An application can't use a topic " + name + ".");
+      }
+    }
   }
 
   private static void checkForm(StreamsGroupHeartbeatRequestData request) {
@@ -133,11 +148,7 @@ final class HeartbeatRequests {
               copartitioned(each)));
     }
     Topology topology = new Topology(from.epoch(), subtopologies);
-    for (String name : topology.requiredTopics()) {
-      if (Topic.isInternal(name) || !Topic.isValid(name)) {
-        throw new StreamsInvalidTopologyException("An application can't use a topic " + name + ".");
-      }
-    }
+
     String fault = topology.fault();
     if (fault != null) {
       throw new StreamsInvalidTopologyException(fault);

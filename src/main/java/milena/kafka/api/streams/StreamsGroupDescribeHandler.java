@@ -62,7 +62,7 @@ record StreamsGroupDescribeHandler(GroupCoordinators groups, GroupProtocols prot
   }
 
   private CompletionStage<DescribedGroup> describe(String groupId, int operations) {
-    return groups.ask(
+    return groups.askNamed(
         groupId,
         new Describe(GroupType.STREAMS),
         Described.class,

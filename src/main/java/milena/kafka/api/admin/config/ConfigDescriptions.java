@@ -167,9 +167,7 @@ public final class ConfigDescriptions {
     List<Described> described = new ArrayList<>();
     for (Setting setting : GroupDefaults.all()) {
       String name = setting.name();
-      if (setting.hidden() && !own.containsKey(name)) {
-        continue;
-      }
+
       List<SourcedValue> sources = new ArrayList<>();
       if (own.containsKey(name)) {
         sources.add(
@@ -181,6 +179,9 @@ public final class ConfigDescriptions {
         sources.addAll(broker.sources(above));
       } else {
         sources.add(new SourcedValue(name, setting.defaultText(), ConfigSource.DEFAULT_CONFIG));
+      }
+      if (setting.hidden() && sources.get(0).source() == ConfigSource.DEFAULT_CONFIG) {
+        continue;
       }
       String value =
           isAssignor && !own.containsKey(name)

@@ -178,12 +178,7 @@ record IncrementalAlterConfigsHandler(
           ConfigResources.requireNode(resource.resourceName(), nodeId, "");
         }
       }
-      case TOPIC -> {
-        if (resource.resourceName().isEmpty()) {
-          throw new InvalidRequestException("Default topic resources are not allowed.");
-        }
-      }
-      case CLIENT_METRICS, GROUP -> {}
+      case TOPIC, CLIENT_METRICS, GROUP -> {}
       default ->
           throw new InvalidRequestException("Unknown resource type " + resource.resourceType());
     }

@@ -85,6 +85,7 @@ record ShareAcknowledgeHandler(
                 .toList());
       }
     }
+    all.values().removeIf(List::isEmpty);
     return all;
   }
 
@@ -153,7 +154,7 @@ record ShareAcknowledgeHandler(
         id -> {
           List<Acknowledgement> its = all.get(id);
           Errors error = check(id, its, mayRenew, mayRead);
-          return error == Errors.NONE && !its.isEmpty()
+          return error == Errors.NONE
               ? take(consumer, id, its)
               : CompletableFuture.completedFuture(error);
         });

@@ -56,6 +56,9 @@ record DescribeShareGroupOffsetsHandler(
 
   private CompletionStage<DescribeShareGroupOffsetsResponseGroup> describe(
       DescribeShareGroupOffsetsRequestGroup request) {
+    if (request.topics() != null) {
+      return describe(request, Set.of()); // only the share coordinator is needed
+    }
     String groupId = request.groupId();
     return groups
         .ask(

@@ -41,7 +41,8 @@ record ShareGroupDescribeHandler(
   }
 
   private CompletionStage<DescribedGroup> describe(String groupId, int operations) {
-    return groups.ask(
+
+    return groups.askNamed(
         groupId,
         new Describe(GroupType.SHARE),
         Described.class,
