@@ -338,6 +338,10 @@ final class FetchPass {
     if (error == Errors.NOT_LEADER_OR_FOLLOWER) {
       existing++;
       fail(position, error);
+    } else if (params.client().isFollower()) {
+      // If the topic appeared during the wait, the follower would get no error, and never repeat
+      // the offset that this broker has missed.
+      fail(position, error);
     } else {
       failLater(position, error);
     }

@@ -246,6 +246,17 @@ public class FetchHandlerTest extends FetchFixture {
         now(answer).responses().get(1).partitions().get(0).errorCode());
   }
 
+  /** Only an error makes the follower report its offset again, which keeps it in the ISR. */
+  @Test
+  public void aFollowerThatKnowsATopicBeforeItsLeaderGetsTheErrorAtOnce() {
+    FetchRequestData request = request(500, at(0, 0)).setReplicaState(replica());
+    request.topics().get(0).setTopic("").setTopicId(topics.id("t"));
+    request
+        .topics()
+        .add(new FetchTopic().setTopicId(Uuid.randomUuid()).setPartitions(List.of(at(1, 0))));
+    assertEquals(Errors.UNKNOWN_TOPIC_ID.code(), part(now(fetch(15, request)), 1).errorCode());
+  }
+
   @Test
   public void answersAtOnceIfAllTopicsAreUnknown() {
     FetchRequestData request = request(500).setTopics(new ArrayList<>());
