@@ -144,10 +144,14 @@ final class DrainCommand extends ClientCommand {
       List<Integer> brokers = Topics.ids(partition.replicas());
       if (brokers.contains(broker)) {
         left++;
-        boolean hasLeader = Topics.hasLeader(partition);
-        // Without a leader, the broker itself may have the only whole copy.
-        for (int id : brokers) {
-          if (!up.contains(id) && (id != broker || !hasLeader)) {
+        // Without a leader, the broker itself may have the only whole copy. Brokers that are down
+        // together lose their shared replicas together, or each would wait for the other.
+        List<Integer> needed =
+            Topics.hasLeader(partition) && !up.contains(broker)
+                ? started.getOrDefault(each.getKey(), List.of())
+                : brokers;
+        for (int id : needed) {
+          if (!up.contains(id)) {
             throw new CommandFailure(
                 "Broker %d is down, and %s can't move without it. Start it, and run this again."
                     .formatted(id, each.getKey()));

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import milena.cli.client.Configs;
+import milena.cli.client.Topics;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -47,6 +48,8 @@ final class MoveThrottles {
               add(sources, partition, now);
               add(targets, partition, after.stream().filter(b -> !now.contains(b)).toList());
             });
+    // Only a running broker can change its own settings.
+    brokers.retainAll(Topics.ids(await(admin.describeCluster().nodes())));
     for (int broker : brokers) {
       Configs.alter(
           admin,

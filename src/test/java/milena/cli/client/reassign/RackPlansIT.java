@@ -111,6 +111,23 @@ public class RackPlansIT extends JUnitSuite {
     }
   }
 
+  @Test
+  @Category(Slow.class)
+  public void aLostRackCanBeDrainedWithAThrottle() throws Exception {
+    try (MilenaCluster cluster = start("a", "a", "a", "b", "b");
+        Admin admin = admin(cluster)) {
+      create(admin, "orders", 1, 4, 5);
+      cluster.killNode(4);
+      cluster.killNode(5);
+      Await.until("rack b is fenced", () -> admin.describeCluster().nodes().get().size() == 3);
+
+      milena(cluster, "reassign drain 4 --throttle 5000000").printed("is now unregistered");
+      milena(cluster, "reassign drain 5").printed("is now unregistered");
+
+      awaitHealth(cluster, "All is well");
+    }
+  }
+
   private static MilenaCluster start(String... racks) {
     MilenaCluster.Builder builder = MilenaCluster.builder().nodes(1).brokers(racks.length - 1);
     for (int id = 1; id <= racks.length; id++) {
