@@ -57,6 +57,11 @@ public final class BrokerRequests implements BrokerClient {
   }
 
   @Override
+  public Duration defaultTimeout() {
+    return connections.responseTimeout();
+  }
+
+  @Override
   public CompletionStage<ApiMessage> call(
       int broker, ApiMessage request, short version, Duration timeout) {
     CompletableFuture<ApiMessage> sent = send(broker, request, version);
