@@ -18,6 +18,8 @@ import milena.kafka.server.limits.DescriptorReserve;
 final class Acceptor extends ChannelInboundHandlerAdapter {
   private static final long RETRY_MS = 1_000;
   private static final long REFUSAL_MS = 1_000;
+  private static final int EVICTED_AT_ONCE = 64;
+  private static final long MIN_IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final ServerContext server;
   private final String listenerName;
@@ -39,12 +41,8 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
   public void channelRead(ChannelHandlerContext ctx, Object accepted) {
     Channel connection = (Channel) accepted;
     if (reserve.isUsedBy(connection)) {
-      server
-          .clientLog()
-          .info(
-              "Closing new connections to {}: this node is short of file descriptors. Raise its limit, or look for a client that leaks connections.",
-              listenerName);
       connection.unsafe().closeForcibly();
+      freeDescriptors();
       return;
     }
     boolean othersWait = !waiting.isEmpty();
@@ -52,6 +50,16 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
     if (!othersWait) { // else a retry is due already
       admitWaiting(ctx);
     }
+  }
+
+  /** Leaked connections are idle. Without them, followers and other clients can connect again. */
+  private void freeDescriptors() {
+    server.failing().addDescriptorShortage();
+    long nowNanos = server.nanos().getAsLong();
+    server
+        .connections()
+        .closeLeastRecentlyUsed(
+            EVICTED_AT_ONCE, each -> nowNanos - each.lastUsedNanos() > MIN_IDLE_NANOS);
   }
 
   private void admitWaiting(ChannelHandlerContext ctx) {

@@ -29,8 +29,13 @@ final class ClientConnections {
    * @param sparedListener keeps its connections
    */
   void closeLeastRecentlyUsed(int count, String sparedListener) {
+    closeLeastRecentlyUsed(
+        count, connection -> !connection.client().listenerName().equals(sparedListener));
+  }
+
+  void closeLeastRecentlyUsed(int count, Predicate<ClientConnection> mayClose) {
     all.stream()
-        .filter(connection -> !connection.client().listenerName().equals(sparedListener))
+        .filter(mayClose)
         .filter(ClientConnection::isEvictable)
         .map(connection -> new Use(connection, connection.lastUsedNanos()))
         .sorted(Comparator.comparingLong(Use::lastNanos))

@@ -15,7 +15,7 @@ import milena.common.FileDescriptors;
 final class OpenSegments {
   /** Half of the process's descriptors; connections and other files need the rest. */
   static final OpenSegments OF_PROCESS =
-      new OpenSegments(() -> FileDescriptors.limit().orElse(Long.MAX_VALUE) / 2);
+      new OpenSegments(() -> FileDescriptors.limit().orElse(0) / 2);
 
   /** This many files are always allowed, so a small node never looks up the limit. */
   static final int FEW = 128;
@@ -25,7 +25,9 @@ final class OpenSegments {
 
   private final LongSupplier bound;
   private final Set<SegmentFile> open = new LinkedHashSet<>();
-  private long max = -1;
+
+  /** Zero until the limit is known. Reading it fails while no descriptor is free. */
+  private long max;
 
   OpenSegments(LongSupplier bound) {
     this.bound = bound;
@@ -54,10 +56,10 @@ final class OpenSegments {
     if (open.size() < FEW) {
       return null;
     }
-    if (max < 0) {
+    if (max == 0) {
       max = bound.getAsLong();
     }
-    if (open.size() < max) {
+    if (max == 0 || open.size() < max) {
       return null;
     }
     SegmentFile oldest = open.iterator().next();

@@ -53,22 +53,23 @@ public class ScarceResourcesIT extends JUnitSuite {
   }
 
   @Test
-  public void leakedConnectionsLeaveDescriptorsForNewPartitions() throws Exception {
+  public void leakedConnectionsLeaveDescriptorsForNewPartitionsAndClients() throws Exception {
     List<Socket> leaked = new ArrayList<>();
     try (TestBroker broker = start(javaUnder("prlimit --nofile=1024"));
         WireClient client = new WireClient(broker.address())) {
       create(client, "first");
       while (leaked.size() < 1100) {
         leaked.add(new Socket(broker.address().getAddress(), broker.address().getPort()));
+        assertEquals(Errors.NONE, produce(client, "first", "none"));
       }
-      Socket last = leaked.get(leaked.size() - 1);
-      last.setSoTimeout(60_000);
-      assertEquals(-1, last.getInputStream().read());
-      assertTrue(broker.outputTail(), broker.outputTail().contains("file descriptors"));
 
       create(client, "orders");
       assertAllCodecsWork(client);
       assertFalse(broker.outputTail(), broker.outputTail().contains("Too many open files"));
+      Await.until(
+          "the node reports the shortage", () -> broker.outputTail().contains("file descriptors"));
+      ToolProcess.milena("", "cluster", "health", "-b", broker.bootstrapServers())
+          .printed("file descriptors");
     } finally {
       for (Socket socket : leaked) {
         socket.close();

@@ -44,6 +44,8 @@ public final class FailingClients {
 
   private final LongSupplier nanos;
   private final Map<InetAddress, Map<Kind, Count>> byAddress = new HashMap<>();
+  private final String shortageKey = "descriptors " + IDS.incrementAndGet();
+  private long shortageEndS = Long.MIN_VALUE;
   private int shown;
 
   /**
@@ -93,6 +95,11 @@ public final class FailingClients {
     add(new Kind(cut(user), cut(reason)), address, DENIALS);
   }
 
+  /** Notes that a connection was closed for lack of file descriptors. */
+  public synchronized void addDescriptorShortage() {
+    shortageEndS = nowS() + QUIET_S;
+  }
+
   private synchronized boolean add(Kind kind, InetAddress address, int threshold) {
     if (byAddress.size() >= ADDRESSES_MAX && !byAddress.containsKey(address)) {
       return true;
@@ -113,6 +120,16 @@ public final class FailingClients {
 
   /** Brings the board up to date, and forgets quiet clients. Called every second. */
   public synchronized void report(Problems problems) {
+    if (nowS() < shortageEndS) {
+      String text =
+          "Node %d is short of file descriptors, and closes new and idle connections. Raise its"
+              + " limit, or look for a client that leaks connections.";
+      problems.update(
+          shortageKey,
+          new Problem(Problem.Kind.CLIENT, problems.nodeId(), text.formatted(problems.nodeId())));
+    } else {
+      problems.end(shortageKey, "The node has enough file descriptors again.");
+    }
     byAddress.forEach(
         (address, counts) ->
             counts
