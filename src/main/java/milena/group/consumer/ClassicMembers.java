@@ -192,8 +192,8 @@ record ClassicMembers(
 
   private Errors check(String id, String instanceId, int generation) {
     String holder = state.idOf(instanceId);
-    if (holder != null && !holder.equals(id)) {
-      return Errors.FENCED_INSTANCE_ID;
+    if (instanceId != null && !id.equals(holder)) {
+      return holder == null ? Errors.UNKNOWN_MEMBER_ID : Errors.FENCED_INSTANCE_ID;
     }
     ConsumerMember member = state.member(id);
     if (member == null || !member.isClassic()) {

@@ -105,11 +105,13 @@ final class Allowances {
         VALUE
             .of("missed a response is sent its tasks again", "StreamsGroupHeartbeat.\\w+_tasks.*")
             .when(mismatch -> mismatch.fromKafka().get("active_tasks").equals("null")),
-        VALUE
+        OUTCOME
             .of(
-                "requests the description again without a backoff",
-                ".*topology_description_required")
-            .after(ApiKeys.DELETE_GROUPS, ApiKeys.JOIN_GROUP));
+                "A shutdown request counts if and only if its heartbeat succeeds",
+                "StreamsGroupHeartbeat.status.status_code")
+            .when(
+                mismatch ->
+                    mismatch.follows(earlier -> earlier.has("shutdown_application", true))));
   }
 
   private static List<Allowance> shareGroups() {
@@ -131,6 +133,14 @@ final class Allowances {
         VALUE
             .of("The lag is 0 if the start offset is beyond", "DescribeShareGroupOffsets.*lag")
             .withValues("-\\d+", "0"),
+        VALUE
+            .of("unknown if the start offset is negative", "DescribeShareGroupOffsets.*lag")
+            .beside("start_offset", "-2"),
+        SIDE_EFFECT
+            .of(
+                "ignores a topic if none of the named partitions exists",
+                "AlterShareGroupOffsets.*")
+            .when(mismatch -> resetsNoPartitionOfATopic(mismatch.fromKafka())),
         OUTCOME
             .of("reject an empty group id", "Share(Fetch|Acknowledge).* INVALID_REQUEST")
             .whenRequestHas("group_id", ""),
@@ -169,8 +179,7 @@ final class Allowances {
   private static boolean startsAfterRecords(Mismatch aborted) {
     String batches = aborted.path().replaceAll("aborted_transactions.*", "records[");
     long firstOffset = Long.parseLong(aborted.path().replaceAll(".*,|].*", ""));
-    return aborted.fromKafka().values().keySet().stream()
-        .filter(path -> path.startsWith(batches))
+    return aborted.fromKafka().below(batches).values().keySet().stream()
         .allMatch(path -> Long.parseLong(path.replaceAll(".*\\[|,.*", "")) < firstOffset);
   }
 
@@ -180,6 +189,12 @@ final class Allowances {
         earlier ->
             Stream.of("group_id", "member_id", "instance_id")
                 .allMatch(field -> earlier.has(field, join.get(field))));
+  }
+
+  private static boolean resetsNoPartitionOfATopic(Observation response) {
+    return Scenario.PARTITION_COUNTS.keySet().stream()
+        .map(topic -> response.below("responses[" + topic + "]"))
+        .anyMatch(topic -> !topic.values().isEmpty() && !topic.contains("NONE"));
   }
 
   private static boolean isStale(Observation heartbeat) {

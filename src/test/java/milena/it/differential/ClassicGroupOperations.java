@@ -129,7 +129,7 @@ record ClassicGroupOperations(Choices any) {
     return GroupOperations.epoch(group, member).plus(any.usually(0, -1, 1));
   }
 
-  private static Variable subscription(String topic) {
+  static Variable subscription(String topic) {
     return new Variable(
         "subscription to " + topic,
         session ->

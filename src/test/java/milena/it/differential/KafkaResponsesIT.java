@@ -3,6 +3,7 @@ package milena.it.differential;
 import static milena.it.differential.Messages.fields;
 import static org.junit.Assert.assertEquals;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.net.InetSocketAddress;
 import java.util.List;
 import milena.it.fixture.TestBroker;
@@ -131,6 +132,15 @@ public class KafkaResponsesIT extends JUnitSuite {
   }
 
   @Test
+  public void aClassicMemberOfAConsumerGroupCannotUseAnUnknownInstanceId() {
+    session.run(joinConsumer("~a"));
+    expect(
+        "error_code",
+        "UNKNOWN_MEMBER_ID",
+        heartbeatOfNewClassicMember().with("group_instance_id", "other"));
+  }
+
+  @Test
   public void stateFiltersAreTrimmed() {
     session.run(joinConsumer("~a"));
     expect(
@@ -174,21 +184,15 @@ public class KafkaResponsesIT extends JUnitSuite {
   public void aTransactionCannotCommitOffsetsForAShareGroup() {
     session.run(ShareGroupOperations.join("~g", "~a"));
     session.run(TransactionOperations.init("~x"));
-    var topic = fields("name", "~a", "partitions", List.of(fields("partition_index", 0)));
-    expect(
-        "topics[~a].partitions[0].error_code",
-        "GROUP_ID_NOT_FOUND",
-        Operation.of(
-                ApiKeys.TXN_OFFSET_COMMIT,
-                "transactional_id",
-                "~x",
-                "producer_id",
-                TransactionOperations.id("~x"),
-                "group_id",
-                "~g",
-                "topics",
-                List.of(topic))
-            .version(5));
+    expect("topics[~a].partitions[0].error_code", "GROUP_ID_NOT_FOUND", commitInTransaction(-1));
+  }
+
+  @Test
+  public void aFencedProducerIsReportedBeforeAnUnknownMember() {
+    session.run(TransactionOperations.init("~x"));
+    session.run(commitInTransaction(-1));
+    session.run(TransactionOperations.init("~x"));
+    expect("topics[~a].partitions[0].error_code", "INVALID_PRODUCER_EPOCH", commitInTransaction(7));
   }
 
   @Test
@@ -243,6 +247,27 @@ public class KafkaResponsesIT extends JUnitSuite {
   private void expect(String path, String value, Operation request) {
     Observation response = session.run(request);
     assertEquals(response.toString(), value, response.get(path));
+  }
+
+  private Operation heartbeatOfNewClassicMember() {
+    var range = fields("name", "range", "metadata", ClassicGroupOperations.subscription("~b"));
+    JsonNode joined =
+        session.call(
+            join(ApiKeys.JOIN_GROUP)
+                .version(3)
+                .with("member_id", "", "session_timeout_ms", 60_000)
+                .with("protocol_type", "consumer", "protocols", List.of(range)));
+    return Operation.of(
+            ApiKeys.HEARTBEAT, "group_id", "~g", "member_id", joined.get("member_id").asText())
+        .with("generation_id", joined.get("generation_id").asInt());
+  }
+
+  private static Operation commitInTransaction(int generation) {
+    var topic = fields("name", "~a", "partitions", List.of(fields("partition_index", 0)));
+    return Operation.of(ApiKeys.TXN_OFFSET_COMMIT, "group_id", "~g", "topics", List.of(topic))
+        .with("transactional_id", "~x", "producer_id", TransactionOperations.id("~x"))
+        .with("generation_id_or_member_epoch", generation)
+        .version(5);
   }
 
   private static Operation joinConsumer(String... topics) {

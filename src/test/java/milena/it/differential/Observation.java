@@ -23,7 +23,7 @@ record Observation(Map<String, Set<String>> values) {
                   + " entity entity_type entity_name subtopology_id source first_offset offset_of_batch")
               .split(" "));
 
-  /** These also differ between two Kafka clusters, or only echo the request. */
+  /** These depend on the clock or on chance, or only echo the request. */
   private static final Set<String> INCIDENTAL =
       Set.of(
           "port",
@@ -31,6 +31,7 @@ record Observation(Map<String, Set<String>> values) {
           "throttle_time_ms",
           "transaction_start_time_ms",
           "last_timestamp",
+          "topology_description_required",
           "allow_replication_factor_change");
 
   private static final Set<String> ORDERED_LISTS = Set.of("replica_nodes", "contents");
@@ -45,6 +46,12 @@ record Observation(Map<String, Set<String>> values) {
   /** The value at a path, or "absent". Different values of duplicate items are joined by "|". */
   String get(String path) {
     return String.join("|", values.getOrDefault(path, Set.of("absent")));
+  }
+
+  Observation below(String prefix) {
+    Map<String, Set<String>> part = new TreeMap<>(values);
+    part.keySet().removeIf(path -> !path.startsWith(prefix));
+    return new Observation(part);
   }
 
   boolean contains(String value) {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -40,7 +41,7 @@ final class Quiescence {
       awaitTransactionMarkers(session);
     }
     session.rebalances().complete();
-    if (after.forwardable || session.brokers().size() > 1) {
+    if (after.forwardable || after == ApiKeys.PRODUCE || session.brokers().size() > 1) {
       awaitReplicas(session);
     }
   }
@@ -49,6 +50,30 @@ final class Quiescence {
     for (ApiKeys api : List.of(ApiKeys.LIST_GROUPS, ApiKeys.LIST_TRANSACTIONS)) {
       awaitOnAllBrokers(session, Operation.of(api), Quiescence::hasNoErrors);
     }
+  }
+
+  /** Followers serve consumers too, but learn the leader's offsets only with their next fetch. */
+  static void awaitFollowers(Session session, Stream<Object> topics) {
+    var named = topics.map(name -> fields("name", name)).toList();
+    for (JsonNode topic :
+        session.call(Operation.of(ApiKeys.METADATA, "topics", named)).path("topics")) {
+      String name = session.names().symbolic(topic.path("name").asText());
+      for (JsonNode partition : topic.path("partitions")) {
+        Operation fetch =
+            RecordOperations.fetchAll(name, partition.path("partition_index").asInt());
+        List<JsonNode> ofLeader = offsets(session.call(fetch));
+        for (JsonNode replica : partition.path("replica_nodes")) {
+          session.callUntil(
+              fetch.to(replica.asInt()), response -> offsets(response).equals(ofLeader));
+        }
+      }
+    }
+  }
+
+  private static List<JsonNode> offsets(JsonNode fetched) {
+    return Stream.of("log_start_offset", "last_stable_offset", "high_watermark")
+        .map(fetched::findPath)
+        .toList();
   }
 
   private static void awaitMetadata(Session session) {

@@ -106,7 +106,12 @@ record RecordOperations(Choices any) {
             any.usually(-1, 0, 1),
             "topics",
             topics)
-        .to(any.leader());
+        .to(any.leader())
+        .via(
+            (session, request) -> {
+              Quiescence.awaitFollowers(session, request.values("topic"));
+              return session.call(request);
+            });
   }
 
   private static Map<String, Object> fetchTopic(String name, List<?> partitions) {

@@ -112,6 +112,7 @@ record ShareGroupOperations(Choices any) {
         .to(any.coordinator("~g"));
   }
 
+  /** Names no negative partition, after which Kafka never assigns the whole topic. */
   Operation alterOffsets() {
     var topics =
         any.topics(
@@ -124,7 +125,7 @@ record ShareGroupOperations(Choices any) {
                         index ->
                             fields(
                                 "partition_index",
-                                index,
+                                Math.abs(index),
                                 "start_offset",
                                 any.usually(any.between(0, 3), -1, -2, 1000)))));
     return any.groupRequest(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, any.group(), "topics", topics);

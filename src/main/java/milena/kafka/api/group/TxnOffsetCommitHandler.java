@@ -112,7 +112,10 @@ record TxnOffsetCommitHandler(
                 RecordBatch.NO_SEQUENCE,
                 addsPartition);
     if (guard == null) {
-      return send(request, accepted, null, version);
+      // A fenced producer must learn that, even if the group would reject the commit too.
+      return isFenced(request, replica)
+          ? CompletableFuture.completedFuture(accepted.refuse(Errors.INVALID_PRODUCER_EPOCH))
+          : send(request, accepted, null, version);
     }
     TopicPartition offsets = new TopicPartition(topic.name(), partition);
     return verifier
@@ -126,6 +129,14 @@ record TxnOffsetCommitHandler(
                 errors.get(offsets) == Errors.NONE
                     ? send(request, accepted, guard, version)
                     : CompletableFuture.completedFuture(accepted.refuse(errors.get(offsets))));
+  }
+
+  private static boolean isFenced(TxnOffsetCommitRequestData request, PartitionHandle replica) {
+    return replica.view().log().activeProducers().stream()
+        .anyMatch(
+            known ->
+                known.producerId() == request.producerId()
+                    && known.producerEpoch() > request.producerEpoch());
   }
 
   private CompletionStage<Void> send(
