@@ -33,6 +33,14 @@ final class Allowances {
             .of(repeated, "(Produce|Fetch|DeleteRecords|AlterClientQuotas).*")
             .whenRequest(Operation::repeatsItem),
         OUTCOME
+            .of(
+                "DeleteAcls deletes nothing if a filter has an unknown",
+                "DeleteAcls.* NONE INVALID_REQUEST")
+            .when(mismatch -> mismatch.fromKafka().contains("INVALID_REQUEST")),
+        OUTCOME
+            .of("ElectLeaders rejects an unknown election type", "ElectLeaders.* INVALID_REQUEST")
+            .whenRequestHas("election_type", 2),
+        OUTCOME
             .of("A Metadata request can mix topic names and ids", "Metadata.* absent .*")
             .whenRequest(request -> request.values("topic_id").findAny().isPresent()),
         VALUE
@@ -48,8 +56,8 @@ final class Allowances {
   private static List<Allowance> producers() {
     return List.of(
         OUTCOME.of(
-            "A batch is validated only after `acks` and the leadership",
-            "Produce.* INVALID_RECORD (INVALID_REQUIRED_ACKS|NOT_LEADER_OR_FOLLOWER)"),
+            "A batch is validated only after `acks`, its codec and the leadership",
+            "Produce.* INVALID_RECORD (INVALID_REQUIRED_ACKS|UNSUPPORTED_COMPRESSION_TYPE|NOT_LEADER_OR_FOLLOWER)"),
         OUTCOME
             .of("may have overtaken its first batch", "Produce.* NONE NOT_LEADER_OR_FOLLOWER")
             .whenRequest(request -> request.toString().contains("sequence +1")),
@@ -59,6 +67,9 @@ final class Allowances {
                 "Fetch.*aborted_transactions.listed")
             .withValues("true", "absent")
             .when(Allowances::startsAfterRecords),
+        SIDE_EFFECT
+            .of("a replaced producer cannot abort its successor's transaction", "InitProducerId.*")
+            .when(mismatch -> isFenced(mismatch.fromKafka()) && isFenced(mismatch.fromMilena())),
         VALUE
             .of("a duplicate batch has no log append time", "Produce.*log_append_time_ms")
             .withValues("\\d+", "-1"));
@@ -81,10 +92,16 @@ final class Allowances {
                 "(OffsetDelete|DeleteGroups).* NONE GROUP_ID_NOT_FOUND"
                     + "|.*OffsetCommit.* UNKNOWN_MEMBER_ID (GROUP_ID_NOT_FOUND|ILLEGAL_GENERATION)"
                     + "|(ShareGroupHeartbeat|AlterShareGroupOffsets).* GROUP_ID_NOT_FOUND NONE")
-            .after(ApiKeys.OFFSET_COMMIT, ApiKeys.TXN_OFFSET_COMMIT),
+            .after(ApiKeys.OFFSET_COMMIT, ApiKeys.TXN_OFFSET_COMMIT, ApiKeys.JOIN_GROUP),
         VALUE
             .of("A committed leader epoch of -2 is stored as -1", "OffsetFetch.*leader_epoch")
             .withValues("-2", "-1"),
+        VALUE
+            .of(
+                "repeats its previous epoch is sent its assignment again",
+                "ConsumerGroupHeartbeat.assignment.*")
+            .when(mismatch -> mismatch.fromKafka().get("assignment").equals("null"))
+            .whenRequest(request -> request.body().get("member_epoch").toString().contains("-1")),
         OUTCOME
             .of(
                 "A static member can repeat its join",
@@ -141,6 +158,11 @@ final class Allowances {
                 "ignores a topic if none of the named partitions exists",
                 "AlterShareGroupOffsets.*")
             .when(mismatch -> resetsNoPartitionOfATopic(mismatch.fromKafka())),
+        VALUE
+            .of(
+                "still lists the topic in the response",
+                "AlterShareGroupOffsets.responses.topic_id")
+            .whenRequestHas("partitions", List.of()),
         OUTCOME
             .of("reject an empty group id", "Share(Fetch|Acknowledge).* INVALID_REQUEST")
             .whenRequestHas("group_id", ""),
@@ -158,6 +180,18 @@ final class Allowances {
         OUTCOME
             .of(minIsr, "AlterConfigs.* INVALID_CONFIG NONE")
             .forKey(ConfigOperations.BROKER + ",]"),
+        VALUE
+            .of(
+                "Spaces around a number in a group config are ignored",
+                "ListConfigResources.*listed")
+            .withValues("absent", "true")
+            .when(
+                mismatch ->
+                    mismatch.follows(
+                        earlier ->
+                            earlier
+                                .values("value")
+                                .anyMatch(value -> value.toString().matches(" \\d+ ")))),
         VALUE
             .of("so they are the values in effect", "CreateTopics.topics.configs.value")
             .beside("config_source", "1"),
@@ -195,6 +229,10 @@ final class Allowances {
     return Scenario.PARTITION_COUNTS.keySet().stream()
         .map(topic -> response.below("responses[" + topic + "]"))
         .anyMatch(topic -> !topic.values().isEmpty() && !topic.contains("NONE"));
+  }
+
+  private static boolean isFenced(Observation response) {
+    return response.contains("PRODUCER_FENCED") || response.contains("INVALID_PRODUCER_EPOCH");
   }
 
   private static boolean isStale(Observation heartbeat) {

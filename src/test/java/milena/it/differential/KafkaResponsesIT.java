@@ -43,12 +43,20 @@ public class KafkaResponsesIT extends JUnitSuite {
   }
 
   @Test
-  public void listOffsetsRejectsEveryOccurrenceOfARepeatedPartition() {
-    var topic = fields("name", "~a", "partitions", List.of(fields("partition_index", 0)));
+  public void describeProducersRejectsAnInvalidTopicName() {
+    var topic = fields("name", "a b", "partition_indexes", List.of(0));
     expect(
-        "topics[~a].partitions[0].error_code",
-        "INVALID_REQUEST",
-        Operation.of(ApiKeys.LIST_OFFSETS, "topics", List.of(topic, topic)));
+        "topics[a b].partitions[0].error_code",
+        "INVALID_TOPIC_EXCEPTION",
+        Operation.of(ApiKeys.DESCRIBE_PRODUCERS, "topics", List.of(topic)));
+  }
+
+  @Test
+  public void anUnknownTransactionStateIsReportedOnce() {
+    expect(
+        "unknown_state_filters",
+        "(x)",
+        Operation.of(ApiKeys.LIST_TRANSACTIONS, "state_filters", List.of("x", "x")));
   }
 
   @Test

@@ -10,6 +10,7 @@ import milena.log.LogView.ProducerStateView;
 import milena.metadata.ClusterImage;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
@@ -32,7 +33,14 @@ public record DescribeProducersHandler(LocalPartitions partitions)
       response.topics().add(topicResponse);
       TopicImage topicImage = image.topic(topic.name());
       for (int partition : topic.partitionIndexes()) {
-        topicResponse.partitions().add(describe(topicImage, partition));
+        topicResponse
+            .partitions()
+            .add(
+                Topic.isValid(topic.name())
+                    ? describe(topicImage, partition)
+                    : new PartitionResponse()
+                        .setPartitionIndex(partition)
+                        .setErrorCode(Errors.INVALID_TOPIC_EXCEPTION.code()));
       }
     }
     return CompletableFuture.completedFuture(response);

@@ -1,6 +1,7 @@
 package milena.kafka.api.transaction;
 
 import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +31,7 @@ record ListTransactionsHandler(TransactionCoordinators coordinators, LongSupplie
       return CompletableFuture.completedFuture(response);
     }
     Set<TransactionState> states = EnumSet.noneOf(TransactionState.class);
-    for (String name : request.stateFilters()) {
+    for (String name : new LinkedHashSet<>(request.stateFilters())) {
       TransactionState.ofName(name)
           .ifPresentOrElse(states::add, () -> response.unknownStateFilters().add(name));
     }

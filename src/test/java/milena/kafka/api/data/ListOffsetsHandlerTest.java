@@ -138,7 +138,7 @@ public class ListOffsetsHandlerTest extends JUnitSuite {
             .topics()
             .get(0)
             .partitions();
-    assertEquals(Errors.NONE.code(), answers.get(0).errorCode());
+    assertEquals(Errors.INVALID_REQUEST.code(), answers.get(0).errorCode());
     assertEquals(Errors.INVALID_REQUEST.code(), answers.get(1).errorCode());
   }
 
