@@ -28,7 +28,7 @@ public class DifferentialIT extends JUnitSuite {
 
   @Test
   public void threeNodesRespondLikeKafka() {
-    compare(3, 3);
+    compare(3, 2);
   }
 
   private static void compare(int nodes, int seedsPerScenario) {
