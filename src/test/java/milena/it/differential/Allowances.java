@@ -70,6 +70,13 @@ final class Allowances {
         SIDE_EFFECT
             .of("a replaced producer cannot abort its successor's transaction", "InitProducerId.*")
             .when(mismatch -> isFenced(mismatch.fromKafka()) && isFenced(mismatch.fromMilena())),
+        OUTCOME
+            .of("EndTxn counts as a retry only with the epoch", "EndTxn.* PRODUCER_FENCED")
+            .whenRequest(request -> request.body().get("producer_epoch").toString().contains("-1"))
+            .when(
+                mismatch ->
+                    mismatch.follows(
+                        earlier -> earlier.api() == ApiKeys.END_TXN && earlier.version() < 5)),
         VALUE
             .of("a duplicate batch has no log append time", "Produce.*log_append_time_ms")
             .withValues("\\d+", "-1"));
@@ -163,6 +170,13 @@ final class Allowances {
                 "still lists the topic in the response",
                 "AlterShareGroupOffsets.responses.topic_id")
             .whenRequestHas("partitions", List.of()),
+        OUTCOME
+            .of(
+                "may stop at its record limit within a partly delivered batch",
+                "ShareFetch.*acquired_records.delivery_count")
+            .withValues("1", "absent")
+            .whenRequestHas("max_records", 1, 2)
+            .after(ApiKeys.SHARE_ACKNOWLEDGE),
         OUTCOME
             .of("reject an empty group id", "Share(Fetch|Acknowledge).* INVALID_REQUEST")
             .whenRequestHas("group_id", ""),
