@@ -1,6 +1,7 @@
 package milena.broker.membership;
 
 import akka.actor.AbstractActor;
+import akka.actor.ActorRef;
 import akka.actor.Props;
 import akka.io.Tcp;
 import akka.io.TcpMessage;
@@ -36,6 +37,7 @@ public final class UnreachablePorts extends AbstractActor {
 
   private final Problems problems;
   private final Map<Address, Attempts> attempts = new HashMap<>();
+  private final Map<ActorRef, Address> connections = new HashMap<>();
 
   public static Props props(Problems problems) {
     return Props.create(UnreachablePorts.class, () -> new UnreachablePorts(problems));
@@ -50,8 +52,9 @@ public final class UnreachablePorts extends AbstractActor {
   public Receive createReceive() {
     return receiveBuilder()
         .match(Connecting.class, connecting -> onConnecting(connecting.name()))
-        .match(Tcp.Connected.class, open -> getSender().tell(TcpMessage.close(), getSelf()))
-        .match(Tcp.ConnectionClosed.class, closed -> {})
+        .match(Tcp.Connected.class, this::onConnected)
+        .match(Tcp.Received.class, ignored -> {})
+        .match(Tcp.ConnectionClosed.class, this::onClosed)
         .match(Tcp.CommandFailed.class, this::onFailed)
         .build();
   }
@@ -71,7 +74,40 @@ public final class UnreachablePorts extends AbstractActor {
     attempts.put(name, new Attempts(nowNanos, dueNanos));
   }
 
+  /** A node waits for the first bytes, but a proxy without a target closes the connection. */
+  private void onConnected(Tcp.Connected open) {
+    InetSocketAddress peer = open.remoteAddress();
+    connections.put(getSender(), new Address(peer.getHostString(), peer.getPort()));
+    getSender().tell(TcpMessage.register(getSelf()), getSelf());
+    getContext()
+        .getSystem()
+        .scheduler()
+        .scheduleOnce(
+            CONNECT_TIMEOUT,
+            getSender(),
+            TcpMessage.close(),
+            getContext().getDispatcher(),
+            getSelf());
+  }
+
+  private void onClosed(Tcp.ConnectionClosed closed) {
+    Address name = connections.remove(getSender());
+    if (name != null && (closed.isPeerClosed() || closed.isErrorClosed())) {
+      report(name, "the port closes new connections, as a proxy without a target does");
+    }
+  }
+
   private void onFailed(Tcp.CommandFailed failed) {
+    report(
+        DialingMailbox.nameIn((Tcp.Connect) failed.cmd()),
+        failed
+            .cause()
+            .map(Throwable::getMessage)
+            .filter(text -> text != null && !text.startsWith("Connect timeout"))
+            .getOrElse(() -> "no response within %d s".formatted(CONNECT_TIMEOUT.toSeconds())));
+  }
+
+  private void report(Address name, String reason) {
     problems
         .outages()
         .log(
@@ -79,7 +115,7 @@ public final class UnreachablePorts extends AbstractActor {
             "Node {} can't connect to the node at {}: {}. If a broker runs there, this is its"
                 + " milena.remote.port, which all nodes must reach: set it to a fixed port, and open that port.",
             problems.nodeId(),
-            DialingMailbox.nameIn((Tcp.Connect) failed.cmd()),
-            failed.cause().map(Throwable::getMessage).getOrElse(() -> "no response"));
+            name,
+            reason);
   }
 }

@@ -143,6 +143,14 @@ final class ListenerTls {
       super.write(ctx, message, promise);
     }
 
+    /** A handshake may fail after its connection has closed, when no handler is left to tell. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) throws Exception {
+      if (!ctx.isRemoved()) {
+        super.exceptionCaught(ctx, cause);
+      }
+    }
+
     private void earn(int updates) {
       if (allowedUpdates >= 0) {
         allowedUpdates = Math.min(UPDATES_MAX, allowedUpdates + updates);
