@@ -165,6 +165,7 @@ final class RunningNode implements NodeGuardian.EndListener {
             any ->
                 StartupThread.run("codecs", () -> NativeLibraries.loadCodecs(config.problems())));
     joinCluster(opened, peers, openLog);
+    nodes.followSettings(core);
     if (network.isPresent()) {
       codecs.orElseThrow().get();
       serveClients(network.get(), opened);
@@ -220,7 +221,7 @@ final class RunningNode implements NodeGuardian.EndListener {
   private void serveClients(BrokerNetwork listeners, NodeGuardian.Features opened)
       throws Exception {
     parts().startKeys(opened.tierWork().map(TierWork::store));
-    LocalBroker own = listeners.open(parts(), features.all(), filter::around);
+    LocalBroker own = listeners.open(parts(), nodes.port(), features.all(), filter::around);
     system.tell(new NodeGuardian.ServeStreams(own, streams));
     streams.thenAccept(link -> listeners.showLag(parts(), link));
     features.all().forEach(feature -> feature.startBroker(parts(), advertised()));

@@ -110,6 +110,7 @@ final class SettingsCheck {
   private void controller() {
     try (NodeSecurity security =
         new NodeSecurity(config, node.voters(), new CompletableFuture<>())) {
+      security.expiryError().ifPresent((config.isBroker() ? inCluster() : problems)::add);
       warnings.addAll(security.warnings(node.remoting().host()));
     }
     String listener = config.listeners().controller();

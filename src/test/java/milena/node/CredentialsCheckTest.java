@@ -4,9 +4,11 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import milena.testing.TestCertificate;
 import milena.testing.TestKeys;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
@@ -125,5 +127,22 @@ public class CredentialsCheckTest extends JUnitSuite {
   public void suggestsTheListenerOfAMistypedPrefix() {
     settings.put("listener.name.client.plain.sasl.jaas.config", settings.remove(JAAS));
     assertOne(check().problems(), "Did you mean " + JAAS + "?");
+  }
+
+  @Test
+  public void refusesAnExpiredCertificateAtTheControllerPort() throws Exception {
+    settings.keySet().removeIf(name -> name.startsWith("ssl."));
+    settings.put("listener.security.protocol.map", "CLIENTS:SASL_PLAINTEXT,CONTROLLER:SSL");
+    settings.putAll(
+        TestCertificate.authority("CN=Authority")
+            .issue(
+                Instant.parse("2020-01-02T00:00:00Z"),
+                TestCertificate.generate("secp256r1"),
+                "CN=node",
+                TestCertificate.names("127.0.0.1"))
+            .settings());
+    assertOne(check().problems(), "expired on 2020-01-02T00:00:00Z; renew it");
+    settings.put("controller.quorum.voters", "1@127.0.0.1:9093");
+    assertOne(check().warnings(), "expired on");
   }
 }

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -25,8 +26,6 @@ public final class NodeCertificates {
 
   /** The extended key usages "serverAuth" and "any". */
   private static final Set<String> SERVER_USAGES = Set.of("1.3.6.1.5.5.7.3.1", "2.5.29.37.0");
-
-  private static final String SAN_OID = "2.5.29.17";
 
   private final List<String> hosts;
   private final Set<String> superUsers;
@@ -78,12 +77,28 @@ public final class NodeCertificates {
         Stream.concat(
                 name.isEmpty() ? Stream.empty() : Stream.of("User:" + name),
                 Stream.concat(valid.names().stream(), valid.addresses().stream()).map(HOST::concat))
+            .filter(
+                entry ->
+                    !entry.contains(";") && !entry.endsWith(" ")) // the list is split and trimmed
             .findFirst()
-            .map("add %s to super.users on all nodes"::formatted)
-            .orElse("issue it with a subject for super.users");
+            .map(NodeCertificates::advice)
+            .orElse("issue it with a subject for super.users, without semicolons");
     return Optional.of(
         "The certificate of %s is not a node certificate: it is valid for no controller's host. If it belongs to a node, %s"
             .formatted(name.isEmpty() ? valid : name, remedy));
+  }
+
+  private static String advice(String entry) {
+    String escaped =
+        entry
+            .replace("\\", "\\\\")
+            .chars()
+            .mapToObj(
+                each ->
+                    each < ' ' || each > '~' ? "\\u%04x".formatted(each) : Character.toString(each))
+            .collect(Collectors.joining());
+    return "add %s to super.users on all nodes%s"
+        .formatted(escaped, escaped.equals(entry) ? "" : " (escaped for a properties file)");
   }
 
   private String name(X509Certificate certificate) {
@@ -98,8 +113,28 @@ public final class NodeCertificates {
   /** Compares names instead of keys, so that nodes can renew a shared certificate one by one. */
   private static boolean haveSameNames(X509Certificate one, X509Certificate other) {
     return one.getSubjectX500Principal().equals(other.getSubjectX500Principal())
-        && Arrays.equals(one.getExtensionValue(SAN_OID), other.getExtensionValue(SAN_OID))
+        && haveNestedSans(one, other)
         && isForServers(one) == isForServers(other);
+  }
+
+  /** A renewal may reorder and add SANs. A certificate without any matches only its like. */
+  private static boolean haveNestedSans(X509Certificate one, X509Certificate other) {
+    try {
+      Set<String> first = sans(one);
+      Set<String> second = sans(other);
+      return first.isEmpty() == second.isEmpty()
+          && (first.containsAll(second) || second.containsAll(first));
+    } catch (CertificateParsingException e) {
+      return false;
+    }
+  }
+
+  /** As text, since some types of SAN are byte arrays. */
+  private static Set<String> sans(X509Certificate certificate) throws CertificateParsingException {
+    return Stream.ofNullable(certificate.getSubjectAlternativeNames())
+        .flatMap(Collection::stream)
+        .map(each -> Arrays.deepToString(each.toArray()))
+        .collect(Collectors.toSet());
   }
 
   /** Whether the extended key usage allows a TLS server. */

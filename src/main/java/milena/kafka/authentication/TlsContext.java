@@ -7,8 +7,10 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -106,6 +108,14 @@ final class TlsContext implements AutoCloseable {
   /** The certificates of the keystore's keys. A keystore often holds its CA's certificate, too. */
   List<X509Certificate> own() {
     return own;
+  }
+
+  /** When the last own certificate expired; empty if one still works, as a trust anchor does. */
+  Optional<Instant> expiredOn() {
+    return own.stream()
+        .map(each -> each.getNotAfter().toInstant())
+        .max(Comparator.naturalOrder())
+        .filter(last -> last.isBefore(Instant.now()) && tryConnecting(this).failure().isPresent());
   }
 
   SSLEngine accepting(String host, int port) {

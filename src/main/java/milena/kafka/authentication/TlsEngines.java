@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.Date;
 import java.util.List;
@@ -113,10 +114,18 @@ public final class TlsEngines implements AutoCloseable {
    * certificate, but the controller listener need not.
    */
   private Optional<String> rejection(TlsContext next) {
+    if (context != null && next.expiredOn().isPresent()) {
+      return next.expiredOn().map("the certificate expired on %s; renew it"::formatted);
+    }
     if (context != null && selfTest().failure().isEmpty()) {
       return context.tryConnecting(next).failure().or(() -> next.tryConnecting(context).failure());
     }
     return nodeTrust.isPresent() ? Optional.empty() : next.tryConnecting(next).failure();
+  }
+
+  /** When the certificate expired; empty if it still works. */
+  public synchronized Optional<Instant> expiredOn() {
+    return context.expiredOn();
   }
 
   /** Connects to this listener as a node with the same settings would. */

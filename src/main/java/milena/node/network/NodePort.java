@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
+import milena.common.config.ListenerSecurity;
 import milena.common.config.NetworkConfig;
 import milena.common.config.QuorumConfig.Address;
 import milena.common.config.SettingsException;
@@ -64,7 +65,7 @@ public final class NodePort implements NodeConnections, AutoCloseable {
     this.config = config;
     this.security = security;
     this.listenerName = config.broker().listeners().controller();
-    this.refused = new RefusedLinks(config.problems());
+    this.refused = new RefusedLinks(config.problems(), listenerName);
     config.remoting().requireFreePort();
     ServerConfig settings = settings();
     this.server = StartupThread.run("node-port", () -> bind(settings, atStart));
@@ -176,6 +177,15 @@ public final class NodePort implements NodeConnections, AutoCloseable {
   /** The server at this port, for tools and nodes. Waits until it is bound. */
   public KafkaServer server() {
     return server.join();
+  }
+
+  /** The security settings that {@link #server} needs under this configuration. */
+  public List<ListenerSecurity> securityOf(BrokerConfig next) {
+    return next.security().values().stream()
+        .map(
+            each ->
+                each.listener().equals(listenerName) ? NodeSecurity.listenerSettings(next) : each)
+        .toList();
   }
 
   /** Closes the port, even if it is still being bound. */

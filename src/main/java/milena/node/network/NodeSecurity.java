@@ -64,12 +64,12 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
    * @throws StartFailure when the certificates or the login can't be used
    */
   public NodeSecurity(BrokerConfig config, List<Voter> voters, CompletableFuture<MetadataLog> log) {
-    ListenerSecurity given = withKey(config);
-    this.settings =
-        config.isController() || !given.usesSasl()
-            ? given
-            : given.withDefault(
-                "plain.sasl.server.callback.handler.class", OwnAccountCallbacks.class.getName());
+    this.settings = listenerSettings(config);
+    if (!config.isController() && settings.usesTls() && !settings.hasKey()) {
+      throw new StartFailure(
+          "Unlike in Kafka, a broker needs a certificate for the controller listener: set %s."
+              .formatted(BrokerSettings.ofListener(settings.listener(), "ssl.keystore.location")));
+    }
     this.log = log;
     this.superUsers = AclSettings.superUsers(config);
     this.hasAuthorizer = config.layers().optional(AclSettings.CLASS_NAME).isPresent();
@@ -95,20 +95,33 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
             : null;
   }
 
-  /** A broker of Kafka needs no key for the controller listener, so it may have only another. */
-  private static ListenerSecurity withKey(BrokerConfig config) {
+  /** A broker of Kafka only connects to the controller listener, so it may lack a key and users. */
+  static ListenerSecurity listenerSettings(BrokerConfig config) {
     ListenerSecurity given = config.security().get(config.listeners().controller());
-    if (config.isController() || !given.usesTls() || given.hasKey()) {
+    if (config.isController()) {
       return given;
     }
-    ListenerSecurity borrowed =
-        given.withKeyOf(config.security().get(config.listeners().interBroker()));
-    if (!borrowed.hasKey()) {
-      throw new StartFailure(
-          "Unlike in Kafka, a broker needs a certificate for the controller listener: set %s."
-              .formatted(BrokerSettings.ofListener(given.listener(), "ssl.keystore.location")));
-    }
-    return borrowed;
+    ListenerSecurity withKey =
+        given.usesTls() && !given.hasKey()
+            ? given.withKeyOf(config.security().get(config.listeners().interBroker()))
+            : given;
+    return given.usesSasl()
+        ? withKey.withDefault(
+            "plain.sasl.server.callback.handler.class", OwnAccountCallbacks.class.getName())
+        : withKey;
+  }
+
+  /** The error for an expired certificate, which no other node accepts. */
+  public Optional<String> expiryError() {
+    return settings.usesTls()
+        ? listener
+            .tls()
+            .expiredOn()
+            .map(
+                time ->
+                    "The certificate of listener %s expired on %s; renew it."
+                        .formatted(settings.listener(), time))
+        : Optional.empty();
   }
 
   /**
@@ -126,6 +139,7 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
         .tls()
         .selfTest()
         .failure()
+        .filter(why -> expiryError().isEmpty())
         .ifPresent(
             why ->
                 warnings.add(

@@ -8,9 +8,11 @@ import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import milena.common.Problem;
 import milena.common.Problems;
+import milena.common.config.BrokerSettings;
 import milena.common.config.QuorumConfig.Address;
 import milena.kafka.authentication.SecurityValues;
 import org.apache.kafka.common.errors.ApiException;
@@ -24,15 +26,21 @@ final class RefusedLinks {
   private static final long FORGET_S = 30;
 
   private static final String KEPT_OUT = "node kept out";
-  private static final String LOGIN = "the protocol, the passwords and super.users";
+  private static final String COMPARE = "Compare %s of the controller listener on both";
+  private static final String LOGIN =
+      COMPARE.formatted("the protocol, the passwords and super.users");
+  private static final Pattern CERTIFICATE_ALERT =
+      Pattern.compile("Received fatal alert: (\\w*certificate|unknown_ca)");
 
   private final Problems problems;
+  private final String listener;
 
   /** The timers that clear each problem unless it occurs again. */
   private final Map<String, Future<?>> expiries = new HashMap<>();
 
-  RefusedLinks(Problems problems) {
+  RefusedLinks(Problems problems, String listener) {
     this.problems = problems;
+    this.listener = listener;
   }
 
   /**
@@ -46,15 +54,15 @@ final class RefusedLinks {
       problems.end(key, "The connection to the node at " + address + " works again.");
       return;
     }
-    String settings = suspects(failure.getCause());
-    if (settings != null) {
+    String advice = advice(failure.getCause());
+    if (advice != null) {
       problems.report(
           key,
           problem(
               Problem.Kind.NO_LINK,
               "can't connect to the node at " + address,
               SecurityValues.reason(failure),
-              settings));
+              advice));
       endLater(key, loop);
     }
   }
@@ -73,12 +81,12 @@ final class RefusedLinks {
     endLater(KEPT_OUT, loop);
   }
 
-  private Problem problem(Problem.Kind kind, String what, String why, String settings) {
+  private Problem problem(Problem.Kind kind, String what, String why, String advice) {
     return new Problem(
         kind,
         problems.nodeId(),
-        "Node %d %s: %s. Compare %s of the controller listener on both."
-            .formatted(problems.nodeId(), what, why.replaceFirst("\\.$", ""), settings));
+        "Node %d %s: %s. %s."
+            .formatted(problems.nodeId(), what, why.replaceFirst("\\.$", ""), advice));
   }
 
   private void endLater(String key, ScheduledExecutorService loop) {
@@ -93,15 +101,21 @@ final class RefusedLinks {
     }
   }
 
-  /** Names the settings to compare; null unless TLS or authentication failed. */
-  private static String suspects(Throwable cause) {
+  /** Names the settings to check; null unless TLS or authentication failed. */
+  private String advice(Throwable cause) {
     if (cause instanceof ApiException) {
       return LOGIN;
+    }
+    if (cause instanceof SSLException
+        && CERTIFICATE_ALERT.matcher(SecurityValues.reason(cause)).find()) {
+      return ("That node rejects this node's certificate. Unless it has expired, add its CA to that node's %s;"
+              + " super.users there may have to name it, too")
+          .formatted(BrokerSettings.ofListener(listener, "ssl.truststore.location"));
     }
     boolean isSilence =
         cause instanceof SslHandshakeTimeoutException || cause instanceof SslClosedEngineException;
     return cause instanceof SSLException && !isSilence
-        ? "the protocol, the certificates and the truststores"
+        ? COMPARE.formatted("the protocol, the certificates and the truststores")
         : null;
   }
 }

@@ -38,6 +38,7 @@ import milena.node.actors.BrokerParts;
 import milena.node.actors.NodeCore;
 import milena.node.actors.NodeFeature;
 import milena.node.network.KafkaListeners;
+import milena.node.network.NodePort;
 import milena.node.network.StartupThread;
 import milena.node.plugins.ConfiguredPlugins;
 import milena.node.plugins.NodeAuthorizer;
@@ -166,6 +167,7 @@ public final class BrokerNetwork {
    */
   public LocalBroker open(
       BrokerParts parts,
+      Optional<NodePort> port,
       List<NodeFeature> features,
       BiFunction<ApiRegistry, BrokerParts, ApiRegistry> filter)
       throws ExecutionException, InterruptedException {
@@ -180,7 +182,12 @@ public final class BrokerNetwork {
     }
     started = authorizer.start(core, advertised, config.listeners().interBroker());
     BrokerWiring wiring = new BrokerWiring(parts, connections, started);
-    apis = wiring.table(telemetry, selector, new ServerCertificates(server()), this::callSelf);
+    apis =
+        wiring.table(
+            telemetry,
+            selector,
+            new ServerCertificates(Optional.of(server()), port),
+            this::callSelf);
     features.forEach(feature -> apis = apis.extendedBy(feature.taggedHandlers()));
     unchecked = apis.unchecked();
     wiring.startActors();

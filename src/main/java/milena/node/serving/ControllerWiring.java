@@ -36,16 +36,6 @@ import org.apache.kafka.server.authorizer.Authorizer;
 
 /** Assembles the APIs that a controller listener serves, for {@code --bootstrap-controller}. */
 final class ControllerWiring {
-  /** The controller listener follows its files, but no settings that change. */
-  private static final Certificates UNCHANGED =
-      new Certificates() {
-        @Override
-        public void check(BrokerConfig next) {}
-
-        @Override
-        public void reload() {}
-      };
-
   private ControllerWiring() {}
 
   /**
@@ -72,7 +62,11 @@ final class ControllerWiring {
    * @param authorizer empty if no authorizer is configured
    */
   static ApiRegistry of(
-      NodeCore core, QuorumPeers peers, NodePort port, Optional<Authorizer> authorizer) {
+      NodeCore core,
+      QuorumPeers peers,
+      NodePort port,
+      Optional<Authorizer> authorizer,
+      Certificates certificates) {
     ApiParts parts = core.apiParts(new PartitionRegistry(), authorizer, core.blocking());
     DescribeControllersHandler controllers =
         new DescribeControllersHandler(
@@ -85,7 +79,7 @@ final class ControllerWiring {
                 parts,
                 true,
                 LogbackLevels.ofThisProcess(),
-                UNCHANGED,
+                certificates,
                 BrokerClient.NONE,
                 core.taskAssignor()),
             UserWiring.apis(parts));

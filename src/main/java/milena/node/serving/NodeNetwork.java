@@ -44,6 +44,7 @@ public final class NodeNetwork implements AutoCloseable {
     this.security = new NodeSecurity(config.broker(), config.voters(), log);
     Supplier<ApiRegistry> atStart = () -> ControllerWiring.atStart(config.broker(), tools);
     try {
+      security.expiryError().ifPresent(LOG::error);
       security.warnings(config.remoting().host()).forEach(LOG::warn);
       boolean needsPort = config.broker().isController() || security.isSecure();
       this.port =
@@ -64,6 +65,24 @@ public final class NodeNetwork implements AutoCloseable {
     return security.founding();
   }
 
+  /** Applies dynamic security settings to the port from now on. */
+  public void followSettings(NodeCore core) {
+    if (port.isPresent()) {
+      core.images()
+          .subscribe(
+              (old, now) -> {
+                if (old.configs() != now.configs()) {
+                  core.forRequests().execute(() -> secure(port.get(), core));
+                }
+              });
+    }
+  }
+
+  /** Synchronized, so that older settings can't overtake newer ones. */
+  private synchronized void secure(NodePort nodes, NodeCore core) {
+    nodes.securityOf(core.settings().broker()).forEach(nodes.server()::secure);
+  }
+
   /**
    * Serves Kafka's tools on a controller. The node doesn't wait for it, since the cluster works
    * without them.
@@ -79,7 +98,13 @@ public final class NodeNetwork implements AutoCloseable {
             () -> {
               Optional<Authorizer> judge =
                   broker.isPresent() ? broker.get().authorizer() : startAuthorizer(core);
-              ApiRegistry apis = ControllerWiring.of(core, peers, port.orElseThrow(), judge);
+              ApiRegistry apis =
+                  ControllerWiring.of(
+                      core,
+                      peers,
+                      port.orElseThrow(),
+                      judge,
+                      new ServerCertificates(broker.map(BrokerNetwork::server), port));
               port.orElseThrow().server().serve(apis);
               return tools.complete(apis);
             })

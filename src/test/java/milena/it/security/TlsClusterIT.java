@@ -5,34 +5,49 @@ import static milena.testing.TestCertificate.SERVER_AUTH;
 import static milena.testing.TestCertificate.names;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertTrue;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import javax.net.ssl.SSLSocket;
 import milena.it.fixture.Await;
 import milena.it.fixture.LocalNodes;
 import milena.node.CannotStart;
+import milena.node.FreePorts;
 import milena.testing.LogLines;
 import milena.testing.Slow;
 import milena.testing.TestCertificate;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
+import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Whole clusters with certificates that Apache Kafka accepts. TlsMatrixTest has many more. */
 @Category(Slow.class)
 public class TlsClusterIT extends JUnitSuite {
   @Rule public final LocalNodes nodes = new LocalNodes();
+  @Rule public final TemporaryFolder files = new TemporaryFolder();
 
   private final TestCertificate authority = TestCertificate.authority("CN=Authority");
 
@@ -128,6 +143,75 @@ public class TlsClusterIT extends JUnitSuite {
       Throwable failure = Assert.assertThrows(ExecutionException.class, () -> nodes.start(3));
       assertEquals(CannotStart.class, failure.getCause().getClass());
       assertFalse(log.containing("add User:CN=ann to super.users on all nodes").isEmpty());
+    }
+  }
+
+  @Test
+  public void dynamicKeystoresReachTheControllerListener() throws Exception {
+    Path first = files.newFile().toPath();
+    TestCertificate shared = renew(first);
+    int remotePort = FreePorts.some(1).get(0);
+    for (int id = 1; id <= 2; id++) {
+      Map<String, String> settings = shared.settings();
+      settings.keySet().removeAll(List.of("ssl.keystore.key", "ssl.keystore.certificate.chain"));
+      settings.put(id == 1 ? "ssl.keystore.location" : keystore(id), first.toString());
+      if (id == 2) {
+        settings.put("milena.remote.port", "" + remotePort);
+      }
+      configure(id, settings);
+    }
+    nodes.start(1, 2);
+    Map<String, Object> client = new HashMap<>(shared.settings());
+    client.put("security.protocol", "SSL");
+    client.put("bootstrap.servers", nodes.broker(1));
+    assertRotates(client, 1, Integer.parseInt(nodes.controller(1).split(":")[1]));
+    assertRotates(client, 2, remotePort);
+  }
+
+  /** The broker uses its inter-broker key on the controller listener. */
+  private static String keystore(int id) {
+    return "listener.name.%s.ssl.keystore.location".formatted(id == 1 ? "controller" : "plaintext");
+  }
+
+  private void assertRotates(Map<String, Object> client, int id, int port) throws Exception {
+    Path file = files.newFile().toPath();
+    Map<ConfigResource, Collection<AlterConfigOp>> change =
+        Map.of(
+            new ConfigResource(ConfigResource.Type.BROKER, "" + id),
+            List.of(
+                new AlterConfigOp(
+                    new ConfigEntry(keystore(id), file.toString()), AlterConfigOp.OpType.SET)));
+    try (Admin admin = Admin.create(client)) {
+      Throwable empty =
+          Assert.assertThrows(
+              ExecutionException.class, () -> admin.incrementalAlterConfigs(change).all().get());
+      assertEquals(InvalidRequestException.class, empty.getCause().getClass());
+
+      TestCertificate second = renew(file);
+      admin.incrementalAlterConfigs(change).all().get();
+      Await.until("the new certificate is served", () -> serves(port, second, client));
+
+      TestCertificate third = renew(file);
+      admin.incrementalAlterConfigs(change).all().get();
+      assertTrue("the same path again", serves(port, third, client));
+    }
+  }
+
+  private TestCertificate renew(Path file) throws Exception {
+    TestCertificate next = authority.issue("CN=node", names("127.0.0.1"));
+    Files.writeString(file, next.keyAsPem() + TestCertificate.pem(next.chain()));
+    return next;
+  }
+
+  private static boolean serves(int port, TestCertificate expected, Map<String, Object> client) {
+    try (DefaultSslEngineFactory tls = new DefaultSslEngineFactory()) {
+      tls.configure(new ConfigDef().withClientSslSupport().parse(client));
+      try (SSLSocket socket =
+          (SSLSocket) tls.sslContext().getSocketFactory().createSocket("127.0.0.1", port)) {
+        return socket.getSession().getPeerCertificates()[0].equals(expected.certificate());
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 }

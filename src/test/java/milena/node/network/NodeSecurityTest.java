@@ -7,18 +7,24 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
+import java.io.ByteArrayInputStream;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLSession;
 import milena.broker.raft.FollowedMetadataLog;
 import milena.broker.raft.MetadataLog;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
+import milena.common.config.ListenerSecurity;
+import milena.common.config.SettingsException;
 import milena.kafka.authentication.TrialHandshake;
 import milena.testing.TestCertificate;
 import org.junit.Assert;
@@ -128,6 +134,54 @@ public class NodeSecurityTest extends JUnitSuite {
       assertEquals("it may dial such a node", Optional.empty(), nodes.refusal(session(voter)));
       nodes.metEarlierRelease();
       assertEquals(Optional.empty(), nodes.refusal(null, session(voter)));
+    }
+  }
+
+  @Test
+  public void anExpiredCertificateIsNoReplacement() throws Exception {
+    try (NodeSecurity nodes = security(expired())) {
+      ListenerSecurity next =
+          BrokerConfig.parse(settings(expired())).config().security().get("CONTROLLER");
+      String error =
+          Assert.assertThrows(SettingsException.class, () -> nodes.listener().reload(next))
+              .getMessage();
+      assertTrue(error, error.contains("expired on 1970"));
+    }
+  }
+
+  private TestCertificate expired() throws GeneralSecurityException {
+    return authority.issue(Instant.EPOCH, TestCertificate.generate("secp256r1"), "CN=a");
+  }
+
+  @Test
+  public void theAdviceWorksInAPropertiesFile() throws Exception {
+    for (String subject : List.of("O=Example\\, Inc.", "O=a\\;b", "O=Zürich 東京", "O=a\\ ")) {
+      SSLSession peer = session(authority.issue(subject, names("new.test")));
+      Properties file = new Properties();
+      try (NodeSecurity nodes = security(voter)) {
+        String line =
+            nodes
+                .refusal(peer)
+                .orElseThrow()
+                .replaceAll(".* add (.*) to super.users.*", "entry=$1");
+        file.load(new ByteArrayInputStream(line.getBytes(StandardCharsets.US_ASCII)));
+      }
+      Map<String, String> settings = settings(voter);
+      settings.put("super.users", file.getProperty("entry"));
+      try (NodeSecurity nodes = security(BrokerConfig.parse(settings).config())) {
+        assertEquals(Optional.empty(), nodes.refusal(peer));
+      }
+    }
+  }
+
+  @Test
+  public void aSharedCertificateMayBeRenewedWithMoreNames() throws Exception {
+    try (NodeSecurity nodes = security(authority.issue("CN=own", names("a", "b")))) {
+      for (byte[] names : List.of(names("b", "a"), names("a", "b", "c"), names("a"))) {
+        assertEquals(Optional.empty(), nodes.refusal(session(authority.issue("CN=own", names))));
+      }
+      assertTrue(nodes.refusal(session(authority.issue("CN=own", names("a", "c")))).isPresent());
+      assertTrue(nodes.refusal(session(authority.issue("CN=own"))).isPresent());
     }
   }
 

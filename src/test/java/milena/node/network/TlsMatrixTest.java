@@ -157,7 +157,7 @@ public class TlsMatrixTest extends JUnitSuite {
             : ids.stream()
                 .flatMap(id -> node(id, "").warnings(setup.host(id)).stream())
                 .flatMap(warning -> ADVICE.matcher(warning).results())
-                .map(advice -> advice.group(1))
+                .map(advice -> advice.group(1).translateEscapes())
                 .collect(Collectors.joining(";"));
     Map<Integer, NodeSecurity> nodes = new HashMap<>();
     ids.forEach(id -> nodes.put(id, node(id, superUsers)));
