@@ -91,7 +91,9 @@ final class SimulatedGroups {
   private final Map<String, CommittedOffset> offsets = new HashMap<>();
   private final Map<String, CurrentAssignment<TopicIdPartition>> assignments = new HashMap<>();
   private final Map<String, Integer> generations = new HashMap<>();
-  private int groupEpoch;
+
+  /** As in Kafka, a new group has epoch 1 before its first record. */
+  private int groupEpoch = 1;
 
   private final Set<String> stableClassicMembers = new TreeSet<>();
   private long lastTransaction = -1;
@@ -150,7 +152,7 @@ final class SimulatedGroups {
     } else if (event instanceof EpochStored stored && !event.isRemoval()) {
       check(stored.value().epoch() == ++groupEpoch, "NothingBuildsOnALostWrite", stored);
     } else if (event instanceof EpochStored) {
-      groupEpoch = 0;
+      groupEpoch = 1;
     } else if (event instanceof AssignedStored<?> stored) {
       assigned(stored);
     }
