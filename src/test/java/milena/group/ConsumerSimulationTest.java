@@ -20,8 +20,10 @@ import milena.group.message.GroupTopics.GroupTopic;
 import milena.group.message.GroupType;
 import milena.group.modern.ModernDescription.DescribedMember;
 import milena.testing.SeedRule;
+import milena.testing.Slow;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
@@ -30,6 +32,7 @@ import org.scalatestplus.junit.JUnitSuite;
  * partition ever has two owners. After the faults, the group comes to rest with everything assigned
  * and balanced.
  */
+@Category(Slow.class)
 public class ConsumerSimulationTest extends JUnitSuite {
   private static final int ROUNDS = 150;
   private static final int STEPS = 600;

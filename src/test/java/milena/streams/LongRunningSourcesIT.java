@@ -18,14 +18,17 @@ import milena.streams.javadsl.Committer;
 import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Producer;
 import milena.streams.javadsl.Transactional;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.ClassRule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Tests sources that outlast their committers, their topic's size and their timeouts. */
+@Category(Slow.class)
 public class LongRunningSourcesIT extends JUnitSuite {
   @ClassRule public static final StreamsRule STREAMS = new StreamsRule();
 

@@ -32,16 +32,19 @@ import milena.metadata.MetadataEvent;
 import milena.metadata.PartitionImage;
 import milena.metadata.PartitionImage.Reassignment;
 import milena.metadata.TopicEvent.TopicCreated;
+import milena.testing.Slow;
 import org.apache.kafka.common.Uuid;
 import org.apache.ratis.server.RaftServer;
 import org.junit.After;
 import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** A single voter on a real disk keeps committed events, however it stops. */
+@Category(Slow.class)
 public class RatisMetadataLogTest extends JUnitSuite {
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 

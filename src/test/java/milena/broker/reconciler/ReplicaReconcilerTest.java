@@ -42,6 +42,7 @@ import milena.metadata.ClusterImages;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicEvent;
 import milena.metadata.TopicImage;
+import milena.testing.Slow;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
@@ -49,11 +50,13 @@ import org.junit.After;
 import org.junit.Before;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.pcollections.HashTreePMap;
 import org.pcollections.TreePVector;
 import org.scalatestplus.junit.JUnitSuite;
 
+@Category(Slow.class)
 public class ReplicaReconcilerTest extends JUnitSuite {
   private static final Upkeep UPKEEP =
       TestSettings.broker(Map.of("replica.high.watermark.checkpoint.interval.ms", 20)).upkeep();

@@ -20,6 +20,7 @@ import milena.it.fixture.LogSizes;
 import milena.it.fixture.Read;
 import milena.it.fixture.Refusal;
 import milena.it.fixture.TestBroker;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
@@ -44,9 +45,11 @@ import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.ClassRule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Settings are told with where they come from, and a changed one takes effect. */
+@Category(Slow.class)
 public class AdminConfigsIT extends JUnitSuite {
   @ClassRule public static final BrokerRule kafka = BrokerRule.shared();
 

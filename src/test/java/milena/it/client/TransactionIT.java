@@ -13,6 +13,7 @@ import milena.it.fixture.BrokerRule;
 import milena.it.fixture.Read;
 import milena.it.fixture.Refusal;
 import milena.testing.SeedRule;
+import milena.testing.Slow;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -23,9 +24,11 @@ import org.apache.kafka.common.errors.ProducerFencedException;
 import org.junit.ClassRule;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Transactions of the stock producer, as readers of both isolation levels see them. */
+@Category(Slow.class)
 public class TransactionIT extends JUnitSuite {
   /** Timed-out transactions are looked for every ten seconds by default. */
   @ClassRule

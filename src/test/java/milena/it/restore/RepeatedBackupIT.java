@@ -14,16 +14,19 @@ import java.util.Map;
 import java.util.Random;
 import milena.it.fixture.StockTool;
 import milena.keys.TestKeys;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource.Type;
 import org.junit.Before;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Neither a repeated backup nor its restore destroys records or settings. */
+@Category(Slow.class)
 public class RepeatedBackupIT extends JUnitSuite {
   private static final String KEY = "milena.encryption.key";
   private static final String KEY_FILE = "milena.encryption.key-file=";
