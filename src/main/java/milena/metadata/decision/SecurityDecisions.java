@@ -1,5 +1,6 @@
 package milena.metadata.decision;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,9 @@ public final class SecurityDecisions {
 
   /** The most characters of all renewers of a delegation token. */
   static final int RENEWERS_MAX = 4_000;
+
+  /** After so many matches, a filter no longer lists the ACLs that an earlier one has deleted. */
+  static final int MAX_REPEATED_MATCHES = 10_000;
 
   private SecurityDecisions() {}
 
@@ -97,11 +101,19 @@ public final class SecurityDecisions {
   public static Proposal<List<List<AclBinding>>> deleteAcls(
       ClusterImage image, List<AclBindingFilter> filters) {
     MetadataDelta delta = new MetadataDelta(image);
-    List<List<AclBinding>> deleted = filters.stream().map(image.security().acls()::find).toList();
-    deleted.stream()
-        .flatMap(List::stream)
-        .distinct()
-        .forEach(acl -> delta.add(new SecurityEvent.AclDeleted(acl)));
+    List<List<AclBinding>> deleted = new ArrayList<>();
+    int listed = 0;
+    for (AclBindingFilter filter : filters) {
+      ClusterImage searched = listed < MAX_REPEATED_MATCHES ? image : delta.image();
+      List<AclBinding> found = searched.security().acls().find(filter);
+      for (AclBinding acl : found) {
+        if (delta.image().security().acls().contains(acl)) {
+          delta.add(new SecurityEvent.AclDeleted(acl));
+        }
+      }
+      listed += found.size();
+      deleted.add(found);
+    }
     return delta.propose(deleted);
   }
 

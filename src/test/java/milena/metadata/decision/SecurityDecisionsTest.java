@@ -73,7 +73,12 @@ public class SecurityDecisionsTest extends JUnitSuite {
                 image, List.of(read.toFilter(), read.toFilter(), other.toFilter()))));
     assertRules(write);
     assertEquals(Set.of("User:a"), image.security().acls().byPrincipal().keySet());
-    change(SecurityDecisions.deleteAcls(image, List.of(AclBindingFilter.ANY)));
+    List<AclBindingFilter> overlapping = Collections.nCopies(20_000, AclBindingFilter.ANY);
+    assertEquals(
+        SecurityDecisions.MAX_REPEATED_MATCHES,
+        change(SecurityDecisions.deleteAcls(image, overlapping)).stream()
+            .mapToInt(List::size)
+            .sum());
     assertEquals(AclImage.EMPTY, image.security().acls());
   }
 
