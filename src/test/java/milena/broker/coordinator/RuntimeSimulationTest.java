@@ -9,14 +9,17 @@ import java.util.EnumSet;
 import java.util.List;
 import milena.simulation.SeededBugs;
 import milena.testing.SeedRule;
+import milena.testing.Slow;
 import org.junit.After;
 import org.junit.Before;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 import org.slf4j.LoggerFactory;
 
 /** The coordinators' runtime under faults, and the mistakes that the simulation must find. */
+@Category(Slow.class)
 public class RuntimeSimulationTest extends JUnitSuite {
   private static final int WORLDS = Boolean.getBoolean("long") ? 2_000 : 60;
 
