@@ -317,6 +317,11 @@ record LogSnapshot(
   }
 
   @Override
+  public boolean isFenced(long producerId, short epoch) {
+    return producers.isFenced(producerId, epoch);
+  }
+
+  @Override
   public List<ProducerStateView> activeProducers() {
     Collection<ProducerState> live = producers.live();
     return live.isEmpty() ? List.of() : live.stream().map(LogSnapshot::viewOf).toList();

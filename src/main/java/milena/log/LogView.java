@@ -136,6 +136,9 @@ public interface LogView {
    */
   VerificationGuard guard(long producerId, short epoch, int baseSequence, boolean ownEpoch);
 
+  /** Whether the log has a later epoch of this producer. */
+  boolean isFenced(long producerId, short epoch);
+
   /** The producers whose state the log keeps (DescribeProducers). */
   List<ProducerStateView> activeProducers();
 

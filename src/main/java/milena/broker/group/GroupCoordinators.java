@@ -66,7 +66,6 @@ public final class GroupCoordinators extends Coordinators<GroupRequest, GroupRes
   /** A deletion ends an empty streams group, and so does the join of a classic member. */
   @Override
   public CompletionStage<GroupResponse> ask(String groupId, GroupRequest request) {
-
     return request instanceof Delete || request instanceof Join
         ? descriptions.askToEnd(groupId, request)
         : super.ask(groupId, request);

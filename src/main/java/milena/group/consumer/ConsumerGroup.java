@@ -92,7 +92,6 @@ public final class ConsumerGroup<A> extends ModernGroup<A, ConsumerMember, Topic
 
   private GroupResponse heartbeat(
       Heartbeat request, GroupDelta<ConsumerMember, TopicIdPartition> delta) {
-
     Errors error = admission.check(request);
     if (error != Errors.NONE) {
       return new Refused(error);

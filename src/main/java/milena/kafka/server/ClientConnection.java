@@ -284,7 +284,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   /** Closes the connection to make room for another; any thread. */
   void evict() {
     evicted = true;
-    server.clientLog().info("Closing the connection {}: max.connections is reached", client.id());
+    server
+        .clientLog()
+        .info(
+            "Closing the connection {}: max.connections or the file descriptor limit is reached",
+            client.id());
     context.close();
   }
 

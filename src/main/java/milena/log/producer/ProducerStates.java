@@ -68,6 +68,12 @@ public final class ProducerStates {
         : guards.guard(producerId, epoch, sequence, ownEpoch);
   }
 
+  /** Whether the log has a later epoch of this producer. Any thread may call this. */
+  public boolean isFenced(long producerId, short epoch) {
+    ProducerState known = producers.get(producerId);
+    return known != null && epoch < known.epoch();
+  }
+
   VerificationGuards guards() {
     return guards;
   }

@@ -426,6 +426,11 @@ public final class FilePartition implements PartitionHandle, AutoCloseable {
     }
 
     @Override
+    public boolean isFenced(long producerId, short epoch) {
+      return false;
+    }
+
+    @Override
     public List<ProducerStateView> activeProducers() {
       return producers;
     }

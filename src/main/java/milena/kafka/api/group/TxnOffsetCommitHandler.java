@@ -113,7 +113,7 @@ record TxnOffsetCommitHandler(
                 addsPartition);
     if (guard == null) {
       // A fenced producer must learn that, even if the group would reject the commit too.
-      return isFenced(request, replica)
+      return replica.view().log().isFenced(request.producerId(), request.producerEpoch())
           ? CompletableFuture.completedFuture(accepted.refuse(Errors.INVALID_PRODUCER_EPOCH))
           : send(request, accepted, null, version);
     }
@@ -129,14 +129,6 @@ record TxnOffsetCommitHandler(
                 errors.get(offsets) == Errors.NONE
                     ? send(request, accepted, guard, version)
                     : CompletableFuture.completedFuture(accepted.refuse(errors.get(offsets))));
-  }
-
-  private static boolean isFenced(TxnOffsetCommitRequestData request, PartitionHandle replica) {
-    return replica.view().log().activeProducers().stream()
-        .anyMatch(
-            known ->
-                known.producerId() == request.producerId()
-                    && known.producerEpoch() > request.producerEpoch());
   }
 
   private CompletionStage<Void> send(

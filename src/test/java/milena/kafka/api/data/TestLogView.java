@@ -104,6 +104,11 @@ public record TestLogView(long logEndOffset, long sizeInBytes) implements LogVie
   }
 
   @Override
+  public boolean isFenced(long producerId, short epoch) {
+    return false;
+  }
+
+  @Override
   public List<ProducerStateView> activeProducers() {
     return List.of();
   }

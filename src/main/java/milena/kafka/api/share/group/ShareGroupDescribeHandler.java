@@ -41,7 +41,6 @@ record ShareGroupDescribeHandler(
   }
 
   private CompletionStage<DescribedGroup> describe(String groupId, int operations) {
-
     return groups.askNamed(
         groupId,
         new Describe(GroupType.SHARE),
