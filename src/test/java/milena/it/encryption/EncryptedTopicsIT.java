@@ -84,7 +84,7 @@ import org.scalatestplus.junit.JUnitSuite;
 public class EncryptedTopicsIT extends JUnitSuite {
   @ClassRule public static final TemporaryFolder FILES = new TemporaryFolder();
 
-  private static final List<String> KEYS = List.of("shop", "lost", "gone", "retired");
+  private static final List<String> KEYS = List.of("shop", "lost", "gone", "past");
   private static final int WIRE_VERSION = 12;
 
   private static MilenaCluster cluster;
@@ -186,7 +186,7 @@ public class EncryptedTopicsIT extends JUnitSuite {
   public void librdkafkaSkipsErasedAndAbortedRecords() throws Exception {
     Installed.require("kcat", "-V");
     String topic = "payments";
-    writeAndErase(topic, "retired");
+    writeAndErase(topic, "past");
     useKey(topic, "shop");
     try (var producer = producer("transactional.id", topic)) {
       producer.initTransactions();
