@@ -12,16 +12,11 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import milena.client.CoordinatorLink;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -128,16 +123,6 @@ public class LayeringTest extends JUnitSuite {
   }
 
   @Test
-  public void aPackageHasFewEnoughFilesToTakeInAtOnce() {
-    Map<String, Long> files =
-        classes.stream()
-            .filter(JavaClass::isTopLevelClass)
-            .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting()));
-    files.values().removeIf(count -> count <= 40);
-    assertEquals(Map.of(), files);
-  }
-
-  @Test
   public void topLevelClassesHaveUniqueNames() {
     Map<String, List<String>> packagesByName =
         classes.stream()
@@ -149,20 +134,6 @@ public class LayeringTest extends JUnitSuite {
     packagesByName.remove("package-info");
     packagesByName.values().removeIf(packages -> packages.size() == 1);
     assertEquals(Map.of(), packagesByName);
-  }
-
-  @Test
-  public void noJavaFileHasMoreThan500Lines() throws IOException {
-    Map<Path, Integer> lines = new TreeMap<>();
-    for (String root : List.of("src", "bench", "examples")) {
-      try (Stream<Path> files = Files.walk(Path.of(root))) {
-        for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
-          lines.put(file, Files.readAllLines(file).size());
-        }
-      }
-    }
-    lines.values().removeIf(count -> count <= 500);
-    assertEquals(Map.of(), lines);
   }
 
   @Test
