@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -168,6 +170,24 @@ public class ReleasedDataIT extends JUnitSuite {
         .toList();
   }
 
+  /**
+   * Replicas compact independently, so today's leader may still have a superseded record that the
+   * leader at the time of the stored facts had removed.
+   */
+  private static List<String> withoutCompacted(List<String> facts, String stored) {
+    List<String> kept = new ArrayList<>(facts);
+    Map<String, String> lastByKey = new HashMap<>();
+    for (String record : recordsOf(facts)) {
+      if (record.startsWith(StoredTiers.COMPACTED)) {
+        String superseded = lastByKey.put(record.split(" ")[4], record);
+        if (superseded != null && !stored.contains(superseded)) {
+          kept.remove(superseded);
+        }
+      }
+    }
+    return kept;
+  }
+
   private void opensWhole(String archive, int nodes) throws Exception {
     Path directory = folder.getRoot().toPath();
     unpack(archive, directory);
@@ -176,7 +196,7 @@ public class ReleasedDataIT extends JUnitSuite {
     try (MilenaCluster source = hasMirrors ? StoredMirrors.startSource(directory) : null;
         MilenaCluster cluster = StoredCluster.plan(directory, nodes).start()) {
       String servers = cluster.bootstrapServers();
-      assertEquals(facts, String.join("\n", StoredCluster.facts(servers)));
+      assertEquals(facts, String.join("\n", withoutCompacted(StoredCluster.facts(servers), facts)));
       awaitAllInSync(servers);
       StoredCluster.produce(servers, "none", "shortened", 10, 20);
       assertTrue(StoredCluster.facts(servers).contains("shortened-0 from 17 to 70"));

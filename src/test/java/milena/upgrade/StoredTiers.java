@@ -35,7 +35,7 @@ final class StoredTiers {
   private static final List<String> TIERED = List.of("history", "secret-history");
 
   private static final List<String> ENCRYPTED = List.of("secret", "secret-history");
-  private static final String COMPACTED = "secret-latest";
+  static final String COMPACTED = "secret-latest";
   private static final String KEY = "milena.encryption.key";
   private static final int RECORDS = 20;
 
