@@ -20,6 +20,7 @@ import milena.common.config.LogConfig;
 import milena.log.ClosedLog;
 import milena.log.PartitionLog;
 import milena.log.disk.BootMark;
+import milena.log.disk.DiskSpace;
 import milena.log.disk.LogDirectory;
 import milena.log.disk.LogDirectory.Checkpoint;
 import milena.log.disk.LogDirectory.PartitionDirectory;
@@ -112,6 +113,10 @@ public final class ReplicaDirectory {
 
   public Path path() {
     return files.path();
+  }
+
+  public DiskSpace space() {
+    return files.space();
   }
 
   public OptionalLong cleanStopEpoch() {

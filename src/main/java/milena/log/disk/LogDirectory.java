@@ -87,6 +87,7 @@ public final class LogDirectory implements Closeable {
 
   private final Path path;
   private final FileChannel lockFile;
+  private final DiskSpace space;
 
   public static final class InUseException extends IOException {
     InUseException() {
@@ -97,6 +98,7 @@ public final class LogDirectory implements Closeable {
   private LogDirectory(Path path, FileChannel lockFile) {
     this.path = path;
     this.lockFile = lockFile;
+    this.space = new DiskSpace(path);
   }
 
   /**
@@ -122,7 +124,9 @@ public final class LogDirectory implements Closeable {
     if (lock == null) {
       throw new InUseException();
     }
-    return new LogDirectory(path, file);
+    LogDirectory directory = new LogDirectory(path, file);
+    directory.space.measure();
+    return directory;
   }
 
   /** A placeholder for a directory whose disk has failed. */
@@ -132,6 +136,10 @@ public final class LogDirectory implements Closeable {
 
   public Path path() {
     return path;
+  }
+
+  public DiskSpace space() {
+    return space;
   }
 
   /** Whether an error in this directory means that its disk has failed or is full. Blocks. */

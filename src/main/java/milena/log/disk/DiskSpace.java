@@ -1,0 +1,158 @@
+package milena.log.disk;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Rations the last free space of a log directory, so that the work that frees space can go on. This
+ * class is thread-safe.
+ *
+ * <p>Each {@link Writer} stops at its own limit. Between two measurements, writers get only a part
+ * of the space above their limit, because other directories or nodes may share the disk. If another
+ * program fills the disk, deleting a ballast file gives the node room to keep running.
+ */
+public final class DiskSpace {
+  private static final String BALLAST = "milena.ballast";
+  private static final long MIB = 1 << 20;
+  private static final long UNKNOWN_BYTES = Long.MAX_VALUE / 2;
+
+  /** The writers, in the order in which they stop. */
+  public enum Writer {
+    /** Producers, mirrors and moves between directories. */
+    CLIENT,
+    /** Followers go on longer, so that they stay in sync with a leader on an equal disk. */
+    FOLLOWER,
+    /** Committed offsets, coordinator state and transaction markers. */
+    COORDINATOR
+  }
+
+  /**
+   * @param admittedBytes the total of admitted bytes at that time
+   * @param recentBytes what was admitted since the measurement before
+   */
+  private record Measurement(
+      long freeBytes, long reserveBytes, long admittedBytes, long recentBytes) {
+
+    long ballastBytes() {
+      return Math.min(reserveBytes / 2, 8 * MIB);
+    }
+
+    long limitBytes(Writer writer) {
+      return switch (writer) {
+        case CLIENT -> reserveBytes;
+        case FOLLOWER -> reserveBytes / 2;
+        case COORDINATOR -> ballastBytes() / 2;
+      };
+    }
+  }
+
+  private final Path directory;
+  private final AtomicLong admittedBytes = new AtomicLong();
+  private volatile FileStore store;
+  private volatile Measurement last = new Measurement(UNKNOWN_BYTES, 0, 0, 0);
+
+  public DiskSpace(Path directory) {
+    this.directory = directory;
+  }
+
+  /** The free space below which producers are rejected: 1% of the disk, within bounds. */
+  public static long reserveBytes(long totalBytes) {
+    long smallestBytes = Math.min(totalBytes / 8, 32 * MIB);
+    return Math.max(smallestBytes, Math.min(totalBytes / 100, 256 * MIB));
+  }
+
+  /** Counts a write, or returns false if it must wait for space. It makes no system call. */
+  public boolean admit(Writer writer, long bytes) {
+    Measurement now = last;
+    long spareBytes = now.freeBytes - now.limitBytes(writer);
+    // Later writers get a larger share, so that clients can't use up theirs.
+    long shareBytes = spareBytes / (writer == Writer.CLIENT ? 4 : 2);
+    long usedBytes = admittedBytes.get() - now.admittedBytes;
+    if (spareBytes <= 0
+        || writer != Writer.COORDINATOR && usedBytes > Math.max(shareBytes, now.reserveBytes / 8)
+        || usedBytes + bytes > now.freeBytes - now.limitBytes(Writer.COORDINATOR)) {
+      return false;
+    }
+    admittedBytes.addAndGet(bytes);
+    return true;
+  }
+
+  /** Whether producers are rejected, as of the last measurement. */
+  public boolean isFull() {
+    Measurement now = last;
+    return now.freeBytes <= now.reserveBytes;
+  }
+
+  /** Whether producers will soon be rejected at the current write rate. Blocks. */
+  public boolean isScarce() {
+    Measurement now = last;
+    return !hasRoomFor(now.reserveBytes + 8 * now.recentBytes);
+  }
+
+  /** Whether these bytes fit without stopping producers. Blocks. */
+  public boolean hasRoomFor(long bytes) {
+    return hasRoomFor(Writer.CLIENT, bytes);
+  }
+
+  /** Whether these bytes fit above the writer's limit. Blocks. */
+  public boolean hasRoomFor(Writer writer, long bytes) {
+    Measurement now = read();
+    return now.freeBytes - bytes > now.limitBytes(writer);
+  }
+
+  /** Renews the writers' shares, and deletes the ballast if coordinators need its space. Blocks. */
+  public void measure() {
+    Measurement now = read();
+    if (now.freeBytes <= now.limitBytes(Writer.COORDINATOR) && deleteBallast()) {
+      now = read();
+    }
+    last = now;
+  }
+
+  /** Writes the ballast if it is missing and there is plenty of room. Blocks. */
+  public void renewBallast() {
+    Measurement now = last;
+    Path file = directory.resolve(BALLAST);
+    if (now.freeBytes > 3 * now.reserveBytes && !Files.exists(file)) {
+      byte[] block = new byte[64 << 10];
+      try (OutputStream out = Files.newOutputStream(file)) {
+        for (long bytes = block.length; bytes <= now.ballastBytes(); bytes += block.length) {
+          out.write(block);
+        }
+      } catch (IOException e) {
+        deleteBallast(); // the next call tries again
+      }
+    }
+  }
+
+  private boolean deleteBallast() {
+    try {
+      return Files.deleteIfExists(directory.resolve(BALLAST));
+    } catch (IOException e) {
+      return false; // the next write to a log reports the failed disk
+    }
+  }
+
+  /** A file system that doesn't report its size has no limits. */
+  private Measurement read() {
+    long admitted = admittedBytes.get();
+    try {
+      if (store == null) {
+        store = Files.getFileStore(directory);
+      }
+      long totalBytes = store.getTotalSpace();
+      long freeBytes = store.getUsableSpace();
+      if (totalBytes > 0 && freeBytes >= 0) {
+        return new Measurement(
+            freeBytes, reserveBytes(totalBytes), admitted, admitted - last.admittedBytes);
+      }
+    } catch (IOException e) {
+      store = null;
+    }
+    return new Measurement(UNKNOWN_BYTES, 0, admitted, 0);
+  }
+}
