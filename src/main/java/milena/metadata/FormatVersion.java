@@ -41,8 +41,11 @@ public final class FormatVersion {
   /** Added the schema registry, in the same release. */
   public static final int WITH_SCHEMAS = 9;
 
+  /** Added the commands and checks for recovery from lost metadata, but no events. */
+  public static final int WITH_RECOVERY = 10;
+
   /** The latest version that this release reads. */
-  public static final int LATEST = 9;
+  public static final int LATEST = 10;
 
   private FormatVersion() {}
 

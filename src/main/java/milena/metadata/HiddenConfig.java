@@ -35,6 +35,9 @@ public record HiddenConfig(String name) {
   /** The names of the {@code owner} and {@code seal} marker objects in remote storage. */
   public static final HiddenConfig REMOTE_STORAGE = new HiddenConfig("store");
 
+  /** The last {@link Rollback}. */
+  static final HiddenConfig ROLLBACK = new HiddenConfig("rollback");
+
   /** How often tiering was turned off, by topic id. */
   static final HiddenConfig TIER_EPOCHS = new HiddenConfig("tier-epochs");
 

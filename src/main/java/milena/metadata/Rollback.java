@@ -1,0 +1,101 @@
+package milena.metadata;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import milena.common.TopicIdPartition;
+import milena.metadata.ClusterEvent.ProducerIdsAllocated;
+import milena.metadata.TopicEvent.PartitionChanged;
+
+/**
+ * Records the last time that the cluster lost committed metadata. The lost changes may have
+ * allocated ids and epochs, so all of these skip ahead. They may also have changed what the cluster
+ * must keep, so nothing is deleted on the remaining settings until an operator accepts them.
+ *
+ * @param epoch the leader epoch at which all partitions continued; 0 if there was no rollback.
+ *     Producer ids and broker epochs continued at a multiple of it
+ * @param cause says how the rollback was detected, as a clause for the operator
+ */
+public record Rollback(int epoch, long declaredMs, String cause, boolean isAccepted) {
+  /** How many elections of one partition may be lost, in addition to one for each second. */
+  private static final int EPOCHS_SKIPPED = 10_000;
+
+  private static final long IDS_PER_EPOCH = 10_000_000;
+  private static final long START_OF_2026_MS = 1_767_225_600_000L;
+  private static final Rollback NONE = new Rollback(0, START_OF_2026_MS, "", true);
+
+  public static Rollback of(ClusterImage image) {
+    Map<String, String> fields = HiddenConfig.ROLLBACK.in(image);
+    return fields.isEmpty()
+        ? NONE
+        : new Rollback(
+            Integer.parseInt(fields.get("epoch")),
+            Long.parseLong(fields.get("declared.ms")),
+            fields.get("cause"),
+            Boolean.parseBoolean(fields.get("accepted")));
+  }
+
+  /** Whether the settings may be outdated, so that nothing may be deleted because of them. */
+  public static boolean isPending(ClusterImage image) {
+    return !of(image).isAccepted;
+  }
+
+  /** What to add to the number of an event to get a number that no lost event had. */
+  public static long sequenceOffset(ClusterImage image) {
+    return of(image).epoch * IDS_PER_EPOCH;
+  }
+
+  /**
+   * Returns the events that declare a rollback to this image. The skip grows with the time, so that
+   * a second rollback to the same copy doesn't repeat the numbers of the first. The record comes
+   * last, so that a declaration is repeated if only its first events were committed.
+   *
+   * @param usedEpoch the highest epoch that the lost changes are known to have used, or 0
+   */
+  public static List<MetadataEvent> declare(
+      ClusterImage image, int usedEpoch, long nowMs, String cause) {
+    int highest = Math.max(usedEpoch, of(image).epochAt(nowMs));
+    for (TopicImage topic : image.topics().values()) {
+      for (PartitionImage partition : topic.partitions()) {
+        highest = Math.max(highest, partition.leaderEpoch());
+      }
+    }
+    int epoch = Math.addExact(highest, EPOCHS_SKIPPED);
+    List<MetadataEvent> events = new ArrayList<>();
+    for (TopicImage topic : image.topics().values()) {
+      for (int i = 0; i < topic.partitions().size(); i++) {
+        TopicIdPartition id = new TopicIdPartition(topic.id(), i);
+        events.add(new PartitionChanged(id, topic.partition(i).withLeaderEpoch(epoch)));
+      }
+    }
+    long skipped = image.nextProducerId() + EPOCHS_SKIPPED * IDS_PER_EPOCH;
+    events.add(new ProducerIdsAllocated(Math.max(skipped, epoch * IDS_PER_EPOCH)));
+    events.add(new Rollback(epoch, nowMs, cause, false).stored());
+    return events;
+  }
+
+  /** A clock that is far ahead must not use up the epochs. */
+  private int epochAt(long nowMs) {
+    long seconds = Math.max(0, nowMs - declaredMs) / 1000;
+    return epoch + (int) Math.min(seconds, (Integer.MAX_VALUE - epoch) / 2);
+  }
+
+  /** Whether this rollback has skipped the numbers of a lost history with that rollback epoch. */
+  public boolean covers(int lostEpoch) {
+    return epoch - EPOCHS_SKIPPED >= lostEpoch;
+  }
+
+  /** The event with which an operator accepts the remaining metadata. */
+  public MetadataEvent accepted() {
+    return new Rollback(epoch, declaredMs, cause, true).stored();
+  }
+
+  private MetadataEvent stored() {
+    return HiddenConfig.ROLLBACK.replacedBy(
+        Map.of(
+            "epoch", Integer.toString(epoch),
+            "declared.ms", Long.toString(declaredMs),
+            "cause", cause,
+            "accepted", Boolean.toString(isAccepted)));
+  }
+}
