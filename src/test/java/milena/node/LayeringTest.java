@@ -150,6 +150,32 @@ public class LayeringTest extends JUnitSuite {
         .check(classes);
   }
 
+  @Test
+  public void theReplicaRunsWithoutAnActorOrASystemClock() {
+    String actors =
+        "PartitionReplica|(ReplicaBehavior|ReplicaMove|ReplicaUpkeep|LateAppends|LeaderProposal|PendingLogReport)(\\$.*)?";
+    // These measure durations for metrics, and name the directory of a move.
+    String services = "ReplicaHost|ReplicaGauges|ReplicaDirectory";
+    noClasses()
+        .that()
+        .resideInAPackage("milena.broker.partition")
+        .and()
+        .haveNameNotMatching(".*\\.(" + actors + ")")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("akka..", "scala..", "io.netty..", "milena.threads")
+        .because("the simulation runs these classes: use Recipient and ReplicaRuntime")
+        .check(classes);
+    noClasses()
+        .that()
+        .resideInAPackage("milena.broker.partition")
+        .and()
+        .haveNameNotMatching(".*\\.(" + actors + "|" + services + ")")
+        .should(callMethodWhere(isClockOrDie()))
+        .because("a seed must reproduce a simulation")
+        .check(classes);
+  }
+
   /**
    * A class waits for its superclass to be initialised, and for its interfaces with default
    * methods. If that one makes a constant of the class meanwhile, on another thread, both wait for

@@ -1,10 +1,10 @@
 package milena.broker.fetcher;
 
-import akka.actor.typed.ActorRef;
 import java.util.concurrent.TimeUnit;
 import milena.broker.partition.FetcherCommand.Follow;
 import milena.broker.partition.FetcherCommand.Position;
 import milena.broker.partition.PartitionReplica;
+import milena.broker.partition.Recipient;
 import milena.common.Backoff;
 import milena.common.TopicIdPartition;
 
@@ -14,7 +14,7 @@ import milena.common.TopicIdPartition;
  */
 final class FetcherPartition {
 
-  private final ActorRef<PartitionReplica.Command> replica;
+  private final Recipient<PartitionReplica.Command> replica;
   private Position position;
 
   /** Whether the replica is still processing fetched data. */
@@ -36,7 +36,7 @@ final class FetcherPartition {
     return position.id();
   }
 
-  ActorRef<PartitionReplica.Command> replica() {
+  Recipient<PartitionReplica.Command> replica() {
     return replica;
   }
 

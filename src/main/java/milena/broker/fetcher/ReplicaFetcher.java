@@ -330,7 +330,7 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
                 answer,
                 records,
                 memory,
-                getContext().getSelf()));
+                getContext().getSelf()::tell));
   }
 
   private void failed(String why) {

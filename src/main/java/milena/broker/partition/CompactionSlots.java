@@ -1,6 +1,5 @@
 package milena.broker.partition;
 
-import akka.actor.typed.ActorRef;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -18,8 +17,8 @@ import milena.broker.partition.PartitionReplica.Tick;
  */
 final class CompactionSlots {
   private final IntSupplier maxTurns;
-  private final Set<ActorRef<Command>> waiting = new LinkedHashSet<>();
-  private final Set<ActorRef<Command>> turns = new HashSet<>();
+  private final Set<Recipient<Command>> waiting = new LinkedHashSet<>();
+  private final Set<Recipient<Command>> turns = new HashSet<>();
   private volatile long lastMs;
   private volatile long lastTookNanos;
 
@@ -28,20 +27,20 @@ final class CompactionSlots {
   }
 
   /** Asks for a turn, unless the replica waits for one or has one. */
-  synchronized void ask(ActorRef<Command> replica) {
+  synchronized void ask(Recipient<Command> replica) {
     if (!turns.contains(replica)) {
       waiting.add(replica);
     }
     giveTurns();
   }
 
-  synchronized void done(ActorRef<Command> replica) {
+  synchronized void done(Recipient<Command> replica) {
     turns.remove(replica);
     giveTurns();
   }
 
   /** Stops waiting. Ends the replica's turn too, unless it is compacting. */
-  synchronized void withdraw(ActorRef<Command> replica, boolean compacting) {
+  synchronized void withdraw(Recipient<Command> replica, boolean compacting) {
     waiting.remove(replica);
     if (!compacting) {
       done(replica);
@@ -70,7 +69,7 @@ final class CompactionSlots {
 
   private void giveTurns() {
     while (turns.size() < maxTurns.getAsInt() && !waiting.isEmpty()) {
-      ActorRef<Command> next = waiting.iterator().next();
+      Recipient<Command> next = waiting.iterator().next();
       waiting.remove(next);
       turns.add(next);
       next.tell(Tick.COMPACT);

@@ -1,6 +1,5 @@
 package milena.broker.partition;
 
-import akka.actor.typed.ActorRef;
 import milena.common.TopicIdPartition;
 
 /** Marks the messages to a node's replica fetchers. Followers send the messages declared here. */
@@ -15,7 +14,7 @@ public interface FetcherCommand {
       implements FetcherCommand {}
 
   /** A replica has become a follower of this broker, or replaces its position. */
-  record Follow(int leader, Position position, ActorRef<PartitionReplica.Command> replica)
+  record Follow(int leader, Position position, Recipient<PartitionReplica.Command> replica)
       implements FetcherCommand {}
 
   /** A replica is no longer a follower. */

@@ -1,6 +1,5 @@
 package milena.broker.partition;
 
-import akka.actor.typed.ActorRef;
 import java.io.IOException;
 import milena.broker.partition.FetcherCommand.Follow;
 import milena.broker.partition.FetcherCommand.Position;
@@ -40,7 +39,7 @@ final class FollowerRole extends ReplicaRole {
   private GapUpload gapUpload;
 
   /** The fetcher that waits for this replica's new position; null for none. */
-  private ActorRef<FetcherCommand> waitingFetcher;
+  private Recipient<FetcherCommand> waitingFetcher;
 
   /**
    * Begins at the log's end and drops trailing epochs that have no records. A damaged log is

@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
  * replica receives the result as {@link PartitionReplica.InSyncAnswered}.
  */
 public record LeaderProposal(
-    TopicIdPartition id, InSyncProposal proposal, ActorRef<PartitionReplica.Command> replica)
+    TopicIdPartition id, InSyncProposal proposal, Recipient<PartitionReplica.Command> replica)
     implements PartitionReports.Report {
 
   /** Creates the node's actor that sends the proposals. */
@@ -32,7 +32,7 @@ public record LeaderProposal(
         });
   }
 
-  private InSyncChange change() {
+  public InSyncChange change() {
     return new InSyncChange(
         id,
         proposal.leaderEpoch(),

@@ -373,7 +373,7 @@ final class LeaderRole extends ReplicaRole {
 
   @Override
   void expire() {
-    long nowNanos = System.nanoTime();
+    long nowNanos = handle.replica().nanoTime();
     unanswered.expire(nowNanos);
     deletions.expire(nowNanos);
     scheduleExpiry();
@@ -381,7 +381,7 @@ final class LeaderRole extends ReplicaRole {
 
   private void scheduleExpiry() {
     long atNanos = Math.min(deletions.earliestDeadlineNanos(), unanswered.earliestDeadlineNanos());
-    timers.expire(atNanos, System.nanoTime());
+    timers.expire(atNanos, handle.replica().nanoTime());
   }
 
   @Override

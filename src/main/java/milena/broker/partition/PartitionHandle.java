@@ -1,6 +1,5 @@
 package milena.broker.partition;
 
-import akka.actor.typed.ActorRef;
 import java.util.Optional;
 import milena.broker.tier.cache.TierCache;
 import milena.common.TopicIdPartition;
@@ -14,7 +13,7 @@ public interface PartitionHandle {
   TopicIdPartition id();
 
   /** The replica's actor. */
-  ActorRef<PartitionReplica.Command> replica();
+  Recipient<PartitionReplica.Command> replica();
 
   /** The newest published view; never null. */
   PartitionView view();

@@ -1,6 +1,5 @@
 package milena.broker.partition;
 
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Defines the actor that owns one replica and is the only writer of its log and replication state.
- * This class has its messages; {@link ReplicaBehavior} handles them.
+ * This class has its messages; {@link Replica} handles them.
  *
  * <p>Each replica is a sharded entity, pinned to the broker that has its data; the entity id is
  * {@code <broker>/<topic id>-<partition>}. It does nothing until the first {@link BecomeReplica},
@@ -60,8 +59,7 @@ public final class PartitionReplica {
    */
   public static ShardingEnvelope<Command> startOfShard(int brokerId, ActorSystem<?> system) {
     TopicIdPartition placeholder = new TopicIdPartition(Uuid.ZERO_UUID, 0);
-    return new ShardingEnvelope<>(
-        entityId(brokerId, placeholder), new Stop(true, system.ignoreRef()));
+    return new ShardingEnvelope<>(entityId(brokerId, placeholder), new Stop(true, stopped -> {}));
   }
 
   public static TopicIdPartition idOf(String entityId) {
@@ -176,7 +174,7 @@ public final class PartitionReplica {
    *     log start stays raised)
    */
   public record DeleteRecords(
-      long beforeOffset, long deadlineNanos, ActorRef<RecordsDeleted> replyTo)
+      long beforeOffset, long deadlineNanos, Recipient<RecordsDeleted> replyTo)
       implements LocalCommand {}
 
   /**
@@ -207,7 +205,7 @@ public final class PartitionReplica {
   public record Reconfigure(LogConfig config) implements LocalCommand {}
 
   /** The topic or this replica was deleted: delete the log and stop. */
-  public record Delete(ActorRef<Stopped> replyTo) implements LocalCommand {}
+  public record Delete(Recipient<Stopped> replyTo) implements LocalCommand {}
 
   /**
    * The node is stopping.
@@ -215,7 +213,7 @@ public final class PartitionReplica {
    * @param clean whether to flush the log and save its state for a clean start; otherwise it is
    *     closed as in a crash
    */
-  public record Stop(boolean clean, ActorRef<Stopped> replyTo) implements LocalCommand {}
+  public record Stop(boolean clean, Recipient<Stopped> replyTo) implements LocalCommand {}
 
   /** The replica has stopped; {@code safe} when its log was closed or deleted as asked. */
   public record Stopped(TopicIdPartition id, boolean safe) {}
@@ -244,7 +242,7 @@ public final class PartitionReplica {
       FollowerState.Answer answer,
       ByteBuffer records,
       ResponseMemory memory,
-      ActorRef<FetcherCommand> fetcher)
+      Recipient<FetcherCommand> fetcher)
       implements LocalCommand {}
 
   /** Asks the leader how far its followers are; other replicas respond with an empty list. */
@@ -270,7 +268,7 @@ public final class PartitionReplica {
    * @param claimed set by the replica or by the cancelled move, whichever is first
    */
   record TakeOver(
-      LogCopy copy, ReplicaDirectory directory, AtomicBoolean claimed, ActorRef<Result> replyTo)
+      LogCopy copy, ReplicaDirectory directory, AtomicBoolean claimed, Recipient<Result> replyTo)
       implements LocalCommand {
     /** The replica's response. */
     enum Result {

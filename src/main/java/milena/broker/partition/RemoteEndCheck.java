@@ -92,6 +92,7 @@ final class RemoteEndCheck {
             logEnd,
             mayResume,
             role.handle.view().isReadOnly(),
+            role.host.nowMs(),
             role.handle::answer);
     return null;
   }

@@ -1,10 +1,8 @@
 package milena.broker.partition;
 
-import akka.actor.typed.javadsl.ActorContext;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Optional;
-import milena.broker.partition.PartitionReplica.Command;
 import milena.broker.partition.PartitionReplica.Compacted;
 import milena.common.FileErrors;
 import milena.log.DeletedSegments;
@@ -26,7 +24,6 @@ import org.slf4j.LoggerFactory;
 final class ReplicaCleanup {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionReplica.class);
 
-  private final ActorContext<Command> context;
   private final ReplicaHost host;
   private final ReplicaHandle handle;
 
@@ -44,8 +41,8 @@ final class ReplicaCleanup {
   private boolean retentionWaits;
   private boolean awaitsFlush;
 
-  ReplicaCleanup(ActorContext<Command> context, ReplicaHost host, ReplicaHandle handle) {
-    this.context = context;
+  ReplicaCleanup(ReplicaHost host, ReplicaHandle handle) {
+
     this.host = host;
     this.handle = handle;
   }
@@ -194,12 +191,10 @@ final class ReplicaCleanup {
   /** Erases later, since readers of older views may still open the files. */
   private void eraseLater(DeletedSegments segments) {
     ReplicaDirectory directory = handle.directory();
-    context
-        .getSystem()
-        .scheduler()
-        .scheduleOnce(
+    handle
+        .replica()
+        .schedule(
             ReplicaTimers.delay(log.config().segments().deleteDelayMs()),
-            () -> host.blocking().execute(() -> host.onDisk(directory, segments::erase)),
-            context.getSystem().executionContext());
+            () -> host.blocking().execute(() -> host.onDisk(directory, segments::erase)));
   }
 }

@@ -1,6 +1,5 @@
 package milena.broker.partition;
 
-import akka.actor.typed.ActorRef;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -28,11 +27,11 @@ import org.slf4j.LoggerFactory;
 final class ReplicaHandle implements PartitionHandle {
   private static final long READ_ERROR_LOG_NANOS = 60_000_000_000L;
 
-  private final AtomicLong nextReadErrorNanos = new AtomicLong(System.nanoTime());
+  private final AtomicLong nextReadErrorNanos;
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaHandle.class);
 
   private final TopicIdPartition id;
-  private final ActorRef<PartitionReplica.Command> replica;
+  private final ReplicaRuntime replica;
   private final ReplicaHost host;
 
   /** Set by the first decision, before other threads can find the replica. */
@@ -87,10 +86,11 @@ final class ReplicaHandle implements PartitionHandle {
   /** The log starts of the followers that have deleted more than this leader; usually none. */
   private volatile Map<Integer, Long> laterStarts = Map.of();
 
-  ReplicaHandle(TopicIdPartition id, ActorRef<PartitionReplica.Command> replica, ReplicaHost host) {
+  ReplicaHandle(TopicIdPartition id, ReplicaRuntime replica, ReplicaHost host) {
     this.id = id;
     this.replica = replica;
     this.host = host;
+    this.nextReadErrorNanos = new AtomicLong(replica.nanoTime());
   }
 
   /** Takes the name and the directory from the controller's first decision. */
@@ -144,7 +144,7 @@ final class ReplicaHandle implements PartitionHandle {
   }
 
   @Override
-  public ActorRef<PartitionReplica.Command> replica() {
+  public ReplicaRuntime replica() {
     return replica;
   }
 
@@ -175,7 +175,7 @@ final class ReplicaHandle implements PartitionHandle {
 
   @Override
   public boolean shouldLogReadError() {
-    long now = System.nanoTime();
+    long now = replica.nanoTime();
     long next = nextReadErrorNanos.get();
     return now - next >= 0 && nextReadErrorNanos.compareAndSet(next, now + READ_ERROR_LOG_NANOS);
   }

@@ -1,12 +1,10 @@
 package milena.broker.partition;
 
-import akka.actor.typed.javadsl.ActorContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
-import milena.broker.partition.PartitionReplica.Command;
 import milena.broker.partition.PartitionReplica.Forced;
 import milena.broker.partition.PartitionReplica.StartSaved;
 import milena.broker.partition.PartitionReplica.TakeOver;
@@ -58,12 +56,11 @@ final class ReplicaLog {
 
   private long savingStart;
 
-  ReplicaLog(
-      ActorContext<Command> context, ReplicaHost host, ReplicaHandle handle, ReplicaTimers timers) {
+  ReplicaLog(ReplicaHost host, ReplicaHandle handle, ReplicaTimers timers) {
     this.host = host;
     this.handle = handle;
     this.timers = timers;
-    this.cleanup = new ReplicaCleanup(context, host, handle);
+    this.cleanup = new ReplicaCleanup(host, handle);
     this.recovery = new ReplicaRecovery(host, handle, this);
   }
 

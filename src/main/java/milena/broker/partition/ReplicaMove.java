@@ -118,7 +118,7 @@ public final class ReplicaMove extends AbstractBehavior<ReplicaMove.Command> {
     }
     ActorRef<TakeOver.Result> replyTo =
         getContext().messageAdapter(TakeOver.Result.class, Answered::new);
-    plan.source().replica().tell(new TakeOver(copy, plan.target(), claimed, replyTo));
+    plan.source().replica().tell(new TakeOver(copy, plan.target(), claimed, replyTo::tell));
     return this;
   }
 

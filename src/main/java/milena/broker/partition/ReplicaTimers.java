@@ -1,6 +1,5 @@
 package milena.broker.partition;
 
-import akka.actor.typed.ActorRef;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 import milena.broker.partition.PartitionReplica.Command;
@@ -15,7 +14,7 @@ final class ReplicaTimers {
   private static final long NEVER = Long.MAX_VALUE;
   private static final Duration LONGEST = Duration.ofDays(7);
 
-  private final ActorRef<Command> self;
+  private final Recipient<Command> self;
   private final BiConsumer<Duration, Command> later;
   private boolean awaitsWrite;
   private boolean awaitsFlush;
@@ -24,7 +23,7 @@ final class ReplicaTimers {
   /**
    * @param later sends the replica a message after a delay
    */
-  ReplicaTimers(ActorRef<Command> self, BiConsumer<Duration, Command> later) {
+  ReplicaTimers(Recipient<Command> self, BiConsumer<Duration, Command> later) {
     this.self = self;
     this.later = later;
   }

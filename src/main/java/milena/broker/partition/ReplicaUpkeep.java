@@ -7,21 +7,14 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
+import milena.broker.partition.UpkeepTasks.Task;
 import milena.common.config.BrokerConfig.Upkeep;
-import milena.log.TruncatedRecords;
-import milena.log.disk.LogDirectory.Checkpoint;
-import org.apache.kafka.common.TopicPartition;
 
 /**
- * Runs the periodic work of all replicas on a node: sends them ticks, and writes the checkpoints
- * from their published state, without a message. It has one timer of each kind for all replicas, so
+ * Schedules the {@link UpkeepTasks} of a node. It has one timer of each kind for all replicas, so
  * an idle replica costs nothing.
  *
  * <p>This actor blocks, so run it on the blocking dispatcher.
@@ -47,21 +40,12 @@ public final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command>
 
   public record Finished() {}
 
-  private enum Tick implements Command {
-    RETENTION,
-    TIER,
-    PRODUCERS,
-    LAG,
-    COMPACTION,
-    HIGH_WATERMARKS,
-    LOG_STARTS,
-    RECOVERY_POINTS,
-    SETTINGS_CHANGED
-  }
+  private record Tick(Task task) implements Command {}
+
+  private record SettingsChanged() implements Command {}
 
   private final TimerScheduler<Command> timers;
-  private final ReplicaHost host;
-  private final List<ReplicaDirectory> directories;
+  private final UpkeepTasks tasks;
   private long compactionBackoffMs = -1;
 
   private ReplicaUpkeep(
@@ -72,11 +56,10 @@ public final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command>
       Upkeep upkeep) {
     super(context);
     this.timers = timers;
-    this.host = host;
-    this.directories = directories;
+    this.tasks = new UpkeepTasks(host, directories);
     if (upkeep.cleaner().enabled()) {
       ActorRef<Command> self = context.getSelf();
-      host.upkeep().onChange(() -> self.tell(Tick.SETTINGS_CHANGED));
+      host.upkeep().onChange(() -> self.tell(new SettingsChanged()));
       onSettings(upkeep);
     }
   }
@@ -85,7 +68,7 @@ public final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command>
   private void onSettings(Upkeep now) {
     if (now.cleaner().backoffMs() != compactionBackoffMs) {
       compactionBackoffMs = now.cleaner().backoffMs();
-      every(timers, compactionBackoffMs, Tick.COMPACTION);
+      every(timers, compactionBackoffMs, Task.COMPACTION);
     }
   }
 
@@ -95,13 +78,13 @@ public final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command>
         context ->
             Behaviors.withTimers(
                 timers -> {
-                  every(timers, upkeep.retentionCheckMs(), Tick.RETENTION);
-                  host.tier().ifPresent(tier -> every(timers, tier.tickMs(), Tick.TIER));
-                  every(timers, upkeep.producerExpiryCheckMs(), Tick.PRODUCERS);
-                  every(timers, lagCheckMs(host), Tick.LAG);
-                  every(timers, upkeep.checkpoints().highWatermarkMs(), Tick.HIGH_WATERMARKS);
-                  every(timers, upkeep.checkpoints().logStartMs(), Tick.LOG_STARTS);
-                  every(timers, upkeep.checkpoints().recoveryPointMs(), Tick.RECOVERY_POINTS);
+                  every(timers, upkeep.retentionCheckMs(), Task.RETENTION);
+                  host.tier().ifPresent(tier -> every(timers, tier.tickMs(), Task.TIER));
+                  every(timers, upkeep.producerExpiryCheckMs(), Task.PRODUCERS);
+                  every(timers, lagCheckMs(host), Task.LAG);
+                  every(timers, upkeep.checkpoints().highWatermarkMs(), Task.HIGH_WATERMARKS);
+                  every(timers, upkeep.checkpoints().logStartMs(), Task.LOG_STARTS);
+                  every(timers, upkeep.checkpoints().recoveryPointMs(), Task.RECOVERY_POINTS);
                   return new ReplicaUpkeep(context, timers, host, directories, upkeep);
                 }));
   }
@@ -110,122 +93,33 @@ public final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command>
     return Math.min(500, host.replication().lagMaxMs() / 2);
   }
 
-  private static void every(TimerScheduler<Command> timers, long ms, Tick tick) {
-    timers.startTimerWithFixedDelay(tick, tick, Duration.ofMillis(Math.max(INTERVAL_MIN_MS, ms)));
+  private static void every(TimerScheduler<Command> timers, long ms, Task task) {
+    timers.startTimerWithFixedDelay(
+        task, new Tick(task), Duration.ofMillis(Math.max(INTERVAL_MIN_MS, ms)));
   }
 
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(Tick.class, this::onTick)
+        .onMessage(SettingsChanged.class, this::onSettingsChanged)
         .onMessage(Finish.class, this::onFinish)
         .build();
   }
 
   private Behavior<Command> onTick(Tick tick) {
-    switch (tick) {
-      case RETENTION -> {
-        host.retention().take().ifPresent(getContext().getLog()::info); // of the previous round
-        tellAll(PartitionReplica.Tick.RETENTION);
-        directories.forEach(each -> onDisk(each, () -> eraseTruncated(each)));
-      }
-      case TIER ->
-          forEach(
-              each -> each.tierSizes != null,
-              each -> each.replica().tell(PartitionReplica.Tick.TIER));
-      case PRODUCERS -> tellAll(PartitionReplica.Tick.PRODUCERS);
-      case COMPACTION -> {
-        writeCheckpoint(Checkpoint.CLEANED_UP_TO);
-        forEach(each -> each.compacted, each -> host.compactions().ask(each.replica()));
-      }
-      case LAG -> {
-        forEach(each -> each.needsChecks, each -> each.replica().tell(PartitionReplica.Tick.LAG));
-        host.replication().problems().show(host.nowMs());
-      }
-      case HIGH_WATERMARKS -> {
-        forEach(
-            each -> each.view() != each.checkpointed && !each.isOffline(),
-            each -> note(each, Checkpoint.HIGH_WATERMARK));
-        writeNoted(Checkpoint.HIGH_WATERMARK);
-        writeNoted(Checkpoint.RECOVERY_POINT); // replicas note it after they roll a segment
-      }
-      case LOG_STARTS -> writeCheckpoint(Checkpoint.LOG_START);
-      case RECOVERY_POINTS -> writeCheckpoint(Checkpoint.RECOVERY_POINT);
-      case SETTINGS_CHANGED -> onSettings(host.upkeep().current());
-    }
+    tasks.run(tick.task());
     return this;
   }
 
-  private void eraseTruncated(ReplicaDirectory directory) throws IOException {
-    for (Path expired : TruncatedRecords.expired(directory.path(), host.nowMs())) {
-      getContext()
-          .getLog()
-          .info("Deleting {}: set-aside records have a time and size limit.", expired);
-      directory.erase(expired);
-    }
-  }
-
-  private void tellAll(PartitionReplica.Tick tick) {
-    host.registry().all().forEach(handle -> handle.replica().tell(tick));
-  }
-
-  private void forEach(Predicate<ReplicaHandle> which, Consumer<ReplicaHandle> action) {
-    for (PartitionHandle handle : host.registry().all()) {
-      if (handle instanceof ReplicaHandle replica && which.test(replica)) {
-        action.accept(replica);
-      }
-    }
-  }
-
-  private void writeCheckpoint(Checkpoint checkpoint) {
-    forEach(each -> !each.isOffline(), each -> note(each, checkpoint));
-    writeNoted(checkpoint);
-  }
-
-  private void writeNoted(Checkpoint checkpoint) {
-    for (ReplicaDirectory directory : directories) {
-      onDisk(directory, () -> directory.writeCheckpoint(checkpoint));
-    }
-  }
-
-  private static void note(ReplicaHandle replica, Checkpoint checkpoint) {
-    PartitionView view = replica.view();
-    TopicPartition name = view.name();
-    ReplicaDirectory directory = replica.directory();
-    switch (checkpoint) {
-      case HIGH_WATERMARK -> {
-        directory.note(checkpoint, name, view.highWatermark());
-        replica.checkpointed = view;
-      }
-      case LOG_START ->
-          directory.note(checkpoint, name, () -> replica.view().log().logStartOffset());
-      case RECOVERY_POINT -> directory.note(checkpoint, name, () -> replica.recoveryPoint);
-      case CLEANED_UP_TO -> {} // the replica notes it after each compaction
-    }
+  private Behavior<Command> onSettingsChanged(SettingsChanged changed) {
+    onSettings(tasks.host().upkeep().current());
+    return this;
   }
 
   private Behavior<Command> onFinish(Finish finish) {
-    for (ReplicaDirectory directory : directories) {
-      onDisk(
-          directory,
-          () -> {
-            for (Checkpoint checkpoint : Checkpoint.values()) {
-              directory.writeCheckpoint(checkpoint);
-            }
-            if (finish.clean()
-                && !finish.unclean().contains(directory)
-                && !directory.awaitsRecovery()) {
-              directory.markCleanStop(finish.brokerEpoch());
-            }
-          });
-    }
+    tasks.finish(each -> finish.clean() && !finish.unclean().contains(each), finish.brokerEpoch());
     finish.replyTo().tell(new Finished());
     return Behaviors.stopped();
-  }
-
-  private void onDisk(ReplicaDirectory directory, DiskWork work) {
-    if (directory.isOnline()) {
-      host.onDisk(directory, work);
-    }
   }
 }

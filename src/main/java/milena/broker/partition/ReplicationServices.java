@@ -1,6 +1,5 @@
 package milena.broker.partition;
 
-import akka.actor.typed.ActorRef;
 import java.util.function.Supplier;
 import milena.common.Problem;
 import milena.common.Problems;
@@ -18,9 +17,9 @@ import milena.replication.InSyncProposal;
  */
 public final class ReplicationServices implements FollowerBrokers {
   private final long lagMaxMs;
-  private volatile ActorRef<FetcherCommand> fetchers;
-  private volatile ActorRef<LeaderProposal> proposals;
-  private volatile ActorRef<PendingLogReport> reports;
+  private volatile Recipient<FetcherCommand> fetchers;
+  private volatile Recipient<LeaderProposal> proposals;
+  private volatile Recipient<PendingLogReport> reports;
   private volatile RecoveryProblems problems = new RecoveryProblems(new Problems(Problem.CLUSTER));
   private volatile Supplier<ClusterImage> images = () -> ClusterImage.EMPTY;
 
@@ -35,8 +34,8 @@ public final class ReplicationServices implements FollowerBrokers {
    * @param newestImage the newest cluster image on this node
    */
   public void connect(
-      ActorRef<FetcherCommand> fetchersOfNode,
-      ActorRef<LeaderProposal> proposalsOfNode,
+      Recipient<FetcherCommand> fetchersOfNode,
+      Recipient<LeaderProposal> proposalsOfNode,
       Supplier<ClusterImage> newestImage) {
     fetchers = fetchersOfNode;
     proposals = proposalsOfNode;
@@ -44,7 +43,7 @@ public final class ReplicationServices implements FollowerBrokers {
   }
 
   /** Lets replicas report lost records to the controller and to the operator. */
-  public void connectRecovery(ActorRef<PendingLogReport> reportsOfNode, Problems board) {
+  public void connectRecovery(Recipient<PendingLogReport> reportsOfNode, Problems board) {
     reports = reportsOfNode;
     problems = new RecoveryProblems(board);
   }
@@ -58,7 +57,7 @@ public final class ReplicationServices implements FollowerBrokers {
   }
 
   void report(LogReport report) {
-    ActorRef<PendingLogReport> to = reports;
+    Recipient<PendingLogReport> to = reports;
     if (to != null) {
       to.tell(new PendingLogReport(report));
     }
@@ -81,15 +80,15 @@ public final class ReplicationServices implements FollowerBrokers {
   }
 
   void tellFetchers(FetcherCommand command) {
-    ActorRef<FetcherCommand> to = fetchers;
+    Recipient<FetcherCommand> to = fetchers;
     if (to != null) {
       to.tell(command);
     }
   }
 
   void propose(
-      TopicIdPartition id, InSyncProposal proposal, ActorRef<PartitionReplica.Command> replica) {
-    ActorRef<LeaderProposal> to = proposals;
+      TopicIdPartition id, InSyncProposal proposal, Recipient<PartitionReplica.Command> replica) {
+    Recipient<LeaderProposal> to = proposals;
     if (to != null) {
       to.tell(new LeaderProposal(id, proposal, replica));
     }

@@ -2,9 +2,9 @@
  * Runs the partition replicas. Each replica is a {@link milena.broker.partition.PartitionReplica}
  * actor, which is the only writer of its log and replication state.
  *
- * <p>The actor ({@code ReplicaBehavior}) has a role in each leader epoch. A {@code LeaderRole}
- * validates and stages appends; one {@code WRITE} message then writes them, moves the high
- * watermark, publishes a {@link milena.broker.partition.PartitionView} and responds. A {@code
+ * <p>The actor runs a plain {@code Replica}, which has a role in each leader epoch. A {@code
+ * LeaderRole} validates and stages appends; one {@code WRITE} message then writes them, moves the
+ * high watermark, publishes a {@link milena.broker.partition.PartitionView} and responds. A {@code
  * FollowerRole} appends what the fetchers bring. {@code ReplicaLog} keeps the log for both. Readers
  * find views in the {@link milena.broker.partition.PartitionRegistry} and need no message.
  *
@@ -29,9 +29,9 @@
  * offline. When a broker registers, {@code ReturningReplicas} checks which incarnation last used
  * each log directory.
  *
- * <p><b>Uploading a segment:</b> {@code ReplicaBehavior} → {@code LeaderTier} → {@code TierState} →
- * {@code TierWork} → {@code SegmentStore}. The upload runs on a separate thread, and its result is
- * a message to the replica. It verifies each batch, because corruption in remote storage would
+ * <p><b>Uploading a segment:</b> {@code Replica} → {@code LeaderTier} → {@code TierState} → {@code
+ * TierWork} → {@code SegmentStore}. The upload runs on a separate thread, and its result is a
+ * message to the replica. It verifies each batch, because corruption in remote storage would
  * outlive the intact replicas. The segment's trailer lists the aborted transactions of its records,
  * because a restore may lack the later segments with the markers.
  *

@@ -24,6 +24,7 @@ import milena.broker.partition.PartitionReplica.Delete;
 import milena.broker.partition.PartitionReplica.Reconfigure;
 import milena.broker.partition.PartitionReplica.Stop;
 import milena.broker.partition.PartitionReplica.Stopped;
+import milena.broker.partition.Recipient;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.partition.ReplicaMove;
 import milena.broker.partition.ReplicaUpkeep;
@@ -76,7 +77,7 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
 
   private final Setup setup;
   private final ActorRef<ReplicaUpkeep.Command> upkeep;
-  private final ActorRef<Stopped> stoppedAdapter;
+  private final Recipient<Stopped> stoppedAdapter;
   private final DirectoryChoice placement;
   private final OpeningQueue openings = new OpeningQueue(OPENING_AT_ONCE, this::open);
   private final Map<TopicIdPartition, Local> locals = new HashMap<>();
@@ -113,7 +114,7 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
             .host()
             .registry()
             .onEnter(handle -> context.getSelf().tell(new ReplicaEntered(handle.id())));
-    this.stoppedAdapter = context.messageAdapter(Stopped.class, ReplicaStopped::new);
+    this.stoppedAdapter = context.messageAdapter(Stopped.class, ReplicaStopped::new)::tell;
     this.upkeep =
         context.spawn(
             ReplicaUpkeep.create(setup.host(), setup.directories(), setup.upkeep()),

@@ -162,15 +162,17 @@ public final class BrokerActors {
     core.metrics().add(new DirectoryGauges(read.directories()));
     replication.connect(
         // Fetchers share the replicas' dispatcher, which saves thread switches.
-        spawn(ReplicaFetchers.create(fetching()), "fetchers", PARTITIONS),
+        spawn(ReplicaFetchers.create(fetching()), "fetchers", PARTITIONS)::tell,
         spawn(
-            LeaderProposal.sender(broker.nodeId(), registration::epoch, core.controller()),
-            "in-sync-requests"),
+                LeaderProposal.sender(broker.nodeId(), registration::epoch, core.controller()),
+                "in-sync-requests")
+            ::tell,
         core.images()::current);
     replication.connectRecovery(
         spawn(
-            PendingLogReport.sender(broker.nodeId(), registration::epoch, core.controller()),
-            "log-reports"),
+                PendingLogReport.sender(broker.nodeId(), registration::epoch, core.controller()),
+                "log-reports")
+            ::tell,
         core.problems());
     ActorRef<DirectoryAssignment> assignments =
         spawn(

@@ -107,7 +107,7 @@ final class Reset {
       policies.putIfAbsent(topic.name(), image.config(resource(topic.name())).get(POLICY));
       setPolicy(topic.name(), "compact,delete");
     }
-    replica.replica().tell(new DeleteRecords(end, System.nanoTime(), leader.system().ignoreRef()));
+    replica.replica().tell(new DeleteRecords(end, System.nanoTime(), deleted -> {}));
     return false;
   }
 

@@ -134,7 +134,7 @@ public class ReplicaFetcherTest extends JUnitSuite {
     ActorRef<FetcherCommand> fetchers = kit.spawn(ReplicaFetchers.create(setup));
     for (int partition = 0; partition < 400; partition += 4) {
       Position start = new Position(id(partition), LEADER_EPOCH, 0, LEADER_EPOCH, 0);
-      fetchers.tell(new Follow(LEADER, start, replica.ref()));
+      fetchers.tell(new Follow(LEADER, start, replica.ref()::tell));
     }
     // A fetcher reconnects to add partitions, and then names the earlier ones again.
     List<List<String>> shares = new ArrayList<>();
@@ -358,7 +358,7 @@ public class ReplicaFetcherTest extends JUnitSuite {
 
   private Follow following(int partition, long offset) {
     return new Follow(
-        LEADER, new Position(id(partition), LEADER_EPOCH, offset, -1, 0), replica.getRef());
+        LEADER, new Position(id(partition), LEADER_EPOCH, offset, -1, 0), replica.getRef()::tell);
   }
 
   private void processed(int partition, long offset) {

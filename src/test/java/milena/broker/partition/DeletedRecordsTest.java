@@ -48,7 +48,7 @@ public class DeletedRecordsTest extends JUnitSuite {
     for (int i = 0; i < 2; i++) {
       node.blocking.execute(() -> awaitQuietly(disk));
     }
-    leader.tell(new DeleteRecords(2, Long.MAX_VALUE, probe.getRef()));
+    leader.tell(new DeleteRecords(2, Long.MAX_VALUE, probe.getRef()::tell));
     probe.expectNoMessage(Duration.ofMillis(100));
     assertEquals(Map.of(), node.files.readCheckpoint(Checkpoint.LOG_START));
     disk.countDown();
@@ -61,7 +61,7 @@ public class DeletedRecordsTest extends JUnitSuite {
     ActorRef<Command> leader = leaderOfThree();
     TestProbe<RecordsDeleted> probe = node.kit.createTestProbe();
     for (long before : new long[] {2, 1, 2}) {
-      leader.tell(new DeleteRecords(before, Long.MAX_VALUE, probe.getRef()));
+      leader.tell(new DeleteRecords(before, Long.MAX_VALUE, probe.getRef()::tell));
       assertEquals(TO_2, probe.receiveMessage());
     }
   }

@@ -202,8 +202,8 @@ public final class FilePartition implements PartitionHandle, AutoCloseable {
   }
 
   @Override
-  public ActorRef<PartitionReplica.Command> replica() {
-    return replica;
+  public Recipient<PartitionReplica.Command> replica() {
+    return replica::tell;
   }
 
   @Override

@@ -99,7 +99,7 @@ public class LeaderProposalTest extends JUnitSuite {
         new LeaderProposal(
             Replicas.id(partition),
             new InSyncProposal(5, partitionEpoch, new TreeMap<>(inSync)),
-            replica.getRef()));
+            replica.getRef()::tell));
   }
 
   private static void answer(AlterInSync proposals, Errors... errors) {

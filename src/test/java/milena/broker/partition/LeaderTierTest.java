@@ -196,7 +196,7 @@ public class LeaderTierTest extends JUnitSuite {
     leaderOf(1, 0, tiered());
 
     TestProbe<Stopped> probe = node.kit.createTestProbe();
-    leader.tell(new PartitionReplica.Delete(probe.ref()));
+    leader.tell(new PartitionReplica.Delete(probe.ref()::tell));
     assertTrue(probe.receiveMessage(Duration.ofSeconds(60)).safe());
     endTheHungCopy();
     assertEquals(List.of(), store.baseOffsets());
@@ -257,7 +257,7 @@ public class LeaderTierTest extends JUnitSuite {
     assertEquals(List.of(0L), store.baseOffsets());
 
     TestProbe<PartitionReplica.RecordsDeleted> probe = node.kit.createTestProbe();
-    leader.tell(new PartitionReplica.DeleteRecords(2, Long.MAX_VALUE, probe.ref()));
+    leader.tell(new PartitionReplica.DeleteRecords(2, Long.MAX_VALUE, probe.ref()::tell));
     await(List.of(2L), store::baseOffsets);
     assertEquals(List.of(), problems.own());
   }
@@ -399,7 +399,12 @@ public class LeaderTierTest extends JUnitSuite {
           var moved = new FollowerState.Answer(9, 0, null, false, -1, at9, gap);
           replica.tell(
               new PartitionReplica.Fetched(
-                  1, 3, moved, ByteBuffer.allocate(0), new ResponseMemory(() -> {}), fetcher));
+                  1,
+                  3,
+                  moved,
+                  ByteBuffer.allocate(0),
+                  new ResponseMemory(() -> {}),
+                  fetcher::tell));
           return node.view(0).log().localStartOffset();
         });
     assertEquals(List.of(1L), store.baseOffsets());

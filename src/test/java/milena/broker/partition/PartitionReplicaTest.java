@@ -88,7 +88,7 @@ public class PartitionReplicaTest extends ReplicaFixture {
             new FollowerState.Answer(1, 0, new OffsetAndEpoch(1, 0), false),
             ByteBuffer.allocate(0),
             new ResponseMemory(() -> {}),
-            fetcher.ref()));
+            fetcher.ref()::tell));
     assertEquals(1, fetcher.expectMessageClass(Position.class).offset());
     // The answer to another message shows that this one was handled.
     node.append(replica, 1, node.batch("refused")).await();
@@ -329,7 +329,7 @@ public class PartitionReplicaTest extends ReplicaFixture {
       var answer = new FollowerState.Answer(offset, 0, null, false);
       replica.tell(
           new PartitionReplica.Fetched(
-              1, offset, answer, batch, new ResponseMemory(() -> {}), fetcher.ref()));
+              1, offset, answer, batch, new ResponseMemory(() -> {}), fetcher.ref()::tell));
       assertEquals(offset + 1, fetcher.expectMessageClass(Position.class).offset());
       assertEquals(offset + 1, ((ReplicaHandle) node.registry.find(Replicas.id(0))).recoveryPoint);
     }
@@ -378,7 +378,7 @@ public class PartitionReplicaTest extends ReplicaFixture {
     node.append(leader, 1, node.batch("a")).await();
     assertTrue(Files.exists(node.directory.path().resolve("t-0")));
     var probe = node.kit.<Stopped>createTestProbe();
-    leader.tell(new Delete(probe.getRef()));
+    leader.tell(new Delete(probe.getRef()::tell));
     assertTrue(probe.receiveMessage().safe());
     probe.expectTerminated(leader, Duration.ofSeconds(30));
     assertFalse(Files.exists(node.directory.path().resolve("t-0")));
@@ -406,7 +406,7 @@ public class PartitionReplicaTest extends ReplicaFixture {
               return null;
             });
     var probe = node.kit.<Stopped>createTestProbe();
-    leader.tell(new Delete(probe.getRef()));
+    leader.tell(new Delete(probe.getRef()::tell));
     assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, answer.await().error());
     assertTrue(Files.exists(node.directory.path().resolve("t-0")));
     disk.countDown();
@@ -426,7 +426,7 @@ public class PartitionReplicaTest extends ReplicaFixture {
             any));
     subscribed.await();
     ActorRef<Command> leader = node.leader(0, DEFAULT);
-    leader.tell(new Delete(node.kit.system().ignoreRef()));
+    leader.tell(new Delete(node.kit.system().ignoreRef()::tell));
     Answer answer = node.append(leader, 1, node.batch("a"));
     assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, answer.await().error());
     assertEquals(List.of("released", "completed"), answer.calls());

@@ -25,12 +25,12 @@ public class ReplicaCleanupTest extends ReplicaFixture {
     ActorRef<Command> leader = node.leader(0, DEFAULT);
     node.append(leader, 1, node.batch("a", "b", "c")).await();
     var probe = node.kit.<RecordsDeleted>createTestProbe();
-    leader.tell(new DeleteRecords(2, Long.MAX_VALUE, probe.getRef()));
+    leader.tell(new DeleteRecords(2, Long.MAX_VALUE, probe.getRef()::tell));
     assertEquals(new RecordsDeleted(Errors.NONE.code(), 2), probe.receiveMessage());
     assertEquals(2, node.view(0).log().logStartOffset());
-    leader.tell(new DeleteRecords(4, Long.MAX_VALUE, probe.getRef()));
+    leader.tell(new DeleteRecords(4, Long.MAX_VALUE, probe.getRef()::tell));
     assertEquals(Errors.OFFSET_OUT_OF_RANGE.code(), probe.receiveMessage().errorCode());
-    leader.tell(new DeleteRecords(-1, Long.MAX_VALUE, probe.getRef()));
+    leader.tell(new DeleteRecords(-1, Long.MAX_VALUE, probe.getRef()::tell));
     assertEquals(new RecordsDeleted(Errors.NONE.code(), 3), probe.receiveMessage());
   }
 
@@ -72,13 +72,13 @@ public class ReplicaCleanupTest extends ReplicaFixture {
       last[key] = i;
       append(leader, "k" + key, i);
       if (i % 100 == 50) {
-        node.host.compactions().ask(leader);
+        node.host.compactions().ask(node.awaitHandle(0).replica());
       }
     }
     var probe = node.kit.createTestProbe();
     probe.awaitAssert(
         () -> {
-          node.host.compactions().ask(leader);
+          node.host.compactions().ask(node.awaitHandle(0).replica());
           assertTrue(node.view(0).log().sizeInBytes() < 3 * 4096);
           return null;
         });
@@ -94,19 +94,21 @@ public class ReplicaCleanupTest extends ReplicaFixture {
   public void replicasTakeTurnsAtCompaction() {
     var first = node.kit.<Command>createTestProbe();
     var second = node.kit.<Command>createTestProbe();
+    Recipient<Command> firstReplica = first.getRef()::tell;
+    Recipient<Command> secondReplica = second.getRef()::tell;
     CompactionSlots turns = new CompactionSlots(() -> 1);
-    turns.ask(first.getRef());
-    turns.ask(second.getRef());
-    turns.ask(second.getRef());
+    turns.ask(firstReplica);
+    turns.ask(secondReplica);
+    turns.ask(secondReplica);
     first.expectMessage(PartitionReplica.Tick.COMPACT);
     second.expectNoMessage(Duration.ofMillis(10));
-    turns.done(second.getRef()); // not its turn
-    turns.withdraw(first.getRef(), true);
+    turns.done(secondReplica); // not its turn
+    turns.withdraw(firstReplica, true);
     second.expectNoMessage(Duration.ofMillis(10));
-    turns.done(first.getRef());
+    turns.done(firstReplica);
     second.expectMessage(PartitionReplica.Tick.COMPACT);
-    turns.ask(first.getRef());
-    turns.withdraw(second.getRef(), false);
+    turns.ask(firstReplica);
+    turns.withdraw(secondReplica, false);
     first.expectMessage(PartitionReplica.Tick.COMPACT);
   }
 }

@@ -89,7 +89,7 @@ public class ReplicaGaugesTest extends JUnitSuite {
             new FollowerState.Answer(5, 0, null, false),
             node.batch("a", "b"),
             new ResponseMemory(() -> {}),
-            fetcher.ref()));
+            fetcher.ref()::tell));
     assertEquals(2, fetcher.expectMessageClass(Position.class).offset());
     Map<String, Double> shown = shown();
     String labels = "{clientId=\"Replica\",topic=\"t\",partition=\"0\"}";

@@ -20,7 +20,8 @@ public class ReplicaTimersTest extends JUnitSuite {
   private final TestInbox<Command> self = TestInbox.create();
   private final List<Later> later = new ArrayList<>();
   private final ReplicaTimers timers =
-      new ReplicaTimers(self.getRef(), (delay, message) -> later.add(new Later(delay, message)));
+      new ReplicaTimers(
+          self.getRef()::tell, (delay, message) -> later.add(new Later(delay, message)));
 
   @Test
   public void manyAppendsShareOneWrite() {

@@ -94,7 +94,7 @@ public class ReplicaTroubleTest extends JUnitSuite {
     node.nowMs.addAndGet(2_000);
     appendSegments(leader, 3);
     CountDownLatch disk = holdTheDisk();
-    node.host.compactions().ask(leader);
+    node.host.compactions().ask(node.awaitHandle(0).replica());
     leader.tell(Tick.RETENTION);
     assertEquals(Errors.NONE, append(leader, "small").await().error());
     assertEquals(0, node.view(0).log().logStartOffset());
@@ -107,7 +107,7 @@ public class ReplicaTroubleTest extends JUnitSuite {
   public void aCompactionOfExpiredSegmentsEndsWithoutAnError() throws IOException {
     ActorRef<Command> leader = leaderWithSegments(4);
     CountDownLatch disk = holdTheDisk();
-    node.host.compactions().ask(leader);
+    node.host.compactions().ask(node.awaitHandle(0).replica());
     node.nowMs.addAndGet(2_000);
     leader.tell(Tick.RETENTION);
     append(leader, "x".repeat(900)).await();
@@ -121,7 +121,7 @@ public class ReplicaTroubleTest extends JUnitSuite {
     node.stop(leaderWithSegments(3), true);
     ActorRef<Command> leader = node.leader(0, COMPACTED_AND_EXPIRING);
     Files.delete(partition.resolve("00000000000000000001.log"));
-    node.host.compactions().ask(leader);
+    node.host.compactions().ask(node.awaitHandle(0).replica());
     ReplicaHandle handle = (ReplicaHandle) node.awaitHandle(0);
     await(() -> handle.uncompactable);
     assertEquals(Errors.NONE, append(leader, "later").await().error());
@@ -181,7 +181,7 @@ public class ReplicaTroubleTest extends JUnitSuite {
     ActorRef<Command> leader = node.leader(0, LogConfig.DEFAULT);
     Files.move(partition, folder.getRoot().toPath().resolve("gone"));
     var probe = node.kit.<Stopped>createTestProbe();
-    leader.tell(new Delete(probe.getRef()));
+    leader.tell(new Delete(probe.getRef()::tell));
     assertTrue(probe.receiveMessage(Duration.ofSeconds(30)).safe());
   }
 

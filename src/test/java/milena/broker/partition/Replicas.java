@@ -128,7 +128,7 @@ public final class Replicas implements AutoCloseable {
 
   Stopped stop(ActorRef<Command> replica, boolean clean) {
     var probe = kit.<Stopped>createTestProbe();
-    replica.tell(new Stop(clean, probe.getRef()));
+    replica.tell(new Stop(clean, probe.getRef()::tell));
     Stopped stopped = probe.receiveMessage();
     probe.expectTerminated(replica, Duration.ofSeconds(60));
     return stopped;

@@ -1,7 +1,5 @@
 package milena.broker.partition;
 
-import akka.actor.testkit.typed.javadsl.TestInbox;
-import akka.actor.typed.ActorRef;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import milena.broker.tier.cache.TierCache;
@@ -42,8 +40,8 @@ public final class TestReplica implements PartitionHandle {
   }
 
   @Override
-  public ActorRef<PartitionReplica.Command> replica() {
-    return TestInbox.<PartitionReplica.Command>create().getRef(); // nobody reads it
+  public Recipient<PartitionReplica.Command> replica() {
+    return message -> {};
   }
 
   @Override

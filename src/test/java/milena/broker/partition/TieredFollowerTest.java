@@ -169,7 +169,8 @@ public class TieredFollowerTest extends JUnitSuite {
 
   private FetcherCommand hear(Answer answer) {
     ResponseMemory memory = new ResponseMemory(() -> {});
-    replica.tell(new Fetched(epoch, 250, answer, ByteBuffer.allocate(0), memory, fetcher.ref()));
+    replica.tell(
+        new Fetched(epoch, 250, answer, ByteBuffer.allocate(0), memory, fetcher.ref()::tell));
     return fetcher.receiveMessage();
   }
 

@@ -115,9 +115,7 @@ public final class ShareStateUpkeep {
           .replica()
           .tell(
               new DeleteRecords(
-                  needed,
-                  System.nanoTime() + DELETION_TIMEOUT.toNanos(),
-                  context.getSystem().ignoreRef()));
+                  needed, System.nanoTime() + DELETION_TIMEOUT.toNanos(), deleted -> {}));
     }
     // Storing all states again pays if that frees more records than it writes.
     if (view.highWatermark() - needed > 2L * states.size()) {

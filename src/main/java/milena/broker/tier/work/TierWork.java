@@ -170,6 +170,7 @@ public final class TierWork implements Metrics.Source {
       long logEnd,
       boolean mayResume,
       boolean isMirror,
+      long nowMs,
       BiConsumer<StoreCall, TierResult> ended) {
     StoreCall.Action action =
         call -> {
@@ -182,7 +183,7 @@ public final class TierWork implements Metrics.Source {
           if (!mayResume) {
             return new TierResult.Ahead(plan.remoteEnd());
           }
-          long nowMs = System.currentTimeMillis();
+
           // A mirror copies the lost records again, so it must not skip their offsets.
           boolean isBridged =
               !isMirror

@@ -61,7 +61,7 @@ public final class DataWiring {
             DataPermissions::offsetForLeaderEpoch),
         Api.of(
                 ApiSpec.DELETE_RECORDS,
-                new DeleteRecordsHandler(partitions, parts.scheduler()),
+                new DeleteRecordsHandler(partitions),
                 DataPermissions::deleteRecords)
             .logged(TopicChanges::truncated),
         Api.of(

@@ -1,7 +1,5 @@
 package milena.kafka.api.data;
 
-import akka.actor.typed.Scheduler;
-import akka.actor.typed.javadsl.AskPattern;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +30,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Handles DeleteRecords. It raises the log start offset of partitions, and responds when all live
  * replicas have done the same.
  */
-record DeleteRecordsHandler(LocalPartitions partitions, Scheduler scheduler)
+record DeleteRecordsHandler(LocalPartitions partitions)
     implements ApiHandler<DeleteRecordsRequestData> {
   private static final long NO_LOW_WATERMARK = -1;
 
@@ -94,18 +92,16 @@ record DeleteRecordsHandler(LocalPartitions partitions, Scheduler scheduler)
       Duration timeout,
       DeleteRecordsPartitionResult answer) {
     long deadlineNanos = System.nanoTime() + timeout.toNanos();
-    CompletionStage<RecordsDeleted> deleted =
-        AskPattern.ask(
-            handle.replica(),
-            replyTo -> new PartitionReplica.DeleteRecords(beforeOffset, deadlineNanos, replyTo),
-            timeout.plus(GRACE),
-            scheduler);
+    CompletableFuture<RecordsDeleted> deleted = new CompletableFuture<>();
+    handle
+        .replica()
+        .tell(new PartitionReplica.DeleteRecords(beforeOffset, deadlineNanos, deleted::complete));
     return deleted
+        .orTimeout(timeout.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS)
         .handle(
             (reply, failure) ->
                 failure != null
                     ? answer.setErrorCode(Errors.REQUEST_TIMED_OUT.code())
-                    : answer.setErrorCode(reply.errorCode()).setLowWatermark(reply.lowWatermark()))
-        .toCompletableFuture();
+                    : answer.setErrorCode(reply.errorCode()).setLowWatermark(reply.lowWatermark()));
   }
 }

@@ -4,7 +4,6 @@ import static org.junit.Assert.assertEquals;
 
 import akka.actor.testkit.typed.javadsl.TestKitJunitResource;
 import akka.actor.testkit.typed.javadsl.TestProbe;
-import akka.actor.typed.ActorRef;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -12,6 +11,7 @@ import milena.broker.partition.FilePartition;
 import milena.broker.partition.PartitionReplica;
 import milena.broker.partition.PartitionReplica.DeleteRecords;
 import milena.broker.partition.PartitionReplica.RecordsDeleted;
+import milena.broker.partition.Recipient;
 import milena.kafka.api.RequestContexts;
 import milena.log.LogView.ProducerStateView;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
@@ -86,7 +86,7 @@ public class PartitionReadsTest extends JUnitSuite {
     var answer = deleteRecords("t", 0, 7);
     DeleteRecords asked = replica.expectMessageClass(DeleteRecords.class);
     assertEquals(7, asked.beforeOffset());
-    ActorRef<RecordsDeleted> replyTo = asked.replyTo();
+    Recipient<RecordsDeleted> replyTo = asked.replyTo();
     replyTo.tell(new RecordsDeleted((short) 0, 7));
     var result = answer.get(30, TimeUnit.SECONDS).topics().find("t").partitions().find(0);
     assertEquals(0, result.errorCode());
@@ -122,7 +122,7 @@ public class PartitionReadsTest extends JUnitSuite {
                 .setPartitions(
                     List.of(
                         new DeleteRecordsPartition().setPartitionIndex(index).setOffset(offset))));
-    return new DeleteRecordsHandler(topics.partitions(), kit.system().scheduler())
+    return new DeleteRecordsHandler(topics.partitions())
         .handle(RequestContexts.version(2), request)
         .toCompletableFuture();
   }

@@ -1,0 +1,445 @@
+package milena.broker.partition;
+
+import java.io.IOException;
+import java.time.Duration;
+import milena.broker.partition.PartitionReplica.Append;
+import milena.broker.partition.PartitionReplica.BecomeReplica;
+import milena.broker.partition.PartitionReplica.Command;
+import milena.broker.partition.PartitionReplica.Compacted;
+import milena.broker.partition.PartitionReplica.Delete;
+import milena.broker.partition.PartitionReplica.DeleteRecords;
+import milena.broker.partition.PartitionReplica.DescribeFollowers;
+import milena.broker.partition.PartitionReplica.Expire;
+import milena.broker.partition.PartitionReplica.Fetched;
+import milena.broker.partition.PartitionReplica.FollowerFetched;
+import milena.broker.partition.PartitionReplica.Forced;
+import milena.broker.partition.PartitionReplica.InSyncAnswered;
+import milena.broker.partition.PartitionReplica.Reconfigure;
+import milena.broker.partition.PartitionReplica.StartSaved;
+import milena.broker.partition.PartitionReplica.Stop;
+import milena.broker.partition.PartitionReplica.Stopped;
+import milena.broker.partition.PartitionReplica.StoreAnswered;
+import milena.broker.partition.PartitionReplica.TakeOver;
+import milena.broker.partition.PartitionReplica.Tick;
+import milena.common.TopicIdPartition;
+import milena.common.config.LogConfig;
+import milena.metadata.PartitionImage;
+import milena.metadata.TieredTopics;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles the messages of a {@link PartitionReplica}. It keeps the controller's last decision,
+ * changes the role, and restarts the replica after an error. The rest has three owners, and each
+ * calls only those after it: the {@link ReplicaRole}, the {@link ReplicaLog}, and the {@link
+ * ReplicaHandle} with what is published.
+ *
+ * <p>It is single-threaded, and gets time and threads from its host and its runtime. A node runs it
+ * in an actor, and the simulation runs it without one.
+ */
+public final class Replica {
+  /** An actor's own logger would cost a stack walk and memory for each replica. */
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionReplica.class);
+
+  private final ReplicaHost host;
+  private final ReplicaRuntime runtime;
+  private final ReplicaTimers timers;
+  private final ReplicaHandle handle;
+  private final ReplicaLog log;
+  private final ReplicaRestarts errors = new ReplicaRestarts();
+  private ReplicaRole role;
+
+  /** The controller's newest decision; null before the first. */
+  private PartitionImage image;
+
+  private LogConfig config;
+
+  /** The settings that {@link #config} is known to be; null for none. */
+  private NewestSettings.Version checked;
+
+  /** A deletion that waits for other threads to leave the directory; null for none. */
+  private Delete pendingDelete;
+
+  private boolean hasStopped;
+
+  public Replica(TopicIdPartition id, ReplicaHost host, ReplicaRuntime runtime) {
+    this.host = host;
+    this.runtime = runtime;
+    this.timers = new ReplicaTimers(runtime, this::tellLater);
+    this.handle = new ReplicaHandle(id, runtime, host);
+    this.log = new ReplicaLog(host, handle, timers);
+    this.role = new ReplicaRole(host, log, handle, timers);
+  }
+
+  private void tellLater(Duration delay, Command message) {
+    Recipient<Command> self = runtime; // a timer must not keep a stopped replica on the heap
+    runtime.schedule(delay, () -> self.tell(message));
+  }
+
+  /** Handles a message. After it returns false, only {@link #onStopped} may follow. */
+  public boolean onMessage(Command message) {
+    try {
+      dispatch(message);
+    } catch (IOException | RuntimeException | Error e) {
+      onFailure(e);
+      if (pendingDelete != null) {
+        onDelete(pendingDelete);
+      }
+    }
+    return !hasStopped;
+  }
+
+  private void dispatch(Command message) throws IOException {
+    if (message instanceof Append append) {
+      followSettings();
+      role.append(append);
+    } else if (message instanceof Tick tick) {
+      onTick(tick);
+    } else if (message instanceof FollowerFetched fetched) {
+      role.onFollowerFetched(fetched);
+    } else if (message instanceof Fetched fetched) {
+      onFetched(fetched);
+    } else if (message instanceof InSyncAnswered answered) {
+      role.onInSyncAnswered(answered);
+    } else if (message instanceof Expire expire) {
+      if (timers.expiryArrived(expire)) {
+        role.expire();
+      }
+    } else if (message instanceof Forced forced) {
+      onForced(forced);
+    } else if (message instanceof Compacted compacted) {
+      onCompacted(compacted);
+    } else if (message instanceof BecomeReplica become) {
+      onBecome(become);
+    } else if (message instanceof Reconfigure reconfigure) {
+      reconfigure(reconfigure.config());
+    } else if (message instanceof DescribeFollowers asked) {
+      asked.answer().complete(role.followers());
+    } else if (message instanceof DeleteRecords delete) {
+      followSettings();
+      role.deleteRecords(delete);
+    } else if (message instanceof StartSaved saved) {
+      if (log.startSaved(saved)) {
+        role.onStartSaved();
+      }
+    } else if (message instanceof StoreAnswered answered) {
+      if (answered.call() == handle.lateDeletion) {
+        handle.lateDeletion = null;
+      }
+      role.onStoreAnswered(answered);
+      if (role.isOutdated()) {
+        // The replica has proved that it may lead, and has reported its loss.
+        role = role.resign(Errors.NOT_LEADER_OR_FOLLOWER);
+        role = new LeaderRole(role, role.image);
+        takeRole();
+      } else if (role.hasFoundLoss()) {
+        role = role.resign(Errors.NOT_LEADER_OR_FOLLOWER);
+        takeRole();
+      }
+    } else if (message instanceof PartitionReplica.SkipGap skip) {
+      role.skipGap(skip);
+    } else if (message instanceof PartitionReplica.Scanned scanned) {
+      if (log.isOpen() && scanned.partitionEpoch() == image.partitionEpoch()) {
+        log.recovery().onScanned(image, scanned.damagedFrom());
+      }
+    } else if (message instanceof TakeOver offer) {
+      onTakeOver(offer);
+    } else if (message instanceof Delete delete) {
+      onDelete(delete);
+    } else if (message instanceof Stop stop) {
+      onStop(stop);
+    } else {
+      throw new AssertionError("Not handled: " + message);
+    }
+  }
+
+  private void onTick(Tick tick) throws IOException {
+    switch (tick) {
+      case WRITE -> {
+        timers.writeArrived();
+        role.write();
+      }
+      case FLUSH -> log.onFlushTime();
+      case RETENTION -> onRetention();
+      case TIER -> {
+        followSettings();
+        role.onTierTick();
+      }
+      case COMPACT -> onCompact();
+      case PRODUCERS -> {
+        if (log.isOpen()) {
+          log.get().expireProducers(host.nowMs(), host.producerIdExpirationMs());
+          role.publish();
+        }
+      }
+      case LAG -> role.propose();
+      case FOLLOW -> role.tellFetchers();
+      case DIRECTORY_FAILED -> {
+        if (log.isOpen() && !handle.directory().isOnline()) {
+          goOffline();
+        }
+      }
+      case REOPEN -> {
+        errors.pauseEnded();
+        if (!log.isOpen()) {
+          takeRole();
+        }
+      }
+    }
+  }
+
+  private void onFetched(Fetched fetched) throws IOException {
+    try {
+      followSettings();
+      role.onFetched(fetched);
+    } finally {
+      fetched.memory().release();
+    }
+  }
+
+  // Decisions of the controller.
+
+  private void onBecome(BecomeReplica become) throws IOException {
+    if (image == null) {
+      handle.begin(become);
+      runtime.useDirectory(handle.directory().path());
+      if (become.wasMissing()) {
+        log.recovery().onMissing();
+      }
+    } else if (become.image().partitionEpoch() < image.partitionEpoch()) {
+      return; // outdated
+    }
+    image = become.image();
+    config = become.config();
+    takeRole();
+  }
+
+  /** Takes the decided role and settings, and lets requests find the replica. */
+  private void takeRole() throws IOException {
+    if (!handle.directory().isOnline()) {
+      if (!handle.isOffline()) {
+        handle.stepDown(true);
+      }
+      return;
+    }
+    if (errors.keepClosed()) {
+      return;
+    }
+    if (!log.isOpen()) {
+      log.open(image, config);
+    }
+    role.write(); // staged records belong to the epoch that ends now
+    if (!role.continueIn(image)) {
+      role = role.resign(Errors.NOT_LEADER_OR_FOLLOWER);
+      log.recovery().compareWithMetadata(image);
+      role =
+          image.leader() == host.brokerId() && log.recovery().mayLead(image)
+              ? new LeaderRole(role, image)
+              : new FollowerRole(role, image);
+    }
+    log.lowerRecoveryPoint();
+    reconfigure(config);
+    role.publish();
+    role.propose();
+    handle.mustScan = log.recovery().mustScan(image);
+    handle.enter();
+  }
+
+  /** A log that is closed after an error gets the settings when it opens again. */
+  private void reconfigure(LogConfig changed) throws IOException {
+    if (log.isOpen()) {
+      log.reconfigure(changed);
+      role.onReconfigured();
+    }
+    config = changed;
+    checked = null; // a message may be older than the image
+    if (log.isOpen()) {
+      followTiering();
+    }
+  }
+
+  /** Gives up the remote records if tiering is off, or was off without this replica noticing. */
+  private void followTiering() throws IOException {
+    int epoch = TieredTopics.tierEpoch(host.settings().current().image(), handle.id().topicId());
+    boolean wasOff = log.get().enterTierEpoch(epoch) || !config.tiering().enabled();
+    if (wasOff && log.get().leaveTier()) {
+      LOG.info(
+          "{} starts at offset {} now: its tiering was turned off.",
+          handle,
+          log.get().logStartOffset());
+      role.publish();
+      role.tellFetchers();
+      log.saveStart();
+    }
+  }
+
+  /** Takes new settings from the image, without waiting for the reconciler's message. */
+  private void followSettings() throws IOException {
+    NewestSettings.Version newest = host.settings().current();
+    if (newest != checked && log.isOpen()) {
+      LogConfig now = newest.of(handle.id().topicId());
+      if (now != null && !now.equals(config)) {
+        reconfigure(now);
+      } else {
+        followTiering();
+      }
+      checked = newest;
+    }
+  }
+
+  /** Takes the newest settings, and returns as of when they are current; negative if unknown. */
+  private long confirmSettings() throws IOException {
+    long confirmedMs = host.settings().confirmedMs(host.nowMs());
+    followSettings();
+    return confirmedMs;
+  }
+
+  // Upkeep.
+
+  private void onForced(Forced forced) throws IOException {
+    log.flushEnded();
+    if (pendingDelete != null) {
+      onDelete(pendingDelete);
+      return;
+    }
+    if (log.forced(forced)) {
+      role.onForced();
+      if (log.cleanup().awaitsFlush()) {
+        onRetention();
+      }
+    }
+  }
+
+  private void onRetention() throws IOException {
+    long asOfMs = confirmSettings();
+    if (log.isOpen() && asOfMs >= 0) {
+      role.write();
+      long start = log.get().logStartOffset();
+      if (log.cleanup().applyRetention(role.highWatermark(), role.tieredEnd(), asOfMs)) {
+        role.publish();
+      } else if (log.cleanup().awaitsFlush()) {
+        log.startFlush();
+      }
+      if (log.get().logStartOffset() > start) {
+        role.tellFetchers(); // the leader sends no consumer here for the deleted records
+      }
+    }
+  }
+
+  private void onCompact() throws IOException {
+    boolean started = false;
+    try {
+      long asOfMs = confirmSettings();
+      if (log.isOpen() && asOfMs >= 0 && !log.cleanup().isCompacting() && pendingDelete == null) {
+        role.write();
+        started = log.cleanup().startCompaction(role.highWatermark(), asOfMs);
+      }
+    } finally {
+      if (!started) {
+        host.compactions().done(runtime);
+      }
+    }
+  }
+
+  private void onCompacted(Compacted done) throws IOException {
+    log.cleanup().compactionEnded();
+    if (pendingDelete != null) {
+      onDelete(pendingDelete);
+      return;
+    }
+    if (log.cleanup().compacted(done)) {
+      role.publish();
+    }
+    if (log.cleanup().retentionWaits()) {
+      onRetention();
+    }
+  }
+
+  private void onTakeOver(TakeOver offer) throws IOException {
+    if (!log.isOpen() || log.isBusy() || pendingDelete != null) {
+      log.cleanup().cancelCompaction(); // its result would stay behind
+      offer.replyTo().tell(TakeOver.Result.NOT_YET);
+      return;
+    }
+    role.write();
+    log.takeOver(offer, role.highWatermark(), role::publish).ifPresent(offer.replyTo()::tell);
+    runtime.useDirectory(handle.directory().path());
+  }
+
+  // Errors and stopping.
+
+  /**
+   * A failed disk takes the log directory and its replicas offline. Any other error concerns this
+   * replica alone. It closes the log as a crash would and opens it again, which recovers it:
+   * acknowledged records are on disk, other appends get an error.
+   */
+  private void onFailure(Throwable error) {
+    if (error instanceof IOException io && host.failIfDisk(handle.directory(), io)) {
+      goOffline();
+      return;
+    }
+    errors.add(handle, error, runtime.nanoTime());
+    try {
+      close(Errors.NOT_LEADER_OR_FOLLOWER);
+    } catch (RuntimeException e) {
+      error.addSuppressed(e);
+    }
+    if (image != null) {
+      handle.stepDown(errors.keepClosed());
+      errors.beginPause(error).ifPresent(pause -> tellLater(pause, Tick.REOPEN));
+    }
+  }
+
+  private void goOffline() {
+    close(Errors.KAFKA_STORAGE_ERROR);
+    handle.stepDown(true);
+  }
+
+  /** Ends the role, and closes the log without a flush if it is open. */
+  private void close(Errors error) {
+    role = role.resign(error);
+    log.close();
+  }
+
+  private void onDelete(Delete delete) {
+    if (log.isBusy()) {
+      // Flushes and compactions still write in the directory, and a new partition may reuse its
+      // name.
+      pendingDelete = delete;
+      log.cleanup().cancelCompaction();
+      role = role.resign(Errors.NOT_LEADER_OR_FOLLOWER);
+      return;
+    }
+    close(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    stopped(delete.replyTo(), image == null || log.delete());
+  }
+
+  private void onStop(Stop stop) {
+    boolean safe = log.isOpen() || !stop.clean(); // a log that an error closed needs recovery
+    if (log.isOpen() && stop.clean()) {
+      try {
+        role.write();
+        role = role.resign(Errors.NOT_LEADER_OR_FOLLOWER);
+        log.closeCleanly();
+      } catch (IOException | RuntimeException e) {
+        safe = false;
+        LOG.error("Could not close {} cleanly.", handle, e);
+      }
+    }
+    close(Errors.NOT_LEADER_OR_FOLLOWER);
+    stopped(stop.replyTo(), safe && !handle.isOffline());
+  }
+
+  private void stopped(Recipient<Stopped> replyTo, boolean safe) {
+    replyTo.tell(new Stopped(handle.id(), safe));
+    hasStopped = true;
+  }
+
+  /** Releases the log and unregisters the replica, however it has stopped. */
+  public void onStopped() {
+    host.compactions().withdraw(runtime, log.cleanup().isCompacting());
+    close(Errors.NOT_LEADER_OR_FOLLOWER);
+    handle.leave();
+  }
+}

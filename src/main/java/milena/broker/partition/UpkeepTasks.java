@@ -1,0 +1,131 @@
+package milena.broker.partition;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import milena.log.TruncatedRecords;
+import milena.log.disk.LogDirectory.Checkpoint;
+import org.apache.kafka.common.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Does the periodic work of all replicas on a node: sends them ticks, and writes the checkpoints
+ * from their published state, without a message. It blocks; {@link ReplicaUpkeep} schedules it.
+ */
+public record UpkeepTasks(ReplicaHost host, List<ReplicaDirectory> directories) {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaUpkeep.class);
+
+  public enum Task {
+    RETENTION,
+    TIER,
+    PRODUCERS,
+    LAG,
+    COMPACTION,
+    HIGH_WATERMARKS,
+    LOG_STARTS,
+    RECOVERY_POINTS
+  }
+
+  public void run(Task task) {
+    switch (task) {
+      case RETENTION -> {
+        host.retention().take().ifPresent(LOG::info); // of the previous round
+        tellAll(PartitionReplica.Tick.RETENTION);
+        directories.forEach(each -> onDisk(each, () -> eraseTruncated(each)));
+      }
+      case TIER ->
+          forEach(
+              each -> each.tierSizes != null,
+              each -> each.replica().tell(PartitionReplica.Tick.TIER));
+      case PRODUCERS -> tellAll(PartitionReplica.Tick.PRODUCERS);
+      case COMPACTION -> {
+        writeCheckpoint(Checkpoint.CLEANED_UP_TO);
+        forEach(each -> each.compacted, each -> host.compactions().ask(each.replica()));
+      }
+      case LAG -> {
+        forEach(each -> each.needsChecks, each -> each.replica().tell(PartitionReplica.Tick.LAG));
+        host.replication().problems().show(host.nowMs());
+      }
+      case HIGH_WATERMARKS -> {
+        forEach(
+            each -> each.view() != each.checkpointed && !each.isOffline(),
+            each -> note(each, Checkpoint.HIGH_WATERMARK));
+        writeNoted(Checkpoint.HIGH_WATERMARK);
+        writeNoted(Checkpoint.RECOVERY_POINT); // replicas note it after they roll a segment
+      }
+      case LOG_STARTS -> writeCheckpoint(Checkpoint.LOG_START);
+      case RECOVERY_POINTS -> writeCheckpoint(Checkpoint.RECOVERY_POINT);
+    }
+  }
+
+  private void eraseTruncated(ReplicaDirectory directory) throws IOException {
+    for (Path expired : TruncatedRecords.expired(directory.path(), host.nowMs())) {
+      LOG.info("Deleting {}: set-aside records have a time and size limit.", expired);
+      directory.erase(expired);
+    }
+  }
+
+  private void tellAll(PartitionReplica.Tick tick) {
+    host.registry().all().forEach(handle -> handle.replica().tell(tick));
+  }
+
+  private void forEach(Predicate<ReplicaHandle> which, Consumer<ReplicaHandle> action) {
+    for (PartitionHandle handle : host.registry().all()) {
+      if (handle instanceof ReplicaHandle replica && which.test(replica)) {
+        action.accept(replica);
+      }
+    }
+  }
+
+  private void writeCheckpoint(Checkpoint checkpoint) {
+    forEach(each -> !each.isOffline(), each -> note(each, checkpoint));
+    writeNoted(checkpoint);
+  }
+
+  private void writeNoted(Checkpoint checkpoint) {
+    for (ReplicaDirectory directory : directories) {
+      onDisk(directory, () -> directory.writeCheckpoint(checkpoint));
+    }
+  }
+
+  private static void note(ReplicaHandle replica, Checkpoint checkpoint) {
+    PartitionView view = replica.view();
+    TopicPartition name = view.name();
+    ReplicaDirectory directory = replica.directory();
+    switch (checkpoint) {
+      case HIGH_WATERMARK -> {
+        directory.note(checkpoint, name, view.highWatermark());
+        replica.checkpointed = view;
+      }
+      case LOG_START ->
+          directory.note(checkpoint, name, () -> replica.view().log().logStartOffset());
+      case RECOVERY_POINT -> directory.note(checkpoint, name, () -> replica.recoveryPoint);
+      case CLEANED_UP_TO -> {} // the replica notes it after each compaction
+    }
+  }
+
+  /** Writes all checkpoints after the replicas have stopped, and marks the clean directories. */
+  public void finish(Predicate<ReplicaDirectory> isClean, long brokerEpoch) {
+    for (ReplicaDirectory directory : directories) {
+      onDisk(
+          directory,
+          () -> {
+            for (Checkpoint checkpoint : Checkpoint.values()) {
+              directory.writeCheckpoint(checkpoint);
+            }
+            if (isClean.test(directory) && !directory.awaitsRecovery()) {
+              directory.markCleanStop(brokerEpoch);
+            }
+          });
+    }
+  }
+
+  private void onDisk(ReplicaDirectory directory, DiskWork work) {
+    if (directory.isOnline()) {
+      host.onDisk(directory, work);
+    }
+  }
+}
