@@ -1,7 +1,7 @@
 package milena.store;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.nio.channels.WritableByteChannel;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Supplier;
@@ -163,7 +163,11 @@ public final class BucketSegments implements SegmentStore {
 
   @Override
   public void read(
-      TieredPartition partition, StoredSegment segment, int position, int length, FileChannel into)
+      TieredPartition partition,
+      StoredSegment segment,
+      int position,
+      int length,
+      WritableByteChannel into)
       throws IOException {
     objects.read(key(partition, segment.id()), position, length, into);
   }

@@ -14,9 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the remote segments that a listing or a read has shown to be damaged. A listing alone
- * misses a corrupt trailer, so each listing verifies these segments again: one bad response
- * condemns no segment, and an object that the operator has put back counts again. This class is
- * thread-safe.
+ * misses corruption, so each listing verifies these segments again: one bad response condemns no
+ * segment, and an object that the operator has put back counts again. This class is thread-safe.
  */
 final class DamagedSegments {
   /** Beyond this the oldest entry is dropped. The next read of that segment adds it again. */
@@ -82,7 +81,7 @@ final class DamagedSegments {
   /** Null if the segment is intact. */
   private String damageOf(Key key) throws IOException {
     try {
-      store.verify(key.partition(), key.segment());
+      store.verifyBatches(key.partition(), key.segment(), bytes -> {});
       return null;
     } catch (StoreException.Damaged e) {
       return e.getMessage();

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.channels.WritableByteChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -156,16 +157,15 @@ public final class DirectoryObjects implements ObjectStore {
   }
 
   @Override
-  public void read(String key, long position, long length, FileChannel into) throws IOException {
-    long start = into.position();
+  public void read(String key, long position, long length, WritableByteChannel into)
+      throws IOException {
     try (FileChannel file = open(key)) {
       long done = readDirectly(fileOf(key), position, length, into);
       if (done < length) {
         // Some file systems can't do that, or have larger blocks. A plain copy of the rest also
         // tells which file fails.
         file.position(position + done);
-        Transfer.copy(
-            key, Channels.newInputStream(file), length - done, into.position(start + done));
+        Transfer.copy(key, Channels.newInputStream(file), length - done, into);
       }
     }
   }
@@ -176,7 +176,8 @@ public final class DirectoryObjects implements ObjectStore {
    *
    * @return how many bytes were transferred before the file ended or something failed
    */
-  private static long readDirectly(Path path, long position, long length, FileChannel into) {
+  private static long readDirectly(
+      Path path, long position, long length, WritableByteChannel into) {
     long done = 0;
     ByteBuffer blocks = ReadBuffers.take();
     try (FileChannel file = FileChannel.open(path, READ, ExtendedOpenOption.DIRECT)) {

@@ -3,7 +3,7 @@ package milena.store;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
+import java.nio.channels.WritableByteChannel;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -50,8 +50,8 @@ public interface ObjectStore extends AutoCloseable {
    */
   byte[] get(String key, long position, int maxBytes) throws IOException;
 
-  /** Writes exactly this range of an object to a file, from the file's own position on. */
-  void read(String key, long position, long length, FileChannel into) throws IOException;
+  /** Writes exactly this range of an object to the channel. */
+  void read(String key, long position, long length, WritableByteChannel into) throws IOException;
 
   /**
    * The sorted names in a directory, without its path; none if it doesn't exist. Those of

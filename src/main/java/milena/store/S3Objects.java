@@ -1,7 +1,7 @@
 package milena.store;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.nio.channels.WritableByteChannel;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.SortedMap;
@@ -98,7 +98,8 @@ public final class S3Objects implements ObjectStore {
   }
 
   @Override
-  public void read(String key, long position, long length, FileChannel into) throws IOException {
+  public void read(String key, long position, long length, WritableByteChannel into)
+      throws IOException {
     String name = nameOf(key);
     if (length > 0) {
       call(

@@ -1,7 +1,7 @@
 package milena.store;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.nio.channels.WritableByteChannel;
 import milena.log.ClosedSegment;
 import milena.log.segment.LeaderEpochs;
 import milena.tier.Listing;
@@ -35,6 +35,17 @@ public interface SegmentStore extends AutoCloseable {
    */
   void verify(TieredPartition partition, StoredSegment segment) throws IOException;
 
+  /**
+   * As {@link #verify}, and also downloads and checks every batch.
+   *
+   * @param pace is called before each part of the download
+   */
+  default void verifyBatches(
+      TieredPartition partition, StoredSegment segment, TransferThrottle pace) throws IOException {
+    verify(partition, segment);
+    BatchStreamCheck.run(this, partition, segment, pace);
+  }
+
   /** Whether a read has found a damaged segment since the last {@link #list}. Doesn't block. */
   default boolean hasNewDamage(TieredPartition partition) {
     return false;
@@ -65,9 +76,13 @@ public interface SegmentStore extends AutoCloseable {
 
   SegmentTrailer trailer(TieredPartition partition, StoredSegment segment) throws IOException;
 
-  /** Writes exactly this range of the batches to a file, from the file's own position on. */
+  /** Writes exactly this range of the batches to the channel. */
   void read(
-      TieredPartition partition, StoredSegment segment, int position, int length, FileChannel into)
+      TieredPartition partition,
+      StoredSegment segment,
+      int position,
+      int length,
+      WritableByteChannel into)
       throws IOException;
 
   @Override

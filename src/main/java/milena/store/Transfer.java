@@ -3,8 +3,7 @@ package milena.store;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import org.apache.kafka.common.utils.Utils;
+import java.nio.channels.WritableByteChannel;
 
 /** Moves bytes through a small buffer. */
 final class Transfer {
@@ -13,17 +12,21 @@ final class Transfer {
   private Transfer() {}
 
   /**
-   * Writes this many bytes of an object to the caller's file.
+   * Writes this many bytes of an object to the caller's channel.
    *
-   * @throws StoreException if the object ends early or can't be read; other errors are the file's
+   * @throws StoreException if the object ends early or can't be read; other errors are the
+   *     channel's
    */
-  static void copy(String key, InputStream object, long length, FileChannel into)
+  static void copy(String key, InputStream object, long length, WritableByteChannel into)
       throws IOException {
     byte[] piece = new byte[(int) Math.min(length, PIECE_BYTES)];
     for (long left = length; left > 0; left -= piece.length) {
       int count = (int) Math.min(left, piece.length);
       fill(key, object, piece, count);
-      Utils.writeFully(into, ByteBuffer.wrap(piece, 0, count));
+      ByteBuffer bytes = ByteBuffer.wrap(piece, 0, count);
+      while (bytes.hasRemaining()) {
+        into.write(bytes);
+      }
     }
   }
 

@@ -1,7 +1,7 @@
 package milena.store;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.nio.channels.WritableByteChannel;
 import java.util.List;
 import milena.log.ClosedSegment;
 import milena.log.segment.LeaderEpochs;
@@ -66,6 +66,17 @@ public final class WatchedSegments implements SegmentStore {
   }
 
   @Override
+  public void verifyBatches(TieredPartition partition, StoredSegment segment, TransferThrottle pace)
+      throws IOException {
+    StoreHealth.Action<Void> download =
+        call -> {
+          store.verifyBatches(partition, segment, call.during(pace));
+          return null;
+        };
+    health.watch(Work.VERIFY, partition, suspecting(partition, segment, download));
+  }
+
+  @Override
   public boolean bridge(
       TieredPartition partition, long from, long to, LeaderEpochs epochs, long newestMs)
       throws IOException {
@@ -108,7 +119,11 @@ public final class WatchedSegments implements SegmentStore {
 
   @Override
   public void read(
-      TieredPartition partition, StoredSegment segment, int position, int length, FileChannel into)
+      TieredPartition partition,
+      StoredSegment segment,
+      int position,
+      int length,
+      WritableByteChannel into)
       throws IOException {
     counted(
         Work.READ,

@@ -16,8 +16,12 @@ public sealed interface TierTask {
   /** Reads the segment's trailer. Answered by {@link TierResult.EpochsRead}. */
   record ReadEpochs(StoredSegment segment) implements TierTask {}
 
-  /** Checks that the segment is complete and readable ({@link Verification}). */
-  record Verify(StoredSegment segment) implements TierTask {}
+  /**
+   * Checks that the segment is complete and readable ({@link Verification}).
+   *
+   * @param isFinal whether replicas delete their copies afterwards, so that every batch is checked
+   */
+  record Verify(StoredSegment segment, boolean isFinal) implements TierTask {}
 
   /** Answered by {@link TierResult.Copied}. */
   record Copy(LocalLog.Segment segment) implements TierTask {}

@@ -9,7 +9,8 @@ import milena.tier.SegmentChain.Link;
  * <ul>
  *   <li>at once, so that a damaged upload of an earlier leader is replaced early. The leader's own
  *       uploads include this read;
- *   <li>when local retention is due, which can be days later. Only this read lets replicas delete.
+ *   <li>when local retention is due, which can be days later. This read checks every batch, and
+ *       only it lets replicas delete.
  * </ul>
  */
 final class Verification {
@@ -34,7 +35,7 @@ final class Verification {
       return null;
     }
     pendingEnd = link.to();
-    return new TierTask.Verify(link.segment());
+    return new TierTask.Verify(link.segment(), isPendingFinal);
   }
 
   void onVerified() {

@@ -157,6 +157,19 @@ public class StoredSegmentsTest extends JUnitSuite {
     assertEquals(Set.of(), store.list(PARTITION).damaged());
   }
 
+  @Test
+  public void damageToAnyPartOfABatchFailsTheFinalVerification() throws IOException {
+    StoredSegment stored = copy();
+    store.verifyBatches(PARTITION, stored, bytes -> {});
+    for (int position : List.of(0, 8, 11, 16, 17, 30, 70, stored.logBytes() - 1)) {
+      damage(objects.resolve(copy().id()), position);
+      Assert.assertThrows(
+          "byte " + position,
+          StoreException.Damaged.class,
+          () -> store.verifyBatches(PARTITION, stored, bytes -> {}));
+    }
+  }
+
   private static void damage(Path file, int position) throws IOException {
     byte[] bytes = Files.readAllBytes(file);
     bytes[position] ^= 1;

@@ -1,7 +1,7 @@
 package milena.store.plugin;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -140,7 +140,11 @@ public final class PluginSegments implements SegmentStore {
 
   @Override
   public void read(
-      TieredPartition partition, StoredSegment segment, int position, int length, FileChannel into)
+      TieredPartition partition,
+      StoredSegment segment,
+      int position,
+      int length,
+      WritableByteChannel into)
       throws IOException {
     reads.read(record(partition, segment), position, length, into);
   }

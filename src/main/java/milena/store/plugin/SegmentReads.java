@@ -3,7 +3,7 @@ package milena.store.plugin;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.nio.channels.WritableByteChannel;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,7 +18,6 @@ import milena.tier.KafkaIndexes;
 import milena.tier.SegmentTrailer;
 import milena.tier.SegmentTrailer.Mark;
 import milena.tier.TieredPartition;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
@@ -33,7 +32,7 @@ record SegmentReads(RunningPlugin<RemoteStorageManager> storage, SegmentCatalog 
   private static final int PIECE_BYTES = 128 << 10;
 
   /** Writes exactly this range to the file, and nothing after it has returned. */
-  void read(RemoteLogSegmentMetadata segment, int position, int length, FileChannel into)
+  void read(RemoteLogSegmentMetadata segment, int position, int length, WritableByteChannel into)
       throws IOException {
     int written;
     try (Sink sink = new Sink(into)) {
@@ -168,11 +167,11 @@ record SegmentReads(RunningPlugin<RemoteStorageManager> storage, SegmentCatalog 
 
   /** The caller's file, as the plugin's thread sees it. That thread may outlive the call. */
   private static final class Sink implements AutoCloseable {
-    private final FileChannel file;
+    private final WritableByteChannel file;
     private boolean isOpen = true;
     private IOException failure;
 
-    Sink(FileChannel file) {
+    Sink(WritableByteChannel file) {
       this.file = file;
     }
 
@@ -192,8 +191,8 @@ record SegmentReads(RunningPlugin<RemoteStorageManager> storage, SegmentCatalog 
 
     private synchronized boolean write(ByteBuffer bytes) {
       try {
-        if (isOpen) {
-          Utils.writeFully(file, bytes);
+        while (isOpen && bytes.hasRemaining()) {
+          file.write(bytes);
         }
       } catch (IOException e) {
         failure = e;

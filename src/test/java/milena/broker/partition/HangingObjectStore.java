@@ -2,7 +2,8 @@ package milena.broker.partition;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
+import java.nio.ByteBuffer;
+import java.nio.channels.WritableByteChannel;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -53,8 +54,9 @@ final class HangingObjectStore implements ObjectStore {
   }
 
   @Override
-  public void read(String key, long position, long length, FileChannel into) {
-    throw new AssertionError("A leader reads no records");
+  public void read(String key, long position, long length, WritableByteChannel into)
+      throws IOException {
+    into.write(ByteBuffer.wrap(get(key, position, Integer.MAX_VALUE), 0, (int) length));
   }
 
   @Override

@@ -17,11 +17,12 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
 
-/** No disk drops a segment whose remote object is truncated or can't be read back. */
+/** No disk drops a segment whose remote object is truncated, is corrupt or can't be read back. */
 @Category(Slow.class)
 public class DamagedObjectsIT extends BehindFaultProxy {
   @Test
   public void truncatedObjectsAreUploadedAgainBeforeTheDisksDropTheirRecords() throws Exception {
+    int damagedBefore = gauge(2, "milena_tier_damaged_segments_total");
     TieredTopic newLeader = uploaded();
     TieredTopic sameLeader = uploaded();
     truncate(newLeader, 0, size -> size / 3);
@@ -38,7 +39,22 @@ public class DamagedObjectsIT extends BehindFaultProxy {
       assertEquals(offsets(0, 250), topic.read());
     }
     assertEquals(2, gauge(1, "milena_tier_damaged_segments_total"));
-    assertEquals(1, gauge(2, "milena_tier_damaged_segments_total"));
+    assertEquals(damagedBefore + 1, gauge(2, "milena_tier_damaged_segments_total"));
+    awaitHealth();
+  }
+
+  @Test
+  public void anObjectWithACorruptRecordIsUploadedAgainBeforeTheDisksDropIt() throws Exception {
+    TieredTopic topic = uploaded();
+    String key = objectsOf(topic).get(1);
+    try (var object = new RandomAccessFile(server.bucket("logs").resolve(key).toFile(), "rw")) {
+      object.seek(100);
+      object.writeLong(0x0123456789abcdefL);
+    }
+    topic.set("local.retention.bytes", 1);
+    Await.until("both disks drop it", () -> topic.firstOnDisk(1) + topic.firstOnDisk(2) >= 400);
+    assertEquals(bytes(300), metric(2, "copybytes_total", topic));
+    assertEquals(offsets(0, 250), topic.read());
     awaitHealth();
   }
 

@@ -1,7 +1,7 @@
 package milena.broker.tier.upkeep;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.nio.channels.WritableByteChannel;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -123,7 +123,8 @@ public final class OwnedObjects implements ObjectStore {
   }
 
   @Override
-  public void read(String key, long position, long length, FileChannel into) throws IOException {
+  public void read(String key, long position, long length, WritableByteChannel into)
+      throws IOException {
     objects.read(key, position, length, into);
   }
 

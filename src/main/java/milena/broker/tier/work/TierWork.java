@@ -27,6 +27,7 @@ import milena.tier.Listing;
 import milena.tier.LocalLog;
 import milena.tier.Resumption;
 import milena.tier.StoredLog;
+import milena.tier.StoredSegment;
 import milena.tier.TierResult;
 import milena.tier.TierTask;
 import milena.tier.TieredPartition;
@@ -149,6 +150,12 @@ public final class TierWork implements Metrics.Source {
       TierTask task,
       BooleanSupplier mayDelete,
       BiConsumer<StoreCall, TierResult> ended) {
+    if (task instanceof TierTask.Verify verify && verify.isFinal()) {
+      // A download takes as long as an upload, and must not delay the listings of new leaders.
+      return new StoreCall(
+              threads.uploads(), call -> verifyBatches(partition, verify.segment(), call), ended)
+          .start();
+    }
     StoreCall.Action action =
         call ->
             task instanceof TierTask.Delete && !mayDelete.getAsBoolean()
@@ -206,6 +213,19 @@ public final class TierWork implements Metrics.Source {
           }
         },
         threads.listings());
+  }
+
+  private TierResult verifyBatches(TieredPartition partition, StoredSegment segment, StoreCall call)
+      throws IOException {
+    store.verifyBatches(
+        partition,
+        segment,
+        bytes -> {
+          if (call.isCancelled()) {
+            throw new IOException("The verification was cancelled");
+          }
+        });
+    return new TierResult.Done();
   }
 
   private TierResult run(TieredPartition partition, TierTask task) throws IOException {
