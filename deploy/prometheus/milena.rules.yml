@@ -22,6 +22,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The cluster has {{ $value }} active controllers instead of one."
+      - alert: MilenaVoterLag
+        expr: milena_quorum_voter_lag_seconds > 10
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "A controller is {{ $value }} seconds behind the metadata log, so the quorum tolerates one failure less."
       - alert: MilenaOfflinePartitions
         expr: max by (job, namespace, service, app_kubernetes_io_instance) (kafka_controller_kafkacontroller_offlinepartitionscount) > 0
         for: 1m

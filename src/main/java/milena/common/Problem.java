@@ -28,6 +28,8 @@ public record Problem(Kind kind, int node, String text) {
     DISK_FAILED("disk failed"),
     NO_LINK("no connection"),
     NODE_DOWN("node down"),
+    /** A running controller does not keep up with the metadata log. */
+    VOTER_LAG("controller lags"),
     STARTING("starting"),
     KEY_MISSING("key missing"),
     TIERED_STORE("tiered store"),
@@ -83,6 +85,14 @@ public record Problem(Kind kind, int node, String text) {
         node,
         "%s %d is slow, paused or unreachable. Check the load of its machine, the network, and its log."
             .formatted(isBroker ? "Broker" : "Controller", node));
+  }
+
+  public static Problem laggingVoter(int node) {
+    return new Problem(
+        Kind.VOTER_LAG,
+        node,
+        "Controller %d does not keep up with the metadata log, so the quorum tolerates one failure less. Check its disk, the network, and its log."
+            .formatted(node));
   }
 
   /** A line for each problem: kind, node and text, with spaces between them. */

@@ -72,7 +72,8 @@ public final class Problems {
 
   private void log(Problem problem) {
     switch (problem.kind()) {
-      case NO_MAJORITY, NODE_DOWN, NO_LINK, STARTING -> outages.log(LOG, "{}", problem.text());
+      case NO_MAJORITY, NODE_DOWN, NO_LINK, VOTER_LAG, STARTING ->
+          outages.log(LOG, "{}", problem.text());
       default -> LOG.warn("{}", problem.text());
     }
   }

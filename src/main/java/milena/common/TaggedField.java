@@ -76,6 +76,9 @@ public enum TaggedField {
    */
   VALIDATION_FAILURES(ApiKeys.DESCRIBE_PRODUCERS, 10_000),
 
+  /** Request, empty: the leader responds only after it has committed an entry. */
+  TEST_COMMIT(ApiKeys.DESCRIBE_QUORUM, 10_000),
+
   /** Request group, empty. Response group, one long: the dead-letter records that were dropped. */
   LOST_DEAD_LETTERS(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, 10_000);
 

@@ -41,7 +41,9 @@ final class NodeHttp implements AutoCloseable {
   private NodeHttp(HttpServer server, boolean mayWrite) {
     this.server = server;
     this.mayWrite = mayWrite;
-    server.serve("/health/live", request -> health(Optional::empty));
+    server.serve(
+        "/health/live",
+        request -> health(() -> Optional.ofNullable(starting).flatMap(RunningNode::restartReason)));
     server.serve(
         "/health/started",
         request -> health(() -> hasStarted ? Optional.empty() : Optional.of(whyStarting())));

@@ -12,6 +12,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import milena.broker.integrity.StorageWatch;
 import milena.broker.membership.NodeOutages;
+import milena.broker.raft.QuorumState;
+import milena.broker.raft.QuorumWatch;
 import milena.common.Problem;
 import milena.common.TaggedField;
 import milena.common.config.TierConfig;
@@ -38,6 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ProblemWatch {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final long STUCK_AFTER_MS = 120_000;
   private static final String NO_STORE = "no store";
   private static final String NO_SOURCES = "no mirror sources";
   private static final Logger LOG = LoggerFactory.getLogger("milena.node");
@@ -46,6 +49,7 @@ final class ProblemWatch {
   private final RunState state;
   private final List<NodeFeature> features;
   private final NodeOutages absences;
+  private final QuorumWatch voters;
   private final Optional<LinkCheck> links;
   private final List<FailingClients> clients = new ArrayList<>();
   private final DiskWatch disks;
@@ -56,6 +60,7 @@ final class ProblemWatch {
   private CompletableFuture<Void> diskLook = CompletableFuture.completedFuture(null);
   private Object checkedSettings;
   private boolean hasFailed;
+  private volatile long checkedMs = Time.SYSTEM.hiResClockMs();
 
   /**
    * @param network empty on a node that is only a controller
@@ -71,6 +76,7 @@ final class ProblemWatch {
     this.state = state;
     this.features = features;
     this.absences = new NodeOutages(core.problems(), () -> core.log().voters().keySet());
+    this.voters = new QuorumWatch(core.problems(), core.config().directories().metadata());
     this.links = network.map(each -> each.linkCheck(core.problems()));
     network.ifPresent(each -> clients.add(each.server().failingClients()));
     port.ifPresent(each -> clients.add(each.server().failingClients()));
@@ -91,11 +97,24 @@ final class ProblemWatch {
 
   void start() {
     core.every(INTERVAL, this::look);
+    core.metrics().add(voters);
+  }
+
+  /** Why the process should be restarted; empty unless that would help. Doesn't block. */
+  Optional<String> restartReason() {
+    // Checks also cease when the node shuts down, so this covers a self-restart that hangs.
+    if (Time.SYSTEM.hiResClockMs() - checkedMs > STUCK_AFTER_MS) {
+      return Optional.of("its threads or its shutdown are stuck");
+    }
+    return voters.isLeftBehind()
+        ? Optional.of("its metadata log makes no progress, while the other controllers continue")
+        : Optional.empty();
   }
 
   private synchronized void look() {
     try {
       if (state.isRunning()) {
+        checkedMs = Time.SYSTEM.hiResClockMs();
         lookAround();
       }
     } catch (RuntimeException e) { // an exception would cancel all further checks
@@ -117,7 +136,7 @@ final class ProblemWatch {
                 .ignoreClockJump(
                     clock.look(System.currentTimeMillis(), Time.SYSTEM.hiResClockMs())));
     ClusterImage image = core.images().current();
-    absences.look(image, core.log().quorum().leader(), silent(image), Set.copyOf(core.refusing()));
+    checkQuorum(image);
     links.ifPresent(each -> each.look(image));
     clients.forEach(each -> each.report(core.problems()));
     features.forEach(feature -> feature.check(image));
@@ -132,6 +151,20 @@ final class ProblemWatch {
     }
     if (diskLook.isDone()) { // a disk that hangs gets one thread at most
       diskLook = CompletableFuture.runAsync(this::lookAtDisks, core.blocking());
+    }
+  }
+
+  private void checkQuorum(ClusterImage image) {
+    QuorumState quorum = core.log().quorum();
+    Set<Integer> silent = silent(image);
+    long stalledMs = core.log().stalledMs();
+    voters.check(
+        quorum,
+        stalledMs,
+        id -> image.membership().nodes().containsKey(id) && !silent.contains(id),
+        Time.SYSTEM.hiResClockMs());
+    if (stalledMs == 0) { // frozen metadata says nothing about other nodes
+      absences.look(image, quorum.leader(), silent, Set.copyOf(core.refusing()));
     }
   }
 

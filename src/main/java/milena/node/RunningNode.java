@@ -72,6 +72,7 @@ final class RunningNode implements NodeGuardian.EndListener {
   private CompletableFuture<MetadataLog> metadataLog;
   private volatile ActorSystem<NodeGuardian.Command> system;
   private NodeCore core;
+  private volatile ProblemWatch problemWatch;
   private Optional<BrokerParts> broker = Optional.empty();
 
   /**
@@ -178,7 +179,8 @@ final class RunningNode implements NodeGuardian.EndListener {
     if (!state.started()) {
       throw removedException(); // after it had joined
     }
-    new ProblemWatch(core, state, features.all(), network, nodes.port()).start();
+    problemWatch = new ProblemWatch(core, state, features.all(), network, nodes.port());
+    problemWatch.start();
     SharedSettings.compare(settings, core.controllerClient());
     LOG.info(
         "Node {} of cluster {} is up after {} ms: {}; data in {}.",
@@ -275,6 +277,11 @@ final class RunningNode implements NodeGuardian.EndListener {
         .keys()
         .obstacle()
         .or(() -> readiness.obstacle(core.images().current(), isFenced, System.nanoTime()));
+  }
+
+  /** Why the process should be restarted; empty unless that would help. */
+  Optional<String> restartReason() {
+    return Optional.ofNullable(problemWatch).flatMap(ProblemWatch::restartReason);
   }
 
   /** Returns the reported reason why the start is waiting, if there is one. */
@@ -415,13 +422,15 @@ final class RunningNode implements NodeGuardian.EndListener {
 
   @Override
   public void removed() {
+    restart("was removed from the cluster");
+  }
+
+  private void restart(String why) {
     RunState.Removal removal = state.removed();
     if (removal == RunState.Removal.IGNORED) {
       return;
     }
-    filter
-        .outages()
-        .log(LOG, "Node {} was removed from the cluster; restarting it.", config.broker().nodeId());
+    filter.outages().log(LOG, "Node {} {}; restarting it.", config.broker().nodeId(), why);
     if (removal == RunState.Removal.WHILE_STARTING) {
       up.completeExceptionally(removedException());
     } else {
@@ -432,6 +441,8 @@ final class RunningNode implements NodeGuardian.EndListener {
   private void metadataFailed(Throwable cause) {
     if (cause instanceof LaterReleaseException) {
       fail(cause.getMessage(), null);
+    } else if (cause instanceof MetadataLog.ServerClosedException) {
+      restart("has a Raft server that closed itself");
     } else {
       new DiskWatch(config.problems())
           .metadataLogFailed(config.broker().directories().metadata(), cause);

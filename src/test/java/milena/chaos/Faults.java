@@ -13,6 +13,7 @@ import milena.chaos.Finding.Kind;
 import milena.chaos.process.NodeProcess;
 import milena.chaos.process.Place;
 import milena.chaos.process.ProcessCluster;
+import milena.chaos.process.SlowDisk;
 
 /** Breaks nodes and what is between them, at moments and in ways that a seed decides. */
 final class Faults {
@@ -27,6 +28,8 @@ final class Faults {
     CUT_ONE_WAY(2),
     SLOW(2),
     FILL_DISK(1),
+    HANG_METADATA_DISK(2),
+    HANG_DISK(1),
     /** Those below happen to many nodes at once. */
     KILL_MAJORITY(1),
     KILL_ALL(1),
@@ -42,6 +45,10 @@ final class Faults {
 
     boolean isOfOneNode() {
       return compareTo(KILL_MAJORITY) < 0;
+    }
+
+    boolean hangsDisk() {
+      return this == HANG_METADATA_DISK || this == HANG_DISK;
     }
 
     boolean needsBreakablePlace() {
@@ -115,7 +122,7 @@ final class Faults {
         return;
       }
       diary.accept(fault + " of node " + node);
-      long ms = fault == Fault.PAUSE ? random.nextInt(15_000) : random.nextInt(10_000);
+      long ms = random.nextInt(fault.hangsDisk() ? 25_000 : fault == Fault.PAUSE ? 15_000 : 10_000);
       active.put(node, new Active(fault, System.nanoTime() + ms * 1_000_000L, begin(fault, node)));
     } else {
       mendAll();
@@ -127,7 +134,9 @@ final class Faults {
   private Fault draw() {
     List<Fault> urn = new ArrayList<>();
     for (Fault fault : wanted) {
-      if (place.canBeBroken() || !fault.needsBreakablePlace()) {
+      if (fault.hangsDisk()
+          ? SlowDisk.isPossible()
+          : place.canBeBroken() || !fault.needsBreakablePlace()) {
         urn.addAll(Collections.nCopies(fault.weight, fault));
       }
     }
@@ -173,6 +182,10 @@ final class Faults {
       case SLOW -> {
         place.slow(id, 100 + random.nextInt(900));
         yield () -> place.hurry(id);
+      }
+      case HANG_METADATA_DISK, HANG_DISK -> {
+        node.disk().hang(fault == Fault.HANG_DISK ? SlowDisk.ALL_FILES : SlowDisk.METADATA);
+        yield node.disk()::repair;
       }
       case FILL_DISK -> {
         node.mayEnd();

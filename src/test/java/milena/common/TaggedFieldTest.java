@@ -31,6 +31,7 @@ public class TaggedFieldTest extends JUnitSuite {
             "DescribeLogDirs MIRROR_QUERY 10020",
             "AlterPartitionReassignments MIRROR_CHANGE 10000",
             "DescribeProducers VALIDATION_FAILURES 10000",
+            "DescribeQuorum TEST_COMMIT 10000",
             "DescribeShareGroupOffsets LOST_DEAD_LETTERS 10000"),
         Arrays.stream(TaggedField.values()).map(TaggedFieldTest::row).toList());
   }

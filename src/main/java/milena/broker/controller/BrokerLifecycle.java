@@ -20,6 +20,7 @@ import milena.common.FormatLibraries;
 import milena.common.OutageLog;
 import milena.common.Outcome;
 import milena.common.Seconds;
+import milena.common.StallTimer;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ImageSource;
@@ -42,6 +43,7 @@ import org.apache.kafka.common.protocol.Errors;
 public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Command> {
   private static final Duration RETRY = Duration.ofMillis(100);
   private static final Duration HURRY = Duration.ofMillis(10);
+  private static final long FROZEN_MIN_MS = 9_000;
 
   public sealed interface Command {}
 
@@ -84,6 +86,8 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   private final ActorRef<Registered> registerReplies;
   private final ActorRef<HeartbeatReply> heartbeatReplies;
   private final List<Uuid> failedDirectories = new ArrayList<>();
+  private final StallTimer metadataStall = new StallTimer();
+  private boolean isMetadataFrozen;
   private BrokerIdentity identity;
   private boolean listenersChanged;
   private Phase phase = Phase.REGISTERING;
@@ -156,7 +160,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
               identity.id(),
               setup.state.epoch(),
               setup.images.current().lastSequence(),
-              false,
+              isMetadataFrozen,
               phase == Phase.STOPPING,
               failedDirectories,
               heartbeatReplies));
@@ -220,8 +224,25 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
                   : "The controller unfenced this broker");
     }
     setup.state.fenced(answer.fenced());
-    sendIn(answer.fenced() ? HURRY : setup.timing.heartbeat());
+    checkMetadataProgress(answer.sequence());
+    sendIn(answer.fenced() && !isMetadataFrozen ? HURRY : setup.timing.heartbeat());
     return this;
+  }
+
+  /** A broker that gets no metadata would miss changes of leaders, ISRs and ACLs. */
+  private void checkMetadataProgress(long controllerSequence) {
+    long applied = setup.images.current().lastSequence();
+    long stalledMs =
+        metadataStall.stalledMs(applied, controllerSequence, System.nanoTime() / 1_000_000);
+    boolean isFrozen = stalledMs >= Math.max(FROZEN_MIN_MS, setup.timing.session().toMillis());
+    if (isFrozen && !isMetadataFrozen) {
+      getContext()
+          .getLog()
+          .warn(
+              "This broker's metadata is stuck at event {}; requesting to be fenced until it advances",
+              applied);
+    }
+    isMetadataFrozen = isFrozen;
   }
 
   private void renewLease(HeartbeatReply answer) {

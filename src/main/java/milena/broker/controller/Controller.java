@@ -427,11 +427,20 @@ public final class Controller {
   /** The result of {@link NodeEnds}. */
   public record NodeEnded(Outcome outcome) implements CborSerializable {}
 
-  /** Asks for the state of the quorum. */
-  public record DescribeQuorum(ActorRef<QuorumDescribed> replyTo) implements Command {
+  /**
+   * Asks for the state of the quorum.
+   *
+   * @param testsCommit whether the leader must first commit an entry; ignored before release 0.5
+   */
+  public record DescribeQuorum(ActorRef<QuorumDescribed> replyTo, boolean testsCommit)
+      implements Command {
     @Override
     public void arrive(QuorumLeader quorum, Consumer<Command> controller) {
-      replyTo.tell(new QuorumDescribed(Outcome.SUCCESS, quorum.describe()));
+      if (testsCommit) {
+        quorum.describeAfterCommit().thenAccept(replyTo::tell);
+      } else {
+        replyTo.tell(new QuorumDescribed(Outcome.SUCCESS, quorum.describe()));
+      }
     }
 
     @Override

@@ -17,9 +17,11 @@ import org.apache.kafka.common.protocol.Errors;
  * the gateway's actor may use it.
  */
 public final class QuorumLeader {
+
   private final MetadataLog log;
   private final QuorumVoters voters = new QuorumVoters();
   private final QuorumObservers observers = new QuorumObservers();
+  private CompletableFuture<Boolean> testCommit = CompletableFuture.completedFuture(false);
 
   QuorumLeader(MetadataLog log) {
     this.log = log;
@@ -44,6 +46,19 @@ public final class QuorumLeader {
   QuorumState describe() {
     long nowMs = nowMs();
     return observers.addTo(voters.update(log.quorum(), nowMs), log::entryOf, nowMs);
+  }
+
+  /** Proves that an idle quorum works. Concurrent requests share one commit. */
+  CompletionStage<Controller.QuorumDescribed> describeAfterCommit() {
+    if (testCommit.isDone()) {
+      testCommit = log.testCommit().toCompletableFuture();
+    }
+    return testCommit.thenApply(
+        isCommitted ->
+            isCommitted
+                ? new Controller.QuorumDescribed(Outcome.SUCCESS, log.quorum())
+                : new Controller.QuorumDescribed(
+                    Outcome.of(Errors.NOT_CONTROLLER), QuorumState.UNKNOWN));
   }
 
   /** Changes the voters, unless that would leave a node without metadata. */

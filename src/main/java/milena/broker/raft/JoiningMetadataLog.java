@@ -86,6 +86,16 @@ public record JoiningMetadataLog(RatisMetadataLog voter, FollowedMetadataLog fol
   }
 
   @Override
+  public CompletionStage<Boolean> testCommit() {
+    return voter.testCommit();
+  }
+
+  @Override
+  public long stalledMs() {
+    return voter.stalledMs();
+  }
+
+  @Override
   public int votedFor() {
     return voter.votedFor();
   }

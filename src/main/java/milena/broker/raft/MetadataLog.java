@@ -48,6 +48,19 @@ public interface MetadataLog extends AutoCloseable {
     return Map.of();
   }
 
+  /** Commits an entry that changes nothing. Completes with false unless this node leads. */
+  default CompletionStage<Boolean> testCommit() {
+    return CompletableFuture.completedFuture(false);
+  }
+
+  /**
+   * How long this voter has been unable to fsync or apply entries; 0 until that is longer than a
+   * slow disk explains. A stalled voter gives up leadership if the others can replace it.
+   */
+  default long stalledMs() {
+    return 0;
+  }
+
   /** The node that this voter has voted for in the present term; -1 for none. */
   default int votedFor() {
     return -1;
@@ -104,6 +117,11 @@ public interface MetadataLog extends AutoCloseable {
 
     /** Another leader is known; it may not be ready yet. */
     default void onLeader(int nodeId) {}
+  }
+
+  /** Ratis has closed its server, for example while it was joining. Reopening the log helps. */
+  final class ServerClosedException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
   }
 
   /** The writer no longer leads, or had not seen the latest events. */

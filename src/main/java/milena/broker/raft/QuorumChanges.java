@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -40,6 +39,8 @@ final class QuorumChanges {
   private final Supplier<MembershipImage> running;
   private final ClientId caller = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
+  private volatile CompletableFuture<Void> adding = CompletableFuture.completedFuture(null);
+  private volatile int lastCandidate = -1;
 
   /**
    * @param listed the voters in the settings
@@ -50,17 +51,32 @@ final class QuorumChanges {
     this.running = running;
   }
 
-  /** Adds the next listed controller if this one leads. Called every few seconds. */
+  /**
+   * Adds a listed controller if this one leads. The candidates take turns, so that one that can't
+   * catch up doesn't block the others. Called every few seconds.
+   */
   void check() throws IOException {
-    if (server.getDivision(RatisMetadataLog.GROUP).getInfo().isLeaderReady()) {
-      List<RaftPeer> voters = voters();
-      Optional<Integer> next =
-          listed.stream()
-              .filter(id -> !voters.contains(peer(id)) && running.get().nodes().containsKey(id))
-              .findFirst();
-      if (next.isPresent()) {
-        add(next.get());
-      }
+    if (!adding.isDone() || !server.getDivision(RatisMetadataLog.GROUP).getInfo().isLeaderReady()) {
+      return;
+    }
+    List<RaftPeer> voters = voters();
+    List<Integer> candidates =
+        listed.stream()
+            .filter(id -> !voters.contains(peer(id)) && running.get().nodes().containsKey(id))
+            .toList();
+    if (!candidates.isEmpty()) {
+      int next = candidates.get((candidates.indexOf(lastCandidate) + 1) % candidates.size());
+      lastCandidate = next;
+      adding = add(next).thenAccept(outcome -> logFailure(next, outcome)).toCompletableFuture();
+    }
+  }
+
+  private static void logFailure(int candidate, Outcome outcome) {
+    if (!outcome.ok()) {
+      LOG.warn(
+          "Can't add controller {} to the quorum, will retry. See its log. {}",
+          candidate,
+          outcome.message());
     }
   }
 

@@ -52,6 +52,8 @@ public final class RatisMetadataLog implements MetadataLog {
   private final StalledElection stalled;
   private final QuorumChanges voters;
   private final EarlyElections elections;
+  private final VoterProgress ownProgress;
+  private final Consumer<Throwable> onFailure;
   private final ClientId writer = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
   private volatile boolean closing;
@@ -96,14 +98,20 @@ public final class RatisMetadataLog implements MetadataLog {
               reserve.release();
               onFailure.accept(failure);
             });
+    this.onFailure = onFailure;
+    ownProgress = new VoterProgress(settings);
     RaftRpc.Transport guarded =
         gate.guard(
             (peer, kind, request) -> {
+              if (ownProgress.mustYield()) {
+                throw new IOException("This voter's metadata log makes no progress");
+              }
               forceState();
               return transport.call(peer, kind, request);
             });
     ThreadGroup threads = new ThreadGroup("metadata-log-" + settings.nodeId());
     server = VoterServer.start(settings, machine, guarded, threads);
+    ownProgress.watch(server.getDivision(GROUP));
     waker = new LogWorkerWaker(threads, machine.closed());
     stalled = new StalledElection(server, reserve);
     voters = new QuorumChanges(server, settings.voters(), () -> machine.image().membership());
@@ -144,6 +152,17 @@ public final class RatisMetadataLog implements MetadataLog {
               "%d events of %d bytes are too large for one commit"
                   .formatted(events.size(), entry.size())));
     }
+    return submit(entry).thenAccept(RatisMetadataLog::requireApplied);
+  }
+
+  @Override
+  public CompletionStage<Boolean> testCommit() {
+    // No term is negative, so every node skips this entry, whatever its release.
+    return submit(new LogEntry(-1, -1, List.of()).encode())
+        .handle((reply, failure) -> failure == null && reply.isSuccess());
+  }
+
+  private CompletionStage<RaftClientReply> submit(ByteString entry) {
     RaftClientRequest request =
         RaftClientRequest.newBuilder()
             .setClientId(writer)
@@ -154,7 +173,7 @@ public final class RatisMetadataLog implements MetadataLog {
             .setType(RaftClientRequest.writeRequestType())
             .build();
     try {
-      return server.submitClientRequestAsync(request).thenAccept(RatisMetadataLog::requireApplied);
+      return server.submitClientRequestAsync(request);
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -182,6 +201,10 @@ public final class RatisMetadataLog implements MetadataLog {
 
   /** Called every few seconds, one call at a time; may block. */
   void check() {
+    if (machine.closed().getCount() == 0 && !closing) {
+      onFailure.accept(new ServerClosedException());
+      return;
+    }
     try {
       stalled.check();
       voters.check();
@@ -252,7 +275,7 @@ public final class RatisMetadataLog implements MetadataLog {
                 -1));
       }
       return new QuorumState(
-          info.getLeaderId() == null ? -1 : idOf(info.getLeaderId()),
+          info.getLeaderId() == null || ownProgress.mustYield() ? -1 : idOf(info.getLeaderId()),
           info.getCurrentTerm(),
           committed,
           progress,
@@ -269,6 +292,11 @@ public final class RatisMetadataLog implements MetadataLog {
     } catch (IOException | IllegalStateException closed) {
       return Map.of();
     }
+  }
+
+  @Override
+  public long stalledMs() {
+    return ownProgress.stalledMs();
   }
 
   @Override

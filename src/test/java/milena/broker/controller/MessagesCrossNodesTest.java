@@ -267,7 +267,7 @@ public class MessagesCrossNodesTest extends JUnitSuite {
         new Controller.MutationsAdmitted(FAILED, 1, 5000),
         new Controller.CompareSettings(Map.of("a", "b"), ref(Controller.SettingsCompared.class)),
         new Controller.SettingsCompared(Map.of("a", "c")),
-        new Controller.DescribeQuorum(ref(Controller.QuorumDescribed.class)),
+        new Controller.DescribeQuorum(ref(Controller.QuorumDescribed.class), true),
         new Controller.QuorumDescribed(
             Outcome.SUCCESS,
             new QuorumState(

@@ -49,6 +49,7 @@ public final class NodeProcess {
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
     ShortLivedNodes.tune(builder);
+    builder.environment().putAll(disk().environment());
     builder.environment().put("MILENA_HEAP", "256m");
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     try {
@@ -121,6 +122,10 @@ public final class NodeProcess {
   public void terminate() {
     wanted = false;
     process.destroy();
+  }
+
+  public SlowDisk disk() {
+    return new SlowDisk(output.resolveSibling("slow-fsync-" + id));
   }
 
   public void pause() {

@@ -26,7 +26,6 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
@@ -36,7 +35,6 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfig
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
-import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
@@ -46,7 +44,6 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeLogDirsRequest;
-import org.apache.kafka.common.requests.DescribeQuorumRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 
 /**
@@ -159,33 +156,8 @@ final class HealthCheck {
   }
 
   private void quorum() {
-    if (!isReported(Kind.NO_MAJORITY, Problem.CLUSTER) && !hasController()) {
-      findings.add(
-          ERROR,
-          Kind.NO_MAJORITY.title(),
-          "No controller responds, so no leader can be replaced and nothing can be changed."
-              + " A majority of the controllers must run.");
-    }
-  }
-
-  /** Uses a separate connection, because a timeout closes it. */
-  private boolean hasController() {
-    Node same = new Node(Integer.MIN_VALUE, first.host(), first.port());
-    TopicPartition log = Topic.CLUSTER_METADATA_TOPIC_PARTITION;
-    try {
-      DescribeQuorumResponseData quorum =
-          ask(
-              same,
-              new DescribeQuorumRequest.Builder(DescribeQuorumRequest.singletonRequest(log)),
-              patienceMs);
-      return quorum.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code()
-          || quorum.topics().stream()
-              .flatMap(topic -> topic.partitions().stream())
-              .anyMatch(each -> each.errorCode() == 0 && each.leaderId() >= 0);
-    } catch (UnsupportedVersionException e) {
-      return true; // a cluster with ZooKeeper
-    } catch (TimeoutException e) {
-      return false;
+    if (!isReported(Kind.NO_MAJORITY, Problem.CLUSTER)) {
+      new QuorumCheck(brokers, first, patienceMs).run(down, findings);
     }
   }
 

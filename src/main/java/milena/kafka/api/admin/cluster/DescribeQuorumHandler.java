@@ -10,6 +10,7 @@ import milena.broker.controller.Controller.QuorumDescribed;
 import milena.broker.raft.QuorumState;
 import milena.broker.raft.QuorumState.Progress;
 import milena.common.Keyed;
+import milena.common.TaggedField;
 import milena.common.config.BrokerConfig;
 import milena.common.config.QuorumConfig.Address;
 import milena.common.config.QuorumConfig.Voter;
@@ -59,7 +60,10 @@ record DescribeQuorumHandler(
       return followers.describe(request);
     }
     return controller
-        .<QuorumDescribed>ask(PATIENCE_MS, Controller.DescribeQuorum::new)
+        .<QuorumDescribed>ask(
+            PATIENCE_MS,
+            replyTo ->
+                new Controller.DescribeQuorum(replyTo, TaggedField.TEST_COMMIT.isIn(request)))
         .thenApply(described -> answer(context.apiVersion(), request, described));
   }
 

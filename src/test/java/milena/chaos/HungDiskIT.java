@@ -1,0 +1,79 @@
+package milena.chaos;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertNotEquals;
+import static org.junit.Assert.assertTrue;
+import static org.junit.Assume.assumeTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import milena.chaos.process.Loopback;
+import milena.chaos.process.ProcessCluster;
+import milena.chaos.process.SlowDisk;
+import milena.it.fixture.Await;
+import milena.it.fixture.ToolProcess;
+import milena.testing.Slow;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.Test;
+import org.junit.experimental.categories.Category;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** The fsyncs of the metadata log are slow on all controllers, and then hang on one. */
+@Category(Slow.class)
+public class HungDiskIT extends JUnitSuite {
+  @Test
+  public void aHungControllerIsReplacedFencedAndReported() throws Exception {
+    assumeTrue(SlowDisk.isPossible());
+    Path home = Path.of(System.getProperty("chaos.home", "target/chaos")).toAbsolutePath();
+    home = Files.createTempDirectory(Files.createDirectories(home), "hung-");
+    try (ProcessCluster cluster = new ProcessCluster(3, new Loopback(home), home, Map.of());
+        Admin admin = cluster.admin()) {
+      cluster.startAll();
+      cluster.nodes().forEach(node -> node.disk().delay(SlowDisk.METADATA, 700));
+      create(admin, "slow");
+      cluster.nodes().forEach(node -> node.disk().repair());
+      awaitHealth(cluster.bootstrapServers(), "All is well");
+
+      hang(cluster, leader(admin));
+      hang(cluster, 1 + leader(admin) % 3);
+      assertEquals(List.of(), cluster.nodes().stream().filter(node -> !node.isAlive()).toList());
+    }
+  }
+
+  private static void hang(ProcessCluster cluster, int id) throws Exception {
+    String others = cluster.bootstrapServersBut(id);
+    cluster.node(id).disk().hang(SlowDisk.METADATA);
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", others))) {
+      String whileIdle = health(others);
+      assertFalse(whileIdle, whileIdle.contains("All is well"));
+      create(admin, "without-" + id + "-" + System.nanoTime());
+      Await.until("it is fenced", () -> admin.describeCluster().nodes().get().size() == 2);
+      assertNotEquals(id, leader(admin));
+      assertTrue(ProcessCluster.await(60, () -> cluster.node(id).hasSaid("made no progress")));
+    }
+    cluster.node(id).disk().repair();
+    awaitHealth(others, "All is well");
+  }
+
+  /** Doesn't wait for the response, which may come from the broker with the frozen metadata. */
+  private static void create(Admin admin, String topic) throws Exception {
+    admin.createTopics(List.of(new NewTopic(topic, 3, (short) 2)));
+    Await.until("the topic exists", () -> admin.listTopics().names().get().contains(topic));
+  }
+
+  private static int leader(Admin admin) throws Exception {
+    return admin.describeMetadataQuorum().quorumInfo().get().leaderId();
+  }
+
+  private static void awaitHealth(String servers, String text) throws Exception {
+    Await.until(text, () -> health(servers).contains(text));
+  }
+
+  private static String health(String servers) {
+    return ToolProcess.milena("", "cluster", "health", "-b", servers).output();
+  }
+}
