@@ -80,7 +80,13 @@ public enum TaggedField {
   TEST_COMMIT(ApiKeys.DESCRIBE_QUORUM, 10_000),
 
   /** Request group, empty. Response group, one long: the dead-letter records that were dropped. */
-  LOST_DEAD_LETTERS(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, 10_000);
+  LOST_DEAD_LETTERS(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, 10_000),
+
+  /**
+   * Request, one long: the epoch of the metadata rollback to accept, or 0 for none. Response, one
+   * long: the epoch of the rollback that is still pending, or 0.
+   */
+  ACCEPT_ROLLBACK(ApiKeys.UPDATE_FEATURES, 10_000);
 
   private static final long[] NO_LONGS = {};
 

@@ -214,7 +214,8 @@ public final class Group<A> {
       return deleted.isDeleted().test(topic);
     }
     GroupTopics topics = turn.topics();
-    return topics.find(id) == null && (topics.wasDeleted(id) || topics.find(topic) != null);
+    return topics.find(id) == null
+        && (topics.wasDeleted(id) || topics.find(topic) != null && !topics.mayBeOutdated());
   }
 
   private void begin(GroupTurn<A> turn) {
@@ -321,6 +322,13 @@ public final class Group<A> {
     if (expiryCheckMs <= turn.nowMs() && turn.events().isEmpty()) {
       expiryCheckMs = turn.nowMs() + config.offsets().retentionCheckIntervalMs();
       expire(turn);
+    }
+  }
+
+  /** Skips the check for expired offsets, if one is due. */
+  public void skipExpiry(long nowMs) {
+    if (expiryCheckMs <= nowMs) {
+      expiryCheckMs = nowMs + config.offsets().retentionCheckIntervalMs();
     }
   }
 

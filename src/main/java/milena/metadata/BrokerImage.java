@@ -8,7 +8,8 @@ import org.apache.kafka.common.Uuid;
 /**
  * Describes a registered broker.
  *
- * @param epoch number of the event that registered this incarnation; grows with each incarnation
+ * @param epoch number of the event that registered this incarnation, plus {@link
+ *     Rollback#sequenceOffset}; grows with each incarnation
  * @param incarnation random id of the broker's process
  * @param listeners advertised endpoint by listener name
  * @param directories ids of the log directories that are online

@@ -26,4 +26,9 @@ public record DirectoryHistory(Uuid directory, long brokerEpoch, List<Uuid> inca
         && brokerEpoch < broker.epoch()
         && !wasUsedBy(broker);
   }
+
+  /** Whether the broker itself has found the directory to be a copy of a running broker's. */
+  public boolean showsCopy() {
+    return brokerEpoch == 0;
+  }
 }

@@ -35,6 +35,9 @@ public record HiddenConfig(String name) {
   /** The names of the {@code owner} and {@code seal} marker objects in remote storage. */
   public static final HiddenConfig REMOTE_STORAGE = new HiddenConfig("store");
 
+  /** The terms of the {@link MetadataHistory}: each one's id, by the number of its first event. */
+  public static final HiddenConfig HISTORY = new HiddenConfig("history");
+
   /** The last {@link Rollback}. */
   static final HiddenConfig ROLLBACK = new HiddenConfig("rollback");
 

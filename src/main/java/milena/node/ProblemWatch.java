@@ -135,6 +135,7 @@ final class ProblemWatch {
                 .lease()
                 .ignoreClockJump(
                     clock.look(System.currentTimeMillis(), Time.SYSTEM.hiResClockMs())));
+    broker.ifPresent(parts -> clock.reportAhead(parts.registration().lease().clockAheadMs()));
     ClusterImage image = core.images().current();
     checkQuorum(image);
     links.ifPresent(each -> each.look(image));

@@ -15,11 +15,18 @@ public final class SettingsLease {
    */
   static final long PROBATION_MS = 2_000;
 
+  /** Far more than messages are delayed, and less than a wrong time zone. */
+  static final long CLOCK_AHEAD_MAX_MS = 600_000;
+
   private static final long NEVER = -1;
 
   private volatile long durationMs;
   private volatile long confirmedMs = NEVER;
   private volatile long clockJumpMs;
+  private volatile boolean isSuspended;
+
+  /** How far this broker's clock is ahead of the cluster's; 0 if little, -1 before a comparison. */
+  private volatile long clockAheadMs = NEVER;
 
   /** The heartbeat whose metadata are awaited: when it was sent, and the controller's sequence. */
   private long awaitedMs = NEVER;
@@ -52,6 +59,30 @@ public final class SettingsLease {
     }
   }
 
+  /**
+   * Suspends the lease while the settings or this broker's clock are in doubt. Call it before
+   * {@link #onHeartbeat}.
+   *
+   * @param clusterTimeMs from the response; 0 if there is no other clock, -1 if it is not known yet
+   */
+  public void verify(boolean isRollbackPending, long sentMs, long clusterTimeMs) {
+    if (clusterTimeMs >= 0) {
+      boolean isAhead = clusterTimeMs > 0 && sentMs - clusterTimeMs > CLOCK_AHEAD_MAX_MS;
+      clockAheadMs = isAhead ? sentMs - clusterTimeMs : 0;
+    }
+    isSuspended = isRollbackPending || clockAheadMs != 0;
+  }
+
+  /** Positive if the lease is suspended because this broker's clock is that far ahead. */
+  public long clockAheadMs() {
+    return clockAheadMs;
+  }
+
+  /** Whether state may expire by the system clock as it is. */
+  public boolean permitsExpiry(long nowMs) {
+    return confirmedMs(nowMs) >= 0 && clockJumpMs == 0;
+  }
+
   private void renew(long sentMs) {
     if (renewedMs != NEVER && Math.abs(sentMs - renewedMs) > durationMs) {
       countsFromMs = sentMs + PROBATION_MS;
@@ -77,7 +108,7 @@ public final class SettingsLease {
    */
   public long confirmedMs(long nowMs) {
     long confirmed = confirmedMs;
-    return Math.abs(nowMs - confirmed) > durationMs
+    return isSuspended || Math.abs(nowMs - confirmed) > durationMs
         ? NEVER
         : Math.min(confirmed, nowMs) - clockJumpMs;
   }

@@ -32,7 +32,8 @@ public class TaggedFieldTest extends JUnitSuite {
             "AlterPartitionReassignments MIRROR_CHANGE 10000",
             "DescribeProducers VALIDATION_FAILURES 10000",
             "DescribeQuorum TEST_COMMIT 10000",
-            "DescribeShareGroupOffsets LOST_DEAD_LETTERS 10000"),
+            "DescribeShareGroupOffsets LOST_DEAD_LETTERS 10000",
+            "UpdateFeatures ACCEPT_ROLLBACK 10000"),
         Arrays.stream(TaggedField.values()).map(TaggedFieldTest::row).toList());
   }
 

@@ -28,6 +28,7 @@ public class HiddenConfigTest extends JUnitSuite {
     assertStored(false, "tier-epochs", HiddenConfig.TIER_EPOCHS);
     assertStored(false, "removals", HiddenConfig.REMOVALS);
     assertStored(false, "rollback", HiddenConfig.ROLLBACK);
+    assertStored(false, "history", HiddenConfig.HISTORY);
     assertStored(false, "backup", HiddenConfig.BACKUP);
     assertStored(false, "deleted/" + TOPIC + "/", HiddenConfig.deletedTopic(TOPIC));
     assertStored(false, "mirror-sources", HiddenConfig.MIRROR_SOURCES);

@@ -117,7 +117,7 @@ public class StalledThreadsIT extends JUnitSuite {
             core.controller(),
             replyTo ->
                 new Controller.AllocateProducerIds(
-                    core.config().nodeId(), broker.registration().epoch(), replyTo),
+                    core.config().nodeId(), broker.registration().epoch(), replyTo, null),
             Await.LIMIT,
             core.system().scheduler())
         .toCompletableFuture();

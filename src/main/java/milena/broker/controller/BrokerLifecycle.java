@@ -23,7 +23,11 @@ import milena.common.Seconds;
 import milena.common.StallTimer;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
+import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
+import milena.metadata.MetadataHistory;
+import milena.metadata.Rollback;
+import milena.replication.SettingsLease;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -163,7 +167,8 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
               isMetadataFrozen,
               phase == Phase.STOPPING,
               failedDirectories,
-              heartbeatReplies));
+              heartbeatReplies,
+              MetadataHistory.endOf(setup.images.current())));
     }
   }
 
@@ -247,9 +252,11 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
 
   private void renewLease(HeartbeatReply answer) {
     if (answer.outcome().ok() && unansweredSinceMs >= 0) {
-      long applied = setup.images.current().lastSequence();
+      ClusterImage image = setup.images.current();
       long leaseMs = setup.timing.session().toMillis();
-      setup.state.lease().onHeartbeat(unansweredSinceMs, answer.sequence(), applied, leaseMs);
+      SettingsLease lease = setup.state.lease();
+      lease.verify(Rollback.isPending(image), unansweredSinceMs, answer.clusterTimeMs());
+      lease.onHeartbeat(unansweredSinceMs, answer.sequence(), image.lastSequence(), leaseMs);
     }
     unansweredSinceMs = -1;
   }

@@ -185,4 +185,21 @@ public final class ClusterCommands {
 
   /** The result of {@link ChangeVoter} and {@link ChangeRegistration}. */
   public record VoterChanged(Outcome outcome) implements CborSerializable {}
+
+  /** Accepts the metadata that the rollback with this epoch has left. */
+  public record AcceptRollback(long epoch, ActorRef<RollbackAccepted> replyTo)
+      implements DecidingCommand<RollbackAccepted> {
+    @Override
+    public void refuse(Outcome outcome) {
+      replyTo.tell(new RollbackAccepted(outcome));
+    }
+
+    @Override
+    public int since() {
+      return FormatVersion.WITH_RECOVERY;
+    }
+  }
+
+  /** The result of {@link AcceptRollback}. */
+  public record RollbackAccepted(Outcome outcome) implements CborSerializable {}
 }

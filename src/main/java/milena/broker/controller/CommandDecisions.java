@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -40,6 +41,7 @@ import milena.common.config.ThrottleConfig;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
+import milena.metadata.Rollback;
 import milena.metadata.TieredTopics;
 import milena.metadata.decision.BrokerDecisions;
 import milena.metadata.decision.BrokerDecisions.Heartbeat;
@@ -55,10 +57,12 @@ import milena.metadata.decision.InSyncDecisions;
 import milena.metadata.decision.KeyDecisions;
 import milena.metadata.decision.MembershipDecisions;
 import milena.metadata.decision.MirrorDecisions;
+import milena.metadata.decision.NodeClocks;
 import milena.metadata.decision.ProducerIds;
 import milena.metadata.decision.Proposal;
 import milena.metadata.decision.Reassignments;
 import milena.metadata.decision.RecoveryDecisions;
+import milena.metadata.decision.RollbackDecisions;
 import milena.metadata.decision.SecurityDecisions;
 import milena.metadata.decision.SourceDecisions;
 import milena.metadata.decision.TopicDecisions;
@@ -94,6 +98,7 @@ final class CommandDecisions {
   private final RecoveryDecisions recovery;
   private final Reassignments reassignments;
   private final MutationQuotas quotas;
+  private final NodeClocks clocks;
 
   CommandDecisions(
       ControllerSettings settings,
@@ -105,6 +110,7 @@ final class CommandDecisions {
     this.clockMs = clockMs;
     this.random = random;
     this.liveness = liveness;
+    this.clocks = new NodeClocks(clockMs.getAsLong());
     ElectionRules electionRules = settings.elections();
     BrokerConfig.Topics defaults = settings.node().topics();
     this.brokers = new BrokerDecisions(electionRules);
@@ -128,9 +134,29 @@ final class CommandDecisions {
    * @return the events to commit, and the action that sends the reply afterwards
    */
   Proposal<Runnable> decide(ClusterImage image, DecidingCommand<?> command) {
+    return checkHistory(image, command)
+        .map(rejection -> rejection.<Runnable>map(outcome -> () -> command.refuse(outcome)))
+        .orElseGet(() -> onNodeCommand(image, command));
+  }
+
+  private static Optional<Proposal<Outcome>> checkHistory(
+      ClusterImage image, DecidingCommand<?> command) {
+    long nowMs = System.currentTimeMillis();
+    if (command instanceof Controller.AnnounceNode c) {
+      return RollbackDecisions.checkNode(image, c.node(), c.applied(), c.stored(), nowMs);
+    } else if (command instanceof Controller.BrokerHeartbeat c) {
+      return RollbackDecisions.checkBroker(image, c.brokerId(), c.applied(), nowMs);
+    } else if (command instanceof Controller.AllocateProducerIds c) {
+      return RollbackDecisions.checkBroker(image, c.brokerId(), c.applied(), nowMs);
+    }
+    return Optional.empty();
+  }
+
+  private Proposal<Runnable> onNodeCommand(ClusterImage image, DecidingCommand<?> command) {
     if (command instanceof Controller.BrokerHeartbeat c) {
       return heartbeat(image, c);
     } else if (command instanceof Controller.AnnounceNode c) {
+      clocks.announced(c.node().id(), c.wallMs(), clockMs.getAsLong());
       return reply(c, liveness.announce(image, c.node(), c.metadataVersion()), NodeAnnounced::new);
     } else if (command instanceof Controller.RegisterBroker c) {
       return register(image, c);
@@ -244,6 +270,9 @@ final class CommandDecisions {
     } else if (command instanceof ClusterCommands.AnnounceKeys c) {
       return reply(
           c, KeyDecisions.announce(image, c.brokerId(), c.ids(), c.begins()), KeysAnnounced::new);
+    } else if (command instanceof ClusterCommands.AcceptRollback c) {
+      return reply(
+          c, RollbackDecisions.accept(image, c.epoch()), ClusterCommands.RollbackAccepted::new);
     } else if (command instanceof ClusterCommands.SealStore c) {
       return reply(
           c,
@@ -312,13 +341,21 @@ final class CommandDecisions {
             c.wantFence(),
             c.wantShutDown(),
             c.offlineDirectories());
-    long last = image.lastSequence();
+    // Release 0.4 knows no rollbacks, but deletes nothing while it seems to lack metadata.
+    long last =
+        c.applied() == null && Rollback.isPending(image) ? Long.MAX_VALUE : image.lastSequence();
+    long clusterTimeMs = clocks.clusterTimeMs(image, clockMs.getAsLong());
     return reply(
         c,
         liveness.heartbeat(image, beat),
         now ->
             new HeartbeatReply(
-                now.outcome(), now.caughtUp(), now.fenced(), now.mayShutDown(), last));
+                now.outcome(),
+                now.caughtUp(),
+                now.fenced(),
+                now.mayShutDown(),
+                last,
+                clusterTimeMs));
   }
 
   private Map<String, String> differences(Map<String, String> ofNode) {

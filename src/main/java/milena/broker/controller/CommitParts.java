@@ -36,6 +36,20 @@ final class CommitParts {
     return all;
   }
 
+  /** Adds an event to the end of the first commit, or commits it beforehand if it doesn't fit. */
+  static List<List<MetadataEvent>> withInFirst(
+      List<List<MetadataEvent>> commits, MetadataEvent event) {
+    List<MetadataEvent> first = new ArrayList<>(commits.get(0));
+    first.add(event);
+    List<List<MetadataEvent>> all = new ArrayList<>(commits);
+    if (MetadataLog.isOneCommit(first)) {
+      all.set(0, first);
+    } else {
+      all.add(0, List.of(event));
+    }
+    return all;
+  }
+
   /** The place nearest to the middle where a commit may begin; 0 if there is none. */
   private static int cut(List<MetadataEvent> events) {
     int middle = events.size() / 2;

@@ -17,6 +17,7 @@ import milena.metadata.DirectoryHistory;
 import milena.metadata.FormatVersion;
 import milena.metadata.InSyncChange;
 import milena.metadata.MemberNode;
+import milena.metadata.MetadataHistory;
 import milena.metadata.NewPartitions;
 import milena.metadata.NewReplicas;
 import milena.metadata.NewTopic;
@@ -100,6 +101,7 @@ public final class Controller {
    * @param wantFence whether it wants to be fenced
    * @param wantShutDown whether it wants to hand over its leaderships and stop
    * @param offlineDirectories log directories that failed since it registered
+   * @param applied identifies its metadata; null from earlier releases
    */
   public record BrokerHeartbeat(
       int brokerId,
@@ -108,7 +110,8 @@ public final class Controller {
       boolean wantFence,
       boolean wantShutDown,
       List<Uuid> offlineDirectories,
-      ActorRef<HeartbeatReply> replyTo)
+      ActorRef<HeartbeatReply> replyTo,
+      MetadataHistory applied)
       implements DecidingCommand<HeartbeatReply> {
     public BrokerHeartbeat {
       offlineDirectories = List.copyOf(offlineDirectories);
@@ -122,7 +125,7 @@ public final class Controller {
 
     @Override
     public void refuse(Outcome outcome) {
-      replyTo.tell(new HeartbeatReply(outcome, true, false, false, 0));
+      replyTo.tell(new HeartbeatReply(outcome, true, false, false, 0, 0));
     }
   }
 
@@ -130,9 +133,15 @@ public final class Controller {
    * The broker's state.
    *
    * @param sequence the controller's last metadata event; 0 from earlier releases
+   * @param clusterTimeMs the result of {@code NodeClocks}; 0 from earlier releases
    */
   public record HeartbeatReply(
-      Outcome outcome, boolean caughtUp, boolean fenced, boolean mayShutDown, long sequence)
+      Outcome outcome,
+      boolean caughtUp,
+      boolean fenced,
+      boolean mayShutDown,
+      long sequence,
+      long clusterTimeMs)
       implements CborSerializable {}
 
   /** Creates topics; one that fails doesn't affect the others. */
@@ -363,7 +372,7 @@ public final class Controller {
 
   /** Allocates a block of producer ids that no other broker gets. */
   public record AllocateProducerIds(
-      int brokerId, long brokerEpoch, ActorRef<ProducerIdBlock> replyTo)
+      int brokerId, long brokerEpoch, ActorRef<ProducerIdBlock> replyTo, MetadataHistory applied)
       implements DecidingCommand<ProducerIdBlock> {
     @Override
     public void refuse(Outcome outcome) {
@@ -381,9 +390,18 @@ public final class Controller {
    * @param node {@code joined} once it is a member of the Akka cluster
    * @param metadataVersion the latest that it reads; 0 if it runs a release that doesn't say
    * @param appliedSequence the last event of the metadata that it has; 0 if it doesn't say
+   * @param applied identifies that metadata; null from earlier releases
+   * @param stored identifies the metadata that it had before its restart; null if unknown
+   * @param wallMs its system clock; 0 from earlier releases
    */
   public record AnnounceNode(
-      MemberNode node, int metadataVersion, ActorRef<NodeAnnounced> replyTo, long appliedSequence)
+      MemberNode node,
+      int metadataVersion,
+      ActorRef<NodeAnnounced> replyTo,
+      long appliedSequence,
+      MetadataHistory applied,
+      MetadataHistory stored,
+      long wallMs)
       implements DecidingCommand<NodeAnnounced> {
 
     @Override
@@ -400,7 +418,8 @@ public final class Controller {
 
   /**
    * The result of {@link AnnounceNode}. DUPLICATE_BROKER_REGISTRATION means that another running
-   * node has this id; after any other error the run announces itself again.
+   * node has this id, and POSITION_OUT_OF_RANGE that its metadata has forked; after any other error
+   * the run announces itself again.
    */
   public record NodeAnnounced(Outcome outcome) implements CborSerializable {}
 

@@ -29,6 +29,7 @@ import milena.common.Outcome;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
+import milena.metadata.MetadataHistory;
 import milena.metadata.decision.FeatureLevels;
 import milena.metadata.decision.Proposal;
 import milena.metadata.decision.RandomIds;
@@ -84,6 +85,8 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
 
   /** Answers when the last commit is done. */
   private Runnable answer;
+
+  private boolean hasRecordedTerm;
 
   ControllerBehavior(
       long term,
@@ -277,7 +280,12 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
       whenCommitted.run();
       return Effect().none();
     }
-    rest.addAll(commits);
+    rest.addAll(
+        hasRecordedTerm
+            ? commits
+            : CommitParts.withInFirst(
+                commits, MetadataHistory.of(image).nextTerm(decisions.random.nextLong())));
+    hasRecordedTerm = true;
     answer = whenCommitted;
     return commitNext(image);
   }

@@ -1,6 +1,7 @@
 package milena.broker.group;
 
 import java.util.Map;
+import java.util.function.LongPredicate;
 import milena.group.GroupPlugins;
 import milena.group.message.GroupTurn;
 import milena.metadata.ClusterImage;
@@ -13,13 +14,15 @@ import org.apache.kafka.common.utils.Time;
  * Provides the inputs of group decisions: the time, the cluster's topics and the group configs.
  *
  * @param counters count the stored events
+ * @param permitsExpiry whether committed offsets may expire at this time
  */
 public record GroupContext(
     Time time,
     ImageSource images,
     EffectiveSettings settings,
     GroupCounters counters,
-    GroupPlugins plugins) {
+    GroupPlugins plugins,
+    LongPredicate permitsExpiry) {
 
   /** Begins a turn of a group. */
   <A> GroupTurn<A> turn(String groupId) {

@@ -7,6 +7,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import milena.group.message.GroupTopics;
 import milena.metadata.ClusterImage;
+import milena.metadata.Rollback;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.Uuid;
 
@@ -30,6 +31,11 @@ record ImageTopics(ClusterImage image, boolean hashesRacks) implements GroupTopi
   @Override
   public boolean wasDeleted(Uuid id) {
     return image.removals().hasTopic(id);
+  }
+
+  @Override
+  public boolean mayBeOutdated() {
+    return Rollback.isPending(image);
   }
 
   private static GroupTopic shown(TopicImage topic) {

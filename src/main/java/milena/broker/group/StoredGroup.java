@@ -155,6 +155,9 @@ final class StoredGroup implements CoordinatorState<GroupRequest, GroupResponse,
   public Decision<GroupResponse> tick(long pausedMs) {
     group.prolongSessions(pausedMs); // no heartbeats were received meanwhile
     GroupTurn<CompletableFuture<GroupResponse>> turn = turn();
+    if (!context.permitsExpiry().test(turn.wallMs())) {
+      group.skipExpiry(turn.nowMs());
+    }
     group.tick(turn);
     Decision<GroupResponse> decision = decision(turn, null, true);
     deadlineMs = group.nextDeadlineMs();

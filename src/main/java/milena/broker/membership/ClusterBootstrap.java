@@ -3,9 +3,11 @@ package milena.broker.membership;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Predicate;
 import milena.broker.membership.VoterAdmission.Standing;
+import milena.metadata.VoterLog;
 
 /**
  * Decides whether a voter with an empty directory belongs to a new cluster. It does if all voters
@@ -36,6 +38,13 @@ final class ClusterBootstrap {
   /** Whether all others have nothing, so that all may vote. */
   boolean isNew(long nowNanos) {
     return reporting(nowNanos, Standing::knowsNothing).size() == others.size();
+  }
+
+  /** The logs of all others, if each has described its log and none knows a leader. */
+  Optional<List<VoterLog>> logs(long nowNanos) {
+    return reporting(nowNanos, each -> each.log() != null && each.leader() < 0).equals(others)
+        ? Optional.of(others.stream().map(id -> reports.get(id).standing().log()).toList())
+        : Optional.empty();
   }
 
   /** The leader that another voter knows. */

@@ -12,17 +12,17 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
 import akka.cluster.typed.SelfUp;
 import akka.cluster.typed.Subscribe;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import milena.broker.controller.Controller;
-import milena.broker.controller.Controller.AnnounceNode;
 import milena.broker.controller.Controller.NodeAnnounced;
 import milena.common.Outcome;
 import milena.common.config.QuorumConfig.Address;
-import milena.metadata.FormatVersion;
 import milena.metadata.ImageSource;
 import milena.metadata.MemberNode;
 import milena.metadata.MembershipImage;
+import milena.metadata.decision.RollbackDecisions;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -92,7 +92,8 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
       Timing timing,
       ActorRef<Controller.Command> controller,
       ImageSource images,
-      Listener listener) {}
+      Listener listener,
+      KnownHistory history) {}
 
   public static Behavior<Command> create(Setup setup) {
     return Behaviors.setup(
@@ -138,9 +139,9 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
   }
 
   private void announce() {
-    setup.controller.tell(
-        new AnnounceNode(
-            self, FormatVersion.LATEST, answers, setup.images.current().lastSequence()));
+    if (setup.history.isSettled()) {
+      setup.controller.tell(setup.history.announcement(self, setup.images.current(), answers));
+    }
     timers.startSingleTimer(
         Due.ANNOUNCE, self.joined() ? setup.timing.sign() : setup.timing.join());
   }
@@ -155,10 +156,14 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
   }
 
   /** Handles errors only: images show the result of a successful announcement. */
-  private Behavior<Command> onAnswered(Answered answered) {
+  private Behavior<Command> onAnswered(Answered answered) throws IOException {
     Outcome outcome = answered.answer().outcome();
     if (outcome.toError() == Errors.DUPLICATE_BROKER_REGISTRATION) {
       setup.listener.onRefused(outcome.message());
+      return Behaviors.ignore();
+    }
+    if (outcome.toError() == RollbackDecisions.FORKED) {
+      setup.history.onForked(setup.images.current());
       return Behaviors.ignore();
     }
     if (outcome.toError() == Errors.BROKER_NOT_AVAILABLE) {

@@ -14,14 +14,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntFunction;
 import milena.broker.controller.Controller;
 import milena.broker.raft.RaftEndpoint;
 import milena.broker.raft.RatisMetadataLog;
 import milena.common.CborSerializable;
-import milena.metadata.FormatVersion;
-import milena.metadata.ImageSource;
 import milena.metadata.MemberNode;
+import milena.metadata.MetadataHistory;
+import milena.metadata.VoterLog;
+import milena.metadata.decision.RollbackDecisions;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -29,6 +31,10 @@ import org.apache.kafka.common.protocol.Errors;
  * at once ({@link ClusterBootstrap}). In an existing one, this voter first announces its run to the
  * controller. The commit of that announcement is on a majority of the others, so this voter may
  * vote once it has learnt that entry.
+ *
+ * <p>A voter that was restored from a copy takes the same steps. If there is no leader, it waits
+ * for all other voters, and helps to elect the newest log. A voter whose log has forked from the
+ * leader's announces its run too, so that the controller can tell it to set the log aside.
  *
  * <p>Every voter runs this actor, to tell the others its state.
  */
@@ -58,8 +64,10 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
    * @param knowsNothing whether it has neither log entries nor partitions
    * @param leader the leader it knows, -1 for none
    * @param clusterId null if it knows of no cluster or runs an earlier release
+   * @param log null from earlier releases
    */
-  public record Standing(int nodeId, boolean knowsNothing, int leader, String clusterId)
+  public record Standing(
+      int nodeId, boolean knowsNothing, int leader, String clusterId, VoterLog log)
       implements CborSerializable {}
 
   /** Called from the actor. */
@@ -79,7 +87,8 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
 
   private enum Due {
     CHECK,
-    ANNOUNCE
+    ANNOUNCE,
+    FIND_FORK
   }
 
   private enum Learnt {
@@ -89,6 +98,9 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
   private final TimerScheduler<Object> timers;
   private final Setup setup;
   private final ClusterBootstrap bootstrap;
+
+  /** For a restored voter, those in its log; otherwise those in the settings. */
+  private final List<Integer> others;
 
   private int checks;
   private boolean announced;
@@ -109,7 +121,7 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
       MemberNode run,
       Others others,
       IntFunction<Optional<ActorRef<Controller.Command>>> controllers,
-      ImageSource images,
+      KnownHistory history,
       boolean mayBootstrap,
       Listener listener) {}
 
@@ -124,8 +136,11 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
     context.setLoggerName(VoterAdmission.class);
     this.timers = timers;
     this.setup = setup;
-    this.bootstrap = new ClusterBootstrap(setup.others.ids());
-    if (setup.others.ids().isEmpty()) {
+    this.others = setup.log.awaitsComparison() ? storedOthers() : setup.others.ids();
+    this.bootstrap = new ClusterBootstrap(others);
+    timers.startTimerWithFixedDelay(Due.FIND_FORK, ELECTION);
+    if (others.isEmpty()) {
+      compareLogs(System.nanoTime());
       return; // it votes alone, or QuorumJoin admits it
     }
     if (!setup.log.mayVote()) {
@@ -144,6 +159,7 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
         .onMessage(Controller.NodeAnnounced.class, this::onAnnounced)
         .onMessageEquals(Due.CHECK, this::check)
         .onMessageEquals(Due.ANNOUNCE, this::announceAgain)
+        .onMessageEquals(Due.FIND_FORK, this::findFork)
         .onMessage(Learnt.class, learnt -> onLearnt())
         .build();
   }
@@ -158,7 +174,8 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
         setup.run.id(),
         knowsNothing(),
         setup.log.quorum().leader(),
-        setup.log.image().clusterId().orElse(null));
+        setup.log.image().clusterId().orElse(null),
+        setup.log.describe());
   }
 
   private boolean knowsNothing() {
@@ -179,14 +196,65 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
 
   /** Voters that may vote also ask once: remoting accepts messages only from known runs. */
   private void askOthers() {
+    ask(others);
+  }
+
+  private List<Integer> storedOthers() {
+    return setup.log.voters().keySet().stream().filter(id -> id != setup.run.id()).toList();
+  }
+
+  /**
+   * A forked voter rejects the leader's requests, so it knows no leader. A forked majority elects
+   * its own, while an absent voter may lead the recovered cluster.
+   */
+  private Behavior<Object> findFork() {
+    int leader = setup.log.quorum().leader();
+    if (leader < 0) {
+      ask(storedOthers());
+    } else if (leader == setup.run.id()) {
+      Set<Integer> running = setup.log.image().membership().nodes().keySet();
+      ask(storedOthers().stream().filter(id -> !running.contains(id)).toList());
+    }
+    return this;
+  }
+
+  private boolean hasForkedFrom(Standing standing) {
+    if (standing.leader() != standing.nodeId() || standing.log() == null) {
+      return false;
+    }
+    MetadataHistory own = MetadataHistory.of(setup.log.image());
+    MetadataHistory leaders = standing.log().history();
+    return own.clusterId().equals(leaders.clusterId())
+        && own.divergesFrom(leaders)
+        && (setup.log.quorum().leader() < 0 || own.rollbackEpoch() < leaders.rollbackEpoch());
+  }
+
+  private void compareLogs(long nowNanos) {
+    Optional<List<VoterLog>> logs = bootstrap.logs(nowNanos);
+    if (setup.log.awaitsComparison() && logs.isPresent()) {
+      getContext()
+          .getLog()
+          .info("Metadata log is a copy or was shortened; the newest log of all voters is elected");
+      setup.log.electNewest(logs.get());
+      awaitOwnRun();
+    }
+  }
+
+  private void ask(List<Integer> voters) {
     Ask ask = new Ask(standing(), getContext().getSelf().narrow());
-    for (int id : setup.others.ids()) {
+    for (int id : voters) {
       setup.others.admissionOf().apply(id).ifPresent(each -> each.tell(ask));
     }
   }
 
   private void warn() {
     long now = System.nanoTime();
+    if (setup.log.awaitsComparison()) {
+      setup.listener.onWaiting(
+          "The metadata log of node %d is a copy or was shortened, so the node doesn't vote yet. It joins when the other voters elect a leader, or when all of them run release 0.5 or later: start the voters that don't respond, %s. If they are permanently lost, stop all nodes and run 'milena recover'."
+              .formatted(setup.run.id(), bootstrap.silent(now)));
+      return;
+    }
     List<Integer> knowing = new ArrayList<>(bootstrap.knowing(now));
     if (!setup.mayBootstrap) {
       knowing.add(setup.run.id());
@@ -195,24 +263,28 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
         knowing.isEmpty()
             ? "Node %d waits for the controllers %s. A new cluster begins when all its voters have been started; from then on a majority is enough."
                 .formatted(setup.run.id(), bootstrap.silent(now))
-            : "Node %d has an empty metadata log, but the voters %s have data of an existing cluster. The node joins when they elect a leader: start the voters that don't respond, %s, with their disks. If most voters have lost their disks, see docs/reliability.md."
+            : "Node %d has an empty metadata log, but the voters %s have data of an existing cluster. The node joins when they elect a leader: start the voters that don't respond, %s, with their disks. If most voters have lost their disks, stop all nodes and run 'milena recover'."
                 .formatted(setup.run.id(), knowing, bootstrap.silent(now)));
   }
 
   private Behavior<Object> onStanding(Standing standing) {
-    if (setup.log.mayVote() && !isOutside || setup.others.ids().isEmpty()) {
+    if (hasForkedFrom(standing)) {
+      announce(standing.leader());
+      return this;
+    }
+    if (setup.log.mayVote() && !isOutside || others.isEmpty()) {
       return this;
     }
     long now = System.nanoTime();
     bootstrap.add(standing, now);
     if (standing.leader() >= 0
         && standing.clusterId() != null
-        && setup.others.ids().contains(standing.nodeId())) {
+        && others.contains(standing.nodeId())) {
       clusterId = standing.clusterId();
     }
     if (setup.log.isShut() && knowsNothing() && bootstrap.isNew(now)) {
       vote("starts a new cluster with the others");
-      if (setup.others.ids().stream().allMatch(id -> setup.run.id() < id)) {
+      if (others.stream().allMatch(id -> setup.run.id() < id)) {
         // The voter with the lowest id starts the election at once, without the random delay.
         getContext()
             .getSystem()
@@ -223,6 +295,7 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
     } else if (!announced) {
       bootstrap.leader(now).ifPresent(this::announce);
     }
+    compareLogs(now);
     return this;
   }
 
@@ -257,30 +330,38 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
         .ifPresent(
             controller ->
                 controller.tell(
-                    new Controller.AnnounceNode(
-                        setup.run, FormatVersion.LATEST, getContext().getSelf().narrow(), 0)));
+                    setup.history.announcement(
+                        setup.run, setup.log.image(), getContext().getSelf().narrow())));
   }
 
   /** The announcement is committed, on a majority that doesn't include this voter. */
-  private Behavior<Object> onAnnounced(Controller.NodeAnnounced announced) {
+  private Behavior<Object> onAnnounced(Controller.NodeAnnounced announced) throws IOException {
     if (announced.outcome().ok() && clusterId != null) {
       setup.listener.onAccepted(clusterId);
     }
     if (announced.outcome().ok() && setup.log.isShut()) {
-      getContext().getLog().info("Metadata log is empty; catching up before voting");
+      getContext().getLog().info("Metadata log may lack entries; catching up before voting");
       setup.log.learn();
-      timers.startTimerWithFixedDelay(Due.ANNOUNCE, ANNOUNCE_INTERVAL);
-      ActorRef<Object> self = getContext().getSelf();
-      setup.images.subscribe(
-          (old, now) -> {
-            if (now.membership().isPresent(setup.run.id(), setup.run.uid())) {
-              self.tell(Learnt.OWN_RUN);
-            }
-          });
+      awaitOwnRun();
+    } else if (announced.outcome().toError() == RollbackDecisions.FORKED) {
+      setup.history.onForked(setup.log.image());
+      return Behaviors.ignore();
     } else if (announced.outcome().toError() == Errors.DUPLICATE_BROKER_REGISTRATION) {
       setup.listener.onRefused(announced.outcome().message());
     }
     return this;
+  }
+
+  private void awaitOwnRun() {
+    timers.startTimerWithFixedDelay(Due.ANNOUNCE, ANNOUNCE_INTERVAL);
+    ActorRef<Object> self = getContext().getSelf();
+    setup.log.observe(
+        image -> {
+          if (!setup.log.mayVote()
+              && image.membership().isPresent(setup.run.id(), setup.run.uid())) {
+            self.tell(Learnt.OWN_RUN);
+          }
+        });
   }
 
   private Behavior<Object> onLearnt() {

@@ -18,6 +18,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import milena.broker.raft.RaftEndpoint.Answer;
 import milena.broker.raft.RaftEndpoint.Call;
+import milena.metadata.ClusterImage;
+import milena.metadata.MetadataHistory;
 
 /** Sends Raft requests to the {@link RaftEndpoint} of other voters. */
 public final class ActorTransport implements RaftRpc.Transport {
@@ -31,6 +33,7 @@ public final class ActorTransport implements RaftRpc.Transport {
   private final Function<String, Optional<ActorRef<Call>>> find;
   private final Supplier<Optional<String>> clusterId;
   private final Duration timeout;
+  private final Supplier<ClusterImage> image;
   private final VoteRequests votes;
 
   /** The voters whose latest response took more than half the timeout. */
@@ -46,11 +49,13 @@ public final class ActorTransport implements RaftRpc.Transport {
       ActorSystem<?> system,
       Function<String, Optional<ActorRef<Call>>> find,
       Supplier<Optional<String>> clusterId,
-      Duration timeout) {
+      Duration timeout,
+      Supplier<ClusterImage> image) {
     this.system = system;
     this.find = find;
     this.clusterId = clusterId;
     this.timeout = timeout;
+    this.image = image;
     this.votes =
         new VoteRequests(
             (peer, request) -> send(peer, RaftRpc.Kind.REQUEST_VOTE, request, LATE_VOTE), timeout);
@@ -116,7 +121,7 @@ public final class ActorTransport implements RaftRpc.Transport {
     traffic.sent(request.length);
     return AskPattern.<Call, Answer>ask(
             endpoint.get(),
-            replyTo -> new Call(kind, request, replyTo, cluster),
+            replyTo -> new Call(kind, request, replyTo, cluster, MetadataHistory.of(image.get())),
             limit,
             system.scheduler())
         .thenCompose(

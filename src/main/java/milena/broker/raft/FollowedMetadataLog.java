@@ -17,12 +17,16 @@ import milena.metadata.format.LaterReleaseException;
 public final class FollowedMetadataLog implements MetadataLog {
   private static final int NO_LEADER = -1;
 
+  /** So many reports of an earlier term in a row show that the voters were restored from copies. */
+  private static final int EARLIER_TERMS_MAX = 8;
+
   private final List<Observer> observers = new ArrayList<>();
   private final Consumer<Throwable> onFailure;
   private volatile ClusterImage image = ClusterImage.EMPTY;
   private volatile QuorumState quorum = QuorumState.UNKNOWN;
   private volatile Map<Integer, String> voters = Map.of();
   private volatile boolean isFollowing = true;
+  private int earlierTerms;
 
   /**
    * @param onFailure called when this node can't continue
@@ -114,7 +118,8 @@ public final class FollowedMetadataLog implements MetadataLog {
   void leads(int leader, long term) {
     synchronized (observers) {
       boolean news = leader != quorum.leader() || term != quorum.term();
-      if (news && term >= quorum.term() && isFollowing) {
+      earlierTerms = term < quorum.term() ? earlierTerms + 1 : 0;
+      if (news && (earlierTerms == 0 || earlierTerms >= EARLIER_TERMS_MAX) && isFollowing) {
         quorum = new QuorumState(leader, term, -1, List.of(), List.of());
         if (leader != NO_LEADER) {
           observers.forEach(observer -> observer.onLeader(leader));

@@ -20,6 +20,7 @@ import java.util.concurrent.Executor;
 import milena.common.CborSerializable;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
+import milena.metadata.MetadataHistory;
 import milena.metadata.format.EventCodec;
 import milena.metadata.format.ImageCodec;
 
@@ -53,8 +54,15 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
    * @param after the number of the last event the follower has applied
    * @param snapshot the last event in the image
    * @param offset how many bytes of that image it has
+   * @param applied identifies the follower's events; null from earlier releases
    */
-  public record Ask(long number, long after, long snapshot, int offset, ActorRef<Answer> replyTo)
+  public record Ask(
+      long number,
+      long after,
+      long snapshot,
+      int offset,
+      ActorRef<Answer> replyTo,
+      MetadataHistory applied)
       implements CborSerializable {}
 
   /** A response. Each carries the leader this voter knows, -1 for none. */
@@ -209,7 +217,7 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
     boolean inSnapshot = snapshot != null && snapshot.sequence() == ask.snapshot();
     if (inSnapshot && ask.offset() < snapshot.bytes().length) {
       tellChunk(ask, ask.offset());
-    } else if (ask.after() >= image.lastSequence()) {
+    } else if (ask.after() >= image.lastSequence() || hasForked(ask)) {
       timers.startSingleTimer(ask.replyTo(), new Expired(ask.replyTo()), MAX_WAIT);
     } else if (isKept(ask.after() + 1)) {
       tellEntries(ask);
@@ -218,6 +226,11 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
     } else {
       encode();
     }
+  }
+
+  /** This voter's events don't continue the follower's. The controller decides who must reload. */
+  private boolean hasForked(Ask ask) {
+    return ask.applied() != null && MetadataHistory.of(image).divergesFrom(ask.applied());
   }
 
   private boolean isKept(long sequence) {

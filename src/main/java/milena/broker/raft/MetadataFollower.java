@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
+import milena.metadata.MetadataHistory;
 import milena.metadata.format.EventCodec;
 import milena.metadata.format.ImageCodec;
 import milena.metadata.format.LaterReleaseException;
@@ -118,7 +119,8 @@ public final class MetadataFollower extends AbstractBehavior<Object> {
                 log.image().lastSequence(),
                 snapshot,
                 inSnapshot ? parts.position() : 0,
-                getContext().getSelf().narrow()));
+                getContext().getSelf().narrow(),
+                MetadataHistory.endOf(log.image())));
   }
 
   private void askNext() {
@@ -166,7 +168,7 @@ public final class MetadataFollower extends AbstractBehavior<Object> {
       }
     } else if (answer instanceof MetadataFeed.Chunk chunk) {
       return onChunk(chunk);
-    } else if (answer.leader() == NO_LEADER) {
+    } else if (answer.leader() == NO_LEADER || answer.term() < log.quorum().term()) {
       askNext();
       return this;
     } else if (answer instanceof MetadataFeed.Nothing nothing) {

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import milena.common.CborSerializable;
+import milena.metadata.MetadataHistory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,8 +44,14 @@ public final class RaftEndpoint extends AbstractBehavior<RaftEndpoint.Message> {
    * A request from another voter, encoded by Ratis.
    *
    * @param clusterId the sender's cluster; null if it has none yet or runs an earlier version
+   * @param history the sender's committed events; null from earlier releases
    */
-  public record Call(RaftRpc.Kind kind, byte[] request, ActorRef<Answer> replyTo, String clusterId)
+  public record Call(
+      RaftRpc.Kind kind,
+      byte[] request,
+      ActorRef<Answer> replyTo,
+      String clusterId,
+      MetadataHistory history)
       implements Message, CborSerializable {}
 
   private enum Event implements Message {
@@ -59,7 +66,7 @@ public final class RaftEndpoint extends AbstractBehavior<RaftEndpoint.Message> {
   /** Answers a request; may block. */
   @FunctionalInterface
   interface Voter {
-    byte[] serve(RaftRpc.Kind kind, byte[] request) throws IOException;
+    byte[] serve(Call call) throws IOException;
   }
 
   private final ActorRef<Message> self;
@@ -77,7 +84,7 @@ public final class RaftEndpoint extends AbstractBehavior<RaftEndpoint.Message> {
    * @param clusterId the cluster that this node's directories belong to, if any
    */
   public static Behavior<Call> create(RatisMetadataLog log, Supplier<Optional<String>> clusterId) {
-    return create(log::serve, clusterId, log::check);
+    return create(call -> serve(log, call), clusterId, log::check);
   }
 
   /**
@@ -92,6 +99,16 @@ public final class RaftEndpoint extends AbstractBehavior<RaftEndpoint.Message> {
                       return new RaftEndpoint(context, voter, clusterId, check);
                     }))
         .narrow();
+  }
+
+  /**
+   * Raft assumes that entries with the same term and index are equal. After a fork they are not.
+   */
+  private static byte[] serve(RatisMetadataLog log, Call call) throws IOException {
+    if (call.history() != null && call.history().divergesFrom(MetadataHistory.of(log.image()))) {
+      throw new IOException("The metadata logs of the two voters have forked");
+    }
+    return log.serve(call.kind(), call.request());
   }
 
   private RaftEndpoint(
@@ -174,7 +191,7 @@ public final class RaftEndpoint extends AbstractBehavior<RaftEndpoint.Message> {
 
   private Answer answer(Call call) {
     try {
-      byte[] reply = voter.serve(call.kind(), call.request());
+      byte[] reply = voter.serve(call);
       traffic.served(call.request().length, reply.length);
       return new Answer(reply, null);
     } catch (IOException | RuntimeException e) {

@@ -12,13 +12,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import milena.broker.raft.disk.DiskReserve;
+import milena.broker.raft.disk.ForkedLog;
 import milena.broker.raft.disk.ReceivedSnapshot;
 import milena.broker.raft.disk.TornTail;
 import milena.broker.raft.disk.VoteCopy;
+import milena.broker.raft.disk.VoterMark;
 import milena.common.Outcome;
 import milena.log.disk.PrivateDirectory;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
+import milena.metadata.MetadataHistory;
+import milena.metadata.VoterLog;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.ClientId;
@@ -47,7 +51,10 @@ public final class RatisMetadataLog implements MetadataLog {
   private final RaftServer server;
   private final MetadataStateMachine machine;
   private final LogWorkerWaker waker;
+  private final Path directory;
   private final VoterGate gate;
+  private final VoterMark mark;
+  private final VoterMark.Found found;
   private final VoteCopy votes;
   private final StalledElection stalled;
   private final QuorumChanges voters;
@@ -57,6 +64,7 @@ public final class RatisMetadataLog implements MetadataLog {
   private final ClientId writer = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
   private volatile boolean closing;
+  private volatile boolean mayQuorumLackEntries;
 
   /**
    * Opens the log and starts to vote, unless the directory was empty and other voters may have a
@@ -75,11 +83,13 @@ public final class RatisMetadataLog implements MetadataLog {
   private RatisMetadataLog(
       RaftSettings settings, RaftRpc.Transport transport, Consumer<Throwable> onFailure)
       throws IOException {
-    Path directory = settings.raftDirectory();
+    directory = settings.raftDirectory();
+    ForkedLog.setAside(directory, System.currentTimeMillis());
     PrivateDirectory.create(directory);
     DiskReserve reserve = DiskReserve.prepare(directory);
     Path group = RaftSettings.groupDirectory(settings.metadataDirectory());
     votes = VoteCopy.open(directory, group);
+    mark = new VoterMark(group);
     if (votes.isNew() && Files.isDirectory(group)) {
       FileUtils.deleteFully(group); // the remains of a first start that crashed
     }
@@ -116,12 +126,27 @@ public final class RatisMetadataLog implements MetadataLog {
     stalled = new StalledElection(server, reserve);
     voters = new QuorumChanges(server, settings.voters(), () -> machine.image().membership());
     elections = new EarlyElections(server);
+    boolean hasVoted = !votes.isNew() && voters().containsKey(settings.nodeId());
+    VoterMark.Found state = hasVoted ? mark.find(lastEntry().getIndex()) : VoterMark.Found.ORIGINAL;
+    if (state != VoterMark.Found.ORIGINAL) {
+      gate.shutAsRestored();
+    }
+    found = state;
+    updateMark();
   }
 
   /** Called before another voter hears from this one. */
   private void forceState() throws IOException {
     machine.forceNames();
     votes.keep(machine.persistedVote());
+    updateMark();
+  }
+
+  /** Ratis may call before the constructor has read the old mark. */
+  private void updateMark() {
+    if (found != null && gate.mayVote()) {
+      mark.running(machine.getLastAppliedTermIndex().getIndex());
+    }
   }
 
   /** Whether a voter has ever run on this metadata directory. */
@@ -193,7 +218,7 @@ public final class RatisMetadataLog implements MetadataLog {
     if (closing) {
       throw new IOException("This voter is being closed");
     }
-    gate.requireMayAnswer(kind);
+    gate.requireMayAnswer(kind, request);
     byte[] answer = RaftRpc.serve(server, kind, request);
     forceState();
     return answer;
@@ -213,7 +238,7 @@ public final class RatisMetadataLog implements MetadataLog {
     }
   }
 
-  /** Whether this voter takes no part in the quorum, because its directory was empty. */
+  /** Whether this voter takes no part in the quorum, because it may lack entries. */
   public boolean isShut() {
     return gate.isShut();
   }
@@ -233,6 +258,48 @@ public final class RatisMetadataLog implements MetadataLog {
    */
   public void vote() throws IOException {
     gate.vote();
+    updateMark();
+  }
+
+  /** Whether this voter is shut because its log is a copy or was shortened. */
+  public boolean awaitsComparison() {
+    return found != VoterMark.Found.ORIGINAL && gate.isShut();
+  }
+
+  /** Describes this log for the other voters; null if it is closed. */
+  public VoterLog describe() {
+    try {
+      TermIndex last = lastEntry();
+      boolean isIncomplete = !gate.mayVote() && found != VoterMark.Found.COPY;
+      return new VoterLog(
+          last.getTerm(), last.getIndex(), isIncomplete, MetadataHistory.of(image()));
+    } catch (IOException | IllegalStateException closed) {
+      return null;
+    }
+  }
+
+  private TermIndex lastEntry() throws IOException {
+    TermIndex logged = server.getDivision(GROUP).getRaftLog().getLastEntryTermIndex();
+    return logged != null ? logged : machine.getLastAppliedTermIndex();
+  }
+
+  /** Lets a restored voter help to elect the newest log, given those of all other voters. */
+  public void electNewest(List<VoterLog> others) {
+    VoterLog own = describe();
+    if (own != null) {
+      mayQuorumLackEntries = own.mayAllLackEntries(others);
+      gate.elect(own.newest(others));
+    }
+  }
+
+  /** Whether {@link #electNewest} has found that even the newest log may lack committed entries. */
+  public boolean mayQuorumLackEntries() {
+    return mayQuorumLackEntries;
+  }
+
+  /** Makes the next run set this log aside, and start with an empty one. */
+  public void markForked() throws IOException {
+    ForkedLog.mark(directory);
   }
 
   /** Starts the first election of a new cluster; may block. */
@@ -341,11 +408,17 @@ public final class RatisMetadataLog implements MetadataLog {
   @Override
   public void abandon() {
     machine.stopSnapshots();
-    close();
+    closeServer();
   }
 
   @Override
   public void close() {
+    closeServer();
+    updateMark();
+    mark.stopped();
+  }
+
+  private void closeServer() {
     closing = true;
     waker.watchClose();
     try {

@@ -8,10 +8,13 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import milena.log.disk.DurableFiles;
+import milena.metadata.VoterLog;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 
 /**
- * Keeps a voter that lost its directory from voting. It may have acknowledged entries that it no
- * longer has, so its vote could elect a leader without them.
+ * Keeps a voter whose directory was lost, restored or shortened from voting. It may have
+ * acknowledged entries that it no longer has, so its vote could elect a leader without them.
  *
  * <pre>
  *   SHUT ----new cluster, or only two voters-----------------------------> VOTING
@@ -22,6 +25,10 @@ import milena.log.disk.DurableFiles;
  * An entry committed while this voter was shut is on a majority of the others. So its leader had
  * all committed entries, and so does this voter once it has that entry. A marker file makes the
  * next run start again if this one crashes on the way.
+ *
+ * <p>If the others can't elect a leader, a restored voter compares its log with those of all
+ * others. It then learns too, and meanwhile supports only candidates that have the newest of these
+ * logs.
  */
 final class VoterGate {
   private static final String MARK = "joining";
@@ -30,6 +37,9 @@ final class VoterGate {
   private final Duration held;
   private final CountDownLatch opened = new CountDownLatch(1);
   private volatile Stage stage;
+
+  /** Null unless the logs were compared. */
+  private volatile VoterLog newest;
 
   private enum Stage {
     SHUT,
@@ -62,6 +72,25 @@ final class VoterGate {
     return new VoterGate(mark, held, shut ? Stage.SHUT : Stage.VOTING);
   }
 
+  /** Called at startup. The voter's own mark shuts the next run again, until it has caught up. */
+  void shutAsRestored() {
+    stage = Stage.SHUT;
+  }
+
+  /** Accepts entries, and supports candidates whose log is at least as new as this one. */
+  void elect(VoterLog newestOfAll) {
+    newest = newestOfAll;
+    learn();
+  }
+
+  private boolean supports(byte[] voteRequest) throws IOException {
+    if (mayVote() || newest == null) {
+      return mayVote();
+    }
+    TermIndexProto last = RequestVoteRequestProto.parseFrom(voteRequest).getCandidateLastEntry();
+    return !newest.endsAfter(last.getTerm(), last.getIndex());
+  }
+
   boolean isShut() {
     return stage == Stage.SHUT;
   }
@@ -91,10 +120,13 @@ final class VoterGate {
    *
    * @throws IOException when it may not
    */
-  void requireMayAnswer(RaftRpc.Kind kind) throws IOException {
-    boolean shut = kind == RaftRpc.Kind.REQUEST_VOTE ? !awaitOpen() : isShut();
-    if (shut || stage == Stage.LEARNING && !kind.writesLog()) {
-      throw new IOException("This voter's directory was empty: it may not take part yet");
+  void requireMayAnswer(RaftRpc.Kind kind, byte[] request) throws IOException {
+    boolean may =
+        kind == RaftRpc.Kind.REQUEST_VOTE
+            ? awaitOpen() && supports(request)
+            : mayVote() || !isShut() && kind.writesLog();
+    if (!may) {
+      throw new IOException("This voter may lack entries: it may not take part yet");
     }
   }
 
@@ -110,8 +142,8 @@ final class VoterGate {
   /** Wraps the transport so that this voter requests no votes before it may vote. */
   RaftRpc.Transport guard(RaftRpc.Transport transport) {
     return (peer, kind, request) -> {
-      if (kind == RaftRpc.Kind.REQUEST_VOTE && !mayVote()) {
-        throw new IOException("This voter's directory was empty: it may not stand for election");
+      if (kind == RaftRpc.Kind.REQUEST_VOTE && !supports(request)) {
+        throw new IOException("This voter may lack entries: it may not stand for election");
       }
       return transport.call(peer, kind, request);
     };

@@ -21,6 +21,11 @@ public interface GroupTopics {
   /** Whether the cluster is known to have deleted this topic, rather than to have lost it. */
   boolean wasDeleted(Uuid id);
 
+  /** Whether the metadata was rolled back, so that a name may belong to an earlier topic. */
+  default boolean mayBeOutdated() {
+    return false;
+  }
+
   /** The number of partitions of the topic of this name; 0 if there is none. */
   default int partitions(String name) {
     GroupTopic topic = find(name);

@@ -11,9 +11,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import milena.broker.controller.Controller;
 import milena.broker.controller.Controller.ProducerIdBlock;
+import milena.metadata.ClusterImage;
+import milena.metadata.MetadataHistory;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -35,6 +38,7 @@ public final class ProducerIdPool {
   private final Scheduler scheduler;
   private final int brokerId;
   private final LongSupplier brokerEpoch;
+  private final Supplier<ClusterImage> image;
 
   private final ArrayDeque<Long> ids = new ArrayDeque<>();
   private boolean asking;
@@ -45,11 +49,13 @@ public final class ProducerIdPool {
       ActorRef<Controller.Command> controller,
       Scheduler scheduler,
       int brokerId,
-      LongSupplier brokerEpoch) {
+      LongSupplier brokerEpoch,
+      Supplier<ClusterImage> image) {
     this.controller = controller;
     this.scheduler = scheduler;
     this.brokerId = brokerId;
     this.brokerEpoch = brokerEpoch;
+    this.image = image;
   }
 
   /**
@@ -87,7 +93,8 @@ public final class ProducerIdPool {
         AskPattern.ask(
             controller,
             replyTo ->
-                new Controller.AllocateProducerIds(brokerId, brokerEpoch.getAsLong(), replyTo),
+                new Controller.AllocateProducerIds(
+                    brokerId, brokerEpoch.getAsLong(), replyTo, MetadataHistory.endOf(image.get())),
             CONTROLLER_TIMEOUT,
             scheduler);
     block.whenComplete(this::arrived);

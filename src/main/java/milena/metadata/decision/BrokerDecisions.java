@@ -15,6 +15,7 @@ import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.HiddenConfig;
 import milena.metadata.MemberNode;
+import milena.metadata.Rollback;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
@@ -58,7 +59,7 @@ public record BrokerDecisions(ElectionRules rules) {
     }
     // Even an unregistered broker may have replicas that are still eligible.
     new ReturningReplicas(rules, delta, candidate.id()).onRegistration(candidate, earlier);
-    long epoch = delta.nextSequence();
+    long epoch = delta.nextSequence() + Rollback.sequenceOffset(image);
     delta.add(
         new BrokerRegistered(
             new BrokerImage(
@@ -141,7 +142,7 @@ public record BrokerDecisions(ElectionRules rules) {
       Errors error = broker == null ? Errors.BROKER_ID_NOT_REGISTERED : Errors.STALE_BROKER_EPOCH;
       return Proposal.reply(new HeartbeatResult(Outcome.of(error), false, true, false));
     }
-    boolean caughtUp = beat.appliedSequence() >= broker.epoch();
+    boolean caughtUp = beat.appliedSequence() >= broker.epoch() - Rollback.sequenceOffset(image);
     MetadataDelta delta = new MetadataDelta(image);
     loseDirectories(delta, broker, beat.offlineDirectories());
     if (beat.wantShutDown()) {

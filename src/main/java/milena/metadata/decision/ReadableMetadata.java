@@ -1,11 +1,13 @@
 package milena.metadata.decision;
 
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import milena.common.Outcome;
+import milena.metadata.BrokerImage;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
 import milena.metadata.FormatVersion;
@@ -26,16 +28,32 @@ public final class ReadableMetadata {
 
   private static final String VERSION = "metadata.version";
   private static final String RUN = "run";
+  private static final String UNMARKED_EPOCH = "unmarked.epoch";
 
   private ReadableMetadata() {}
 
   /** A run of a node has announced what it reads. */
   static void announced(MetadataDelta delta, MemberNode node, int version) {
-    Map<String, String> settings =
-        version <= FormatVersion.OLDEST
-            ? Map.of()
-            : Map.of(VERSION, Integer.toString(version), RUN, Long.toString(node.uid()));
+    Map<String, String> settings = new HashMap<>();
+    if (version > FormatVersion.OLDEST) {
+      settings.put(VERSION, Integer.toString(version));
+      settings.put(RUN, Long.toString(node.uid()));
+    }
+    BrokerImage broker = delta.image().brokers().get(node.id());
+    if (version >= FormatVersion.WITH_DATA_CHECKS
+        && broker != null
+        && leftNoRunMark(delta.image(), broker)) {
+      settings.put(UNMARKED_EPOCH, Long.toString(broker.epoch()));
+    }
     delta.replaceConfig(HiddenConfig.nodeVersion(node.id()), settings);
+  }
+
+  /** Whether this incarnation ran a release that doesn't record itself in its log directories. */
+  static boolean leftNoRunMark(ClusterImage image, BrokerImage broker) {
+    Map<String, String> settings = HiddenConfig.nodeVersion(broker.id()).in(image);
+    return Long.toString(broker.epoch()).equals(settings.get(UNMARKED_EPOCH))
+        || !settings.isEmpty()
+            && Integer.parseInt(settings.get(VERSION)) < FormatVersion.WITH_DATA_CHECKS;
   }
 
   static boolean hasAnnounced(ClusterImage image, int nodeId) {

@@ -27,6 +27,9 @@ record ReturningReplicas(ElectionRules rules, MetadataDelta delta, int broker) {
     List<Uuid> restored =
         candidate.histories().stream()
             .filter(history -> earlier != null && history.predates(earlier))
+            .filter(
+                history ->
+                    history.showsCopy() || !ReadableMetadata.leftNoRunMark(delta.image(), earlier))
             .map(DirectoryHistory::directory)
             .toList();
     List<Uuid> renamed = earlier == null ? List.of() : renamed(candidate, earlier);

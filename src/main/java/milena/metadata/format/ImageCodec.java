@@ -4,11 +4,13 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.zip.CRC32C;
 import milena.common.Varints;
 import milena.metadata.BrokerEvent;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
+import milena.metadata.HiddenConfig;
 import milena.metadata.MemberEvent;
 import milena.metadata.MembershipImage;
 import milena.metadata.MetadataEvent;
@@ -39,7 +41,7 @@ public final class ImageCodec {
     Layout.Output out = new Layout.Output();
     Layout.LONG.write(out, 0L);
     Layout.VARLONG.write(out, image.lastSequence());
-    EventCodec.write(out, events(Removals.stored(image)));
+    EventCodec.write(out, allEvents(Removals.stored(image)));
     byte[] bytes = out.toByteArray();
     ByteBuffer.wrap(bytes).putInt(MAGIC).putInt(checksum(bytes));
     return bytes;
@@ -68,8 +70,15 @@ public final class ImageCodec {
     }
   }
 
-  /** The shortest list of events that creates an image, without its {@link Removals}. */
+  /**
+   * The shortest list of events that creates an image in a new log: without its {@link Removals},
+   * and without the history of the old log.
+   */
   public static List<MetadataEvent> events(ClusterImage image) {
+    return allEvents(image.apply(HiddenConfig.HISTORY.replacedBy(Map.of())));
+  }
+
+  private static List<MetadataEvent> allEvents(ClusterImage image) {
     List<MetadataEvent> events = new ArrayList<>();
     image.clusterId().ifPresent(id -> events.add(new ClusterEvent.ClusterNamed(id)));
     image

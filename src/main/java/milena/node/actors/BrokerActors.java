@@ -126,7 +126,7 @@ public final class BrokerActors {
   /** Called when the controller's gateway, the images and the listeners exist. */
   void begin(NodeCore present, Endpoints shown) {
     core = present;
-    coordinators = CoordinatorActors.of(core, registry, groupPlugins);
+    coordinators = CoordinatorActors.of(core, registry, groupPlugins, registration.lease());
     host.settings().follow(core.images(), core.settings());
     host.settings().confirmBy(registration.lease());
     core.metrics().add(host.counters());

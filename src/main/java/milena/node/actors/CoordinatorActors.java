@@ -15,6 +15,7 @@ import milena.broker.share.state.ShareStateCoordinators;
 import milena.broker.transaction.TransactionCoordinators;
 import milena.common.config.BrokerConfig;
 import milena.group.GroupPlugins;
+import milena.replication.SettingsLease;
 import org.apache.kafka.common.utils.Time;
 
 /** Starts a broker's group, transaction and share coordinators. */
@@ -33,14 +34,21 @@ public record CoordinatorActors(
   /** Akka's scheduler rejects very long intervals. */
   private static final long CLEAN_UP_MAX_MS = 86_400_000;
 
-  static CoordinatorActors of(NodeCore core, PartitionRegistry replicas, GroupPlugins plugins) {
+  static CoordinatorActors of(
+      NodeCore core, PartitionRegistry replicas, GroupPlugins plugins, SettingsLease lease) {
     BrokerConfig config = core.config();
 
     GroupCounters counters = new GroupCounters();
     GroupCoordinators groups =
         new GroupCoordinators(
             config.groups(),
-            new GroupContext(Time.SYSTEM, core.images(), core.settings(), counters, plugins));
+            new GroupContext(
+                Time.SYSTEM,
+                core.images(),
+                core.settings(),
+                counters,
+                plugins,
+                lease::permitsExpiry));
     core.metrics().add(new GroupGauges(groups));
     core.metrics().add(counters);
     return new CoordinatorActors(

@@ -5,9 +5,12 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -19,6 +22,7 @@ import milena.broker.controller.ControllerGauges;
 import milena.broker.controller.ControllerSettings;
 import milena.broker.controller.MetadataSubscriber;
 import milena.broker.controller.NodeProbe;
+import milena.broker.membership.KnownHistory;
 import milena.broker.membership.PortProbe;
 import milena.broker.membership.QuorumJoin;
 import milena.broker.membership.VoterAdmission;
@@ -32,6 +36,7 @@ import milena.broker.raft.QuorumGauges;
 import milena.broker.raft.QuorumTraffic;
 import milena.broker.raft.RaftEndpoint;
 import milena.broker.raft.RatisMetadataLog;
+import milena.broker.raft.disk.ForkedLog;
 import milena.common.Problem;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
@@ -41,6 +46,7 @@ import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataEvent;
+import milena.metadata.MetadataHistory;
 import milena.metrics.Metrics;
 import milena.node.network.QuorumPeers;
 import milena.node.settings.SharedSettings;
@@ -57,6 +63,7 @@ final class MetadataActors {
   private final QuorumPeers peers;
   private final Executor blocking;
   private final ControllerCounts counts = new ControllerCounts();
+  private KnownHistory history;
 
   MetadataActors(
       ActorContext<NodeGuardian.Command> context, NodeGuardian.Setup setup, Executor blocking) {
@@ -77,6 +84,13 @@ final class MetadataActors {
     ImageSource images =
         MetadataSubscriber.start(log, behavior -> spawn(behavior, "metadata-subscriber"));
     peers.learnFrom(log);
+    MetadataLog own = log instanceof JoiningMetadataLog joining ? joining.voter() : log;
+    history =
+        new KnownHistory(
+            HistoryRecorder.read(setup.directories().paths())
+                .orElseGet(() -> MetadataHistory.endOf(log.image())),
+            own instanceof RatisMetadataLog voter ? Optional.of(voter) : Optional.empty(),
+            setup.endListener()::removed);
     EffectiveSettings settings = new EffectiveSettings(config, images);
     images.subscribe(
         (old, now) -> {
@@ -96,6 +110,26 @@ final class MetadataActors {
         metrics(log),
         setup.config().problems(),
         setup.features().groupPlugins().streams().nameOrDefault(null));
+  }
+
+  KnownHistory history() {
+    return history;
+  }
+
+  /**
+   * Called when the controller has accepted this run, and the directories belong to its cluster.
+   */
+  void watchHistory(NodeCore core, DispatcherSelector dispatcher) throws IOException {
+    Optional<Path> forkedLog =
+        config.isController()
+            ? ForkedLog.newest(config.directories().metadata())
+            : Optional.empty();
+    core.onConfigChange(new RollbackAlert(core.problems(), forkedLog)::update);
+    watched(
+        context.spawn(
+            HistoryRecorder.create(core.images(), setup.directories().paths()),
+            "history",
+            dispatcher));
   }
 
   private Metrics metrics(MetadataLog log) {
@@ -177,7 +211,7 @@ final class MetadataActors {
             core.run(),
             peers.others(system),
             voter -> peers.remoteCommands(system, voter),
-            core.images(),
+            history,
             !setup.directories().holdPartitions(),
             new VoterAdmission.Listener() {
               @Override

@@ -60,19 +60,23 @@ public final class MetadataLogFactory {
             peers.ids(),
             config.directories().metadata(),
             config.quorum().electionTimeoutMs());
+    CompletableFuture<RatisMetadataLog> opened = new CompletableFuture<>();
     CompletableFuture<RaftRpc.Transport> transport =
-        system.thenApply(
-            actorSystem ->
+        system.thenCombine(
+            opened,
+            (actorSystem, log) ->
                 new ActorTransport(
                     actorSystem,
                     peer -> peers.raft(actorSystem, peer),
                     clusterId,
-                    settings.requestTimeout()));
+                    settings.requestTimeout(),
+                    log::image));
     RatisMetadataLog voter =
         RatisMetadataLog.start(
             settings,
             (peer, kind, request) -> await(transport).call(peer, kind, request),
             onFailure);
+    opened.complete(voter);
     return peers.ids().isEmpty()
         ? new JoiningMetadataLog(voter, new FollowedMetadataLog(onFailure))
         : voter;

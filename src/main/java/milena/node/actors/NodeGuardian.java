@@ -12,6 +12,7 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.remote.artery.ThisActorSystemQuarantinedEvent;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -262,7 +263,8 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
               public void onRefused(String why) {
                 setup.refuse(why);
               }
-            }));
+            },
+            metadata.history()));
   }
 
   private Behavior<Command> onClusterKnown(ClusterKnown known) {
@@ -288,7 +290,8 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             : setup.directories().read());
   }
 
-  private Behavior<Command> onDirectoriesRead(DirectoriesRead read) {
+  private Behavior<Command> onDirectoriesRead(DirectoriesRead read) throws IOException {
+    metadata.watchHistory(core, BLOCKING);
     for (NodeFeature feature : setup.features().all()) {
       feature.prepare(
           core, broker.map(BrokerActors::registry), read.found().directories(), this::spawn);

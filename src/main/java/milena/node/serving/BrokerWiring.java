@@ -91,7 +91,11 @@ public final class BrokerWiring {
     this.parts = core.apiParts(node.registry(), authorizer, core.forRequests());
     this.ids =
         new ProducerIdPool(
-            core.controller(), parts.scheduler(), parts.nodeId(), node.registration()::epoch);
+            core.controller(),
+            parts.scheduler(),
+            parts.nodeId(),
+            node.registration()::epoch,
+            parts.images()::current);
     parts.images().subscribe(this::discardIdsForNewSource);
     this.transactions = new TransactionAccess(node.coordinators().transactions(), ids::take);
     this.markers =

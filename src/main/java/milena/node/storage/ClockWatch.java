@@ -15,6 +15,7 @@ public final class ClockWatch {
   static final long PATIENCE_MS = TimeUnit.HOURS.toMillis(1);
 
   private static final String KEY = "clock";
+  private static final String AHEAD_KEY = "clock ahead";
 
   private final Problems problems;
 
@@ -49,5 +50,23 @@ public final class ClockWatch {
             nodeId,
             text.formatted(nodeId, TimeUnit.MILLISECONDS.toHours(jumpMs))));
     return jumpMs;
+  }
+
+  /** Reports a clock that is ahead of the other nodes', if {@code aheadMs} is positive. */
+  public void reportAhead(long aheadMs) {
+    if (aheadMs <= 0) {
+      problems.end(AHEAD_KEY, "The clock agrees with those of the other nodes again.");
+      return;
+    }
+    String text =
+        "The clock of broker %d is %d minutes ahead of other nodes' clocks. Its records and committed"
+            + " offsets don't expire until you correct whichever clock is wrong.";
+    int nodeId = problems.nodeId();
+    problems.update(
+        AHEAD_KEY,
+        new Problem(
+            Problem.Kind.DATA_AT_RISK,
+            nodeId,
+            text.formatted(nodeId, TimeUnit.MILLISECONDS.toMinutes(aheadMs))));
   }
 }

@@ -375,6 +375,11 @@ public final class Directories implements Closeable {
     close(entry);
   }
 
+  /** The usable log directories, and the metadata directory. */
+  public synchronized List<Path> paths() {
+    return each().stream().map(entry -> entry.directory.path()).toList();
+  }
+
   public List<LogDirectory> all() {
     return owned.stream().map(entry -> entry.directory).toList();
   }

@@ -134,11 +134,11 @@ public class BrokerLifecycleTest extends JUnitSuite {
   }
 
   private static HeartbeatReply in() {
-    return new HeartbeatReply(Outcome.SUCCESS, true, false, false, 0);
+    return new HeartbeatReply(Outcome.SUCCESS, true, false, false, 0, 0);
   }
 
   private static HeartbeatReply out() {
-    return new HeartbeatReply(Outcome.SUCCESS, true, true, false, 0);
+    return new HeartbeatReply(Outcome.SUCCESS, true, true, false, 0, 0);
   }
 
   private void letIn() {
@@ -199,7 +199,7 @@ public class BrokerLifecycleTest extends JUnitSuite {
     letIn();
     time.timePasses(Duration.ofMillis(500));
     Outcome unknown = Outcome.of(Errors.BROKER_ID_NOT_REGISTERED);
-    answer(expectHeartbeat(), new HeartbeatReply(unknown, false, true, false, 0));
+    answer(expectHeartbeat(), new HeartbeatReply(unknown, false, true, false, 0, 0));
     assertTrue(standing.fenced());
     time.timePasses(Duration.ofMillis(100));
     answer(expectRegistration(), Outcome.SUCCESS, 9);
@@ -229,7 +229,7 @@ public class BrokerLifecycleTest extends JUnitSuite {
     assertTrue(last.wantShutDown());
     answer(last, in());
     time.timePasses(Duration.ofMillis(10));
-    answer(expectHeartbeat(), new HeartbeatReply(Outcome.SUCCESS, true, true, true, 0));
+    answer(expectHeartbeat(), new HeartbeatReply(Outcome.SUCCESS, true, true, true, 0, 0));
     done.expectMessage(Done.getInstance());
     done.expectTerminated(lifecycle);
   }

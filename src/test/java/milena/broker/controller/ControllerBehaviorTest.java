@@ -68,7 +68,7 @@ public class ControllerBehaviorTest extends ControllerFixture {
     ask(
         SecurityCommands.Altered.class,
         replyTo -> new SecurityCommands.CreateToken(token, replyTo));
-    int events = 5; // the cluster's name, levels and first user, the token, and its end
+    int events = 6; // the cluster's name, levels and first user, the token, the term, the expiry
     TestProbe<Integer> left = kit.createTestProbe(Integer.class);
     MetadataSubscriber.start(log, behavior -> kit.spawn(behavior))
         .subscribe(
@@ -85,7 +85,7 @@ public class ControllerBehaviorTest extends ControllerFixture {
     TestProbe<Controller.ProducerIdBlock> answers =
         kit.createTestProbe(Controller.ProducerIdBlock.class);
     for (int i = 0; i < CommandQueue.MAX_WAITING; i++) {
-      gateway.tell(new Controller.AllocateProducerIds(9, 9, answers.ref()));
+      gateway.tell(new Controller.AllocateProducerIds(9, 9, answers.ref(), null));
     }
     log.lead(1);
     for (int i = 0; i < CommandQueue.MAX_WAITING; i++) {
@@ -191,6 +191,6 @@ public class ControllerBehaviorTest extends ControllerFixture {
   private Controller.ProducerIdBlock allocate(long epoch) {
     return ask(
         Controller.ProducerIdBlock.class,
-        replyTo -> new Controller.AllocateProducerIds(1, epoch, replyTo));
+        replyTo -> new Controller.AllocateProducerIds(1, epoch, replyTo, null));
   }
 }

@@ -136,7 +136,14 @@ public abstract class ControllerFixture extends JUnitSuite {
         Controller.HeartbeatReply.class,
         replyTo ->
             new Controller.BrokerHeartbeat(
-                1, epoch, log.image().lastSequence(), false, wantShutDown, List.of(), replyTo));
+                1,
+                epoch,
+                log.image().lastSequence(),
+                false,
+                wantShutDown,
+                List.of(),
+                replyTo,
+                null));
   }
 
   Errors create(String topic, int partitions, boolean validateOnly) {
@@ -186,7 +193,8 @@ public abstract class ControllerFixture extends JUnitSuite {
     MemberNode run = new MemberNode(id, "host", port, uid, false);
     return ask(
             Controller.NodeAnnounced.class,
-            replyTo -> new Controller.AnnounceNode(run, FormatVersion.LATEST, replyTo, 0))
+            replyTo ->
+                new Controller.AnnounceNode(run, FormatVersion.LATEST, replyTo, 0, null, null, 0))
         .outcome();
   }
 }

@@ -116,7 +116,7 @@ public class ControllerGatewayTest extends JUnitSuite {
   }
 
   private Controller.AllocateProducerIds command(int broker) {
-    return new Controller.AllocateProducerIds(broker, 1, replies.ref());
+    return new Controller.AllocateProducerIds(broker, 1, replies.ref(), null);
   }
 
   @Test

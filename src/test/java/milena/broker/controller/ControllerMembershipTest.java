@@ -126,7 +126,8 @@ public class ControllerMembershipTest extends ControllerFixture {
     MemberNode run = new MemberNode(1, "host", 1, 10, false);
     ask(
         Controller.NodeAnnounced.class,
-        replyTo -> new Controller.AnnounceNode(run, FormatVersion.LATEST, replyTo, 0));
+        replyTo ->
+            new Controller.AnnounceNode(run, FormatVersion.LATEST, replyTo, 0, null, null, 0));
     heartbeat(epoch);
     Uuid newDisk = new Uuid(8, 8);
     assertEquals(
@@ -136,7 +137,8 @@ public class ControllerMembershipTest extends ControllerFixture {
     MemberNode next = new MemberNode(1, "host", 2, 11, false);
     ask(
         Controller.NodeAnnounced.class,
-        replyTo -> new Controller.AnnounceNode(next, FormatVersion.LATEST, replyTo, 0));
+        replyTo ->
+            new Controller.AnnounceNode(next, FormatVersion.LATEST, replyTo, 0, null, null, 0));
     assertTrue(register(1, new Uuid(2, 2), newDisk).outcome().ok());
   }
 }

@@ -65,7 +65,7 @@ public class LivenessDecisionsTest extends JUnitSuite {
     for (int ms = 0; ms <= 35_000; ms += 100) {
       nowMs.set(ms);
       if (ms <= 20_000) {
-        queued.arrived(new Controller.AnnounceNode(node, 0, null, 0));
+        queued.arrived(new Controller.AnnounceNode(node, 0, null, 0, null, null, 0));
       }
       assertEquals("after " + ms + " ms", ms < 35_000, liveness.check(image).events().isEmpty());
     }
@@ -92,7 +92,7 @@ public class LivenessDecisionsTest extends JUnitSuite {
       nowMs.set(ms);
       long sentEpoch = ms <= 4_000 ? epoch : epoch - 1;
       queued.arrived(
-          new Controller.BrokerHeartbeat(1, sentEpoch, 0, false, false, List.of(), null));
+          new Controller.BrokerHeartbeat(1, sentEpoch, 0, false, false, List.of(), null, null));
       assertEquals("after " + ms + " ms", ms < 4_800, liveness.check(image).events().isEmpty());
     }
   }

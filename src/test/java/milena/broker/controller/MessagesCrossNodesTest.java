@@ -44,6 +44,7 @@ import milena.metadata.DirectoryHistory;
 import milena.metadata.InSyncChange;
 import milena.metadata.LogReport;
 import milena.metadata.MemberNode;
+import milena.metadata.MetadataHistory;
 import milena.metadata.NewPartitions;
 import milena.metadata.NewReplicas;
 import milena.metadata.NewTopic;
@@ -162,8 +163,17 @@ public class MessagesCrossNodesTest extends JUnitSuite {
         new MirrorCommands.MirrorsChanged(FAILED),
         new Controller.Registered(Outcome.SUCCESS, 5),
         new Controller.BrokerHeartbeat(
-            1, 5, 6, true, false, List.of(ID), ref(Controller.HeartbeatReply.class)),
-        new Controller.HeartbeatReply(FAILED, true, false, true, 7),
+            1,
+            5,
+            6,
+            true,
+            false,
+            List.of(ID),
+            ref(Controller.HeartbeatReply.class),
+            MetadataHistory.of(ClusterImage.EMPTY)),
+        new ClusterCommands.AcceptRollback(7, ref(ClusterCommands.RollbackAccepted.class)),
+        new ClusterCommands.RollbackAccepted(FAILED),
+        new Controller.HeartbeatReply(FAILED, true, false, true, 7, 0),
         new Controller.CreateTopics(
             List.of(placed, byHand), true, ref(Controller.TopicsCreated.class)),
         new Controller.TopicsCreated(
@@ -226,7 +236,8 @@ public class MessagesCrossNodesTest extends JUnitSuite {
         new ClusterCommands.StoreSealed(Outcome.SUCCESS, "seal-1"),
         new ClusterCommands.EndGracePeriods(7, ref(ClusterCommands.GracePeriodsEnded.class)),
         new ClusterCommands.GracePeriodsEnded(FAILED),
-        new Controller.AllocateProducerIds(1, 5, ref(Controller.ProducerIdBlock.class)),
+        new Controller.AllocateProducerIds(
+            1, 5, ref(Controller.ProducerIdBlock.class), MetadataHistory.of(ClusterImage.EMPTY)),
         new Controller.ChangeTransactionVersion(
             (short) 1, ref(Controller.TransactionVersionChanged.class)),
         new Controller.TransactionVersionChanged(Outcome.SUCCESS),
@@ -235,7 +246,13 @@ public class MessagesCrossNodesTest extends JUnitSuite {
         new ClusterCommands.GroupProtocolsChanged(FAILED),
         new Controller.ProducerIdBlock(Outcome.SUCCESS, 1000, 1000),
         new Controller.AnnounceNode(
-            new MemberNode(1, "host", 9093, -7, true), 3, ref(Controller.NodeAnnounced.class), 0),
+            new MemberNode(1, "host", 9093, -7, true),
+            3,
+            ref(Controller.NodeAnnounced.class),
+            0,
+            MetadataHistory.of(ClusterImage.EMPTY),
+            MetadataHistory.of(ClusterImage.EMPTY),
+            0),
         new Controller.NodeAnnounced(Outcome.SUCCESS),
         new Controller.SuspectNode(1, -7),
         new Controller.NodeEnds(1, -7, ref(Controller.NodeEnded.class)),
@@ -292,7 +309,11 @@ public class MessagesCrossNodesTest extends JUnitSuite {
     byte[] bytes = {0, 1, -1};
     RaftEndpoint.Call call =
         new RaftEndpoint.Call(
-            RaftRpc.Kind.APPEND_ENTRIES, bytes, ref(RaftEndpoint.Answer.class), "id");
+            RaftRpc.Kind.APPEND_ENTRIES,
+            bytes,
+            ref(RaftEndpoint.Answer.class),
+            "id",
+            MetadataHistory.of(ClusterImage.EMPTY));
     RaftEndpoint.Call sameCall = serialization.verifySerialization(call, false);
     assertEquals(call.kind(), sameCall.kind());
     assertEquals(call.replyTo(), sameCall.replyTo());
@@ -302,7 +323,9 @@ public class MessagesCrossNodesTest extends JUnitSuite {
         serialization.verifySerialization(new RaftEndpoint.Answer(bytes, "why"), false);
     assertTrue(Arrays.equals(bytes, answer.reply()));
     assertEquals("why", answer.failure());
-    MetadataFeed.Ask ask = new MetadataFeed.Ask(1, 2, 3, 4, ref(MetadataFeed.Answer.class));
+    MetadataFeed.Ask ask =
+        new MetadataFeed.Ask(
+            1, 2, 3, 4, ref(MetadataFeed.Answer.class), MetadataHistory.of(ClusterImage.EMPTY));
     assertEquals(ask, serialization.verifySerialization(ask, true));
     MetadataFeed.Nothing nothing = new MetadataFeed.Nothing(1, -1, 3, Map.of(1, "here:9093"));
     assertEquals(nothing, serialization.verifySerialization(nothing, true));

@@ -18,6 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import milena.broker.group.GroupContext;
 import milena.broker.group.GroupCoordinators;
 import milena.broker.group.GroupCounters;
@@ -66,6 +67,7 @@ public final class CoordinatorWorld implements AutoCloseable {
   private final Map<Integer, FilePartition> files = new HashMap<>();
   private final GroupCoordinators groups;
   final AtomicLong clockMs = new AtomicLong(1_000_000);
+  volatile LongPredicate permitsExpiry = nowMs -> true;
 
   /** The error with which appends are refused; NONE to take them. */
   volatile Errors refusal = Errors.NONE;
@@ -91,7 +93,8 @@ public final class CoordinatorWorld implements AutoCloseable {
                 images,
                 new EffectiveSettings(CombinedNode.config(), images),
                 new GroupCounters(),
-                GroupPlugins.BUILT_IN));
+                GroupPlugins.BUILT_IN,
+                nowMs -> permitsExpiry.test(nowMs)));
     kit.spawn(
         CoordinatorHost.create(
             new CoordinatorHost.Setup<>(

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import milena.common.config.GroupsConfig.OffsetsConfig;
 import milena.group.GroupConfigs;
 import milena.group.consumer.ConsumerResponse;
@@ -39,15 +40,29 @@ import org.junit.Test;
 public class GroupCoordinatorsTest extends GroupCoordinatorFixture {
   /** Also if the coordinator never moves. */
   @Test
-  public void theOffsetsOfANewGroupExpire() {
+  public void theOffsetsOfANewGroupExpireOnceThatIsPermitted() {
     OffsetsConfig soon = new OffsetsConfig(100, 1_000, 10);
     try (CoordinatorWorld impatient =
         new CoordinatorWorld(GroupConfigs.of(GroupConfigs.DEFAULTS.classic(), soon))) {
       impatient.makeTopic("t");
       impatient.lead(1, 1);
       impatient.ask("g", commitOf("t", 1), OffsetsCommitted.class);
+      AtomicInteger denials = new AtomicInteger();
+      impatient.permitsExpiry = nowMs -> denials.incrementAndGet() < 0;
       impatient.clockMs.addAndGet(2_000);
-      CoordinatorWorld.await(() -> impatient.groups().list().isEmpty());
+      CoordinatorWorld.await(
+          () -> {
+            impatient.clockMs.addAndGet(20);
+            return denials.get() >= 3;
+          });
+      assertEquals(1, impatient.groups().list().size());
+
+      impatient.permitsExpiry = nowMs -> true;
+      CoordinatorWorld.await(
+          () -> {
+            impatient.clockMs.addAndGet(20);
+            return impatient.groups().list().isEmpty();
+          });
     }
   }
 

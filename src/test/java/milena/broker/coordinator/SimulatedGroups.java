@@ -103,7 +103,8 @@ final class SimulatedGroups {
     this.world = world;
     Time clock = new VirtualTime(world.happenings::nowMs);
     GroupContext context =
-        new GroupContext(clock, IMAGES, SETTINGS, new GroupCounters(), GroupPlugins.BUILT_IN);
+        new GroupContext(
+            clock, IMAGES, SETTINGS, new GroupCounters(), GroupPlugins.BUILT_IN, nowMs -> true);
     leader =
         new SimulatedLeader<>(
             world, new GroupCoordinators(CONFIG, context), this::committed, view -> {});

@@ -7,9 +7,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import milena.broker.raft.RatisMetadataLog;
 import milena.broker.raft.TestVoters;
-import milena.metadata.ClusterImage;
-import milena.metadata.ImageSource;
 import milena.metadata.MemberNode;
+import milena.metadata.MetadataHistory;
 
 /** The {@link VoterAdmission}s of three voters in one system, without a controller. */
 final class Admissions {
@@ -33,7 +32,8 @@ final class Admissions {
                         new MemberNode(id, "here", 1, id, false),
                         others(id),
                         leader -> Optional.empty(),
-                        images(log),
+                        new KnownHistory(
+                            MetadataHistory.endOf(log.image()), Optional.of(log), () -> {}),
                         mayFound,
                         new VoterAdmission.Listener() {
                           @Override
@@ -48,20 +48,6 @@ final class Admissions {
     return new VoterAdmission.Others(
         TestVoters.IDS.stream().filter(each -> each != id).toList(),
         other -> Optional.ofNullable(running.get(other)));
-  }
-
-  private static ImageSource images(RatisMetadataLog log) {
-    return new ImageSource() {
-      @Override
-      public ClusterImage current() {
-        return log.image();
-      }
-
-      @Override
-      public Subscription subscribe(Listener listener) {
-        return () -> {};
-      }
-    };
   }
 
   void stop(int id) {

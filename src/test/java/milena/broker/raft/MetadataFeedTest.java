@@ -19,11 +19,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import milena.it.fixture.Await;
 import milena.metadata.ClusterEvent.ClusterNamed;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
 import milena.metadata.ClusterEvent.ProducerIdsAllocated;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
+import milena.metadata.MetadataHistory;
 import milena.metadata.format.ImageCodec;
 import milena.metadata.format.LaterReleaseException;
 import org.apache.kafka.common.config.ConfigResource;
@@ -148,6 +150,22 @@ public class MetadataFeedTest extends JUnitSuite {
   }
 
   @Test
+  public void aForkedFollowerGetsNoEventsButFindsTheLeaderOfAnEarlierTerm() {
+    MetadataHistory empty = MetadataHistory.of(ClusterImage.EMPTY);
+    Written voter = new Written();
+    ActorRef<MetadataFeed.Ask> feed = feed(voter);
+    voter.write(empty.nextTerm(2));
+    voter.write(event(1000));
+    FollowedMetadataLog followed = new FollowedMetadataLog(failure -> {});
+    followed.apply(1, List.of(empty.nextTerm(1)));
+    followed.leads(LEADER + 1, 9);
+
+    kit.spawn(MetadataFollower.create(followed, turn -> feed, 0, blocking));
+    Await.until("it knows the restored leader", () -> followed.quorum().leader() == LEADER);
+    assertEquals(1, followed.image().lastSequence());
+  }
+
+  @Test
   public void whoComesLateGetsTheImageInParts() throws Exception {
     Written voter = new Written();
     for (int i = 0; i < 5_000; i++) {
@@ -180,7 +198,7 @@ public class MetadataFeedTest extends JUnitSuite {
     long snapshot = -1;
     int total = Integer.MAX_VALUE;
     while (parts.size() < total) {
-      feed.tell(new MetadataFeed.Ask(7, 0, snapshot, parts.size(), probe.ref()));
+      feed.tell(new MetadataFeed.Ask(7, 0, snapshot, parts.size(), probe.ref(), null));
       MetadataFeed.Chunk chunk = probe.expectMessageClass(MetadataFeed.Chunk.class);
       assertEquals(parts.size(), chunk.offset());
       parts.writeBytes(chunk.bytes());
@@ -189,7 +207,7 @@ public class MetadataFeedTest extends JUnitSuite {
       voter.write(event(parts.size()));
     }
     assertEquals(big, ImageCodec.decode(parts.toByteArray()));
-    feed.tell(new MetadataFeed.Ask(8, snapshot, -1, 0, probe.ref()));
+    feed.tell(new MetadataFeed.Ask(8, snapshot, -1, 0, probe.ref(), null));
     MetadataFeed.Entries entries = probe.expectMessageClass(MetadataFeed.Entries.class);
     assertEquals(8, entries.number());
     assertEquals(snapshot + 1, entries.first());

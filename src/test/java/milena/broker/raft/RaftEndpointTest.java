@@ -18,6 +18,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import milena.metadata.ClusterImage;
 import org.junit.After;
 import org.junit.Before;
 import org.junit.Test;
@@ -36,7 +37,10 @@ public class RaftEndpointTest extends JUnitSuite {
   public void start() {
     kit = ActorTestKit.create("endpoint", ConfigFactory.load());
     leader = kit.createTestProbe();
-    endpoint = kit.spawn(RaftEndpoint.create(this::serve, () -> Optional.of("ours"), () -> {}));
+    endpoint =
+        kit.spawn(
+            RaftEndpoint.create(
+                call -> serve(call.kind(), call.request()), () -> Optional.of("ours"), () -> {}));
   }
 
   @After
@@ -57,7 +61,8 @@ public class RaftEndpointTest extends JUnitSuite {
   }
 
   private void send(RaftRpc.Kind kind, int number) {
-    endpoint.tell(new RaftEndpoint.Call(kind, new byte[] {(byte) number}, leader.getRef(), null));
+    endpoint.tell(
+        new RaftEndpoint.Call(kind, new byte[] {(byte) number}, leader.getRef(), null, null));
   }
 
   private int nextBegun() throws InterruptedException {
@@ -112,7 +117,7 @@ public class RaftEndpointTest extends JUnitSuite {
   @Test
   public void aControllerOfAnotherClusterChangesNothing() throws Exception {
     for (RaftRpc.Kind kind : RaftRpc.Kind.values()) {
-      endpoint.tell(new RaftEndpoint.Call(kind, new byte[] {1}, leader.getRef(), "theirs"));
+      endpoint.tell(new RaftEndpoint.Call(kind, new byte[] {1}, leader.getRef(), "theirs", null));
       String refusal = leader.receiveMessage().failure();
       assertTrue(refusal, refusal.contains("cluster ours"));
     }
@@ -128,7 +133,8 @@ public class RaftEndpointTest extends JUnitSuite {
         kit.system(),
         peer -> Optional.of(endpoint),
         () -> Optional.ofNullable(clusterId),
-        Duration.ofSeconds(30));
+        Duration.ofSeconds(30),
+        () -> ClusterImage.EMPTY);
   }
 
   @Test

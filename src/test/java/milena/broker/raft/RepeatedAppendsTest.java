@@ -85,7 +85,8 @@ public class RepeatedAppendsTest extends JUnitSuite {
   }
 
   private void send(int index, ActorRef<RaftEndpoint.Answer> replyTo) {
-    endpoint.tell(new RaftEndpoint.Call(RaftRpc.Kind.APPEND_ENTRIES, append(index), replyTo, null));
+    endpoint.tell(
+        new RaftEndpoint.Call(RaftRpc.Kind.APPEND_ENTRIES, append(index), replyTo, null, null));
   }
 
   @Test

@@ -242,7 +242,8 @@ public final class TestVoters extends ExternalResource {
           kit.system(),
           peer -> Optional.ofNullable(endpoints.get(peer)),
           Optional::empty,
-          requestTimeout);
+          requestTimeout,
+          () -> ClusterImage.EMPTY);
     }
 
     @Override

@@ -28,7 +28,7 @@ public class VoterGateTest extends JUnitSuite {
         new Thread(
             () -> {
               try {
-                gate.requireMayAnswer(Kind.REQUEST_VOTE);
+                gate.requireMayAnswer(Kind.REQUEST_VOTE, new byte[0]);
               } catch (IOException e) {
                 refusal.set(e);
               }
@@ -64,13 +64,16 @@ public class VoterGateTest extends JUnitSuite {
   @Test
   public void aRequestForAVoteIsRefusedWhenTheGateStaysShut() throws Exception {
     VoterGate gate = gate(Duration.ofMillis(1));
-    Assert.assertThrows(IOException.class, () -> gate.requireMayAnswer(Kind.REQUEST_VOTE));
+    Assert.assertThrows(
+        IOException.class, () -> gate.requireMayAnswer(Kind.REQUEST_VOTE, new byte[0]));
   }
 
   @Test
   public void whatALeaderSendsIsRefusedAtOnce() throws Exception {
     VoterGate gate = gate(Duration.ofHours(1));
-    Assert.assertThrows(IOException.class, () -> gate.requireMayAnswer(Kind.APPEND_ENTRIES));
-    Assert.assertThrows(IOException.class, () -> gate.requireMayAnswer(Kind.INSTALL_SNAPSHOT));
+    Assert.assertThrows(
+        IOException.class, () -> gate.requireMayAnswer(Kind.APPEND_ENTRIES, new byte[0]));
+    Assert.assertThrows(
+        IOException.class, () -> gate.requireMayAnswer(Kind.INSTALL_SNAPSHOT, new byte[0]));
   }
 }

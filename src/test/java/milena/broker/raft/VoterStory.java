@@ -15,6 +15,8 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import milena.broker.raft.disk.VoterMark;
+import milena.log.disk.ChecksummedLine;
 import milena.metadata.ClusterEvent.ProducerIdsAllocated;
 import milena.metadata.ClusterImage;
 import milena.power.Disk;
@@ -220,6 +222,10 @@ public final class VoterStory {
       if (votedInTerm > 0) {
         Files.write(file(root, "raft-meta"), new byte[0]); // as a full disk may leave it
       }
+      // The files are copies, whereas a power loss keeps their inodes.
+      Path group = RaftSettings.groupDirectory(root);
+      ChecksummedLine.read(group.resolveSibling("voter"))
+          .ifPresent(line -> new VoterMark(group).running(Long.parseLong(line.split(" ")[0])));
       RatisMetadataLog voter = open(root, TestVoters.IDS);
       try {
         if (mayVote != null) {

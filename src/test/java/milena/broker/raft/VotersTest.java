@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import milena.broker.raft.TestVoters.Leading;
 import milena.it.fixture.Await;
 import milena.metadata.ClusterEvent.ClusterNamed;
@@ -153,7 +154,30 @@ public class VotersTest extends JUnitSuite {
     voters.stop(id);
     voters.wipe(id);
     Files.move(snapshot, voters.directory(id));
-    voters.start(id);
+    assertTrue(voters.start(id).awaitsComparison());
+    voters.log(id).learn();
+  }
+
+  @Test
+  public void aVoterWithoutItsLastSegmentIsShutUntilItHasCaughtUp() throws Exception {
+    voters.startNewCluster();
+    Leading leader = voters.leader();
+    voters.append(leader, 1, new ClusterNamed("three"));
+    voters.append(leader, 2, new ProducerIdsAllocated(1000));
+    voters.stop(leader.id());
+    try (Stream<Path> files = Files.list(voters.file(leader.id(), "current"))) {
+      Files.delete(
+          files
+              .filter(file -> file.toString().contains("log_inprogress_"))
+              .findAny()
+              .orElseThrow());
+    }
+
+    assertTrue(voters.start(leader.id()).isShut());
+    voters.stop(leader.id());
+    assertTrue(voters.start(leader.id()).isShut());
+    voters.log(leader.id()).learn();
+    assertEquals(1000, voters.awaitImage(leader.id(), 2).nextProducerId());
   }
 
   @Test

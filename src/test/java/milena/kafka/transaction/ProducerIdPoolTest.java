@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import milena.broker.controller.Controller;
 import milena.common.Outcome;
+import milena.metadata.ClusterImage;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.ClassRule;
@@ -23,7 +24,8 @@ public class ProducerIdPoolTest extends JUnitSuite {
 
   private final TestProbe<Controller.Command> controller = kit.createTestProbe();
   private final ProducerIdPool ids =
-      new ProducerIdPool(controller.getRef(), kit.system().scheduler(), 1, () -> 42);
+      new ProducerIdPool(
+          controller.getRef(), kit.system().scheduler(), 1, () -> 42, () -> ClusterImage.EMPTY);
 
   @Test
   public void idsComeInOrderFromTheBlock() throws Exception {

@@ -11,9 +11,11 @@ import milena.common.TopicIdPartition;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.ClusterImage;
 import milena.metadata.DirectoryHistory;
+import milena.metadata.FormatVersion;
 import milena.metadata.Images;
 import milena.metadata.LogReport;
 import milena.metadata.LogReport.Kind;
+import milena.metadata.MemberNode;
 import milena.metadata.PartitionImage;
 import milena.metadata.PreviousStop;
 import milena.metadata.RecoveryNote;
@@ -47,6 +49,22 @@ public class RecoveryDecisionsTest extends JUnitSuite {
 
     assertEquals(3, partition().leader());
     assertTrue("nobody knows how far 1 had come", evidence(3).isElectedWithLoss());
+  }
+
+  @Test
+  public void aRunOfAReleaseWithoutRunMarksIsNoRestoredSnapshot() {
+    stop(3, 2, 1);
+    long uid = 100;
+    for (int version :
+        List.of(FormatVersion.WITH_TIERING, FormatVersion.LATEST, FormatVersion.LATEST)) {
+      MemberNode run = new MemberNode(1, "host", 9093, uid++, true);
+      image =
+          Images.after(
+              image, MembershipDecisions.announce(image, run, version, NodeSessions.Claim.GRANTED));
+    }
+    restart(1, Images.directory(1), 50);
+    assertEquals(1, partition().leader());
+    assertFalse(evidence(1).isElectedWithLoss());
   }
 
   @Test

@@ -64,7 +64,8 @@ public class LargeSnapshotIT extends JUnitSuite {
           system,
           peer -> endpoint(system, Integer.parseInt(peer)),
           Optional::empty,
-          requestTimeout);
+          requestTimeout,
+          () -> ClusterImage.EMPTY);
     }
 
     private Optional<ActorRef<RaftEndpoint.Call>> endpoint(ActorSystem<?> from, int to) {

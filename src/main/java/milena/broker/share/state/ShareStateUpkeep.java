@@ -16,6 +16,7 @@ import milena.broker.partition.PartitionView;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
+import milena.metadata.Rollback;
 import milena.metadata.TopicImage;
 import milena.share.state.SharePartitionKey;
 import milena.share.state.ShareStateRequest.Delete;
@@ -88,7 +89,9 @@ public final class ShareStateUpkeep {
       }
       PartitionView view = replica.view();
       settled.put(view.id(), view.highWatermark());
-      deleteOrphans(states, image);
+      if (!Rollback.isPending(image)) {
+        deleteOrphans(states, image);
+      }
       Long settledBefore = before.get(view.id());
       if (settledBefore != null) {
         prune(replica, states, settledBefore);

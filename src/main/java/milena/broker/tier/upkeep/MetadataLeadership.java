@@ -4,6 +4,7 @@ import java.util.Optional;
 import milena.broker.raft.MetadataLog;
 import milena.broker.raft.QuorumState;
 import milena.metadata.ClusterImage;
+import milena.metadata.Rollback;
 
 /**
  * Tracks whether this node leads the metadata log, and therefore has the newest image. This class
@@ -35,7 +36,10 @@ final class MetadataLeadership implements MetadataLog.Observer {
     return isLeading;
   }
 
-  /** The image, if this node leads and a majority of the voters has just answered it. */
+  /**
+   * The image, if this node leads and a majority of the voters has just answered it. After a
+   * rollback, remote storage may have a newer image, which must stay until the operator accepts.
+   */
   Optional<ClusterImage> newestImage() {
     QuorumState quorum = log.quorum();
     long heard =
@@ -43,7 +47,7 @@ final class MetadataLeadership implements MetadataLog.Observer {
             .filter(voter -> voter.heardMsAgo() >= 0 && voter.heardMsAgo() <= SILENCE_MS_MAX)
             .count();
     return isLeading && quorum.leader() == nodeId && 2 * heard > quorum.progress().size()
-        ? Optional.of(log.image())
+        ? Optional.of(log.image()).filter(image -> !Rollback.isPending(image))
         : Optional.empty();
   }
 

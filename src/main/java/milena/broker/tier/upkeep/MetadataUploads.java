@@ -10,6 +10,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import milena.common.config.LogConfig;
 import milena.metadata.ClusterImage;
+import milena.metadata.Rollback;
 import milena.metadata.TopicImage;
 import milena.metadata.decision.DeletedTopic;
 import milena.store.ObjectStore;
@@ -64,7 +65,7 @@ record MetadataUploads(
     int lead =
         SnapshotObject.among(names).stream()
             .findFirst()
-            .map(stored -> stored.compareTo(owner, 0, image.lastSequence()))
+            .map(stored -> stored.compareTo(owner, 0, sequenceOf(image)))
             .orElse(-1);
     if (lead > 0) {
       throw new IOException("remote storage has newer metadata than the controller");
@@ -105,9 +106,14 @@ record MetadataUploads(
       int owner = StoredImage.owner(image).number();
       byte[] bytes = StoredImage.encode(image);
       SnapshotObject copy =
-          new SnapshotObject(owner, 0, image.lastSequence(), wallMs.getAsLong(), bytes.length);
+          new SnapshotObject(owner, 0, sequenceOf(image), wallMs.getAsLong(), bytes.length);
       cluster.add(cluster.metadata(), sizes, copy, Content.of(bytes));
     }
+  }
+
+  /** An accepted rollback supersedes the snapshots of the lost metadata. */
+  private static long sequenceOf(ClusterImage image) {
+    return image.lastSequence() + Rollback.sequenceOffset(image);
   }
 
   private boolean empty(ClusterDirectory cluster, List<TieredPartition> topics) throws IOException {

@@ -25,6 +25,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.internals.Topic;
 
 /** Counts the stored records that a command would destroy, and has the user confirm that. */
 record DataLossPrompt(Admin admin, Confirmation confirmation) {
@@ -76,11 +77,29 @@ record DataLossPrompt(Admin admin, Confirmation confirmation) {
     }
   }
 
+  /** Describes what the topics' present settings delete, if their cleanup has been paused. */
+  List<String> pausedDeletions() {
+    Cleanup keepsAll = new Cleanup(Long.MAX_VALUE, Long.MAX_VALUE, false, true);
+    List<String> effects = new ArrayList<>();
+    settingsOf(allTopics())
+        .forEach(
+            (topic, settings) -> {
+              if (!Topic.isInternal(topic)) {
+                effects.addAll(effects(topic, keepsAll, CleanupChange.before(settings)));
+              }
+            });
+    return effects;
+  }
+
+  private List<ConfigResource> allTopics() {
+    return Topics.all(admin).stream().map(Configs::topic).toList();
+  }
+
   private Map<String, Config> settingsOfTopics(CleanupChange change) {
-    List<ConfigResource> topics =
-        change.isOfTopic()
-            ? List.of(change.resource())
-            : Topics.all(admin).stream().map(Configs::topic).toList();
+    return settingsOf(change.isOfTopic() ? List.of(change.resource()) : allTopics());
+  }
+
+  private Map<String, Config> settingsOf(List<ConfigResource> topics) {
     Map<String, Config> settings = new TreeMap<>();
     admin
         .describeConfigs(topics, new DescribeConfigsOptions().includeSynonyms(true))

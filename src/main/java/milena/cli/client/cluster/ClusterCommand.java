@@ -9,6 +9,7 @@ import milena.cli.client.ClusterCommandGroup;
 import milena.cli.client.Json;
 import milena.cli.client.ResultTable;
 import milena.cli.client.Topics;
+import milena.cli.client.admin.AcceptRollbackCommand;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterResult;
 import org.apache.kafka.clients.admin.QuorumInfo;
@@ -22,8 +23,13 @@ import picocli.CommandLine.Command;
 @Command(
     name = "cluster",
     description = "Shows the cluster's nodes, quorum and health.",
-    synopsisSubcommandLabel = "(nodes | quorum | health)",
-    subcommands = {ClusterCommand.Nodes.class, ClusterCommand.Quorum.class, HealthCommand.class})
+    synopsisSubcommandLabel = "(nodes | quorum | health | accept-rollback)",
+    subcommands = {
+      ClusterCommand.Nodes.class,
+      ClusterCommand.Quorum.class,
+      HealthCommand.class,
+      AcceptRollbackCommand.class
+    })
 public final class ClusterCommand extends ClusterCommandGroup {
 
   @Command(

@@ -2,6 +2,7 @@ package milena.kafka.api.changes;
 
 import java.util.Objects;
 import milena.common.SinceKafka;
+import milena.common.TaggedField;
 import milena.common.config.BrokerSettings;
 import milena.common.config.Setting;
 import milena.metadata.ConfigChange.Kind;
@@ -95,6 +96,10 @@ public final class ClusterChanges {
 
   public static void featuresChanged(
       UpdateFeaturesRequestData request, UpdateFeaturesResponseData response, Changes to) {
+    if (TaggedField.ACCEPT_ROLLBACK.isIn(response)
+        && TaggedField.ACCEPT_ROLLBACK.getLongs(request)[0] != 0) {
+      to.add(response.errorCode(), "accepted the rollback of the metadata");
+    }
     for (var feature : request.featureUpdates()) {
       var result = response.results().find(feature.feature());
       if (!request.validateOnly()) {

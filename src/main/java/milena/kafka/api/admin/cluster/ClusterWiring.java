@@ -57,7 +57,8 @@ public final class ClusterWiring {
                     .logged(ClusterChanges::unregistered),
                 Api.onCluster(
                         ApiSpec.UPDATE_FEATURES,
-                        new UpdateFeaturesHandler(images, parts.waits(), controller),
+                        new AcceptRollbackHandler(
+                            parts, new UpdateFeaturesHandler(images, parts.waits(), controller)),
                         AclOperation.ALTER)
                     .logged(ClusterChanges::featuresChanged),
                 Api.onCluster(

@@ -20,7 +20,7 @@ public class GroupStatesTest extends JUnitSuite {
   public void anOffsetThatTheGroupDoesntHearOfIsntSet() {
     GroupCoordinators elsewhere =
         new GroupCoordinators(
-            null, new GroupContext(null, null, null, null, GroupPlugins.BUILT_IN));
+            null, new GroupContext(null, null, null, null, GroupPlugins.BUILT_IN, nowMs -> true));
     GroupStates states =
         new GroupStates(
             elsewhere,

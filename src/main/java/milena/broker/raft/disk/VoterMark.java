@@ -1,0 +1,96 @@
+package milena.broker.raft.disk;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.StringJoiner;
+import milena.log.disk.ChecksummedLine;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets a voter notice at startup that it may lack entries which it has acknowledged. The mark
+ * records the last applied entry, whether the voter runs, and the inodes of the log's directories,
+ * which a copy doesn't preserve. A block-level snapshot goes unnoticed. Thread-safe.
+ */
+public final class VoterMark {
+  private static final Logger LOG = LoggerFactory.getLogger(VoterMark.class);
+  private static final String RUNNING = "running";
+  private static final String STOPPED = "stopped";
+
+  /** The state of a metadata log at startup. */
+  public enum Found {
+    /** Nothing shows that entries are missing. */
+    ORIGINAL,
+    /** A copy of a stopped voter's log, which was either moved or restored. */
+    COPY,
+    /** A shortened log, or a copy of a running or crashed voter's log. */
+    INCOMPLETE
+  }
+
+  private final Path file;
+  private final Path group;
+  private long recordedIndex = Long.MIN_VALUE;
+  private boolean isStopped;
+
+  /**
+   * @param group Ratis's directory
+   */
+  public VoterMark(Path group) {
+    this.file = group.resolveSibling("voter");
+    this.group = group;
+  }
+
+  /**
+   * @param lastIndex the last entry in the log or its snapshot
+   */
+  public Found find(long lastIndex) throws IOException {
+    String[] fields = ChecksummedLine.read(file).orElse("").split(" ", 3);
+    if (fields.length < 3) {
+      return Found.ORIGINAL;
+    }
+    boolean isCopy = !fields[2].equals(inodes());
+    if (lastIndex < Long.parseLong(fields[0]) || isCopy && fields[1].equals(RUNNING)) {
+      return Found.INCOMPLETE;
+    }
+    return isCopy ? Found.COPY : Found.ORIGINAL;
+  }
+
+  /** Replaces what {@link #find} has seen, so call it only when the voter has caught up. */
+  public synchronized void running(long appliedIndex) {
+    if (appliedIndex > recordedIndex && !isStopped) {
+      write(appliedIndex, RUNNING);
+    }
+  }
+
+  public synchronized void stopped() {
+    if (recordedIndex != Long.MIN_VALUE) {
+      write(recordedIndex, STOPPED);
+    }
+    isStopped = true;
+  }
+
+  private void write(long index, String state) {
+    recordedIndex = index;
+    try {
+      if (Files.notExists(file)) {
+        Files.createFile(file);
+      }
+      ChecksummedLine.write(file, index + " " + state + " " + inodes());
+    } catch (IOException e) {
+      LOG.debug("Can't write {}; the voter continues without it", file, e);
+    }
+  }
+
+  /** File systems reuse the inodes of deleted files, so one inode would often be the same. */
+  private String inodes() throws IOException {
+    StringJoiner inodes = new StringJoiner(" ");
+    if (file.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+      for (Path path : List.of(file, file.getParent(), group, group.resolve("current"))) {
+        inodes.add(Files.getAttribute(path, "unix:ino").toString());
+      }
+    }
+    return inodes.toString();
+  }
+}
