@@ -64,6 +64,15 @@ public enum TaggedField {
   /** Request, empty. Response: the status of the cluster's encryption keys, as JSON. */
   KEY_STATUS(ApiKeys.DESCRIBE_LOG_DIRS, 10_010),
 
+  /** Request, empty. Response: a {@code DeletedTopicStatus} for each deleted topic, as JSON. */
+  DELETED_TOPICS(ApiKeys.DESCRIBE_LOG_DIRS, 10_011),
+
+  /**
+   * Request, empty: the names are those of deleted topics, whose files should be erased. Send it
+   * only to a broker that knows {@link #DELETED_TOPICS}; any other would delete live topics.
+   */
+  PURGE(ApiKeys.DELETE_TOPICS, 10_000),
+
   /** Request: a {@code MirrorQuery} as JSON. Response: its result or error message, as JSON. */
   MIRROR_QUERY(ApiKeys.DESCRIBE_LOG_DIRS, 10_020),
 

@@ -108,7 +108,7 @@ public final class KeyScan {
     deadlineMs = KeyWatch.nowMs() + PASS_MS;
     failures.values().removeIf(failure -> KeyWatch.nowMs() - failure.atMs() >= RETRY_MS);
     Set<TopicIdPartition> assigned = assigned(image);
-    // A deleted tiered topic needs its keys for as long as it can be undeleted.
+    // A deleted topic needs its keys for as long as it can be undeleted.
     replicas
         .keySet()
         .removeIf(id -> !assigned.contains(id) && DeletedTopic.find(image, id.topicId()).isEmpty());

@@ -5,33 +5,31 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import milena.common.TopicIdPartition;
 import milena.log.disk.DurableFiles;
 import milena.log.disk.LogFiles;
 import milena.log.segment.BatchHeaders;
 import milena.log.segment.Segment;
+import milena.log.segment.StrayBatches;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Keeps records that a follower truncates although they may have been acknowledged. They lie beside
  * its log as segment files, in {@code <topic>-<partition>.<time>-truncated}.
  */
 public final class TruncatedRecords {
-  public static final Duration RETENTION = Duration.ofDays(7);
-
-  /** For each log directory. The newest records stay whatever their size. */
-  static final long BYTES_MAX = 4L << 30;
-
   private static final String SUFFIX = "-truncated";
-  private static final Pattern NAME = Pattern.compile(".+\\.(\\d{1,18})" + SUFFIX);
+  private static final Pattern NAME = Pattern.compile(".+-(\\d{1,9})\\.(\\d{1,18})" + SUFFIX);
   private static final int LOG_NAME_CHARS_MAX = 220;
 
-  private record Kept(Path directory, long sinceMs) {}
+  /** A directory of set-aside records. The topic id is ZERO_UUID if it is unknown. */
+  public record Kept(Path directory, TopicIdPartition id, long sinceMs) {}
 
   private TruncatedRecords() {}
 
@@ -107,26 +105,27 @@ public final class TruncatedRecords {
     }
   }
 
-  /** The directories in a log directory that are past the limits of time and size. */
-  public static List<Path> expired(Path logDirectory, long nowMs) throws IOException {
+  /** Moves the batches that recovery has cut off out of a log that is about to be deleted. */
+  public static void takeStrayBatches(Path log, Uuid topicId, long nowMs) throws IOException {
+    for (StrayBatches stray : StrayBatches.in(log)) {
+      Path to = Files.createDirectory(freePath(log, nowMs));
+      DurableFiles.move(stray.file(), LogFiles.path(to, stray.firstOffset(), LogFiles.LOG));
+      LogFiles.writeTopicId(to, topicId);
+    }
+  }
+
+  /** Lists the set-aside records of a log directory. */
+  public static List<Kept> in(Path logDirectory) throws IOException {
     List<Kept> all = new ArrayList<>();
     for (String name : LogFiles.namesIn(logDirectory)) {
-      Matcher matcher = NAME.matcher(name);
-      if (name.endsWith(SUFFIX) && matcher.matches()) {
-        all.add(new Kept(logDirectory.resolve(name), Long.parseLong(matcher.group(1))));
+      Matcher parts = NAME.matcher(name);
+      if (name.endsWith(SUFFIX) && parts.matches()) {
+        Path path = logDirectory.resolve(name);
+        Uuid topicId = Objects.requireNonNullElse(LogFiles.readTopicId(path), Uuid.ZERO_UUID);
+        var id = new TopicIdPartition(topicId, Integer.parseInt(parts.group(1)));
+        all.add(new Kept(path, id, Long.parseLong(parts.group(2))));
       }
     }
-    all.sort(Comparator.comparingLong(Kept::sinceMs).reversed());
-    List<Path> expired = new ArrayList<>();
-    long bytes = 0;
-    for (Kept kept : all) {
-      for (String name : LogFiles.namesIn(kept.directory)) {
-        bytes += Files.size(kept.directory.resolve(name));
-      }
-      if (nowMs - kept.sinceMs > RETENTION.toMillis() || bytes > BYTES_MAX && kept != all.get(0)) {
-        expired.add(kept.directory);
-      }
-    }
-    return expired;
+    return all;
   }
 }

@@ -81,7 +81,7 @@ public record HiddenConfig(String name) {
     return new HiddenConfig("recovery-" + id.topicId() + "-" + id.partition());
   }
 
-  /** A deleted tiered topic in its grace period. The id may end in "-1", hence the last slash. */
+  /** A deleted topic in its grace period. The id may end in "-1", hence the last slash. */
   public static HiddenConfig deletedTopic(Uuid topicId) {
     return new HiddenConfig(DELETED_TOPIC + topicId + "/");
   }
@@ -141,10 +141,14 @@ public record HiddenConfig(String name) {
   /** The entries of each {@link #deletedTopic}. */
   public static List<Map<String, String>> deletedTopics(ClusterImage image) {
     return image.configs().keySet().stream()
-        .filter(each -> each.type() == ConfigResource.Type.UNKNOWN)
-        .filter(each -> each.name().startsWith(DELETED_TOPIC))
+        .filter(HiddenConfig::isDeletedTopic)
         .map(image::config)
         .toList();
+  }
+
+  public static boolean isDeletedTopic(ConfigResource resource) {
+    return resource.type() == ConfigResource.Type.UNKNOWN
+        && resource.name().startsWith(DELETED_TOPIC);
   }
 
   public boolean isOfMirrorSource() {

@@ -171,7 +171,7 @@ final class ProblemWatch {
 
   private void lookAtDisks() {
     disks.look(directories);
-    storage.ifPresent(StorageWatch::look);
+    storage.ifPresent(watch -> watch.look(core.images().current(), System.currentTimeMillis()));
   }
 
   /** Only the controller's store is checked when a topic becomes tiered. */

@@ -38,7 +38,7 @@ record StoredDeletions(
             .toList();
     ParallelCalls.map(unrecorded, this::fromObjects).forEach(each -> each.ifPresent(found::add));
     return found.stream()
-        .filter(topic -> !restored.contains(topic.id()))
+        .filter(topic -> topic.isTiered() && !restored.contains(topic.id()))
         .map(
             topic ->
                 new DeletedTopic(
@@ -48,7 +48,8 @@ record StoredDeletions(
                     topic.partitions(),
                     topic.replicationFactor(),
                     topic.epoch(),
-                    retention.settingsOfDeleted(topic.settings())))
+                    retention.settingsOfDeleted(topic.settings()),
+                    Optional.empty()))
         .toList();
   }
 
@@ -71,7 +72,8 @@ record StoredDeletions(
                 partitions,
                 StoredTopics.UNKNOWN_REPLICAS,
                 epoch,
-                StoredTopics.KEEPING_ALL))
+                StoredTopics.KEEPING_ALL,
+                Optional.empty()))
         : Optional.empty();
   }
 }

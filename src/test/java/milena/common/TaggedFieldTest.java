@@ -28,6 +28,8 @@ public class TaggedFieldTest extends JUnitSuite {
             "DescribeLogDirs PROBLEMS 10000",
             "DescribeLogDirs DISK_ENCRYPTION 10001",
             "DescribeLogDirs KEY_STATUS 10010",
+            "DescribeLogDirs DELETED_TOPICS 10011",
+            "DeleteTopics PURGE 10000",
             "DescribeLogDirs MIRROR_QUERY 10020",
             "AlterPartitionReassignments MIRROR_CHANGE 10000",
             "DescribeProducers VALIDATION_FAILURES 10000",

@@ -3,8 +3,6 @@ package milena.log;
 import static milena.log.TestBatches.NOW;
 import static org.junit.Assert.assertEquals;
 
-import java.io.RandomAccessFile;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +17,7 @@ import org.junit.Test;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** Truncated records stay readable beside their log, within limits. */
+/** Truncated records stay readable beside their log. */
 public class TruncatedRecordsTest extends JUnitSuite {
   private static final long YEAR_MS = 365L * 86_400_000;
 
@@ -56,26 +54,5 @@ public class TruncatedRecordsTest extends JUnitSuite {
       assertEquals(List.of(1L, 2L, 3L, 4L, 5L), offsets);
       assertEquals(topicId, LogFiles.readTopicId(kept));
     }
-  }
-
-  @Test
-  public void olderRecordsExpireByTimeAndSize() throws Exception {
-    Path root = folder.getRoot().toPath();
-    Path older = keep(NOW - 1, 10);
-    assertEquals(List.of(), TruncatedRecords.expired(root, NOW));
-    long laterMs = NOW + TruncatedRecords.RETENTION.toMillis();
-    assertEquals(List.of(older), TruncatedRecords.expired(root, laterMs));
-
-    keep(NOW, TruncatedRecords.BYTES_MAX + 1);
-    assertEquals(List.of(older), TruncatedRecords.expired(root, NOW));
-  }
-
-  private Path keep(long sinceMs, long bytes) throws Exception {
-    Path kept = folder.getRoot().toPath().resolve("t-0." + sinceMs + "-truncated");
-    Path segment = LogFiles.path(Files.createDirectory(kept), 0, LogFiles.LOG);
-    try (RandomAccessFile sparse = new RandomAccessFile(segment.toFile(), "rw")) {
-      sparse.setLength(bytes);
-    }
-    return kept;
   }
 }

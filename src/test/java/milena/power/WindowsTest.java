@@ -158,6 +158,7 @@ public class WindowsTest extends JUnitSuite {
                         "min.cleanable.dirty.ratio",
                         "0"))
                 .topic("orders", 1)
+                .config("milena.deleted.topics.ms", "1")
                 .start();
         Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
       for (int round = 0; round < 2; round++) {

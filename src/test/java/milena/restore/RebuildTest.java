@@ -270,8 +270,10 @@ public class RebuildTest extends JUnitSuite {
 
   @Test
   public void deletedTopicsAreReportedAndGetANewGracePeriod() throws IOException {
-    Map<String, String> settings = Map.of("retention.ms", "5", "retention.bytes", "7");
-    DeletedTopic known = new DeletedTopic(new Uuid(4, 4), "known", 1, 3, 2, 9, settings);
+    Map<String, String> settings =
+        Map.of("remote.storage.enable", "true", "retention.ms", "5", "retention.bytes", "7");
+    DeletedTopic known =
+        new DeletedTopic(new Uuid(4, 4), "known", 1, 3, 2, 9, settings, Optional.empty());
     image = image.apply(known.stored());
     put(cluster.metadata(), image.lastSequence(), ImageCodec.encode(image));
     TieredPartition unknown = new TieredPartition("unknown", new Uuid(5, 5), 1);
@@ -279,12 +281,20 @@ public class RebuildTest extends JUnitSuite {
     cluster.note(new UnusedMark(unknown.topicId(), 1).name());
     ClusterImage restored = restore();
     assertEquals(
-        Optional.of(new DeletedTopic(known.id(), "known", NOW_MS, 3, 2, 9, settings)),
+        Optional.of(
+            new DeletedTopic(known.id(), "known", NOW_MS, 3, 2, 9, settings, Optional.empty())),
         DeletedTopic.find(restored, known.id()));
     assertEquals(
         Optional.of(
             new DeletedTopic(
-                unknown.topicId(), "unknown", NOW_MS, 2, 3, 5, StoredTopics.KEEPING_ALL)),
+                unknown.topicId(),
+                "unknown",
+                NOW_MS,
+                2,
+                3,
+                5,
+                StoredTopics.KEEPING_ALL,
+                Optional.empty())),
         DeletedTopic.find(restored, unknown.topicId()));
     assertReports("'milena topics undelete known --id " + known.id() + "' brings it back.");
     assertReports("unknown: deleted, so not restored");

@@ -2,6 +2,7 @@ package milena.broker.controller;
 
 import akka.actor.typed.ActorRef;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import milena.broker.raft.QuorumState;
 import milena.common.CborSerializable;
@@ -112,7 +113,7 @@ public final class ClusterCommands {
   /** The seal that is in effect. */
   public record StoreSealed(Outcome outcome, String seal) implements CborSerializable {}
 
-  /** Ends the grace period of each {@link DeletedTopic} that was deleted up to this time. */
+  /** Ends the grace period of each tiered {@link DeletedTopic} that was deleted up to this time. */
   public record EndGracePeriods(long deletedUpToMs, ActorRef<GracePeriodsEnded> replyTo)
       implements DecidingCommand<GracePeriodsEnded> {
     @Override
@@ -126,7 +127,21 @@ public final class ClusterCommands {
     }
   }
 
-  /** The result of {@link EndGracePeriods}. */
+  /** Lets the brokers delete the files of the deleted topics with these names. */
+  public record PurgeTopics(Set<String> names, ActorRef<GracePeriodsEnded> replyTo)
+      implements DecidingCommand<GracePeriodsEnded> {
+    @Override
+    public void refuse(Outcome outcome) {
+      replyTo.tell(new GracePeriodsEnded(outcome));
+    }
+
+    @Override
+    public int since() {
+      return FormatVersion.WITH_RECOVERY;
+    }
+  }
+
+  /** The result of {@link EndGracePeriods} and {@link PurgeTopics}. */
   public record GracePeriodsEnded(Outcome outcome) implements CborSerializable {}
 
   /**

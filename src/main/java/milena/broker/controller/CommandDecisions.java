@@ -192,10 +192,12 @@ final class CommandDecisions {
     } else if (command instanceof Controller.DeleteTopics c) {
       return reply(
           c,
-          settings.node().tier().hasOwnStore()
-              ? topics.deleteWithGrace(image, c.topicIds(), System.currentTimeMillis())
-              : topics.delete(image, c.topicIds()),
+          settings
+              .deletionGrace()
+              .begin(image, topics.delete(image, c.topicIds()), System.currentTimeMillis()),
           TopicsDeleted::new);
+    } else if (command instanceof ClusterCommands.PurgeTopics c) {
+      return reply(c, settings.deletionGrace().purge(image, c.names()), GracePeriodsEnded::new);
     } else if (command instanceof Controller.AlterConfigs c) {
       return reply(
           c, configs.alter(image, c.changes()).unless(c.validateOnly()), ConfigsAltered::new);

@@ -3,13 +3,15 @@ package milena.broker.controller;
 import java.util.ArrayList;
 import java.util.List;
 import milena.broker.raft.MetadataLog;
+import milena.metadata.ClusterEvent.ConfigsReplaced;
+import milena.metadata.HiddenConfig;
 import milena.metadata.MetadataEvent;
 import milena.metadata.TopicEvent.PartitionChanged;
 
 /**
  * Splits a decision that is too large for one commit. Some decisions grow with the cluster: when a
  * broker stops, starts or dies, all its partitions change. A split happens only before a partition
- * change, so a new topic is never separated from its configs.
+ * change or a deleted topic's entry, so a new topic is never separated from its configs.
  *
  * <p>A controller that fails between two commits leaves the rest undecided. So a decision changes
  * the partitions before it records the cause: the sender retries, and the next controller decides
@@ -55,11 +57,17 @@ final class CommitParts {
     int middle = events.size() / 2;
     for (int distance = 0; distance <= middle; distance++) {
       for (int place : new int[] {middle - distance, middle + distance}) {
-        if (place > 0 && place < events.size() && events.get(place) instanceof PartitionChanged) {
+        if (place > 0 && place < events.size() && mayBeginCommit(events.get(place))) {
           return place;
         }
       }
     }
     return 0;
+  }
+
+  private static boolean mayBeginCommit(MetadataEvent event) {
+    return event instanceof PartitionChanged
+        || event instanceof ConfigsReplaced replaced
+            && HiddenConfig.isDeletedTopic(replaced.resource());
   }
 }

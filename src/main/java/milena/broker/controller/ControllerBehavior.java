@@ -63,6 +63,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
     ELECT_MISSING,
     CHECK_SESSIONS,
     BALANCE,
+    EXPIRE_DELETED_TOPICS,
     EXPIRE_TOKENS;
 
     @Override
@@ -110,6 +111,9 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
         .ifPresent(every -> timers.startTimerWithFixedDelay(Internal.BALANCE, every));
     timers.startTimerWithFixedDelay(
         Internal.EXPIRE_TOKENS, Duration.ofMillis(settings.node().tokens().checkMs()));
+    long graceCheckMs = Math.max(1_000, Math.min(60_000, settings.deletionGrace().periodMs() / 4));
+    timers.startTimerWithFixedDelay(
+        Internal.EXPIRE_DELETED_TOPICS, Duration.ofMillis(graceCheckMs));
   }
 
   @Override
@@ -219,6 +223,9 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
       case ELECT_MISSING -> persist(image, decisions.elections.electMissing(image));
       case CHECK_SESSIONS -> persist(image, decisions.liveness.check(image));
       case BALANCE -> onBalance(image);
+      case EXPIRE_DELETED_TOPICS ->
+          persist(
+              image, decisions.settings.deletionGrace().expire(image, System.currentTimeMillis()));
       case EXPIRE_TOKENS -> onExpireTokens(image);
     };
   }

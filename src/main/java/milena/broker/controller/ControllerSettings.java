@@ -8,6 +8,7 @@ import milena.common.OutageLog;
 import milena.common.config.BrokerConfig;
 import milena.common.config.LogConfig;
 import milena.metadata.MetadataEvent;
+import milena.metadata.decision.DeletionGrace;
 import milena.metadata.decision.ElectionRules;
 import milena.metadata.decision.Policies;
 
@@ -43,6 +44,10 @@ public record ControllerSettings(
   ElectionRules elections() {
     LogConfig topics = node.logConfig(Map.of());
     return new ElectionRules(topics.minInSyncReplicas(), topics.uncleanLeaderElection());
+  }
+
+  DeletionGrace deletionGrace() {
+    return new DeletionGrace(node.topics().deletionGraceMs(), node.tier().hasOwnStore());
   }
 
   /** How long a broker may be silent. */

@@ -253,7 +253,7 @@ final class LogScans {
     try {
       for (StrayBatches stray :
           StrayBatches.in(replica.directory().partitionPath(replica.view().name()))) {
-        if (isFetchedAgain(replica.view(), stray)) {
+        if (isFetchedAgain(replica, stray)) {
           Files.delete(stray.file());
           LOG.info("Deleted {}: the replica has these records again.", stray.file());
         } else {
@@ -270,10 +270,10 @@ final class LogScans {
     }
   }
 
-  /** Two logs with the same leader epoch at an offset have the same records up to there. */
-  private static boolean isFetchedAgain(PartitionView view, StrayBatches stray) {
+  private static boolean isFetchedAgain(PartitionHandle replica, StrayBatches stray) {
+    PartitionView view = replica.view();
     return stray.firstOffset() >= view.log().logStartOffset()
-        && stray.lastOffset() < view.highWatermark()
-        && view.log().epochOfOffset(stray.lastOffset()) == stray.leaderEpoch();
+        && SetAsideCleanup.hasSameHistory(view, stray)
+        && SetAsideCleanup.isIntact(view.log(), stray, replica.isCompacted());
   }
 }

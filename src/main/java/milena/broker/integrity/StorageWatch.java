@@ -12,16 +12,22 @@ import milena.common.Problem.Kind;
 import milena.common.Problems;
 import milena.log.LogCheck.Flaw;
 import milena.log.segment.StrayBatches;
+import milena.metadata.ClusterImage;
 
 /**
- * Reports a broker's unreadable and set-aside records as problems, until they are repaired or
- * removed. This class is not thread-safe.
+ * Reports a broker's full disks and its unreadable and set-aside records as problems, until they
+ * are repaired or removed. This class is not thread-safe.
  */
 public final class StorageWatch {
+  private static final int ROUNDS_PER_CLEANUP = 30;
+
   private final List<ReplicaDirectory> directories;
   private final Problems problems;
   private final int brokerId;
   private final LogScans scans;
+  private final List<SetAsideCleanup> cleanups;
+  private List<Path> overdue = List.of();
+  private long round;
 
   /** The reported problems by key. */
   private Map<String, Problem> reported = Map.of();
@@ -32,15 +38,25 @@ public final class StorageWatch {
     this.problems = problems;
     this.brokerId = problems.nodeId();
     this.scans = new LogScans(replicas);
+    this.cleanups = directories.stream().map(each -> new SetAsideCleanup(replicas, each)).toList();
   }
 
   /** Call it once a second. Blocks. */
-  public void look() {
+  public void look(ClusterImage image, long nowMs) {
     scans.runRound();
     Map<String, Problem> now = new HashMap<>();
     scans.flaws().forEach((replica, flaw) -> now.put("damage " + replica, of(replica, flaw)));
     scans.strays().forEach((replica, files) -> now.put("cut " + replica, of(replica, files)));
+    if (++round % ROUNDS_PER_CLEANUP == 0) {
+      overdue = cleanups.stream().flatMap(each -> each.run(image, nowMs).stream()).toList();
+    }
+    if (!overdue.isEmpty()) {
+      now.put("set aside", ofOverdue());
+    }
     for (ReplicaDirectory directory : directories) {
+      if (directory.isOnline() && directory.space().isFull()) {
+        now.put("full " + directory, ofFullDisk(directory));
+      }
       List<Path> strays = directory.strays();
       if (!strays.isEmpty()) {
         now.put("strays " + directory, ofStrays(strays));
@@ -102,5 +118,21 @@ public final class StorageWatch {
             + " <topic>-<partition>. Otherwise delete it.";
     String more = strays.size() == 1 ? "" : " and " + (strays.size() - 1) + " more *-stray";
     return new Problem(Kind.DATA_AT_RISK, brokerId, text.formatted(brokerId, strays.get(0), more));
+  }
+
+  private Problem ofOverdue() {
+    String text =
+        "Broker %d has kept set-aside records for over 7 days, because they may be the only copy: %s%s."
+            + " Read them with 'milena log show DIRECTORY --records', and delete the directory.";
+    String more = overdue.size() == 1 ? "" : " and " + (overdue.size() - 1) + " more *-truncated";
+    return new Problem(Kind.DATA_AT_RISK, brokerId, text.formatted(brokerId, overdue.get(0), more));
+  }
+
+  private Problem ofFullDisk(ReplicaDirectory directory) {
+    String text =
+        "The disk of node %d is full, so it rejects records for the partitions in %s. Lower the"
+            + " retention, delete records or topics, reassign partitions, or enlarge the disk."
+            + " Writes then resume without a restart.";
+    return new Problem(Kind.DISK_FAILED, brokerId, text.formatted(brokerId, directory));
   }
 }

@@ -10,6 +10,7 @@ import milena.broker.partition.PartitionReplica.StoreAnswered;
 import milena.broker.tier.work.TierWork;
 import milena.log.PartitionLog;
 import milena.log.TieredHistory;
+import milena.log.disk.DiskSpace;
 import milena.log.producer.AppendOutcome;
 import milena.log.producer.AppendOutcome.Refused;
 import milena.metadata.PartitionImage;
@@ -19,6 +20,7 @@ import milena.replication.FollowerState;
 import milena.replication.FollowerState.StartAt;
 import milena.replication.FollowerState.StartBehind;
 import milena.replication.FollowerState.TruncateTo;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -204,8 +206,8 @@ final class FollowerRole extends ReplicaRole {
   /**
    * Processes fetched data that continue the log.
    *
-   * @return false when the records are damaged or don't fit the log, or the log keeps what the
-   *     leader lacks
+   * @return false when the records are damaged or don't fit the log or the disk, or the log keeps
+   *     what the leader lacks
    */
   private boolean take(Fetched fetched, long nowMs) throws IOException {
     PartitionLog open = log.get();
@@ -245,6 +247,10 @@ final class FollowerRole extends ReplicaRole {
     } else {
       // Before the append: an empty log may start within the leader's first batch.
       open.raiseLogStart(fetched.answer().logStart());
+      if (!hasRoomFor(fetched.records().remaining())) {
+        awaitSpace(fetched.answer());
+        return false;
+      }
       AppendOutcome outcome = open.appendAsFollower(fetched.records(), state.leaderEpoch(), nowMs);
       if (outcome instanceof Refused refused) {
         LOG.warn(
@@ -308,5 +314,26 @@ final class FollowerRole extends ReplicaRole {
       handle.counter().add(ReplicaCount.BEHIND_TIER_FAILED, started ? 0 : 1);
     }
     return started;
+  }
+
+  private boolean hasRoomFor(int bytes) {
+    DiskSpace.Writer writer =
+        Topic.isInternal(handle.name().topic())
+            ? DiskSpace.Writer.COORDINATOR
+            : joins ? DiskSpace.Writer.CLIENT : DiskSpace.Writer.FOLLOWER;
+    return bytes == 0 || handle.directory().space().admit(writer, bytes);
+  }
+
+  /** Retention and DeleteRecords need the leader's offsets to free this disk. */
+  private void awaitSpace(FollowerState.Answer answer) {
+    PartitionLog open = log.get();
+    boolean hasNewStart = open.logStartOffset() > handle.view().log().logStartOffset();
+    state.onTaken(answer.highWatermark(), open.logEndOffset());
+    handle.behind = Math.max(0, answer.highWatermark() - open.logEndOffset());
+    publish();
+    log.saveStart();
+    if (hasNewStart) {
+      tellFetchers();
+    }
   }
 }

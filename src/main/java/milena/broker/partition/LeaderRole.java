@@ -12,6 +12,7 @@ import milena.broker.partition.PartitionReplica.SkipGap;
 import milena.broker.partition.PartitionReplica.StoreAnswered;
 import milena.common.config.LogConfig;
 import milena.log.PartitionLog;
+import milena.log.disk.DiskSpace;
 import milena.log.producer.AppendOutcome;
 import milena.log.producer.AppendOutcome.Appended;
 import milena.log.producer.AppendOutcome.Duplicate;
@@ -226,6 +227,13 @@ final class LeaderRole extends ReplicaRole {
           null);
       return;
     }
+    if (!handle.directory().space().admit(writerOf(append), append.records().remaining())) {
+      refuse(
+          append,
+          Errors.KAFKA_STORAGE_ERROR,
+          "The disk of broker " + host.brokerId() + " is full.");
+      return;
+    }
     if (mirror != null && mirror.takes(append, nowMs)) {
       return;
     }
@@ -275,6 +283,13 @@ final class LeaderRole extends ReplicaRole {
     } else if (outcome instanceof Refused refused) {
       refuse(append, refused.error(), refused.message());
     }
+  }
+
+  private static DiskSpace.Writer writerOf(Append append) {
+    AppendOrigin origin = append.origin();
+    return origin instanceof AppendOrigin.Client || origin instanceof AppendOrigin.Mirror
+        ? DiskSpace.Writer.CLIENT
+        : DiskSpace.Writer.COORDINATOR;
   }
 
   private boolean isOwnedByRegistry() {

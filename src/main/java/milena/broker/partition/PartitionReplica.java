@@ -204,8 +204,12 @@ public final class PartitionReplica {
 
   public record Reconfigure(LogConfig config) implements LocalCommand {}
 
-  /** The topic or this replica was deleted: delete the log and stop. */
-  public record Delete(Recipient<Stopped> replyTo) implements LocalCommand {}
+  /**
+   * The topic or this replica was deleted: delete the log and stop.
+   *
+   * @param keepsFiles whether the topic can be undeleted
+   */
+  public record Delete(boolean keepsFiles, Recipient<Stopped> replyTo) implements LocalCommand {}
 
   /**
    * The node is stopping.

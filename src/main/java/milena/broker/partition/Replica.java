@@ -412,7 +412,7 @@ public final class Replica {
       return;
     }
     close(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-    stopped(delete.replyTo(), image == null || log.delete());
+    stopped(delete.replyTo(), image == null || log.delete(delete.keepsFiles()));
   }
 
   private void onStop(Stop stop) {

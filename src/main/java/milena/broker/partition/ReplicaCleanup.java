@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ReplicaCleanup {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionReplica.class);
+  private static final long FULL_DISK_DELETE_DELAY_MS = 1_000;
 
   private final ReplicaHost host;
   private final ReplicaHandle handle;
@@ -42,7 +43,6 @@ final class ReplicaCleanup {
   private boolean awaitsFlush;
 
   ReplicaCleanup(ReplicaHost host, ReplicaHandle handle) {
-
     this.host = host;
     this.handle = handle;
   }
@@ -120,7 +120,7 @@ final class ReplicaCleanup {
     }
     Compaction started = plan.get();
     compaction = started;
-    CompactionLimits limits = host.compactionLimits(started);
+    CompactionLimits limits = host.compactionLimits(started, handle);
     host.runBlocking(
         () -> started.run(limits),
         host.compactions()::took,
@@ -191,10 +191,11 @@ final class ReplicaCleanup {
   /** Erases later, since readers of older views may still open the files. */
   private void eraseLater(DeletedSegments segments) {
     ReplicaDirectory directory = handle.directory();
+    long maxDelayMs = directory.space().isFull() ? FULL_DISK_DELETE_DELAY_MS : Long.MAX_VALUE;
     handle
         .replica()
         .schedule(
-            ReplicaTimers.delay(log.config().segments().deleteDelayMs()),
+            ReplicaTimers.delay(Math.min(maxDelayMs, log.config().segments().deleteDelayMs())),
             () -> host.blocking().execute(() -> host.onDisk(directory, segments::erase)));
   }
 }

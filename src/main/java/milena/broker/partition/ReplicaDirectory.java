@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,10 +17,13 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
 import milena.log.ClosedLog;
 import milena.log.PartitionLog;
+import milena.log.TruncatedRecords;
 import milena.log.disk.BootMark;
+import milena.log.disk.DeletedReplicas;
 import milena.log.disk.DiskSpace;
 import milena.log.disk.LogDirectory;
 import milena.log.disk.LogDirectory.Checkpoint;
@@ -44,6 +48,7 @@ public final class ReplicaDirectory {
   public static final Uuid UNKNOWN = Uuid.ZERO_UUID;
 
   private final LogDirectory files;
+  private final DeletedReplicas deleted;
   private final Uuid id;
   private final OptionalLong cleanStopEpoch;
 
@@ -70,6 +75,7 @@ public final class ReplicaDirectory {
       OptionalLong cleanStopEpoch,
       Map<Checkpoint, Map<TopicPartition, Long>> found) {
     this.files = files;
+    this.deleted = new DeletedReplicas(files);
     this.id = id;
     this.cleanStopEpoch = cleanStopEpoch;
     for (Checkpoint checkpoint : Checkpoint.values()) {
@@ -96,6 +102,7 @@ public final class ReplicaDirectory {
     for (Path stray : files.strays()) {
       loaded.noteStray(stray);
     }
+    loaded.deleted.load();
     return loaded;
   }
 
@@ -113,6 +120,10 @@ public final class ReplicaDirectory {
 
   public Path path() {
     return files.path();
+  }
+
+  public DeletedReplicas deleted() {
+    return deleted;
   }
 
   public DiskSpace space() {
@@ -138,7 +149,7 @@ public final class ReplicaDirectory {
   }
 
   /**
-   * Goes offline if the error means that the disk has failed or is full.
+   * Goes offline if the error means that the disk has failed.
    *
    * @return true only for the call that takes the directory offline
    */
@@ -393,14 +404,34 @@ public final class ReplicaDirectory {
    *
    * @return the path to {@link #erase}; empty if the directory is gone or isn't this topic's
    */
-  Optional<Path> markDeleted(TopicPartition name, Uuid topicId) throws IOException {
+  Optional<Path> markDeleted(TopicPartition name, Uuid topicId, long nowMs) throws IOException {
     forget(name);
-    return files.topicIdOf(name).equals(topicId)
-        ? Optional.of(files.markDeleted(name))
-        : Optional.empty();
+    if (!files.topicIdOf(name).equals(topicId)) {
+      return Optional.empty();
+    }
+    TruncatedRecords.takeStrayBatches(partitionPath(name), topicId, nowMs);
+    return Optional.of(files.markDeleted(name));
   }
 
-  void erase(Path marked) throws IOException {
+  /** Frees the name of a deleted topic's partition, and keeps its files. */
+  public void keepDeleted(TopicPartition name, Uuid topicId) throws IOException {
+    Map<Checkpoint, Long> offsets = new EnumMap<>(Checkpoint.class);
+    checkpoints.keySet().forEach(each -> offsets.put(each, checkpoint(each, name)));
+    forget(name);
+    if (files.topicIdOf(name).equals(topicId)) {
+      deleted.keep(name, topicId, offsets);
+    }
+  }
+
+  /** Reverses {@link #keepDeleted} for a claimed replica; false if its files have vanished. */
+  boolean undelete(TopicIdPartition id, TopicPartition name) throws IOException {
+    makeRoomFor(name);
+    deleted.checkpoints(id).forEach((checkpoint, offset) -> note(checkpoint, name, offset));
+    writeCheckpoint(Checkpoint.LOG_START); // or a crash would bring deleted records back
+    return deleted.restore(id, name);
+  }
+
+  public void erase(Path marked) throws IOException {
     files.erase(marked);
   }
 

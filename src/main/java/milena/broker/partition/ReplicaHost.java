@@ -15,6 +15,7 @@ import milena.common.RateLimiter;
 import milena.common.config.BrokerConfig.Upkeep;
 import milena.log.compaction.Compaction;
 import milena.log.compaction.CompactionLimits;
+import milena.log.disk.DiskSpace;
 import milena.metrics.ReplicaCounters;
 import milena.record.BatchValidator;
 import milena.record.KeySource;
@@ -146,7 +147,7 @@ public record ReplicaHost(
         directory,
         () ->
             directory
-                .markDeleted(name, topicId)
+                .markDeleted(name, topicId, nowMs())
                 .ifPresent(
                     marked ->
                         blocking.execute(() -> onDisk(directory, () -> directory.erase(marked)))));
@@ -182,7 +183,7 @@ public record ReplicaHost(
   }
 
   /** The limits of a compaction that starts now. */
-  CompactionLimits compactionLimits(Compaction compaction) {
+  CompactionLimits compactionLimits(Compaction compaction, ReplicaHandle replica) {
     Upkeep now = upkeep.current();
     double bytes =
         Math.min(KEY_BYTES_MAX, now.cleaner().bufferBytes() * now.cleaner().loadFactor());
@@ -190,7 +191,16 @@ public record ReplicaHost(
     // An interrupt means that the node is stopping, so the limit no longer matters.
     BooleanSupplier cancelled =
         () -> compaction.isCancelled() || Thread.currentThread().isInterrupted();
-    return new CompactionLimits((int) Math.max(1, keys), moved -> pace.await(moved, cancelled));
+    return new CompactionLimits(
+        (int) Math.max(1, keys),
+        moved -> {
+          pace.await(moved, cancelled);
+          // It may use the space of followers, because its result frees space.
+          if (!replica.directory().space().hasRoomFor(DiskSpace.Writer.FOLLOWER, 0)) {
+            LOG.warn("Postponing the compaction of {}: its disk is full.", replica);
+            compaction.cancel();
+          }
+        });
   }
 
   long nowMs() {

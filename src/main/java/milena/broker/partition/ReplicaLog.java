@@ -101,6 +101,9 @@ final class ReplicaLog {
     TopicPartition name = handle.name();
     Uuid topicId = handle.id().topicId();
     Path folder = directory.partitionPath(name);
+    if (directory.deleted().isClaimed(handle.id()) && !directory.undelete(handle.id(), name)) {
+      recovery.onMissing();
+    }
     // Files may vanish while the node runs. A replica that has lost records must not lead.
     boolean needsAll = committedEnd > 0 && mayLead(image);
     if (needsAll && !Files.isDirectory(folder)) {
@@ -236,8 +239,11 @@ final class ReplicaLog {
    *
    * @return false after an error
    */
-  boolean delete() {
-    return deleteIn(handle.directory());
+  boolean delete(boolean keepsFiles) {
+    ReplicaDirectory directory = handle.directory();
+    return keepsFiles
+        ? host.onDisk(directory, () -> directory.keepDeleted(handle.name(), handle.id().topicId()))
+        : deleteIn(directory);
   }
 
   private boolean deleteIn(ReplicaDirectory directory) {

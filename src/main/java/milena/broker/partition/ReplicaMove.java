@@ -101,6 +101,10 @@ public final class ReplicaMove extends AbstractBehavior<ReplicaMove.Command> {
         timers.startSingleTimer(Due.COPY, Duration.ofMillis(waitMs));
         return this;
       }
+      long restBytes = plan.source().view().log().sizeInBytes() - copy.log().view().sizeInBytes();
+      if (!plan.target().space().hasRoomFor(restBytes)) {
+        return failed("the target's disk has too little free space");
+      }
       long copied = copy.copiedBytes();
       boolean complete = copy.step(plan.source().view().log(), plan.host().nowMs());
       plan.pace().moved(copy.copiedBytes() - copied);

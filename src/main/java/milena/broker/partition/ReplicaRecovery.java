@@ -340,14 +340,13 @@ final class ReplicaRecovery {
       saveHighWatermark(cut.offset());
       lost(
           ("Acknowledged records of %s were lost in an unclean election. Broker %d has set aside"
-                  + " offsets %d to %d for up to %d days; read them there with: milena log show %s"
+                  + " offsets %d to %d; read them there with: milena log show %s"
                   + " --records")
               .formatted(
                   handle,
                   host.brokerId(),
                   cut.offset(),
                   last,
-                  TruncatedRecords.RETENTION.toDays(),
                   kept.orElse(handle.directory().path())));
     }
     return true;

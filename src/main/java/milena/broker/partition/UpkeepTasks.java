@@ -1,11 +1,8 @@
 package milena.broker.partition;
 
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import milena.log.TruncatedRecords;
 import milena.log.disk.LogDirectory.Checkpoint;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
@@ -34,7 +31,6 @@ public record UpkeepTasks(ReplicaHost host, List<ReplicaDirectory> directories) 
       case RETENTION -> {
         host.retention().take().ifPresent(LOG::info); // of the previous round
         tellAll(PartitionReplica.Tick.RETENTION);
-        directories.forEach(each -> onDisk(each, () -> eraseTruncated(each)));
       }
       case TIER ->
           forEach(
@@ -58,13 +54,6 @@ public record UpkeepTasks(ReplicaHost host, List<ReplicaDirectory> directories) 
       }
       case LOG_STARTS -> writeCheckpoint(Checkpoint.LOG_START);
       case RECOVERY_POINTS -> writeCheckpoint(Checkpoint.RECOVERY_POINT);
-    }
-  }
-
-  private void eraseTruncated(ReplicaDirectory directory) throws IOException {
-    for (Path expired : TruncatedRecords.expired(directory.path(), host.nowMs())) {
-      LOG.info("Deleting {}: set-aside records have a time and size limit.", expired);
-      directory.erase(expired);
     }
   }
 

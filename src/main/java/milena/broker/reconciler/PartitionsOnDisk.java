@@ -21,7 +21,9 @@ import milena.log.disk.LogFiles;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import milena.metadata.Removals;
+import milena.metadata.Rollback;
 import milena.metadata.TopicImage;
+import milena.metadata.decision.DeletedTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -81,12 +83,13 @@ final class PartitionsOnDisk {
     return Optional.empty();
   }
 
-  /** The directory that has the replica's directory, if any. Returned once. */
+  /** The log directory with the replica's files, also those of an undeleted topic. Call it once. */
   Optional<ReplicaDirectory> take(TopicIdPartition id) {
-    return Optional.ofNullable(untaken.remove(id));
+    return Optional.ofNullable(untaken.remove(id))
+        .or(() -> directories.stream().filter(each -> each.deleted().claim(id)).findFirst());
   }
 
-  /** Whether {@link #take} has a directory for the replica. */
+  /** Whether the replica's own directory was found, and is not taken yet. */
   boolean has(TopicIdPartition id) {
     return untaken.containsKey(id);
   }
@@ -107,6 +110,8 @@ final class PartitionsOnDisk {
           keep(directory, folder, partition.directoryOf(host.brokerId()));
         } else if (folder.topicId().equals(Uuid.ZERO_UUID)) {
           withoutId.put(folder, directory);
+        } else if (DeletedTopic.keepsFiles(image, folder.topicId()) && !Rollback.isPending(image)) {
+          host.onDisk(directory, () -> directory.keepDeleted(folder.name(), folder.topicId()));
         } else if (wasRemoved(image, folder)) {
           removed.add(folder);
         } else {
@@ -184,6 +189,9 @@ final class PartitionsOnDisk {
   }
 
   private boolean wasRemoved(ClusterImage image, PartitionDirectory folder) {
+    if (Rollback.isPending(image)) {
+      return false; // the lost changes may have brought the replica back
+    }
     if (image.topic(folder.topicId()) == null) {
       return image.removals().hasTopic(folder.topicId());
     }

@@ -47,6 +47,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
+import milena.metadata.decision.DeletedTopic;
 import milena.metadata.mirror.MirrorTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -64,6 +65,9 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
 
     /** Whether it leaves without proof that the cluster has removed it, so that its files stay. */
     boolean isStray;
+
+    /** Whether it leaves because its topic was deleted with a grace period. */
+    boolean keepsFiles;
 
     Local(TopicPartition name, ReplicaDirectory directory, PartitionImage image) {
       this.name = name;
@@ -90,8 +94,8 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
   private long brokerEpoch = -1;
 
   /**
-   * The replicas that this node had in an earlier run, and whose directories are gone, until they
-   * open.
+   * The replicas that this node had in an earlier run or before a deletion, and whose directories
+   * are gone, until they open.
    */
   private final Set<TopicIdPartition> missing = new HashSet<>();
 
@@ -169,6 +173,7 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
     if (before == ClusterImage.EMPTY) {
       PartitionsOnDisk onDisk = placement.onDisk();
       onDisk.sortOut(now);
+      setup.directories().forEach(this::startUpkeep);
       if (firstEpoch.get() < brokerEpoch) {
         ours.stream()
             .filter(each -> !onDisk.has(each.id()) && !isNew(each.topic(), each.partition()))
@@ -176,6 +181,12 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
       }
       // New replicas come last, when the others count for their directories.
       ours = ours.stream().sorted(Comparator.comparing(each -> !onDisk.has(each.id()))).toList();
+    }
+    for (ReplicaChanges.Ours each : ours) {
+      Uuid topicId = each.id().topicId();
+      if (before.topic(topicId) == null && DeletedTopic.keepsFiles(before, topicId)) {
+        missing.add(each.id()); // undeleted, so it has lost its records unless its files turn up
+      }
     }
     ours.forEach(each -> become(each.id(), each.topic(), each.partition()));
     changes.othersNow().forEach(this::remove);
@@ -185,6 +196,14 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
     }
 
     return this;
+  }
+
+  /** It deletes files by the image, so that must be up to date. */
+  private void startUpkeep(ReplicaDirectory directory) {
+    getContext()
+        .spawnAnonymous(
+            DirectoryUpkeep.create(setup.host(), directory),
+            DispatcherSelector.fromConfig("milena.blocking-dispatcher"));
   }
 
   /** A partition that was created after this broker registered has had no election. */
@@ -208,6 +227,9 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
         return; // no directory is online, so the node is about to stop
       }
       local = new Local(name, directory.get(), partition);
+      if (local.directory.deleted().isClaimed(id)) {
+        missing.remove(id);
+      }
       local.directory.replicaAdded();
       locals.put(id, local);
       reportDirectory(id, local);
@@ -233,7 +255,11 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
   private void sendRemoval(TopicIdPartition id, Local local) {
     setup
         .tell()
-        .accept(id, local.isStray ? new Stop(true, stoppedAdapter) : new Delete(stoppedAdapter));
+        .accept(
+            id,
+            local.isStray
+                ? new Stop(true, stoppedAdapter)
+                : new Delete(local.keepsFiles, stoppedAdapter));
   }
 
   private void sendDecision(TopicIdPartition id, Local local) {
@@ -276,6 +302,7 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
       local.leaving = true;
       local.isStray =
           !image.removals().hasReplica(id, setup.host().brokerId(), local.image.leaderEpoch());
+      local.keepsFiles = DeletedTopic.keepsFiles(image, id.topicId());
       moves.cancel(id);
       if (!openings.isWaiting(id)) {
         sendRemoval(id, local);

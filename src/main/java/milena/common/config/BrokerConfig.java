@@ -102,13 +102,18 @@ public record BrokerConfig(
 
   /** Defaults of new topics, and whether topics may be created and deleted. */
   public record Topics(
-      int partitions, short replicationFactor, boolean autoCreate, boolean deletable) {
+      int partitions,
+      short replicationFactor,
+      boolean autoCreate,
+      boolean deletable,
+      long deletionGraceMs) {
     static Topics of(ConfigLayers layers) {
       return new Topics(
           layers.integer("num.partitions"),
           (short) layers.integer("default.replication.factor"),
           layers.flag("auto.create.topics.enable"),
-          layers.flag("delete.topic.enable"));
+          layers.flag("delete.topic.enable"),
+          layers.wide("milena.deleted.topics.ms"));
     }
   }
 

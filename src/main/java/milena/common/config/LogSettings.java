@@ -26,6 +26,10 @@ final class LogSettings {
         flag("auto.create.topics.enable", true)
             .doc("Whether a topic is created when a client first asks for it."),
         flag("delete.topic.enable", true).doc("Whether topics may be deleted."),
+        wide("milena.deleted.topics.ms", 3_600_000L)
+            .atLeast(0)
+            .doc("How long brokers keep the files of a deleted topic.")
+            .internal(),
         type("create.topic.policy.class.name", null)
             .doc("The plugin that validates the creation of topics."),
         type("alter.config.policy.class.name", null)

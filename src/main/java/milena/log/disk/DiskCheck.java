@@ -1,6 +1,7 @@
 package milena.log.disk;
 
 import java.io.IOException;
+import java.io.SyncFailedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ final class DiskCheck {
   static boolean hasFailed(Path lockFile, IOException error) {
     return error instanceof FileSystemException
         ? !Files.exists(lockFile) || !takesEntry(lockFile.resolveSibling(PROBE))
-        : error.getClass() == IOException.class;
+        : error.getClass() == IOException.class || error instanceof SyncFailedException;
   }
 
   /** Makes a directory, since that needs no file descriptor. */

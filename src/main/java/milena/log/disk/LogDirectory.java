@@ -2,6 +2,7 @@ package milena.log.disk;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.SyncFailedException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -38,7 +39,7 @@ import org.slf4j.LoggerFactory;
  *   .kafka_cleanshutdown               left by a clean stop, taken away by the next start
  *   replication-offset-checkpoint      and the other checkpoints
  *   {topic}-{partition}/               a log
- *   {topic}-{partition}.{id}-delete/   a log that is to be erased
+ *   {topic}-{partition}.{id}-delete/   a log that is to be erased, or one of {@link DeletedReplicas}
  *   {topic}-{partition}.{id}-future/   a log that is being copied from another directory
  *   {topic}-{partition}.{id}-stray/    a log that no replica uses; only an operator deletes it
  * </pre>
@@ -49,7 +50,7 @@ public final class LogDirectory implements Closeable {
   private static final String CLEAN_SHUTDOWN = ".kafka_cleanshutdown";
   private static final Pattern BROKER_EPOCH =
       Pattern.compile("\"brokerEpoch\"\\s*:\\s*(-?\\d{1,18})\\b");
-  private static final String DELETE = "-delete";
+  static final String DELETE = "-delete";
   private static final String FUTURE = "-future";
   private static final String STRAY = "-stray";
   private static final Pattern TO_ERASE = Pattern.compile(".+-\\d+\\.\\w+" + DELETE);
@@ -142,9 +143,16 @@ public final class LogDirectory implements Closeable {
     return space;
   }
 
-  /** Whether an error in this directory means that its disk has failed or is full. Blocks. */
+  /**
+   * Whether an error in this directory means that its disk has failed. A full disk has not, unless
+   * an fsync failed, which may have dropped written data. Blocks.
+   */
   public synchronized boolean isDiskFailure(IOException error) {
-    return DiskCheck.hasFailed(path.resolve(LOCK), error);
+    boolean wasFull = space.isFull();
+    space.measure();
+    boolean isFull = wasFull || space.isFull();
+    return (error instanceof SyncFailedException || !isFull)
+        && DiskCheck.hasFailed(path.resolve(LOCK), error);
   }
 
   /** Reads the identity; null in a new directory. */
@@ -191,7 +199,9 @@ public final class LogDirectory implements Closeable {
     List<PartitionDirectory> found = new ArrayList<>();
     for (String name : names()) {
       Path directory = path.resolve(name);
-      if (TO_ERASE.matcher(name).matches() && Files.isDirectory(directory)) {
+      if (TO_ERASE.matcher(name).matches()
+          && !name.endsWith(DeletedReplicas.SUFFIX)
+          && Files.isDirectory(directory)) {
         erase(directory);
       } else {
         add(found, directory, partitionOf(name));
@@ -255,7 +265,7 @@ public final class LogDirectory implements Closeable {
     return suffixed(name, unique.toString().replace("-", "") + FUTURE);
   }
 
-  /** Renames a complete, closed copy to the partition's directory. */
+  /** Renames a complete, closed log to the partition's directory. */
   public void adopt(Path copy, TopicPartition name) throws IOException {
     DurableFiles.move(copy, partitionPath(name));
     DurableFiles.forceDirectory(path);
@@ -294,7 +304,7 @@ public final class LogDirectory implements Closeable {
         .toList();
   }
 
-  private Path mark(Path directory, TopicPartition name, String mark) throws IOException {
+  Path mark(Path directory, TopicPartition name, String mark) throws IOException {
     Uuid topicId = Files.isDirectory(directory) ? LogFiles.readTopicId(directory) : null;
     String id = topicId == null ? "unknown" : topicId.toString().replace("-", "");
     Path marked = suffixed(name, id + mark);

@@ -1,6 +1,7 @@
 package milena.log.segment;
 
 import java.io.IOException;
+import java.io.SyncFailedException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -141,6 +142,9 @@ public final class SegmentFile implements AutoCloseable {
   void force() throws IOException {
     try (SegmentFile used = retain()) {
       used.channel().force(true);
+    } catch (IOException e) {
+      // The kernel may have dropped the written data, so this is worse than a full disk.
+      throw e.getClass() == IOException.class ? new SyncFailedException(e.getMessage()) : e;
     }
   }
 

@@ -44,11 +44,20 @@ public record StrayBatches(Path file, long firstOffset, long lastOffset, int lea
     return found;
   }
 
+  /** Describes the batches of any segment file; empty if it has no valid batch. */
+  public static Optional<StrayBatches> read(Path file) throws IOException {
+    try (FileChannel channel = FileChannel.open(file)) {
+      return behind(file, channel, firstValid(channel, 0, 0))
+          .map(each -> new StrayBatches(file, each.firstOffset, each.lastOffset, each.leaderEpoch));
+    }
+  }
+
   /** Removes a segment from its log. Its file is renamed if it has a valid batch. */
   public static void keep(Segment segment) throws IOException {
     Optional<StrayBatches> stray;
     try (SegmentFile used = segment.file().retain()) {
-      stray = behind(used, firstValid(used, 0, segment.baseOffset()));
+      stray =
+          behind(used.path(), used.channel(), firstValid(used.channel(), 0, segment.baseOffset()));
     }
     if (stray.isPresent()) {
       DurableFiles.moveIfExists(segment.file().path(), stray.get().file());
@@ -58,8 +67,8 @@ public record StrayBatches(Path file, long firstOffset, long lastOffset, int lea
 
   /** Copies a segment's end from its first valid batch on, before that end is truncated. */
   static void keepEnd(SegmentFile used, int position, long offset) throws IOException {
-    int start = firstValid(used, position, offset);
-    Optional<StrayBatches> stray = behind(used, start);
+    int start = firstValid(used.channel(), position, offset);
+    Optional<StrayBatches> stray = behind(used.path(), used.channel(), start);
     if (stray.isPresent()) {
       try (FileChannel source = FileChannel.open(used.path())) {
         Files.copy(
@@ -70,32 +79,33 @@ public record StrayBatches(Path file, long firstOffset, long lastOffset, int lea
     }
   }
 
-  private static int firstValid(SegmentFile used, int position, long offset) throws IOException {
-    return BatchFinder.first(used.channel(), position, sizeOf(used), offset, Long.MAX_VALUE);
+  private static int firstValid(FileChannel channel, int position, long offset) throws IOException {
+    return BatchFinder.first(channel, position, sizeOf(channel), offset, Long.MAX_VALUE);
   }
 
   /** Describes the batches from a valid one on; empty for the position -1. */
-  private static Optional<StrayBatches> behind(SegmentFile used, int start) throws IOException {
+  private static Optional<StrayBatches> behind(Path file, FileChannel channel, int start)
+      throws IOException {
     long first = -1;
     long last = -1;
     int epoch = -1;
     for (int position = start; position >= 0; ) {
-      BatchHeaders headers = new BatchHeaders(used.channel(), position, sizeOf(used));
+      BatchHeaders headers = new BatchHeaders(channel, position, sizeOf(channel));
       while (headers.next() && headers.header().baseOffset() > last) {
         first = first < 0 ? headers.header().baseOffset() : first;
         last = headers.header().lastOffset();
         epoch = headers.header().partitionLeaderEpoch();
       }
-      position = firstValid(used, headers.position() + 1, last + 1);
+      position = firstValid(channel, headers.position() + 1, last + 1);
     }
     if (first < 0) {
       return Optional.empty();
     }
     String name = LogFiles.name(first, "." + last + "." + epoch + SUFFIX);
-    return Optional.of(new StrayBatches(used.path().resolveSibling(name), first, last, epoch));
+    return Optional.of(new StrayBatches(file.resolveSibling(name), first, last, epoch));
   }
 
-  private static int sizeOf(SegmentFile used) throws IOException {
-    return (int) Math.min(Integer.MAX_VALUE, used.channel().size());
+  private static int sizeOf(FileChannel channel) throws IOException {
+    return (int) Math.min(Integer.MAX_VALUE, channel.size());
   }
 }

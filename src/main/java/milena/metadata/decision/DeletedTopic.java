@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import milena.common.Outcome;
+import milena.common.config.LogConfig;
 import milena.common.config.MirrorConfig;
 import milena.metadata.ClusterImage;
 import milena.metadata.HiddenConfig;
@@ -15,12 +16,13 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Describes a deleted tiered topic in its grace period. While the metadata has this entry, the
- * topic can be undeleted and its objects stay in remote storage. The entry is stored as a {@link
+ * Describes a deleted topic in its grace period. While the metadata has this entry, the topic can
+ * be undeleted and its objects stay in remote storage. The entry is stored as a {@link
  * HiddenConfig}.
  *
  * @param deletedMs when the grace period started
  * @param epoch no partition had a higher leader epoch or partition epoch
+ * @param assignment empty once only remote storage has its records
  */
 public record DeletedTopic(
     Uuid id,
@@ -29,7 +31,8 @@ public record DeletedTopic(
     int partitions,
     int replicationFactor,
     int epoch,
-    Map<String, String> settings) {
+    Map<String, String> settings,
+    Optional<DeletedAssignment> assignment) {
 
   /**
    * Makes a CreateTopics request undelete the topic. Its value is the topic id, or empty if only
@@ -38,6 +41,7 @@ public record DeletedTopic(
   public static final String UNDELETE = "milena.undelete";
 
   private static final String SETTING = "config.";
+  private static final String ASSIGNMENT = "assignment";
 
   public DeletedTopic {
     settings = Map.copyOf(settings);
@@ -56,7 +60,22 @@ public record DeletedTopic(
             .max()
             .orElseThrow(),
         MirrorConfig.removedFrom(
-            image.config(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()))));
+            image.config(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()))),
+        Optional.of(DeletedAssignment.of(image, topic)));
+  }
+
+  DeletedTopic withoutAssignment() {
+    return new DeletedTopic(
+        id, name, deletedMs, partitions, replicationFactor, epoch, settings, Optional.empty());
+  }
+
+  public boolean isTiered() {
+    return LogConfig.Tiering.isOn(settings);
+  }
+
+  /** Whether this is the id of a deleted topic whose files the brokers should keep. */
+  public static boolean keepsFiles(ClusterImage image, Uuid id) {
+    return HiddenConfig.deletedTopic(id).in(image).containsKey(ASSIGNMENT);
   }
 
   public static Optional<DeletedTopic> find(ClusterImage image, Uuid id) {
@@ -73,11 +92,11 @@ public record DeletedTopic(
         .toList();
   }
 
-  /** Ends the grace period of the topics that were deleted up to this time. */
+  /** Ends the grace period of the tiered topics that were deleted up to this time. */
   public static Proposal<Outcome> expire(ClusterImage image, long deletedUpToMs) {
     return new Proposal<>(
         all(image).stream()
-            .filter(topic -> topic.deletedMs() <= deletedUpToMs)
+            .filter(topic -> topic.isTiered() && topic.deletedMs() <= deletedUpToMs)
             .map(DeletedTopic::removed)
             .toList(),
         Outcome.SUCCESS);
@@ -98,7 +117,8 @@ public record DeletedTopic(
         Integer.parseInt(fields.get("partitions")),
         Integer.parseInt(fields.get("replication.factor")),
         Integer.parseInt(fields.get("epoch")),
-        settings);
+        settings,
+        Optional.ofNullable(fields.get(ASSIGNMENT)).map(DeletedAssignment::parse));
   }
 
   /** The event that stores this entry. */
@@ -110,6 +130,7 @@ public record DeletedTopic(
     fields.put("partitions", Integer.toString(partitions));
     fields.put("replication.factor", Integer.toString(replicationFactor));
     fields.put("epoch", Integer.toString(epoch));
+    assignment.ifPresent(each -> fields.put(ASSIGNMENT, each.format()));
     settings.forEach((setting, value) -> fields.put(SETTING + setting, value));
     return HiddenConfig.deletedTopic(id).replacedBy(fields);
   }

@@ -13,11 +13,9 @@ import milena.common.config.ConfigRules;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
 import milena.metadata.CreatedTopic;
-import milena.metadata.MetadataEvent;
 import milena.metadata.NewPartitions;
 import milena.metadata.NewTopic;
 import milena.metadata.PartitionImage;
-import milena.metadata.TieredTopics;
 import milena.metadata.TopicEvent;
 import milena.metadata.TopicImage;
 import milena.metadata.mirror.MirrorTopic;
@@ -80,14 +78,16 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
     int asked = topic.assignments().isEmpty() ? topic.partitions() : topic.assignments().size();
     requireRoom(madeBefore + Math.max(asked, 1));
     List<PartitionImage> partitions =
-        topic.assignments().isEmpty() ? placed(plans, topic) : byHand(plans, topic);
+        undeletion
+            .map(each -> each.partitions(before, () -> placed(plans, topic)))
+            .orElseGet(
+                () -> topic.assignments().isEmpty() ? placed(plans, topic) : byHand(plans, topic));
     TopicOwnership.check(topic.name(), partitions.size(), settings).requireOk();
     ValidationSupport.check(delta.image(), Map.of(), settings).requireOk();
     policies.onCreation(topic, partitions).requireOk();
     Uuid id;
     if (undeletion.isPresent()) {
       id = undeletion.get().deleted().id();
-      partitions = partitions.stream().map(undeletion.get()::continued).toList();
       delta.add(undeletion.get().deleted().removed());
     } else {
       id = newId(delta.image(), random);
@@ -95,7 +95,7 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
     }
     KeyDecisions.prepare(delta, resource(topic.name()), settings);
     delta.add(new TopicEvent.TopicCreated(id, topic.name(), partitions));
-    undeletion.ifPresent(each -> each.giveUpOldLogs(delta));
+    undeletion.ifPresent(each -> each.addRecoveryNotes(delta));
     if (!settings.isEmpty()) {
       delta.add(new ClusterEvent.ConfigsReplaced(resource(topic.name()), settings));
     }
@@ -216,22 +216,6 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
           delta.add(new TopicEvent.TopicDeleted(id));
           return Outcome.SUCCESS;
         });
-  }
-
-  /** Deletes topics, and keeps what is needed to undelete the tiered ones. */
-  public Proposal<List<Outcome>> deleteWithGrace(ClusterImage image, List<Uuid> ids, long nowMs) {
-    Proposal<List<Outcome>> deletion = delete(image, ids);
-    List<MetadataEvent> events = new ArrayList<>();
-    for (MetadataEvent event : deletion.events()) {
-      if (event instanceof TopicEvent.TopicDeleted deleted) {
-        TopicImage topic = image.topic(deleted.topicId());
-        if (TieredTopics.isTiered(image, topic.name())) {
-          events.add(DeletedTopic.of(image, topic, nowMs).stored());
-        }
-      }
-      events.add(event);
-    }
-    return new Proposal<>(events, deletion.reply());
   }
 
   public Proposal<List<Outcome>> grow(

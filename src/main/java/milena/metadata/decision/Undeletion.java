@@ -4,7 +4,10 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
 import milena.metadata.ClusterImage;
@@ -12,11 +15,13 @@ import milena.metadata.FormatVersion;
 import milena.metadata.NewTopic;
 import milena.metadata.PartitionImage;
 import milena.metadata.RecoveryNote;
+import milena.metadata.Rollback;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Handles a request to create a deleted tiered topic again under its old id. The replicas start
- * empty, and each leader continues after its partition's remote segments.
+ * Handles a request to create a deleted topic again under its old id. Its replicas return to the
+ * brokers that keep their files. Once those are gone, the replicas of a tiered topic start empty,
+ * and each leader continues after its partition's remote segments.
  */
 record Undeletion(DeletedTopic deleted, NewTopic request) {
 
@@ -24,14 +29,17 @@ record Undeletion(DeletedTopic deleted, NewTopic request) {
   static Undeletion of(ClusterImage image, NewTopic request) {
     ReadableMetadata.check(image, FormatVersion.WITH_DATA_CHECKS).requireOk();
     String id = request.configs().get(DeletedTopic.UNDELETE);
-    List<DeletedTopic> found =
+    List<DeletedTopic> named =
         DeletedTopic.all(image).stream()
             .filter(each -> each.name().equals(request.name()))
             .filter(each -> id.isEmpty() || id.equals(each.id().toString()))
             .toList();
+    // Release 0.4 kept only tiered topics, so its scripts need no id to select one.
+    List<DeletedTopic> tiered = named.stream().filter(DeletedTopic::isTiered).toList();
+    List<DeletedTopic> found = tiered.size() == 1 ? tiered : named;
     if (found.isEmpty()) {
       throw Errors.INVALID_REQUEST.exception(
-          "No deleted tiered topic named '%s'%s is in its grace period."
+          "No deleted topic named '%s'%s is in its grace period."
               .formatted(request.name(), id.isEmpty() ? "" : " with that id"));
     }
     if (found.size() > 1) {
@@ -47,6 +55,9 @@ record Undeletion(DeletedTopic deleted, NewTopic request) {
           "A newer topic is named '%s'. Stop its clients and delete it first."
               .formatted(request.name()));
     }
+    if (found.get(0).assignment().isPresent()) {
+      ReadableMetadata.check(image, FormatVersion.WITH_RECOVERY).requireOk();
+    }
     return new Undeletion(found.get(0), request);
   }
 
@@ -55,9 +66,9 @@ record Undeletion(DeletedTopic deleted, NewTopic request) {
     Map<String, String> settings = new HashMap<>(deleted.settings());
     settings.putAll(request.configs());
     settings.remove(DeletedTopic.UNDELETE);
-    if (!LogConfig.Tiering.isOn(settings)) {
+    if (deleted.isTiered() && !LogConfig.Tiering.isOn(settings)) {
       throw Errors.INVALID_CONFIG.exception(
-          "An undeleted topic needs remote.storage.enable=true: all its records are in remote"
+          "An undeleted topic needs remote.storage.enable=true: its older records are in remote"
               + " storage, and would be deleted.");
     }
     short replicas =
@@ -67,27 +78,48 @@ record Undeletion(DeletedTopic deleted, NewTopic request) {
     return new NewTopic(deleted.name(), deleted.partitions(), replicas, List.of(), settings);
   }
 
-  /** A leader ignores the remote segments of later epochs, so the epochs continue. */
-  PartitionImage continued(PartitionImage placed) {
+  /**
+   * A leader ignores the remote segments of later epochs, so the epochs continue.
+   *
+   * @param placement places the whole topic anew, for the partitions without kept files
+   */
+  List<PartitionImage> partitions(ClusterImage image, Supplier<List<PartitionImage>> placement) {
+    int epoch = Math.max(deleted.epoch(), Rollback.of(image).epoch()) + 1;
+    List<Optional<PartitionImage>> kept =
+        IntStream.range(0, deleted.partitions())
+            .mapToObj(i -> deleted.assignment().flatMap(old -> old.restored(image, i, epoch)))
+            .toList();
+    List<PartitionImage> placed = kept.contains(Optional.empty()) ? placement.get() : List.of();
+    return IntStream.range(0, kept.size())
+        .mapToObj(i -> kept.get(i).orElseGet(() -> inEpoch(epoch, placed.get(i))))
+        .toList();
+  }
+
+  private static PartitionImage inEpoch(int epoch, PartitionImage placed) {
     return new PartitionImage(
         placed.replicas(),
         placed.directories(),
         placed.isr(),
         placed.elr(),
         placed.leader(),
-        deleted.epoch() + 1,
-        deleted.epoch() + 1);
+        epoch,
+        epoch);
   }
 
   /**
-   * A broker that was down since the deletion still has its old log, with records that were never
-   * uploaded. As after an unclean election, it sets them aside instead of stopping the partition.
+   * If the replicas start empty, a broker that was down since the deletion still has records that
+   * were never uploaded. As after an unclean election, it sets them aside instead of stopping the
+   * partition.
    */
-  void giveUpOldLogs(MetadataDelta delta) {
-    RecoveryNote note =
-        new RecoveryNote(Map.of()).with(RecoveryNote.Epoch.UNCLEAN, deleted.epoch() + 1);
+  void addRecoveryNotes(MetadataDelta delta) {
     for (int index = 0; index < deleted.partitions(); index++) {
-      RecoveryNotes.put(delta, new TopicIdPartition(deleted.id(), index), note);
+      TopicIdPartition id = new TopicIdPartition(deleted.id(), index);
+      PartitionImage partition = delta.image().partition(id);
+      RecoveryNote note = new RecoveryNote(Map.of());
+      if (deleted.assignment().isEmpty()) {
+        RecoveryNotes.put(
+            delta, id, note.with(RecoveryNote.Epoch.UNCLEAN, partition.leaderEpoch()));
+      }
     }
   }
 }

@@ -33,7 +33,7 @@ public record DiskWatch(Problems problems) {
     long lowBytes = Math.min(LOW_BYTES, totalBytes / 100 * LOW_PERCENT);
     if (freeBytes >= 0 && freeBytes < lowBytes) {
       String text =
-          "The disk of node %d is nearly full: %s has less than %d MiB left. Free space, shorten retention or move partitions: a directory on a full disk goes offline."
+          "The disk of node %d is nearly full: %s has less than %d MiB left. Free space, shorten retention or move partitions: a broker rejects records for a full disk."
               .formatted(problems.nodeId(), directory, (lowBytes >> 20) + 1);
       problems.report(key, new Problem(Kind.DISK_LOW, problems.nodeId(), text));
     } else if (freeBytes

@@ -16,8 +16,10 @@ import milena.log.LogView;
 import milena.log.disk.CheckpointLines;
 import milena.log.disk.DurableFiles;
 import milena.metadata.ClusterImage;
+import milena.metadata.Rollback;
 import milena.metadata.TieredTopics;
 import milena.metadata.TopicImage;
+import milena.metadata.decision.DeletedTopic;
 import milena.store.StoreException;
 import milena.tier.TieredPartition;
 import org.apache.kafka.common.Uuid;
@@ -27,9 +29,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the remote segments that no leader tracks: those of deleted topics, and the leftovers of
- * failed uploads and deletions. A deleted partition's last leader starts at once, and the other
- * replicas finish the work if it doesn't. Each broker records such partitions in a file, and
- * resumes after a restart.
+ * failed uploads and deletions. A deleted partition's last leader starts after the grace period,
+ * and the other replicas finish the work if it doesn't. Each broker records such partitions in a
+ * file, and resumes after a restart.
  */
 final class PluginCleanup {
   private static final Logger LOG = LoggerFactory.getLogger(PluginCleanup.class);
@@ -87,6 +89,13 @@ final class PluginCleanup {
     return isNews;
   }
 
+  /** Notes that a partition exists, perhaps because its topic was undeleted. */
+  void exists(TieredPartition partition) {
+    if (deleted.remove(partition) != null) {
+      isSaved = false;
+    }
+  }
+
   /**
    * Writes the file if it is out of date. It needs no fsync, since its loss only leaves segments
    * behind.
@@ -137,7 +146,11 @@ final class PluginCleanup {
       throws StoreException {
     TopicImage topic = image.topic(partition.topicId());
     if (deleted.containsKey(partition)) {
-      deleteAll(partition);
+      if (topic == null
+          && !DeletedTopic.keepsFiles(image, partition.topicId())
+          && !Rollback.isPending(image)) {
+        deleteAll(partition);
+      }
     } else if (topic != null && topic.partition(partition.index()) != null) {
       if (topic.partition(partition.index()).leader() == brokerId) {
         deleteLeftovers(partition, logs.apply(partition).map(LogView::logStartOffset).orElse(0L));

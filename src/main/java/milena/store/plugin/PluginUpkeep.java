@@ -79,7 +79,10 @@ final class PluginUpkeep implements AutoCloseable {
         if (its == null) {
           now.put(partition, roles.getOrDefault(partition, false));
           hasDeleted |= cleanup.deleted(partition, now.get(partition));
-        } else if (its.replicas().contains(settings.brokerId())) {
+          continue;
+        }
+        cleanup.exists(partition);
+        if (its.replicas().contains(settings.brokerId())) {
           // After tiering was switched off, it stays until its segments are deleted.
           now.put(partition, its.leader() == settings.brokerId());
         } else {

@@ -196,7 +196,7 @@ public class LeaderTierTest extends JUnitSuite {
     leaderOf(1, 0, tiered());
 
     TestProbe<Stopped> probe = node.kit.createTestProbe();
-    leader.tell(new PartitionReplica.Delete(probe.ref()::tell));
+    leader.tell(new PartitionReplica.Delete(false, probe.ref()::tell));
     assertTrue(probe.receiveMessage(Duration.ofSeconds(60)).safe());
     endTheHungCopy();
     assertEquals(List.of(), store.baseOffsets());

@@ -30,6 +30,7 @@ import milena.broker.partition.Replicas.Answer;
 import milena.common.OffsetAndEpoch;
 import milena.common.config.LogConfig;
 import milena.common.config.TestSettings;
+import milena.group.sharemembers.ShareAssignor.Reader;
 import milena.log.disk.LogDirectory.Checkpoint;
 import milena.metadata.ClusterImage;
 import milena.metadata.HiddenConfig;
@@ -378,7 +379,7 @@ public class PartitionReplicaTest extends ReplicaFixture {
     node.append(leader, 1, node.batch("a")).await();
     assertTrue(Files.exists(node.directory.path().resolve("t-0")));
     var probe = node.kit.<Stopped>createTestProbe();
-    leader.tell(new Delete(probe.getRef()::tell));
+    leader.tell(new Delete(false, probe.getRef()::tell));
     assertTrue(probe.receiveMessage().safe());
     probe.expectTerminated(leader, Duration.ofSeconds(30));
     assertFalse(Files.exists(node.directory.path().resolve("t-0")));
@@ -406,7 +407,7 @@ public class PartitionReplicaTest extends ReplicaFixture {
               return null;
             });
     var probe = node.kit.<Stopped>createTestProbe();
-    leader.tell(new Delete(probe.getRef()::tell));
+    leader.tell(new Delete(false, probe.getRef()::tell));
     assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, answer.await().error());
     assertTrue(Files.exists(node.directory.path().resolve("t-0")));
     disk.countDown();
@@ -426,7 +427,7 @@ public class PartitionReplicaTest extends ReplicaFixture {
             any));
     subscribed.await();
     ActorRef<Command> leader = node.leader(0, DEFAULT);
-    leader.tell(new Delete(node.kit.system().ignoreRef()::tell));
+    leader.tell(new Delete(false, node.kit.system().ignoreRef()::tell));
     Answer answer = node.append(leader, 1, node.batch("a"));
     assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, answer.await().error());
     assertEquals(List.of("released", "completed"), answer.calls());

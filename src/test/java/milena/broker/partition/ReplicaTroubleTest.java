@@ -181,7 +181,7 @@ public class ReplicaTroubleTest extends JUnitSuite {
     ActorRef<Command> leader = node.leader(0, LogConfig.DEFAULT);
     Files.move(partition, folder.getRoot().toPath().resolve("gone"));
     var probe = node.kit.<Stopped>createTestProbe();
-    leader.tell(new Delete(probe.getRef()::tell));
+    leader.tell(new Delete(false, probe.getRef()::tell));
     assertTrue(probe.receiveMessage(Duration.ofSeconds(30)).safe());
   }
 

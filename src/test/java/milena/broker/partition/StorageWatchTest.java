@@ -10,6 +10,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import milena.broker.integrity.StorageWatch;
@@ -17,6 +18,7 @@ import milena.common.Problem;
 import milena.common.Problems;
 import milena.common.config.TestSettings;
 import milena.log.disk.LogFiles;
+import milena.metadata.ClusterImage;
 import org.junit.After;
 import org.junit.Before;
 import org.junit.Rule;
@@ -53,7 +55,7 @@ public class StorageWatchTest extends JUnitSuite {
 
   private List<Problem> afterTheNextScan() {
     for (int round = 0; round < 40; round++) {
-      watch.look();
+      watch.look(ClusterImage.EMPTY, node.nowMs.get());
     }
     return problems.all();
   }
@@ -91,5 +93,33 @@ public class StorageWatchTest extends JUnitSuite {
     assertTrue(Files.notExists(same));
     Files.delete(ofOtherEpoch);
     assertEquals(List.of(), afterTheNextScan());
+  }
+
+  @Test
+  public void deletesSetAsideRecordsOnlyIfTheLogHasThemIntact() throws IOException {
+    Path replaced = setAside(1);
+    Path onlyCopy = setAside(2);
+    Files.write(LogFiles.path(log, 2, LogFiles.LOG), new byte[70], StandardOpenOption.WRITE);
+    node.nowMs.addAndGet(Duration.ofDays(365).toMillis());
+    afterTheNextScan();
+    String reported = Problem.encode(afterTheNextScan());
+    assertTrue(Files.notExists(replaced));
+    assertTrue(Files.exists(onlyCopy));
+    assertTrue(reported, reported.contains("may be the only copy: " + onlyCopy + "."));
+  }
+
+  @Test
+  public void cutOffBatchesOutliveTheirReplica() throws IOException {
+    Files.writeString(LogFiles.path(log, 2, ".3.7.log-stray"), "batches");
+    node.directory.markDeleted(node.view(0).name(), node.view(0).id().topicId(), 5);
+    Path kept = log.resolveSibling("t-0.5-truncated");
+    assertEquals("batches", Files.readString(LogFiles.path(kept, 2, LogFiles.LOG)));
+  }
+
+  private Path setAside(long offset) throws IOException {
+    Path kept = log.resolveSibling("t-0." + node.nowMs.incrementAndGet() + "-truncated");
+    LogFiles.writeTopicId(Files.createDirectory(kept), LogFiles.readTopicId(log));
+    Files.copy(LogFiles.path(log, offset, LogFiles.LOG), LogFiles.path(kept, offset, LogFiles.LOG));
+    return kept;
   }
 }

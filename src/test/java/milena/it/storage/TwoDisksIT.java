@@ -1,7 +1,6 @@
 package milena.it.storage;
 
 import static org.junit.Assert.assertEquals;
-import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import java.nio.file.Files;
@@ -126,7 +125,7 @@ public class TwoDisksIT extends JUnitSuite {
   }
 
   @Test
-  public void aFullDiskTakesOnlyItsOwnReplicasWithIt() throws Exception {
+  public void aFullDiskRejectsOnlyItsOwnRecords() throws Exception {
     first = folder.newFolder("first").toPath();
     second = folder.newFolder("second").toPath();
     Assume.assumeTrue(
@@ -163,29 +162,23 @@ public class TwoDisksIT extends JUnitSuite {
         }
       }
       int full = onFull;
-      // A machine that is busy refuses some in time, too: on until the disk is given up.
+      // A busy machine also lets some records time out.
       Await.until(
-          "the full disk is given up",
+          "the disk is full",
           () -> {
             try {
               send(impatient, full);
               return false;
             } catch (ExecutionException refused) {
-              return isGivenUp(admin, second);
+              return ToolProcess.milena("", "cluster", "health", "-b", servers)
+                  .output()
+                  .contains("rejects records for the partitions in " + second);
             }
           });
       for (int i = 0; i < 10; i++) {
         send(producer, onOther);
       }
-      String described = describe(node);
-      assertTrue(
-          described, described.contains("KafkaStorageException\",\"logDir\":\"" + second + "\""));
-      assertTrue(described, described.contains("\"error\":null,\"logDir\":\"" + first + "\""));
-      Await.until("it leads no more", () -> partition(admin, full).leader() == null);
-      String health = ToolProcess.milena("", "cluster", "health", "-b", servers).output();
-      assertTrue(health, health.contains("spread-" + full + ": see the log of broker 1"));
-      assertFalse(health, health.contains("spread-" + onOther));
-      assertTrue(health, health.contains("The disk of node 1 is full. Log directory " + second));
+      assertEquals(1, partition(admin, full).leader().id());
       assertEquals(1, partition(admin, onOther).leader().id());
       assertEquals(
           10L,
@@ -198,17 +191,6 @@ public class TwoDisksIT extends JUnitSuite {
     } finally {
       node.kill();
     }
-  }
-
-  private static boolean isGivenUp(Admin admin, Path directory) throws Exception {
-    return admin
-            .describeLogDirs(List.of(1))
-            .allDescriptions()
-            .get()
-            .get(1)
-            .get(directory.toString())
-            .error()
-        != null;
   }
 
   private static KafkaProducer<byte[], byte[]> producer(Map<String, Object> config) {

@@ -110,12 +110,18 @@ public class TierPluginsIT extends JUnitSuite {
   }
 
   @Test
-  public void aDeletedTopicLeavesTheStoreEvenIfThatIsAwayAtFirst() throws Exception {
+  public void aDeletedTopicLeavesTheStoreOnlyAfterItsGracePeriod() throws Exception {
     TieredTopic topic = TieredTopic.moved(cluster, 1);
+    var records = topic.read();
+    run("delete", topic);
+    cluster.awaitUpkeep(1);
+    run("undelete", topic);
+    assertEquals(records, topic.read());
     FaultyStorage.isAway = true;
     try {
       int before = FaultyStorage.REFUSED.get();
-      cluster.admin().deleteTopics(List.of(topic.name())).all().get();
+      run("delete", topic);
+      run("purge", topic);
       Await.until("the broker has tried", () -> FaultyStorage.REFUSED.get() > before);
     } finally {
       FaultyStorage.isAway = false;
@@ -171,5 +177,10 @@ public class TierPluginsIT extends JUnitSuite {
       }
     }
     return names;
+  }
+
+  private static void run(String command, TieredTopic topic) {
+    ToolProcess.milena("", "topics", command, topic.name(), "-b", cluster.bootstrapServers())
+        .succeeded();
   }
 }

@@ -275,7 +275,10 @@ public class MirrorDecisionsTest extends JUnitSuite {
     start(false, Map.of("remote.storage.enable", "true"));
     reconcile(ofSource("t", 1, DAY));
     image =
-        Images.after(image, topics.deleteWithGrace(image, List.of(image.topic("t").id()), nowMs));
+        Images.after(
+            image,
+            new DeletionGrace(0, true)
+                .begin(image, topics.delete(image, List.of(image.topic("t").id())), nowMs));
     NewTopic undelete =
         new NewTopic("t", -1, (short) -1, List.of(), Map.of(DeletedTopic.UNDELETE, ""));
     image = Images.after(image, topics.create(image, List.of(undelete), random));

@@ -153,7 +153,9 @@ public class TieredTopicsTest extends JUnitSuite {
 
   private void deleteTiered() {
     assertTrue(alter(TOPIC, false, ON).ok());
-    commit(topics().deleteWithGrace(image, List.of(image.topic("t").id()), 0));
+    commit(
+        new DeletionGrace(0, true)
+            .begin(image, topics().delete(image, List.of(image.topic("t").id())), 0));
   }
 
   private TopicDecisions topics() {

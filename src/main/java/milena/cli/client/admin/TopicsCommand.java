@@ -2,6 +2,8 @@ package milena.cli.client.admin;
 
 import static milena.cli.client.Results.await;
 
+import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -13,10 +15,12 @@ import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterCommandGroup;
 import milena.cli.client.Configs;
 import milena.cli.client.Confirmation;
+import milena.cli.client.DirectBrokerClient;
 import milena.cli.client.ResultTable;
 import milena.cli.client.Topics;
 import milena.cli.client.UsageError;
 import milena.common.config.LogConfig;
+import milena.kafka.api.admin.cluster.DeletedTopicStatus;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -33,7 +37,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "topics",
     description = "Lists, creates, describes, alters and deletes topics.",
-    synopsisSubcommandLabel = "(list | create | describe | alter | skip-gap | delete | undelete)",
+    synopsisSubcommandLabel =
+        "(list | create | describe | alter | skip-gap | delete | undelete | purge)",
     footer = {
       "",
       "Examples:",
@@ -48,7 +53,8 @@ import picocli.CommandLine.Parameters;
       TopicsCommand.Alter.class,
       SkipGapCommand.class,
       TopicsCommand.Delete.class,
-      UndeleteCommand.class
+      UndeleteCommand.class,
+      PurgeCommand.class
     })
 public final class TopicsCommand extends ClusterCommandGroup {
 
@@ -57,8 +63,37 @@ public final class TopicsCommand extends ClusterCommandGroup {
     @Option(names = "--all", description = "Include internal topics.")
     private boolean all;
 
+    @Option(names = "--deleted", description = "List the topics that can be undeleted instead.")
+    private boolean deleted;
+
     @Override
-    protected void run() {
+    protected void run() throws IOException {
+      if (deleted) {
+        showDeleted();
+      } else {
+        showLive();
+      }
+    }
+
+    private void showDeleted() throws IOException {
+      try (DirectBrokerClient client = new DirectBrokerClient(cluster.properties())) {
+        var survey = DeletedTopicSurvey.require(client, await(admin().describeCluster().nodes()));
+        ResultTable rows =
+            new ResultTable("topic", "id", "deleted", "partitions", "complete_on_disk", "tiered");
+        for (DeletedTopicStatus topic : survey.topics()) {
+          rows.add(
+              topic.name(),
+              topic.id(),
+              Instant.ofEpochMilli(topic.deletedMs()).toString(),
+              topic.partitions(),
+              topic.partitions() - survey.incomplete(topic).size(),
+              topic.tiered());
+        }
+        show(rows, "No deleted topic is in its grace period.");
+      }
+    }
+
+    private void showLive() {
       Admin admin = admin();
       Collection<String> names =
           await(admin.listTopics(new ListTopicsOptions().listInternal(all)).names());

@@ -1,25 +1,41 @@
 package milena.cli.client.admin;
 
+import static milena.cli.client.Results.await;
+
+import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import milena.cli.client.ClientCommand;
+import milena.cli.client.CommandFailure;
+import milena.cli.client.Confirmation;
+import milena.cli.client.DirectBrokerClient;
+import milena.cli.client.Topics;
+import milena.kafka.api.admin.cluster.DeletedTopicStatus;
 import milena.metadata.decision.DeletedTopic;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Timer;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Restores a deleted tiered topic with a CreateTopics request. */
+/** Restores a deleted topic with a CreateTopics request, and checks what has come back. */
 @Command(
     name = "undelete",
     description = {
-      "Restores a deleted tiered topic with its id, its settings and the records that are in",
-      "remote storage. This works for milena.tier.deleted.topics.ms (one day) after the deletion."
+      "Restores a deleted topic with its id, settings and records. Brokers keep its files for",
+      "milena.deleted.topics.ms (one hour), and remote storage keeps the uploaded records of",
+      "a tiered topic for milena.tier.deleted.topics.ms (one day)."
     })
 final class UndeleteCommand extends ClientCommand {
+  private static final long POLL_MS = 200;
+
   @Parameters(paramLabel = "TOPIC", description = "The topic name.")
   private String name;
 
@@ -35,10 +51,81 @@ final class UndeleteCommand extends ClientCommand {
       description = "Overrides a setting that the topic had. Repeatable.")
   private Map<String, String> configs = new LinkedHashMap<>();
 
+  @Mixin private Confirmation confirmation;
+
   @Override
-  protected void run() {
-    configs.put(DeletedTopic.UNDELETE, id);
-    NewTopic topic = new NewTopic(name, Optional.empty(), Optional.empty()).configs(configs);
-    reportEach("Undeleted", "undeleted", admin().createTopics(List.of(topic)).values(), Set.of());
+  protected void run() throws IOException {
+    try (DirectBrokerClient client = new DirectBrokerClient(cluster.properties())) {
+      ifAuthorized("that the brokers still have its files", () -> checkFiles(client));
+      configs.put(DeletedTopic.UNDELETE, id);
+      NewTopic topic = new NewTopic(name, Optional.empty(), Optional.empty()).configs(configs);
+      reportEach("Undeleted", "undeleted", admin().createTopics(List.of(topic)).values(), Set.of());
+      printError(
+          "Its groups have lost their committed offsets. Set them with 'milena groups reset-offsets'.");
+      ifAuthorized("its partitions", () -> checkTransactions(awaitLeaders(client.timeoutMs())));
+    }
+  }
+
+  private interface Check {
+    void run() throws IOException;
+  }
+
+  /** Undeleting needs only the Create ACL. */
+  private void ifAuthorized(String subject, Check check) throws IOException {
+    try {
+      check.run();
+    } catch (AuthorizationException e) {
+      printError("This user is not authorized to check " + subject + ".");
+    }
+  }
+
+  private void checkFiles(DirectBrokerClient client) throws IOException {
+    DeletedTopicSurvey survey =
+        DeletedTopicSurvey.of(client, await(admin().describeCluster().nodes()))
+            .orElse(new DeletedTopicSurvey(List.of()));
+    List<DeletedTopicStatus> matches =
+        survey.topics().stream()
+            .filter(topic -> topic.name().equals(name) && (id.isEmpty() || id.equals(topic.id())))
+            .toList();
+    // The controller explains any other number of matches.
+    Set<Integer> incomplete = matches.size() == 1 ? survey.incomplete(matches.get(0)) : Set.of();
+    if (incomplete.isEmpty()) {
+      return;
+    }
+    String finding =
+        "No running broker has all records of partitions %s of %s".formatted(incomplete, name);
+    if (matches.get(0).tiered()) {
+      printError(finding + ", so records that were never uploaded may be lost.");
+    } else {
+      confirmation.require(
+          finding
+              + ": a broker is down, or has erased the files to free its disk. These partitions"
+              + " would wait for that broker, or come back without their records.",
+          name);
+    }
+  }
+
+  private Set<TopicPartition> awaitLeaders(int timeoutMs) {
+    for (Timer timer = Time.SYSTEM.timer(timeoutMs); timer.notExpired(); timer.sleep(POLL_MS)) {
+      var partitions = Topics.partitions(Topics.existing(admin(), List.of(name)));
+      if (!partitions.isEmpty() && partitions.values().stream().allMatch(Topics::hasLeader)) {
+        return partitions.keySet();
+      }
+    }
+    throw new CommandFailure(
+        "Not all of its partitions have a leader yet. See 'milena cluster health'.");
+  }
+
+  /** A transaction that ended while the topic was deleted has written no marker to it. */
+  private void checkTransactions(Set<TopicPartition> partitions) {
+    List<HangingTransactions.Open> hanging =
+        HangingTransactions.find(admin(), partitions, Long.MAX_VALUE);
+    for (HangingTransactions.Open each : hanging) {
+      printError(
+          ("A transaction ended while the topic was deleted, so it blocks read_committed consumers, and would share"
+                  + " the outcome of its producer's next one. To abort it: milena transactions abort %s --partition %d --start-offset %d")
+              .formatted(name, each.partition().partition(), each.startOffset()));
+    }
+    exitWithProblemIf(!hanging.isEmpty());
   }
 }

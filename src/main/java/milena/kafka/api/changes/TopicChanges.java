@@ -53,7 +53,7 @@ public final class TopicChanges {
     for (var topic : response.responses()) {
       to.add(
           topic.errorCode(),
-          "deleted the topic %s",
+          TaggedField.PURGE.isIn(request) ? "purged the deleted topic %s" : "deleted the topic %s",
           topic.name() == null ? topic.topicId() : topic.name());
     }
   }

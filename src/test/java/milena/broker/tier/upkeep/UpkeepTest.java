@@ -159,7 +159,16 @@ public class UpkeepTest extends JUnitSuite {
 
   @Test
   public void theSweepWaitsWhileATopicCanBeUndeleted() throws IOException {
-    DeletedTopic deleted = new DeletedTopic(ORDERS.topicId(), "orders", nowMs, 1, 1, 0, Map.of());
+    DeletedTopic deleted =
+        new DeletedTopic(
+            ORDERS.topicId(),
+            "orders",
+            nowMs,
+            1,
+            1,
+            0,
+            Map.of("remote.storage.enable", "true"),
+            Optional.empty());
     apply(deleted.stored(), new TopicDeleted(ORDERS.topicId()));
     round();
     nowMs += 2 * DAY_MS;

@@ -6,13 +6,16 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.common.Problem;
 import milena.common.Problems;
 import milena.common.TaggedField;
+import milena.common.TopicIdPartition;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import milena.log.disk.DiskEncryption;
@@ -24,9 +27,10 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 
 /**
- * Extends DescribeLogDirs, from version 2, with queries for health problems, key status and disk
- * encryption. That API works without a controller and requires DESCRIBE on the cluster. A response
- * has a {@link TaggedField} only on request, because some clients fail on unknown tags.
+ * Extends DescribeLogDirs, from version 2, with queries for health problems, key status, deleted
+ * topics and disk encryption. That API works without a controller and requires DESCRIBE on the
+ * cluster. A response has a {@link TaggedField} only on request, because some clients fail on
+ * unknown tags.
  *
  * @param directories serves the requests for log directories
  */
@@ -48,13 +52,23 @@ public record LogDirsQueries(
   /** Empty from Apache Kafka and from earlier releases. */
   public static Optional<KeyStatus> keyStatusIn(DescribeLogDirsResponseData response)
       throws IOException {
-    byte[] json = TaggedField.KEY_STATUS.get(response);
+    return fromJson(TaggedField.KEY_STATUS.get(response), KeyStatus.class);
+  }
+
+  /** Empty from Apache Kafka and from earlier releases. */
+  public static Optional<List<DeletedTopicStatus>> deletedTopicsIn(
+      DescribeLogDirsResponseData response) throws IOException {
+    return fromJson(TaggedField.DELETED_TOPICS.get(response), DeletedTopicStatus[].class)
+        .map(List::of);
+  }
+
+  private static <T> Optional<T> fromJson(byte[] json, Class<T> type) throws IOException {
     return json == null
         ? Optional.empty()
         : Optional.of(
             new ObjectMapper()
                 .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                .readValue(json, KeyStatus.class));
+                .readValue(json, type));
   }
 
   /** Returns a directory's status, which is UNKNOWN if an earlier release responded. */
@@ -71,7 +85,10 @@ public record LogDirsQueries(
       RequestContext context, DescribeLogDirsRequestData request) {
     DescribeLogDirsResponseData response = new DescribeLogDirsResponseData();
     if (TaggedField.KEY_STATUS.isIn(request)) {
-      TaggedField.KEY_STATUS.put(response, keyStatusJson());
+      TaggedField.KEY_STATUS.put(response, toJson(KeyStatus.of(images.current())));
+    } else if (TaggedField.DELETED_TOPICS.isIn(request)) {
+      return CompletableFuture.supplyAsync(
+          () -> TaggedField.DELETED_TOPICS.put(response, toJson(deletedTopics())));
     } else if (TaggedField.PROBLEMS.isIn(request)) {
       byte[] lines = Problem.encode(problems.all()).getBytes(StandardCharsets.UTF_8);
       TaggedField.PROBLEMS.put(response, lines);
@@ -81,9 +98,17 @@ public record LogDirsQueries(
     return CompletableFuture.completedFuture(response);
   }
 
-  private byte[] keyStatusJson() {
+  /** Blocks. The open replicas come first, because they may be closing just now. */
+  private List<DeletedTopicStatus> deletedTopics() {
+    Set<TopicIdPartition> onDisk = new HashSet<>();
+    directories.registry().all().forEach(replica -> onDisk.add(replica.id()));
+    directories.directories().forEach(each -> onDisk.addAll(each.deleted().onDisk()));
+    return DeletedTopicStatus.all(images.current(), problems.nodeId(), onDisk);
+  }
+
+  private static byte[] toJson(Object value) {
     try {
-      return new ObjectMapper().writeValueAsBytes(KeyStatus.of(images.current()));
+      return new ObjectMapper().writeValueAsBytes(value);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

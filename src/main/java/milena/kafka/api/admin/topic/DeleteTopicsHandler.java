@@ -7,9 +7,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import milena.broker.controller.ClusterCommands;
 import milena.broker.controller.Controller;
 import milena.common.Keyed;
 import milena.common.Outcome;
+import milena.common.TaggedField;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.Duplicates;
@@ -44,6 +47,9 @@ record DeleteTopicsHandler(
     DeleteTopicsResponseData response = new DeleteTopicsResponseData();
     Map<Uuid, String> doomed = new HashMap<>();
     List<DeleteTopicState> wanted = wanted(request);
+    if (TaggedField.PURGE.isIn(request)) {
+      return purge(wanted, request.timeoutMs(), response);
+    }
     Set<Object> repeated = Duplicates.in(wanted, DeleteTopicsHandler::key);
     for (DeleteTopicState topic : wanted) {
       Outcome outcome = check(context.apiVersion(), topic, repeated);
@@ -73,6 +79,26 @@ record DeleteTopicsHandler(
                 Keyed.add(
                     response.responses(), result(doomed.get(id), id, MutationAdmission.REFUSED)))
         .thenCompose(admitted -> delete(admitted, doomed, request.timeoutMs(), response));
+  }
+
+  private CompletionStage<DeleteTopicsResponseData> purge(
+      List<DeleteTopicState> wanted, int timeoutMs, DeleteTopicsResponseData response) {
+    // With an id, the permission check may have been for another topic than the named one.
+    Set<String> names =
+        wanted.stream()
+            .filter(topic -> topic.name() != null && topic.topicId().equals(Uuid.ZERO_UUID))
+            .map(DeleteTopicState::name)
+            .collect(Collectors.toSet());
+    return controller
+        .<ClusterCommands.GracePeriodsEnded>ask(
+            timeoutMs, replyTo -> new ClusterCommands.PurgeTopics(names, replyTo))
+        .thenApply(
+            reply -> {
+              for (String name : names) {
+                Keyed.add(response.responses(), result(name, Uuid.ZERO_UUID, reply.outcome()));
+              }
+              return response;
+            });
   }
 
   private int partitions(Uuid id) {

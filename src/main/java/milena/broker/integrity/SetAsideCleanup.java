@@ -1,0 +1,132 @@
+package milena.broker.integrity;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import milena.broker.partition.PartitionHandle;
+import milena.broker.partition.PartitionRegistry;
+import milena.broker.partition.PartitionView;
+import milena.broker.partition.ReplicaDirectory;
+import milena.log.LogCheck;
+import milena.log.LogView;
+import milena.log.TruncatedRecords;
+import milena.log.TruncatedRecords.Kept;
+import milena.log.disk.LogFiles;
+import milena.log.segment.LogClosedException;
+import milena.log.segment.StrayBatches;
+import milena.metadata.ClusterImage;
+import milena.metadata.Rollback;
+import milena.metadata.decision.DeletedTopic;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes set-aside records once they are provably not needed: the replica has them again, or would
+ * have deleted them by now. Any others may be the only copy, so they stay until an operator deletes
+ * them. This class blocks and is not thread-safe.
+ */
+final class SetAsideCleanup {
+  /** The time that an operator has to read records, even if retention has passed their offsets. */
+  private static final long MIN_AGE_MS = Duration.ofDays(7).toMillis();
+
+  private static final int STEP_BYTES = 1 << 20;
+  private static final Logger LOG = LoggerFactory.getLogger(SetAsideCleanup.class);
+
+  private final PartitionRegistry registry;
+  private final ReplicaDirectory directory;
+
+  /** The files don't change, so each is read once. */
+  private final Map<Kept, List<StrayBatches>> contents = new HashMap<>();
+
+  SetAsideCleanup(PartitionRegistry registry, ReplicaDirectory directory) {
+    this.registry = registry;
+    this.directory = directory;
+  }
+
+  /** Returns the directories that have stayed for longer than the minimum age. */
+  List<Path> run(ClusterImage image, long nowMs) {
+    List<Path> overdue = new ArrayList<>();
+    try {
+      List<Kept> all = directory.isOnline() ? TruncatedRecords.in(directory.path()) : List.of();
+      contents.keySet().retainAll(all);
+      for (Kept kept : all) {
+        boolean isOld = nowMs - kept.sinceMs() > MIN_AGE_MS;
+        if (isOld && isDeleted(image, kept.id().topicId()) || isSuperseded(kept, isOld)) {
+          LOG.info(
+              "Deleting {}: its records were fetched again, or have expired.", kept.directory());
+          directory.erase(kept.directory());
+        } else if (isOld) {
+          overdue.add(kept.directory());
+        }
+      }
+    } catch (IOException e) {
+      LOG.debug("Can't check the set-aside records in {}.", directory, e); // the next run retries
+    }
+    return overdue;
+  }
+
+  private static boolean isDeleted(ClusterImage image, Uuid topicId) {
+    return image.removals().hasTopic(topicId)
+        && DeletedTopic.find(image, topicId).isEmpty()
+        && !Rollback.isPending(image);
+  }
+
+  private boolean isSuperseded(Kept kept, boolean isOld) throws IOException {
+    PartitionHandle replica = registry.find(kept.id());
+    if (replica == null || replica.isOffline()) {
+      return false;
+    }
+    if (!contents.containsKey(kept)) {
+      contents.put(kept, read(kept.directory()));
+      return false; // the replica may not have truncated these records yet
+    }
+    PartitionView view = replica.view();
+    long startOffset = view.log().logStartOffset();
+    List<StrayBatches> needed =
+        contents.get(kept).stream()
+            .filter(each -> !isOld || each.lastOffset() >= startOffset)
+            .toList();
+    return needed.stream().allMatch(each -> hasSameHistory(view, each))
+        && needed.stream().allMatch(each -> isIntact(view.log(), each, replica.isCompacted()));
+  }
+
+  private static List<StrayBatches> read(Path directory) throws IOException {
+    List<StrayBatches> files = new ArrayList<>();
+    for (String name : LogFiles.namesIn(directory)) {
+      if (name.endsWith(LogFiles.LOG)) {
+        StrayBatches.read(directory.resolve(name)).ifPresent(files::add);
+      }
+    }
+    return files;
+  }
+
+  /** Two logs with the same leader epoch at an offset have the same records up to there. */
+  static boolean hasSameHistory(PartitionView view, StrayBatches batches) {
+    return batches.lastOffset() >= view.log().logStartOffset()
+        && batches.lastOffset() < view.highWatermark()
+        && view.log().epochOfOffset(batches.lastOffset()) == batches.leaderEpoch();
+  }
+
+  /** The leader may have lacked a segment, so the same history doesn't prove that all are there. */
+  static boolean isIntact(LogView log, StrayBatches batches, boolean allowsGaps) {
+    long offset = Math.max(batches.firstOffset(), log.logStartOffset());
+    try {
+      while (offset >= log.localStartOffset() && offset <= batches.lastOffset()) {
+        LogCheck check = LogCheck.of(log, offset, STEP_BYTES);
+        boolean hasGap = check.sawInnerGap() || check.flaw().isPresent();
+        if (check.flaw().filter(flaw -> !flaw.isGap()).isPresent() || hasGap && !allowsGaps) {
+          return false;
+        }
+        offset = check.nextOffset();
+      }
+      return offset > batches.lastOffset();
+    } catch (LogClosedException closed) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,93 @@
+package milena.broker.partition;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import milena.common.TopicIdPartition;
+import milena.log.disk.DiskSpace;
+import milena.metadata.ClusterImage;
+import milena.metadata.PartitionImage;
+import milena.metadata.decision.DeletedTopic;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Measures and frees the space of one log directory. It blocks; {@link DirectoryUpkeep} schedules
+ * it.
+ */
+public final class DirectoryTasks {
+  private static final Logger LOG = LoggerFactory.getLogger(DirectoryTasks.class);
+
+  /** On a full disk, retention runs this often instead of at its configured interval. */
+  private static final int RUNS_PER_RETENTION = 3;
+
+  private final ReplicaHost host;
+  private final ReplicaDirectory directory;
+  private long runs;
+
+  public DirectoryTasks(ReplicaHost host, ReplicaDirectory directory) {
+    this.host = host;
+    this.directory = directory;
+  }
+
+  public void run() {
+    if (!directory.isOnline()) {
+      return;
+    }
+    DiskSpace space = directory.space();
+    space.measure();
+    space.renewBallast();
+    host.onDisk(directory, this::eraseDeletedTopics);
+    if (space.isFull() && runs++ % RUNS_PER_RETENTION == 0) {
+      for (PartitionHandle handle : host.registry().all()) {
+        if (handle.directory() == directory) {
+          handle.replica().tell(PartitionReplica.Tick.RETENTION);
+        }
+      }
+    }
+  }
+
+  private void eraseDeletedTopics() throws IOException {
+    // In this order, so that the image is at least as new as each of the deletions.
+    Map<Uuid, List<TopicIdPartition>> kept =
+        directory.deleted().ids().stream()
+            .collect(Collectors.groupingBy(TopicIdPartition::topicId));
+    if (kept.isEmpty() || host.settings().confirmedMs(host.nowMs()) < 0) {
+      return;
+    }
+    ClusterImage image = host.replication().cluster();
+    for (Uuid topicId : kept.keySet()) {
+      if (!DeletedTopic.keepsFiles(image, topicId)) {
+        erase(kept.get(topicId).stream().filter(id -> !isReturning(image, id)).toList());
+      }
+    }
+    if (directory.space().isScarce()) {
+      for (DeletedTopic oldest : DeletedTopic.all(image)) {
+        if (kept.containsKey(oldest.id()) && directory.space().isScarce()) {
+          LOG.warn(
+              "Erasing the deleted topic {} in {} before its grace period ends: the disk needs the space.",
+              oldest.name(),
+              directory);
+          erase(kept.get(oldest.id()));
+        }
+      }
+    }
+  }
+
+  /** Whether the topic was undeleted, and this replica has yet to open. */
+  private boolean isReturning(ClusterImage image, TopicIdPartition id) {
+    PartitionImage partition = image.partition(id);
+    PartitionHandle open = host.registry().find(id);
+    return partition != null
+        && partition.replicas().contains(host.brokerId())
+        && (open == null || open.view().leaderEpoch() < partition.leaderEpoch());
+  }
+
+  private void erase(List<TopicIdPartition> replicas) throws IOException {
+    for (TopicIdPartition id : replicas) {
+      directory.deleted().erase(id);
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package milena.kafka.api.admin.cluster;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import milena.common.TopicIdPartition;
+import milena.metadata.ClusterImage;
+import milena.metadata.decision.DeletedAssignment;
+import milena.metadata.decision.DeletedTopic;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Describes what one broker has of a deleted topic. Field names are part of the wire format.
+ *
+ * @param name null if the grace period has ended, but the files are not erased yet
+ * @param hasFiles whether this broker has files of any partition
+ * @param complete the partitions whose files it has with all committed records
+ */
+public record DeletedTopicStatus(
+    String id,
+    String name,
+    long deletedMs,
+    int partitions,
+    boolean tiered,
+    boolean hasFiles,
+    List<Integer> complete) {
+
+  /**
+   * @param onDisk the replicas whose files the broker has, whether open or kept
+   */
+  static List<DeletedTopicStatus> all(
+      ClusterImage image, int brokerId, Set<TopicIdPartition> onDisk) {
+    Set<Uuid> withFiles = new HashSet<>();
+    onDisk.forEach(replica -> withFiles.add(replica.topicId()));
+    List<DeletedTopicStatus> all = new ArrayList<>();
+    for (DeletedTopic topic : DeletedTopic.all(image)) {
+      List<DeletedAssignment.Replicas> replicas =
+          topic.assignment().map(DeletedAssignment::partitions).orElse(List.of());
+      List<Integer> complete =
+          IntStream.range(0, replicas.size())
+              .filter(i -> replicas.get(i).complete().contains(brokerId))
+              .filter(i -> onDisk.contains(new TopicIdPartition(topic.id(), i)))
+              .boxed()
+              .toList();
+      all.add(
+          new DeletedTopicStatus(
+              topic.id().toString(),
+              topic.name(),
+              topic.deletedMs(),
+              topic.partitions(),
+              topic.isTiered(),
+              withFiles.remove(topic.id()),
+              complete));
+    }
+    withFiles.removeIf(id -> image.topic(id) != null);
+    withFiles.forEach(
+        id -> all.add(new DeletedTopicStatus(id.toString(), null, 0, 0, false, true, List.of())));
+    return all;
+  }
+}

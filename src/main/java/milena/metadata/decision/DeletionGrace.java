@@ -1,0 +1,74 @@
+package milena.metadata.decision;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import milena.common.Outcome;
+import milena.metadata.ClusterImage;
+import milena.metadata.FormatVersion;
+import milena.metadata.MetadataEvent;
+import milena.metadata.Rollback;
+import milena.metadata.TopicEvent;
+
+/**
+ * Decides how long brokers keep the files of a {@link DeletedTopic}.
+ *
+ * @param hasRemoteGrace whether a tiered topic can be undeleted from remote storage alone
+ */
+public record DeletionGrace(long periodMs, boolean hasRemoteGrace) {
+  /** Beyond this many deleted topics, the oldest lose their grace period. */
+  static final int TOPICS_MAX = 10_000;
+
+  /** Adds the entries that are needed to undelete the topics of this deletion. */
+  public <R> Proposal<R> begin(ClusterImage image, Proposal<R> deletion, long nowMs) {
+    // Earlier releases delete the files at once, and never remove such an entry.
+    boolean keepsFiles =
+        periodMs > 0 && ReadableMetadata.isReadByAll(image, FormatVersion.WITH_RECOVERY);
+    List<MetadataEvent> events = new ArrayList<>();
+    for (MetadataEvent event : deletion.events()) {
+      if (event instanceof TopicEvent.TopicDeleted deleted) {
+        DeletedTopic topic = DeletedTopic.of(image, image.topic(deleted.topicId()), nowMs);
+        if (keepsFiles || staysRemote(topic)) {
+          events.add(keepsFiles ? topic.stored() : withoutFiles(topic));
+        }
+      }
+      events.add(event);
+    }
+    return new Proposal<>(events, deletion.reply());
+  }
+
+  /** Ends the periods that are over. After a rollback, such a topic may have been undeleted. */
+  public Proposal<Outcome> expire(ClusterImage image, long nowMs) {
+    List<DeletedTopic> kept = Rollback.isPending(image) ? List.of() : kept(image);
+    List<MetadataEvent> events =
+        IntStream.range(0, kept.size())
+            .filter(
+                i -> i < kept.size() - TOPICS_MAX || nowMs - kept.get(i).deletedMs() >= periodMs)
+            .mapToObj(i -> withoutFiles(kept.get(i)))
+            .toList();
+    return new Proposal<>(events, Outcome.SUCCESS);
+  }
+
+  /** Ends the periods of all deleted topics with these names. */
+  public Proposal<Outcome> purge(ClusterImage image, Set<String> names) {
+    return new Proposal<>(
+        kept(image).stream()
+            .filter(topic -> names.contains(topic.name()))
+            .map(this::withoutFiles)
+            .toList(),
+        Outcome.SUCCESS);
+  }
+
+  private static List<DeletedTopic> kept(ClusterImage image) {
+    return DeletedTopic.all(image).stream().filter(each -> each.assignment().isPresent()).toList();
+  }
+
+  private MetadataEvent withoutFiles(DeletedTopic topic) {
+    return staysRemote(topic) ? topic.withoutAssignment().stored() : topic.removed();
+  }
+
+  private boolean staysRemote(DeletedTopic topic) {
+    return hasRemoteGrace && topic.isTiered();
+  }
+}
