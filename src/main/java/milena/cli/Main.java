@@ -61,6 +61,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       BackupCommand.class,
       MirrorCommand.class,
       RestoreCommand.class,
+      RecoverCommand.class,
       PerfCommand.class,
       Main.CompletionCommand.class,
       Main.VersionCommand.class

@@ -5,11 +5,15 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import milena.common.OffsetAndEpoch;
 import milena.log.disk.LogFiles;
 import milena.log.segment.BatchHeaders;
 import milena.log.segment.LeaderEpochs;
+import milena.record.EncryptedBatch;
+import milena.record.KeyId;
+import milena.record.RecordBatch;
 
 /** Inspects the directory of a log that is not open, without changing it. */
 public final class ClosedLog {
@@ -36,7 +40,34 @@ public final class ClosedLog {
     return PROGRESS.compare(end(one), end(other));
   }
 
-  private static OffsetAndEpoch end(Path directory) throws IOException {
+  /** The key of the newest records; empty if they are in plaintext, or if there are none. */
+  public static Optional<KeyId> newestKey(Path directory) throws IOException {
+    for (Path segment : newestFirst(directory)) {
+      try (FileChannel file = FileChannel.open(segment)) {
+        int size = (int) Math.min(Integer.MAX_VALUE, file.size());
+        int last = size;
+        int previous = size; // in case the last batch is torn
+        for (BatchHeaders headers = new BatchHeaders(file, 0, size); headers.next(); ) {
+          if (headers.header().hasData()) {
+            previous = last;
+            last = headers.position();
+          }
+        }
+        for (int position : List.of(last, previous)) {
+          BatchHeaders batch = new BatchHeaders(file, position, size);
+          if (batch.next() && batch.isCrcValid()) {
+            return Optional.of(batch.readWhole())
+                .filter(RecordBatch::isEncrypted)
+                .map(EncryptedBatch::keyId);
+          }
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The offset after the last batch, and that batch's leader epoch. */
+  public static OffsetAndEpoch end(Path directory) throws IOException {
     OffsetAndEpoch end = new OffsetAndEpoch(0, -1);
     Optional<Path> last = lastSegment(directory);
     if (last.isPresent()) {
@@ -55,12 +86,19 @@ public final class ClosedLog {
 
   /** The last segment that isn't empty. */
   private static Optional<Path> lastSegment(Path directory) throws IOException {
-    for (String name :
-        LogFiles.namesIn(directory).stream().sorted(Comparator.reverseOrder()).toList()) {
-      if (LogFiles.offsetOf(name, LogFiles.LOG) >= 0 && Files.size(directory.resolve(name)) > 0) {
-        return Optional.of(directory.resolve(name));
+    for (Path segment : newestFirst(directory)) {
+      if (Files.size(segment) > 0) {
+        return Optional.of(segment);
       }
     }
     return Optional.empty();
+  }
+
+  private static List<Path> newestFirst(Path directory) throws IOException {
+    return LogFiles.namesIn(directory).stream()
+        .filter(name -> LogFiles.offsetOf(name, LogFiles.LOG) >= 0)
+        .sorted(Comparator.reverseOrder())
+        .map(directory::resolve)
+        .toList();
   }
 }

@@ -5,7 +5,6 @@ import static milena.restore.BackupDirectory.IMAGE;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +20,6 @@ import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.common.config.TierConfig;
 import milena.common.config.TierStore;
-import milena.log.disk.DurableFiles;
 import milena.log.disk.LogDirectory;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
@@ -124,8 +122,8 @@ public final class Restore {
       write(directories, restored.image(), backup.logs());
       new RestoredSchemas(restored.image(), System.currentTimeMillis())
           .afterBackup(directories.all());
-      commit();
-      cleanUp();
+      FoundingLog.moveIntoPlace(unfinished);
+      FoundingLog.cleanUp(unfinished);
       restored.report().forEach(operator.report());
       return restored.image();
     } catch (StartFailure e) {
@@ -173,8 +171,8 @@ public final class Restore {
         rebuilt = new Rebuild(cluster, logs, nowMs).run(config, operator.keepsExpired());
         write(directories, rebuilt.image().applyAll(users), logs);
       }
-      rebuilt.takeover().run(this::commit);
-      cleanUp();
+      rebuilt.takeover().run(() -> FoundingLog.moveIntoPlace(unfinished));
+      FoundingLog.cleanUp(unfinished);
       rebuilt.report().forEach(operator.report());
       return rebuilt.image();
     }
@@ -263,18 +261,5 @@ public final class Restore {
             .place(image, logs);
     FoundingLog.write(
         new RaftSettings(config.nodeId(), List.of(config.nodeId()), unfinished), events);
-  }
-
-  /** From now on the node can start. */
-  private void commit() throws IOException {
-    Files.move(
-        unfinished.resolve(RaftSettings.DIRECTORY),
-        unfinished.resolveSibling(RaftSettings.DIRECTORY),
-        StandardCopyOption.ATOMIC_MOVE);
-  }
-
-  private void cleanUp() throws IOException {
-    DurableFiles.forceDirectory(unfinished.getParent());
-    Utils.delete(unfinished.toFile());
   }
 }

@@ -31,6 +31,7 @@ import milena.node.actors.NodeCore;
 import milena.node.actors.NodeGuardian;
 import milena.node.network.QuorumPeers;
 import milena.node.network.StartupThread;
+import milena.node.recovery.Recovery;
 import milena.node.serving.BrokerNetwork;
 import milena.node.serving.NodeConsole;
 import milena.node.serving.NodeNetwork;
@@ -134,7 +135,11 @@ final class RunningNode implements NodeGuardian.EndListener {
     String advice = StartupWait.portAdvice(config.broker(), memberAddress());
     if (leader < 0) {
       return awaited()
-          .orElse("It was waiting for " + StartupWait.what(config.broker(), -1) + "." + advice);
+          .orElse(
+              "It was waiting for "
+                  + StartupWait.what(config.broker(), metadataLog.join())
+                  + "."
+                  + advice);
     }
     return StartupWait.withController(leader, system) + advice;
   }
@@ -153,6 +158,7 @@ final class RunningNode implements NodeGuardian.EndListener {
       network = Optional.of(new BrokerNetwork(settings, HttpSettings.of(config.own()).isPresent()));
     }
     directories = Directories.of(settings);
+    Recovery.requireFinished(settings.directories().metadata());
     if (settings.isController() && !config.voters().isEmpty() && config.voters().size() <= 2) {
       directories.requireMetadataLog(
           settings.directories().metadata().resolve(RaftSettings.DIRECTORY));
@@ -215,7 +221,7 @@ final class RunningNode implements NodeGuardian.EndListener {
     List<MetadataEvent> founding = BootstrapEvents.events(config, log.image(), nodes.founding());
     system.tell(new NodeGuardian.Begin(log, founding, endpoints));
     NodeGuardian.Up parts =
-        new StartupWait(settings, memberAddress(), this::controllerId, config.problems()).await(up);
+        new StartupWait(settings, memberAddress(), log, config.problems()).await(up);
     core = parts.core();
     broker = parts.broker();
   }

@@ -5,11 +5,12 @@ import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.IntSupplier;
+import milena.broker.raft.MetadataLog;
 import milena.common.Problem;
 import milena.common.Problems;
 import milena.common.config.BrokerConfig;
@@ -24,18 +25,17 @@ final class StartupWait {
 
   private final BrokerConfig config;
   private final String remoting;
-  private final IntSupplier quorumLeader;
+  private final MetadataLog log;
   private final Problems problems;
   private Problem reported;
 
   /**
    * @param remoting the host and port at which other nodes connect to this one
-   * @param quorumLeader the leader of the metadata log, -1 if unknown
    */
-  StartupWait(BrokerConfig config, String remoting, IntSupplier quorumLeader, Problems problems) {
+  StartupWait(BrokerConfig config, String remoting, MetadataLog log, Problems problems) {
     this.config = config;
     this.remoting = remoting;
-    this.quorumLeader = quorumLeader;
+    this.log = log;
     this.problems = problems;
   }
 
@@ -81,8 +81,7 @@ final class StartupWait {
         new Problem(
             Problem.Kind.STARTING,
             config.nodeId(),
-            "Node %d waits for %s. It %s."
-                    .formatted(config.nodeId(), what(config, quorumLeader.getAsInt()), until)
+            "Node %d waits for %s. It %s.".formatted(config.nodeId(), what(config, log), until)
                 + portAdvice(config, remoting));
     boolean isExplained =
         problems.own().stream()
@@ -95,12 +94,22 @@ final class StartupWait {
     }
   }
 
-  /** Follows "waits for". The leader is that of the metadata log, -1 if unknown. */
-  static String what(BrokerConfig config, int leader) {
+  /** Follows "waits for". */
+  static String what(BrokerConfig config, MetadataLog log) {
+    int leader = log.quorum().leader();
     return leader < 0
         ? "a leader of the metadata log: a majority of the controllers %s must run and be reachable, and all of them for a new cluster. If they run, they may be slow"
-            .formatted(controllers(config))
+                .formatted(controllers(config))
+            + recoveryAdvice(log)
         : "the controller, node %d, to accept it".formatted(leader);
+  }
+
+  /** Once a voter has a log, the voters in that log count, whatever its settings list. */
+  private static String recoveryAdvice(MetadataLog log) {
+    return log.quorum().term() <= 0 || log.voters().size() < 2
+        ? ""
+        : ". The metadata log has the voters %s. If a majority of those is permanently lost, stop all nodes and run 'milena recover'"
+            .formatted(new TreeSet<>(log.voters().keySet()));
   }
 
   /** A broker can't tell a blocked port from silent controllers, since all responses use it. */

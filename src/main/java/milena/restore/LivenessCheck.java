@@ -41,10 +41,9 @@ public final class LivenessCheck {
   public static Optional<String> find(StoredCluster stored, BrokerConfig node) throws IOException {
     Set<String> before = keys(stored.folder());
     long watchEndNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WATCH_MS);
-    List<Address> addresses = addresses(stored, node);
-    int answering = ParallelCalls.map(addresses, LivenessCheck::answers).indexOf(true);
-    if (answering >= 0) {
-      return Optional.of("a node responds at " + addresses.get(answering));
+    Optional<Address> running = firstResponding(addresses(stored, node));
+    if (running.isPresent()) {
+      return Optional.of("a node responds at " + running.get());
     }
     try {
       TimeUnit.NANOSECONDS.sleep(watchEndNanos - System.nanoTime());
@@ -55,6 +54,13 @@ public final class LivenessCheck {
     Set<String> added = new TreeSet<>(keys(stored.folder()));
     added.removeAll(before);
     return added.stream().findFirst().map(key -> "the object " + key + " has just been uploaded");
+  }
+
+  /** The first of these addresses at which a server accepts and keeps a connection. */
+  public static Optional<Address> firstResponding(List<Address> addresses) throws IOException {
+    int first =
+        ParallelCalls.map(addresses, each -> each.port() > 0 && answers(each)).indexOf(true);
+    return first < 0 ? Optional.empty() : Optional.of(addresses.get(first));
   }
 
   /** Nodes that use other storage don't count, so a drill can restore a copy. */
@@ -68,7 +74,7 @@ public final class LivenessCheck {
     }
     node.quorum().voters().stream().map(QuorumConfig.Voter::address).forEach(all::add);
     all.addAll(node.quorum().bootstrap());
-    return all.stream().filter(address -> address.port() > 0).toList();
+    return List.copyOf(all);
   }
 
   /** Sends nothing, so it needs no credentials. */

@@ -2,6 +2,7 @@ package milena.node;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import milena.broker.raft.FollowedMetadataLog;
 import milena.common.Problems;
 import milena.common.config.BrokerConfig;
 import milena.testing.CombinedNode;
@@ -15,7 +16,9 @@ public class StartupWaitTest extends JUnitSuite {
   @Test
   public void aStartTakesNoLongerThanItMay() {
     BrokerConfig node = CombinedNode.config("server.max.startup.time.ms=1");
-    StartupWait admittance = new StartupWait(node, "localhost:9093", () -> -1, new Problems(1));
+    StartupWait admittance =
+        new StartupWait(
+            node, "localhost:9093", new FollowedMetadataLog(failure -> {}), new Problems(1));
     Assert.assertThrows(TimeoutException.class, () -> admittance.await(new CompletableFuture<>()));
   }
 }

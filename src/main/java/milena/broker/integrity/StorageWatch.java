@@ -113,9 +113,8 @@ public final class StorageWatch {
   private Problem ofStrays(List<Path> strays) {
     String text =
         "Broker %d has set aside records that no replica uses and that the cluster is not known to"
-            + " have deleted: %s%s. Its log says why. To use such a directory again, stop the broker,"
-            + " restore the metadata that has the topic, and rename the directory to"
-            + " <topic>-<partition>. Otherwise delete it.";
+            + " have deleted: %s%s. Its log says why. To use such a directory again, stop all nodes"
+            + " and run 'milena recover'. Otherwise delete it.";
     String more = strays.size() == 1 ? "" : " and " + (strays.size() - 1) + " more *-stray";
     return new Problem(Kind.DATA_AT_RISK, brokerId, text.formatted(brokerId, strays.get(0), more));
   }

@@ -1,13 +1,16 @@
 package milena.broker.raft;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import milena.log.disk.DurableFiles;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Writes the metadata log of a cluster with existing state, such as an imported or restored one, on
@@ -35,6 +38,19 @@ public final class FoundingLog {
     } finally {
       log.close();
     }
+  }
+
+  /** Moves a log that was written in a temporary directory to the parent of that directory. */
+  public static void moveIntoPlace(Path temporary) throws IOException {
+    DurableFiles.move(
+        temporary.resolve(RaftSettings.DIRECTORY),
+        temporary.resolveSibling(RaftSettings.DIRECTORY));
+  }
+
+  /** Makes {@link #moveIntoPlace} durable, and deletes the temporary directory. */
+  public static void cleanUp(Path temporary) throws IOException {
+    DurableFiles.forceDirectory(temporary.getParent());
+    Utils.delete(temporary.toFile());
   }
 
   /** Appends the events in as few commits as hold them. */

@@ -32,14 +32,18 @@ record LogEntry(long term, long firstSequence, List<MetadataEvent> events) {
     return UnsafeByteOperations.unsafeWrap(bytes);
   }
 
-  /** The entry that Ratis has logged, if it is valid after this image. */
-  static Optional<LogEntry> after(ClusterImage image, LogEntryProto logged) {
+  static LogEntry decode(LogEntryProto logged) {
     ByteBuffer bytes = logged.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
     byte format = bytes.get();
     if (format != FORMAT) {
       throw new LaterReleaseException("entry format " + format);
     }
-    LogEntry entry = new LogEntry(bytes.getLong(), bytes.getLong(), EventCodec.decode(bytes));
+    return new LogEntry(bytes.getLong(), bytes.getLong(), EventCodec.decode(bytes));
+  }
+
+  /** The entry that Ratis has logged, if it is valid after this image. */
+  static Optional<LogEntry> after(ClusterImage image, LogEntryProto logged) {
+    LogEntry entry = decode(logged);
     boolean isValid =
         entry.term == logged.getTerm() && entry.firstSequence == image.lastSequence() + 1;
     return isValid ? Optional.of(entry) : Optional.empty();

@@ -15,7 +15,6 @@ import java.util.function.Consumer;
 import milena.broker.raft.disk.RatisDirectorySync;
 import milena.broker.raft.disk.ReceivedSnapshot;
 import milena.broker.raft.disk.SnapshotFile;
-import milena.log.disk.LogFiles;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
 import milena.metadata.format.ImageCodec;
@@ -154,7 +153,7 @@ final class MetadataStateMachine extends BaseStateMachine {
   private void restore() throws IOException {
     SingleFileSnapshotInfo snapshot = storage.getLatestSnapshot();
     if (snapshot == null) {
-      requireNoSnapshot();
+      Files.createDirectories(directory.resolve("sm")); // a crash may have taken it
       return;
     }
     Path file = snapshot.getFile().getPath();
@@ -166,16 +165,6 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
     setLastAppliedTermIndex(snapshot.getTermIndex());
     applied.add(image.lastSequence(), snapshot.getTermIndex().getIndex());
-  }
-
-  /** Ratis overlooks all snapshots if a digest is damaged, and then waits forever for entries. */
-  private void requireNoSnapshot() throws IOException {
-    Path snapshots = Files.createDirectories(directory.resolve("sm")); // a crash may have taken it
-    if (LogFiles.namesIn(snapshots).stream()
-        .anyMatch(SimpleStateMachineStorage.SNAPSHOT_REGEX.asMatchPredicate())) {
-      throw new IOException(
-          "The metadata log is damaged: an .md5 file in " + snapshots + " can't be read");
-    }
   }
 
   /** See {@link MetadataLog#entryOf}. */

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import milena.broker.raft.disk.DiskReserve;
 import milena.broker.raft.disk.ForkedLog;
 import milena.broker.raft.disk.ReceivedSnapshot;
-import milena.broker.raft.disk.TornTail;
+import milena.broker.raft.disk.StartupRepair;
 import milena.broker.raft.disk.VoteCopy;
 import milena.broker.raft.disk.VoterMark;
 import milena.common.Outcome;
@@ -99,8 +99,8 @@ public final class RatisMetadataLog implements MetadataLog {
             votes.isNew(),
             settings.voters().size(),
             settings.requestTimeout().dividedBy(2));
-    TornTail.cut(group.resolve("current"));
     ReceivedSnapshot.restore(group);
+    StartupRepair.run(group);
     machine =
         new MetadataStateMachine(
             group,

@@ -59,7 +59,7 @@ final class RatisProperties {
     // Otherwise Ratis chains appends, and one failure fails all later ones.
     Log.setAppendEntriesComposeEnabled(properties, false);
     RaftServerConfigKeys.Write.setByteLimit(properties, SizeInBytes.valueOf("16MB"));
-    // Damage is never skipped; TornTail cuts what a crash left before Ratis opens the log.
+    // Damage is never skipped; StartupRepair cuts what a crash left before Ratis opens the log.
     Log.setCorruptionPolicy(properties, Log.CorruptionPolicy.EXCEPTION);
   }
 

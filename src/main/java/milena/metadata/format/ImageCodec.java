@@ -120,6 +120,14 @@ public final class ImageCodec {
     security.tokens().values().forEach(token -> events.add(new SecurityEvent.TokenSet(token)));
   }
 
+  /** Whether the bytes are an undamaged snapshot, of any release. */
+  public static boolean isIntact(byte[] bytes) {
+    ByteBuffer buffer = ByteBuffer.wrap(bytes);
+    return bytes.length >= HEAD_BYTES
+        && buffer.getInt() == MAGIC
+        && buffer.getInt() == checksum(bytes);
+  }
+
   private static int checksum(byte[] bytes) {
     CRC32C crc = new CRC32C();
     crc.update(bytes, HEAD_BYTES, bytes.length - HEAD_BYTES);

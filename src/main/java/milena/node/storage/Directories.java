@@ -269,7 +269,7 @@ public final class Directories implements Closeable {
               + owned.stream().map(entry -> entry.directory.path()).toList()
               + " hold partitions, but the metadata log that knows them is not in "
               + metadataLog.getParent()
-              + ": set metadata.log.dir and log.dirs as they were.");
+              + ": set metadata.log.dir and log.dirs as they were. If it is lost, run 'milena recover'.");
     }
   }
 

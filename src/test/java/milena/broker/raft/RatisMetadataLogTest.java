@@ -20,11 +20,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import milena.broker.raft.disk.RaftSegment;
+import milena.broker.raft.disk.SnapshotFile;
 import milena.metadata.ClusterEvent.ClusterNamed;
 import milena.metadata.ClusterEvent.ProducerIdsAllocated;
 import milena.metadata.ClusterImage;
@@ -237,6 +240,43 @@ public class RatisMetadataLogTest extends JUnitSuite {
     }
     IOException refusal = Assert.assertThrows(IOException.class, this::open);
     assertTrue(refusal.getMessage(), refusal.getMessage().contains("damaged"));
+  }
+
+  @Test
+  public void anyOneFileMayBeDamagedWhileOthersHaveItsContents() throws Exception {
+    for (int run = 1; run <= 3; run++) {
+      RatisMetadataLog log = open();
+      append(log, term(), run, new ProducerIdsAllocated(run));
+      log.close();
+    }
+    Path group = RaftSettings.groupDirectory(folder.getRoot().toPath());
+    List<Callable<Path>> files =
+        List.of(
+            () -> SnapshotFile.list(group).get(0),
+            () -> Path.of(SnapshotFile.list(group).get(0) + ".md5"),
+            () -> RaftSegment.list(group).get(1).path(),
+            this::openSegment);
+    long sequence = 3;
+    for (Callable<Path> file : files) {
+      damage(file.call());
+      RatisMetadataLog log = open();
+      long term = term();
+      assertEquals(sequence++, log.image().nextProducerId());
+      append(log, term, sequence, new ProducerIdsAllocated(sequence));
+      log.close();
+    }
+
+    for (Path snapshot : SnapshotFile.list(group)) {
+      damage(snapshot);
+    }
+    IOException failure = Assert.assertThrows(IOException.class, this::open);
+    assertTrue(failure.getMessage(), failure.getMessage().contains("milena recover"));
+  }
+
+  private static void damage(Path file) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[10] ^= 0x40;
+    Files.write(file, bytes);
   }
 
   @Test

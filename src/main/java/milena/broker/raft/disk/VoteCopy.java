@@ -66,7 +66,7 @@ public final class VoteCopy {
       throw new IOException(
           ("%s is damaged, and there is no copy of it: this node doesn't know how it has voted. If"
                   + " most other controllers run, delete %s, and this node gets the metadata from"
-                  + " them")
+                  + " them. Otherwise stop all nodes and run 'milena recover'")
               .formatted(meta, directory));
     }
     VoteCopy votes = new VoteCopy(file, isNew, copy.orElseGet(RaftStorageMetadata::getDefault));

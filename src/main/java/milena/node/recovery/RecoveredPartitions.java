@@ -1,0 +1,134 @@
+package milena.node.recovery;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import milena.common.TopicIdPartition;
+import milena.common.config.BrokerConfig;
+import milena.kafka.api.InternalTopics;
+import milena.metadata.HiddenConfig;
+import milena.metadata.MetadataEvent;
+import milena.metadata.NewTopic;
+import milena.metadata.PartitionImage;
+import milena.metadata.RecoveryNote;
+import milena.metadata.TopicEvent;
+import milena.node.recovery.Inventory.Replica;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Assigns the replicas of recovered partitions, and decides who may lead. The stored ISR may be
+ * outdated, so the replicas normally compare their logs after they have started.
+ *
+ * @param survivors the nodes that have an inventory
+ */
+record RecoveredPartitions(Set<Integer> survivors, BrokerConfig node, RecoveryReport report) {
+  /** Returns the topic's creation, followed by the notes of its partitions. */
+  List<MetadataEvent> events(FoundTopic topic) {
+    List<PartitionImage> partitions = new ArrayList<>();
+    List<MetadataEvent> events = new ArrayList<>();
+    for (int index = 0, count = count(topic); index < count; index++) {
+      TopicIdPartition id = new TopicIdPartition(topic.id(), index);
+      SortedMap<Integer, Replica> found =
+          topic.directories().getOrDefault(index, Collections.emptySortedMap());
+      PartitionImage assigned = assign(topic, index, found);
+      Optional<Integer> leader = leader(new TopicPartition(topic.name(), index), assigned, found);
+      partitions.add(
+          assigned.stopped(leader.stream().toList(), leader.orElse(PartitionImage.NO_LEADER)));
+      RecoveryNote note = RecoveryNote.of(topic.source(), id).afterAllAgree();
+      if (leader.isPresent() && assigned.replicas().size() > 1) {
+        // If a lost broker returns with more records, it must not delete them as uncommitted.
+        note = note.plus(RecoveryNote.Brokers.OVERRULED, assigned.replicas());
+      }
+      if (!note.settings().isEmpty()) {
+        events.add(HiddenConfig.recovery(id).replacedBy(note.settings()));
+      }
+    }
+    events.add(0, new TopicEvent.TopicCreated(topic.id(), topic.name(), partitions));
+    return events;
+  }
+
+  /**
+   * Coordinators find their state by the partition count, so lost last partitions must be
+   * recreated.
+   */
+  private int count(FoundTopic topic) {
+    int found = topic.directories().isEmpty() ? 0 : topic.directories().lastKey() + 1;
+    boolean isIncomplete = topic.known().isEmpty() && topic.directories().size() < found;
+    return Math.max(
+        found,
+        isIncomplete
+            ? InternalTopics.find(topic.name(), node).map(NewTopic::partitions).orElse(0)
+            : topic.known().size());
+  }
+
+  private static PartitionImage assign(
+      FoundTopic topic, int index, SortedMap<Integer, Replica> found) {
+    PartitionImage known =
+        index < topic.known().size()
+            ? topic.known().get(index)
+            : new PartitionImage(
+                List.of(), List.of(), List.of(), List.of(), PartitionImage.NO_LEADER, 0, 0);
+    Map<Integer, Uuid> directories = new LinkedHashMap<>();
+    known.replicas().forEach(broker -> directories.put(broker, known.directoryOf(broker)));
+    List<Integer> holders = new ArrayList<>(found.keySet());
+    Collections.rotate(holders, -index); // spreads the preferred leaders
+    holders.forEach(
+        broker -> directories.put(broker, Uuid.fromString(found.get(broker).directoryId())));
+    if (directories.isEmpty()) {
+      topic
+          .directories()
+          .firstEntry()
+          .getValue()
+          .keySet()
+          .forEach(broker -> directories.put(broker, Uuid.ZERO_UUID));
+    }
+    return new PartitionImage(
+        List.copyOf(directories.keySet()),
+        List.copyOf(directories.values()),
+        known.isr(),
+        known.elr(),
+        known.lastKnownLeader(),
+        known.leader(),
+        known.leaderEpoch(),
+        known.partitionEpoch(),
+        known.reassignment());
+  }
+
+  /** Names a leader only where a comparison is pointless, or would wait for lost brokers. */
+  private Optional<Integer> leader(
+      TopicPartition name, PartitionImage partition, Map<Integer, Replica> found) {
+    List<Integer> absent =
+        partition.replicas().stream().filter(id -> !survivors.contains(id)).sorted().toList();
+    if (absent.isEmpty()) {
+      if (found.isEmpty()) {
+        report.add(
+            "Warning: No directory was found for these partitions, so their local records are lost",
+            name);
+      }
+    } else if (found.keySet().stream().anyMatch(partition::isCandidate)) {
+      report.add(
+          "Warning: These topics continue without brokers "
+              + absent
+              + ", which have no inventory. Records that only those brokers had are lost",
+          name.topic());
+      return found.entrySet().stream()
+          .max(Map.Entry.comparingByValue(FoundTopic.BY_END))
+          .map(Map.Entry::getKey);
+    } else {
+      report.add(
+          "Warning: No in-sync replica of these partitions was found. They stay offline until brokers "
+              + absent
+              + " start, or until an unclean leader election",
+          name);
+    }
+    return partition.replicas().size() == 1
+        ? Optional.of(partition.replicas().get(0))
+        : Optional.empty();
+  }
+}

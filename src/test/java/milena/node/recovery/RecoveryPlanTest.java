@@ -1,0 +1,190 @@
+package milena.node.recovery;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertNull;
+import static org.junit.Assert.assertTrue;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import milena.access.AclDecisions;
+import milena.access.AclRules;
+import milena.common.OffsetAndEpoch;
+import milena.common.StartFailure;
+import milena.common.config.LogConfig;
+import milena.metadata.AnnouncedKeys;
+import milena.metadata.ClusterEvent;
+import milena.metadata.ClusterImage;
+import milena.metadata.PartitionImage;
+import milena.metadata.Rollback;
+import milena.metadata.TopicEvent;
+import milena.metadata.format.ImageCodec;
+import milena.node.recovery.Inventory.Replica;
+import milena.node.settings.NodeConfig;
+import milena.node.settings.Settings;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.junit.Assert;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+public class RecoveryPlanTest extends JUnitSuite {
+  private static final Uuid OLD = new Uuid(1, 1);
+  private static final Uuid NEW = new Uuid(1, 2);
+  private static final ConfigResource ORDERS =
+      new ConfigResource(ConfigResource.Type.TOPIC, "orders");
+  private static final ClusterImage NAMED =
+      ClusterImage.EMPTY.apply(new ClusterEvent.ClusterNamed("c"));
+
+  /** Broker 3 is out of sync. */
+  private static final ClusterImage KNOWN =
+      NAMED.applyAll(
+          List.of(
+              new TopicEvent.TopicCreated(
+                  OLD,
+                  "orders",
+                  List.of(
+                      new PartitionImage(
+                          List.of(1, 2, 3),
+                          Collections.nCopies(3, Uuid.ZERO_UUID),
+                          List.of(1, 2),
+                          List.of(),
+                          1,
+                          0,
+                          0))),
+              new ClusterEvent.ConfigsReplaced(
+                  ORDERS, Map.of("retention.ms", "5", "segment.ms", "7"))));
+
+  private String superUsers = "User:admin";
+  private String report;
+
+  @Test
+  public void lostAclsLeaveNothingOpen() {
+    Inventory onlyDirectories = node(1, List.of(), replica(OLD, 0, 1, null));
+    assertFalse(isOpen(recover(onlyDirectories)));
+    assertFalse(isOpen(recover(node(1, List.of(NAMED), replica(OLD, 0, 1, null)))));
+    assertTrue(isOpen(recover(node(1, List.of(KNOWN), replica(OLD, 0, 1, null)))));
+    superUsers = "";
+    Assert.assertThrows(StartFailure.class, () -> recover(onlyDirectories));
+  }
+
+  @Test
+  public void theLongestSurvivorLeadsOnlyIfOneWasInSync() {
+    Inventory behind = node(3, List.of(KNOWN), replica(OLD, 0, 9, null));
+    assertTrue(recover(behind).topic(OLD).partition(0).awaitsLogEnds());
+    assertTrue(report, report.contains("stay offline until brokers [1, 2] start"));
+
+    Inventory inSync = node(1, List.of(), replica(OLD, 0, 5, null));
+    assertEquals(List.of(3), recover(inSync, behind).topic(OLD).partition(0).elr());
+  }
+
+  @Test
+  public void aTopicThatARollbackLostGetsItsConfigsButNoRetention() {
+    ClusterImage rolledBack = NAMED.applyAll(Rollback.declare(NAMED, 0, 0, "test"));
+    ClusterImage image = recover(node(1, List.of(rolledBack, KNOWN), replica(OLD, 0, 1, null)));
+    assertEquals(
+        Map.of("retention.ms", "-1", "retention.bytes", "-1", "segment.ms", "7"),
+        image.config(ORDERS));
+    assertTrue(Rollback.of(image).covers(Rollback.of(rolledBack).epoch()));
+  }
+
+  @Test
+  public void deletedTopicsStayDeletedAndTheNewerNamesakeWins() {
+    ClusterImage deleted = KNOWN.apply(new TopicEvent.TopicDeleted(OLD));
+    assertNull(recover(node(1, List.of(deleted, KNOWN), replica(OLD, 0, 1, null))).topic("orders"));
+
+    ClusterImage image =
+        recover(
+            node(1, List.of(KNOWN), replica(OLD, 0, 9, null)),
+            node(2, List.of(), replica(NEW, 1, 1, null)));
+    assertEquals(2, image.topic(NEW).partitions().size());
+    assertTrue(
+        report, report.contains("kept as stray") && report.contains("No directory was found"));
+  }
+
+  @Test
+  public void aTopicWhoseKeyIsMissingDoesNotContinueInPlaintext() {
+    ClusterImage image = recover(node(1, List.of(KNOWN), replica(OLD, 0, 1, "missing-1")));
+    assertEquals("missing-1", image.config(ORDERS).get(LogConfig.ENCRYPTION_KEY));
+    assertTrue(AnnouncedKeys.isInUse(image));
+  }
+
+  @Test
+  public void noneOrTwoClustersAreRejected() {
+    ClusterImage other = ClusterImage.EMPTY.apply(new ClusterEvent.ClusterNamed("other"));
+    Assert.assertThrows(StartFailure.class, () -> recover(node(1, List.of(other))));
+    Assert.assertThrows(StartFailure.class, () -> recover(node(1, List.of())));
+  }
+
+  private static boolean isOpen(ClusterImage image) {
+    AclRules rules =
+        new AclRules(image.security().acls().byPattern(), image.security().acls().byPrincipal());
+    return new AclDecisions(Set.of(), true)
+        .decide(
+            rules,
+            KafkaPrincipal.ANONYMOUS,
+            "127.0.0.1",
+            AclOperation.READ,
+            ResourceType.TOPIC,
+            "orders")
+        .isAllowed();
+  }
+
+  private ClusterImage recover(Inventory... nodes) {
+    Map<String, String> settings =
+        Map.of(
+            "process.roles",
+            "controller",
+            "node.id",
+            "1",
+            "listeners",
+            "CONTROLLER://127.0.0.1:0",
+            "controller.listener.names",
+            "CONTROLLER",
+            "controller.quorum.voters",
+            "1@127.0.0.1:0",
+            "super.users",
+            superUsers);
+    RecoveryPlan plan = new RecoveryPlan(NodeConfig.of(Settings.of(settings)), List.of(nodes));
+    ClusterImage image =
+        ClusterImage.EMPTY.applyAll(plan.events(RemoteRemains.NONE, new Random(1), 0));
+    report = String.join("\n", plan.report());
+    assertTrue(Rollback.isPending(image));
+    return image;
+  }
+
+  private static Inventory node(int id, List<ClusterImage> logs, Replica... replicas) {
+    return new Inventory(
+        id,
+        "c",
+        0,
+        true,
+        false,
+        logs.stream()
+            .map(image -> new Inventory.Metadata("log", ImageCodec.encode(image), 0))
+            .toList(),
+        List.of(replicas));
+  }
+
+  private static Replica replica(Uuid topicId, int partition, long end, String key) {
+    return new Replica(
+        "orders-" + partition,
+        Uuid.ZERO_UUID.toString(),
+        "orders",
+        partition,
+        topicId.toString(),
+        topicId.getLeastSignificantBits(),
+        new OffsetAndEpoch(end, 0),
+        0,
+        key,
+        false,
+        false,
+        false);
+  }
+}
