@@ -78,4 +78,27 @@ public record BackupSegment(
     }
     return last;
   }
+
+  /**
+   * The timestamp of the last record before an offset, or of the first one in its batch if that
+   * continues past the offset; -1 if there is none in its segment.
+   */
+  public static long timestampBefore(Path partition, long offset) throws IOException {
+    long base =
+        baseOffsets(partition).stream().filter(each -> each < offset).reduce(-1L, Math::max);
+    long timestampMs = -1;
+    if (base >= 0) {
+      try (FileChannel file = FileChannel.open(LogFiles.path(partition, base, LogFiles.LOG))) {
+        BatchHeaders headers = new BatchHeaders(file, 0, (int) file.size());
+        while (headers.next() && headers.header().baseOffset() < offset) {
+          RecordBatch batch = headers.header();
+          if (batch.hasData()) {
+            timestampMs =
+                batch.nextOffset() > offset ? batch.baseTimestamp() : batch.maxTimestamp();
+          }
+        }
+      }
+    }
+    return timestampMs;
+  }
 }

@@ -112,6 +112,26 @@ public class RepeatedBackupIT extends JUnitSuite {
   }
 
   @Test
+  public void aMistakenDeletionOfSomeRecordsDoesNotReachTheBackup() throws Exception {
+    try (SingleNode old = SingleNode.start(config(root, "old"))) {
+      old.create("orders", Map.of());
+      old.write("orders", List.of("first", "second"));
+      old.run("backup", backup).succeeded();
+      old.admin()
+          .deleteRecords(Map.of(new TopicPartition("orders", 0), RecordsToDelete.beforeOffset(1)))
+          .all()
+          .get();
+      old.run("backup", backup).succeeded();
+    }
+    try (var dropped = Files.newDirectoryStream(backup, "backup.dropped-*")) {
+      backup = dropped.iterator().next();
+    }
+    try (SingleNode restored = restore("new")) {
+      assertEquals(List.of("first", "second"), restored.read("orders"));
+    }
+  }
+
+  @Test
   public void aRestoredClusterKeepsRetentionGroupSettingsAndTheTopicsOwnKeys() throws Exception {
     String lines = "ann = %s\nbackup = %s\n".formatted(TestKeys.base64(1), TestKeys.base64(2));
     Path backupKeys = Files.writeString(root.resolve("backup-keys"), lines);

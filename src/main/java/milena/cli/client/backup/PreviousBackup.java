@@ -31,7 +31,7 @@ import org.apache.kafka.common.internals.Topic;
  * @param kept the last batch of each partition that the cluster still seems to have
  * @param lost by topic, why the cluster seems to have lost its records by accident
  * @param removed by topic, how an operator has removed its records
- * @param trimmed the topics whose oldest records the cluster has deleted since
+ * @param trimmed the topics whose oldest records have expired since
  */
 record PreviousBackup(
     Map<TopicPartition, LastBatch> kept,
@@ -60,12 +60,18 @@ record PreviousBackup(
       } else if (extent == null || extent.end() < last.get().nextOffset()) {
         found.lost.put(name.topic(), "ends at a lower offset than in the backup");
       } else if (extent.start() >= last.get().nextOffset()
-          && !hasExpired(name.topic(), last.get(), before, cluster.image(), nowMs)) {
+          && !hasExpired(name.topic(), last.get().newestMs(), before, cluster.image(), nowMs)) {
         found.removed.put(name.topic(), "emptied before its retention was over");
       } else {
         found.kept.put(name, last.get());
         if (extent.start() > start) {
-          found.trimmed.add(name.topic());
+          long newestMs = BackupSegment.timestampBefore(partition.path(), extent.start());
+          if (newestMs < 0 || hasExpired(name.topic(), newestMs, before, cluster.image(), nowMs)) {
+            found.trimmed.add(name.topic());
+          } else {
+            found.removed.putIfAbsent(
+                name.topic(), "lost its oldest records before their retention was over");
+          }
         }
       }
     }
@@ -86,12 +92,12 @@ record PreviousBackup(
 
   /** Uses the retention at the time of the backup, since a wrong new setting can lose records. */
   private static boolean hasExpired(
-      String topic, LastBatch batch, ClusterImage before, ClusterImage now, long nowMs) {
+      String topic, long timestampMs, ClusterImage before, ClusterImage now, long nowMs) {
     Map<String, String> settings = new HashMap<>(HiddenConfig.BACKUP.in(now));
     settings.putAll(HiddenConfig.BACKUP.in(before));
     settings.putAll(before.config(Configs.topic(topic)));
     LogConfig.Retention limits = LogConfig.of(settings, ConfigLayers.of(Map.of())).retention();
-    boolean isOld = limits.ms() >= 0 && nowMs - batch.newestMs() > limits.ms();
+    boolean isOld = limits.ms() >= 0 && nowMs - timestampMs > limits.ms();
     // Kafka Streams deletes the records of these topics as soon as it has processed them.
     return topic.endsWith("-repartition") || limits.enabled() && (isOld || limits.bytes() >= 0);
   }
