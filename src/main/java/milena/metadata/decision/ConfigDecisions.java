@@ -11,6 +11,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.ConfigChange;
 import milena.metadata.ConfigVerdict;
 import milena.metadata.TieredTopics;
+import milena.metadata.ownership.RemoteMetadataTopic;
 import milena.metadata.ownership.TopicOwnership;
 import milena.metadata.ownership.ValidationSupport;
 import org.apache.kafka.common.config.ConfigResource;
@@ -34,6 +35,9 @@ public record ConfigDecisions(ConfigRules rules, ElectionRules elections, Polici
       }
       if (outcome.ok()) {
         outcome = TopicOwnership.check(before, change.resource(), verdict.settings());
+      }
+      if (outcome.ok()) {
+        outcome = RemoteMetadataTopic.check(before, change.resource(), verdict.settings());
       }
       if (outcome.ok() && change.resource().type() == ConfigResource.Type.TOPIC) {
         outcome =

@@ -19,6 +19,7 @@ import milena.metadata.PartitionImage;
 import milena.metadata.TopicEvent;
 import milena.metadata.TopicImage;
 import milena.metadata.mirror.MirrorTopic;
+import milena.metadata.ownership.RemoteMetadataTopic;
 import milena.metadata.ownership.TopicOwnership;
 import milena.metadata.ownership.ValidationSupport;
 import org.apache.kafka.common.Uuid;
@@ -212,6 +213,9 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
           }
           if (TopicOwnership.isOwned(image, image.topic(id).name())) {
             return TopicOwnership.PROTECTED;
+          }
+          if (RemoteMetadataTopic.isNeeded(delta.image(), image.topic(id).name())) {
+            return RemoteMetadataTopic.PROTECTED;
           }
           delta.add(new TopicEvent.TopicDeleted(id));
           return Outcome.SUCCESS;

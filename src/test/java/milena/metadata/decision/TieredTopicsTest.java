@@ -151,6 +151,18 @@ public class TieredTopicsTest extends JUnitSuite {
     assertEquals(Verdict.SET_ASIDE_AS_LOST, returning.judge(neverUploaded));
   }
 
+  @Test
+  public void thePluginsSegmentListIsKeptWhileATopicIsTiered() {
+    ConfigResource list = new ConfigResource(Type.TOPIC, TierConfig.METADATA_TOPIC);
+    assertTrue(create(list.name(), "retention.ms=-1").ok());
+    var ids = List.of(image.topic(list.name()).id());
+    assertTrue(topics().delete(image, ids).reply().get(0).ok());
+    assertTrue(alter(TOPIC, false, ON).ok());
+    assertRefused(Errors.POLICY_VIOLATION, "tiering", topics().delete(image, ids).reply().get(0));
+    assertRefused(Errors.POLICY_VIOLATION, "tiering", alter(list, false, "retention.ms=1"));
+    assertTrue(alter(list, false, "retention.ms=-1 segment.ms=5000").ok());
+  }
+
   private void deleteTiered() {
     assertTrue(alter(TOPIC, false, ON).ok());
     commit(
