@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +83,12 @@ public final class Directories implements Closeable {
    */
   public static Directories of(BrokerConfig config) {
     List<Path> logs = config.isBroker() ? config.directories().logs() : List.of();
+    if (Collections.disjoint(config.layers().given().keySet(), List.of("log.dirs", "log.dir"))
+        && !logs.isEmpty()) {
+      LOG.warn(
+          "The records are stored in {}, which the operating system may clear. Set log.dirs.",
+          logs);
+    }
     return open(
         config.nodeId(), logs, config.isController() ? config.directories().metadata() : null);
   }
