@@ -134,6 +134,9 @@ final class NewGroupSettings {
         flag("errors.deadletterqueue.auto.create.topics.enable", false)
             .clusterWide()
             .doc("Whether a missing dead-letter topic is created."),
+        flag("milena.deadletterqueue.block", false)
+            .internal()
+            .doc("Whether a dead-letter record that can't be written is retried indefinitely."),
         text("errors.deadletterqueue.topic.name.prefix", "dlq.")
             .clusterWide()
             .doc("The required prefix of dead-letter topic names; empty allows all."),

@@ -9,7 +9,7 @@ import java.security.NoSuchAlgorithmException;
  * open addressing in one array of longs: two for the hash, one for the offset plus one, 0 for a
  * free slot.
  */
-final class KeyOffsets {
+public final class KeyOffsets {
   private static final int LONGS = 3;
   private static final int FIRST_SLOTS = 1024;
   private static final double MAX_LOAD = 0.75;
@@ -20,7 +20,7 @@ final class KeyOffsets {
   private long[] slots = new long[FIRST_SLOTS * LONGS];
   private int size;
 
-  KeyOffsets(int maxKeys) {
+  public KeyOffsets(int maxKeys) {
     this.maxKeys = maxKeys;
     try {
       this.md5 = MessageDigest.getInstance("MD5");
@@ -30,7 +30,7 @@ final class KeyOffsets {
   }
 
   /** Stores the key's offset; false if the map is full. */
-  boolean put(ByteBuffer key, long offset) {
+  public boolean put(ByteBuffer key, long offset) {
     hash(key);
     int slot = find(slots, hash.getLong(0), hash.getLong(8));
     if (slots[slot + 2] == 0) {
@@ -50,7 +50,7 @@ final class KeyOffsets {
   }
 
   /** The key's last offset, -1 when it is not known. */
-  long get(ByteBuffer key) {
+  public long get(ByteBuffer key) {
     hash(key);
     return slots[find(slots, hash.getLong(0), hash.getLong(8)) + 2] - 1;
   }

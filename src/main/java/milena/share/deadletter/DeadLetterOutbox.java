@@ -93,23 +93,25 @@ public final class DeadLetterOutbox {
   /**
    * Takes the result of the last write.
    *
+   * @param mayDrop false to retry every error indefinitely
    * @param nowMs of a monotonic clock
    */
-  public Outcome answered(DeadLetterResult receipt, long nowMs) {
+  public Outcome answered(DeadLetterResult receipt, boolean mayDrop, long nowMs) {
     isSending = false;
     producerId = receipt.producerId();
     Errors error = receipt.error();
     List<DeadRecords> tried = pendingWithin(0, receipt.lastOffset());
-    if (isPassing(error)) {
+    boolean hasSmallerForm = OF_CONTENT.contains(error) && form != Form.BARE;
+    if (isPassing(error) || error != Errors.NONE && !mayDrop && !hasSmallerForm) {
       pending = tried;
-      return tryAgain(error, nowMs);
+      return tryAgain(error, mayDrop, nowMs);
     }
-    pauseMs = 0;
+    pauseMs = hasSmallerForm ? pauseMs : 0;
     sequence += receipt.letters();
     if (error != Errors.NONE || receipt.letters() == 0 || sequence > SEQUENCE_MAX) {
       newEpoch();
     }
-    if (OF_CONTENT.contains(error) && form != Form.BARE) {
+    if (hasSmallerForm) {
       pending = form == Form.MANY ? tried : pending;
       form = form == Form.MANY ? Form.ONE : Form.BARE;
       return Outcome.GO_ON;
@@ -126,18 +128,21 @@ public final class DeadLetterOutbox {
         || OF_SEQUENCES.contains(error);
   }
 
-  private Outcome tryAgain(Errors error, long nowMs) {
+  private Outcome tryAgain(Errors error, boolean mayDrop, long nowMs) {
     if (pauseMs == 0) {
       failingSinceMs = nowMs;
       wasLate = false;
     }
     pauseMs = BACKOFF_MS.next(pauseMs);
-    if (nowMs - failingSinceMs >= PATIENCE_MS && partition.isCrowdedByLetters()) {
+    if (mayDrop && nowMs - failingSinceMs >= PATIENCE_MS && partition.isCrowdedByLetters()) {
       List<DeadRecords> lost = partition.lettersDue();
       lost.forEach(partition::archive);
       pending = List.of();
       newEpoch();
       return new Outcome(lost, pauseMs, false);
+    }
+    if (OF_CONTENT.contains(error)) {
+      form = Form.ONE; // the operator may make room for the copy
     }
     if (OF_SEQUENCES.contains(error)) {
       newEpoch();

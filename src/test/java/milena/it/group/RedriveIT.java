@@ -130,6 +130,19 @@ public class RedriveIT extends JUnitSuite {
   }
 
   @Test
+  public void aNewerValueInACompactedTopicIsNotReplaced() throws Exception {
+    String table = kafka.topic("table", 2, Map.of("cleanup.policy", "compact"));
+    producer.send(record(table, 1, "old"));
+    producer.send(new ProducerRecord<>(table, 1, "other", "last"));
+    producer.send(record(table, 1, "new"));
+    List.of(0, 1).forEach(offset -> producer.send(letter(group, table, offset, null)));
+    producer.flush();
+    StockTool call = redrive();
+    assertTrue(call.output(), call.output().contains("has a newer value"));
+    assertEquals(List.of("other=last []"), from(table, 3));
+  }
+
+  @Test
   public void aCopyStandsInForARecordThatIsGone() throws Exception {
     List.of("a", "b", "of a new topic").forEach(value -> producer.send(record(jobs, 1, value)));
     producer.send(letter(group, jobs, 0, "a"));

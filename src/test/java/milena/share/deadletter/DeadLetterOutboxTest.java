@@ -38,6 +38,7 @@ public class DeadLetterOutboxTest extends JUnitSuite {
   private SharePartition partition;
   private DeadLetterOutbox outbox;
   private long nowMs;
+  private boolean mayDrop = true;
 
   public DeadLetterOutboxTest() {
     lead();
@@ -84,7 +85,8 @@ public class DeadLetterOutboxTest extends JUnitSuite {
   /** The topic's answer to a batch with the next parcel's letters up to an offset. */
   private DeadLetterOutbox.Outcome send(DeadLetterWrite parcel, long last, Errors error) {
     int letters = (int) (last - parcel.records().get(0).first() + 1);
-    return outbox.answered(new DeadLetterResult(error, "", last, letters, PRODUCER), nowMs);
+    return outbox.answered(
+        new DeadLetterResult(error, "", last, letters, PRODUCER), mayDrop, nowMs);
   }
 
   private DeadLetterOutbox.Outcome send(Errors error) {
@@ -237,6 +239,21 @@ public class DeadLetterOutboxTest extends JUnitSuite {
     assertEquals(List.of(), send(Errors.NOT_ENOUGH_REPLICAS).lost());
     nowMs++;
     assertEquals(rejected(0, 49), send(Errors.NOT_ENOUGH_REPLICAS).lost());
+    assertEquals(50, store().startOffset());
+  }
+
+  @Test
+  public void nothingIsDroppedIfTheBrokerIsSetToBlock() {
+    mayDrop = false;
+    reject(LOCKS_MAX / 2);
+    for (Errors error : Errors.values()) {
+      for (int i = 0; error != Errors.NONE && i < 4; i++) {
+        nowMs += DeadLetterOutbox.PATIENCE_MS;
+        assertEquals(error.name(), List.of(), send(error).lost());
+      }
+    }
+    assertEquals(0, partition.startOffset());
+    send(Errors.NONE);
     assertEquals(50, store().startOffset());
   }
 

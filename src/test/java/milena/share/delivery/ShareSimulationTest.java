@@ -249,7 +249,7 @@ public class ShareSimulationTest extends JUnitSuite {
       }
       Errors error = succeeds ? Errors.NONE : Errors.REQUEST_TIMED_OUT;
       DeadLetterResult receipt = new DeadLetterResult(error, "", last, sent.size(), 7);
-      assertEquals(List.of(), outbox.answered(receipt, nowMs).lost());
+      assertEquals(List.of(), outbox.answered(receipt, true, nowMs).lost());
       parcel = null;
     }
 

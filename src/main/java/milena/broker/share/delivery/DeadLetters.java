@@ -20,6 +20,9 @@ public interface DeadLetters {
    */
   CompletionStage<DeadLetterResult> send(String group, ShareLog source, DeadLetterWrite parcel);
 
+  /** Whether a dead-letter record of this group may be dropped if it can't be written. */
+  boolean mayDrop(String group);
+
   /** Tells the operator that a partition's dead-letter records have been failing for a while. */
   void late(String group, TopicPartition source, String reason);
 

@@ -376,7 +376,9 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   }
 
   private Behavior<Command> onSent(Sent sent) {
-    DeadLetterOutbox.Outcome outcome = outbox.answered(sent.receipt(), setup.time().hiResClockMs());
+    DeadLetterOutbox.Outcome outcome =
+        outbox.answered(
+            sent.receipt(), setup.letters().mayDrop(key.groupId()), setup.time().hiResClockMs());
     if (outcome.isLate()) {
       setup.letters().late(key.groupId(), log.partition(), sent.receipt().reason());
     }

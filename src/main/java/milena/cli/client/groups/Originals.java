@@ -2,17 +2,23 @@ package milena.cli.client.groups;
 
 import static milena.cli.client.Results.await;
 
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import milena.cli.client.ClusterOptions;
+import milena.cli.client.Configs;
 import milena.cli.client.OffsetQueries;
+import milena.log.compaction.KeyOffsets;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.AuthorizationException;
 
 /**
  * Finds the original records that dead-letter records refer to. Share groups read uncommitted
@@ -33,10 +39,18 @@ final class Originals implements AutoCloseable {
 
   private record Ends(long stable, long all) {}
 
+  private static final int KEYS_MAX = 500_000;
+
   private final Admin admin;
   private final SeekingConsumer committed;
   private final SeekingConsumer uncommitted;
   private final Map<TopicPartition, Ends> ends = new HashMap<>();
+  private final Map<String, Boolean> compacted = new HashMap<>();
+
+  /** The last offsets of keys in the partition that was scanned last. */
+  private KeyOffsets lastOffsets;
+
+  private TopicPartition scanned;
 
   Originals(ClusterOptions cluster, Admin admin) {
     this.admin = admin;
@@ -61,6 +75,43 @@ final class Originals implements AutoCloseable {
     }
     ConsumerRecord<byte[], byte[]> hidden = uncommitted.first(dead.source(), offset, offset + 1);
     return hidden != null && dead.mayBeAbout(hidden) ? Unavailable.ABORTED : Unavailable.GONE;
+  }
+
+  /** Whether a compacted topic has a newer value for the key, which a redrive would replace. */
+  boolean isSuperseded(DeadLetter dead, byte[] key) {
+    Ends end = ends.get(dead.source());
+    if (key == null
+        || end == null
+        || !compacted.computeIfAbsent(dead.source().topic(), this::isCompacted)) {
+      return false;
+    }
+    if (!dead.source().equals(scanned) || lastOffsets.get(ByteBuffer.wrap(key)) < 0) {
+      scanned = null; // the scan may fail
+      lastOffsets = new KeyOffsets(KEYS_MAX);
+      lastOffsets.put(ByteBuffer.wrap(key), dead.sourceOffset());
+      var next = committed.first(dead.source(), dead.sourceOffset() + 1, end.stable());
+      for (; next != null; next = committed.first(dead.source(), next.offset() + 1, end.stable())) {
+        if (next.key() != null) {
+          lastOffsets.put(ByteBuffer.wrap(next.key()), next.offset());
+        }
+      }
+      scanned = dead.source();
+    }
+    return lastOffsets.get(ByteBuffer.wrap(key)) > dead.sourceOffset();
+  }
+
+  private boolean isCompacted(String topic) {
+    try {
+      Config config =
+          await(admin.describeConfigs(List.of(Configs.topic(topic))).all())
+              .get(Configs.topic(topic));
+      return config
+          .get(TopicConfig.CLEANUP_POLICY_CONFIG)
+          .value()
+          .contains(TopicConfig.CLEANUP_POLICY_COMPACT);
+    } catch (AuthorizationException e) {
+      return false; // earlier releases redrive without the DescribeConfigs ACL
+    }
   }
 
   /** Reads the end offset first, so that new records don't look like an open transaction. */

@@ -31,8 +31,8 @@ import picocli.CommandLine.Parameters;
       "Sends a share group's dead-letter (DLQ) records back to their source topics.",
       "",
       "Each record is appended to its partition again, with its key, value and headers. So"
-          + " every other group that reads the topic sees it again, too, and in a compacted topic"
-          + " it replaces newer values of its key. If the original no longer exists, the copy in"
+          + " every other group that reads the topic sees it again, too. In a compacted topic, a record"
+          + " is skipped if its key has a newer value. If the original no longer exists, the copy in"
           + " the dead-letter record is sent. Records of aborted transactions are never sent.",
       "",
       "A run processes the dead-letter records that exist when it starts. It commits its"

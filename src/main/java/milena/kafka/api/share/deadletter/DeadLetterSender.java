@@ -109,6 +109,11 @@ public final class DeadLetterSender implements DeadLetters {
   }
 
   @Override
+  public boolean mayDrop(String group) {
+    return topics.mayDrop(group);
+  }
+
+  @Override
   public void late(String group, TopicPartition source, String reason) {
     log.warn(
         "Dead-letter records of share group {} for {} are delayed: {}. Delivery from this"

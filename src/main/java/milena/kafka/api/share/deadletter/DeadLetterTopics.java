@@ -70,6 +70,12 @@ public final class DeadLetterTopics {
     return name.isEmpty() || FeatureLevels.allowsDeadLetters(image) ? name : "";
   }
 
+  /** Removing a group's dead-letter topic always unblocks it. */
+  boolean mayDrop(String group) {
+    return !settings.broker().layers().flag("milena.deadletterqueue.block")
+        || nameOf(images.current(), group).isEmpty();
+  }
+
   private static Map<String, String> ofGroup(ClusterImage image, String group) {
     return image.config(new ConfigResource(ConfigResource.Type.GROUP, group));
   }
