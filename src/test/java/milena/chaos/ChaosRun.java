@@ -261,6 +261,9 @@ final class ChaosRun {
         required.put(partition, replicas.required(partition));
       }
       faults.noticeTheDead();
+      if (cluster.nodes().stream().anyMatch(NodeProcess::reportsRollback)) {
+        history.found(Kind.ROLLBACK, "the nodes' outputs have the cause");
+      }
       cluster.nodes().forEach(NodeProcess::terminate);
       cluster.nodes().forEach(NodeProcess::stop);
       long batches = compareReplicas(cluster, holders, required);

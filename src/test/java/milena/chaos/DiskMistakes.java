@@ -65,32 +65,28 @@ final class DiskMistakes {
   }
 
   /**
-   * Raft promises nothing if a voter forgets its log while the others are down. So a node that
-   * starts first keeps its metadata log, as if that were on another disk.
+   * A node that starts first with an older metadata log leaves the others without a quorum. So half
+   * of the time it keeps that log, as if on another disk, and its replicas get a chance to lead.
    */
   void restoreSnapshot(boolean startsFirst) throws IOException, InterruptedException {
+    boolean withMetadata = !startsFirst || scene.random().nextBoolean();
     whileStopped(
         startsFirst,
         node -> {
-          if (!startsFirst
-              && !scene.require(
-                  "node " + node + " is fenced", () -> scene.replicas().isFenced(node))) {
-            return; // the fencing shows that the other voters have the whole metadata log
-          }
           Path data = cluster.dataOf(node);
           for (Path entry : entries(data, ".*")) {
-            if (!startsFirst || !entry.endsWith(METADATA_LOG)) {
+            if (withMetadata || !entry.endsWith(METADATA_LOG)) {
               Utils.delete(entry.toFile());
             }
           }
           for (Path entry : entries(snapshotOf(node), ".*")) {
-            if (!startsFirst || !entry.endsWith(METADATA_LOG)) {
+            if (withMetadata || !entry.endsWith(METADATA_LOG)) {
               Shell.run("cp -a " + entry + " " + data);
             }
           }
           scene.log(
               "node %d: restored the snapshot %s, %s its metadata log",
-              node, snapshots.get(node), startsFirst ? "without" : "with");
+              node, snapshots.get(node), withMetadata ? "with" : "without");
         });
   }
 

@@ -39,6 +39,8 @@ record Finding(Kind kind, String what) {
     NONCE_REPEATED,
     /** A segment has both plain and encrypted batches. */
     MIXED_SEGMENT,
+    /** The cluster reports lost metadata, although each change has survived on some voter. */
+    ROLLBACK,
     /** A client was told of an error that no fault explains. */
     CLIENT_ERROR,
     /** A node ended though nobody ended it. */

@@ -92,18 +92,6 @@ public final class Replicas {
     }
   }
 
-  /** Whether the controller has committed that the node is down. */
-  public boolean isFenced(int node) {
-    try {
-      return admin.describeCluster().nodes().get().stream().noneMatch(each -> each.id() == node);
-    } catch (ExecutionException e) {
-      return false;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new AssertionError(e);
-    }
-  }
-
   private Map<String, TopicDescription> described() throws ExecutionException, TimeoutException {
     try {
       return admin.describeTopics(topics).allTopicNames().get(30, TimeUnit.SECONDS);

@@ -1,6 +1,7 @@
 package milena.chaos;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import java.io.IOException;
@@ -67,6 +68,7 @@ public class RollingRestartIT extends JUnitSuite {
             node.start();
             assertTrue("node " + node.id + " is up", ProcessCluster.await(180, node::isUp));
             awaitRecords(replicas);
+            assertFalse("false alarm on node " + node.id, node.reportsRollback());
           }
         }
         clients.stopProducers();

@@ -84,6 +84,11 @@ public final class NodeProcess {
     return hasSaid("it did not join its cluster in time");
   }
 
+  /** Every run reports a rollback of the metadata until it is accepted. */
+  public boolean reportsRollback() {
+    return hasSaid("milena cluster accept-rollback");
+  }
+
   /** From now on, only later output counts for {@link #hasSaid} and {@link #isUp}. */
   public void skipOutput() throws IOException {
     saidBefore = Files.size(output);
