@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -57,6 +58,7 @@ public class MetadataRollbackIT extends JUnitSuite {
   private final List<Integer> ports = FreePorts.some(6);
   private final Map<Integer, CompletableFuture<MilenaNode>> nodes = new TreeMap<>();
   private final List<Thread> starters = new ArrayList<>();
+  private final Map<String, String> settings = new HashMap<>();
   private List<Integer> controllers = List.of(1, 2, 3);
   private List<Integer> brokers = List.of(1, 2, 3);
 
@@ -198,6 +200,44 @@ public class MetadataRollbackIT extends JUnitSuite {
     assertEquals(10, records());
   }
 
+  @Test
+  public void remoteRecordsSurviveARollbackToBeforeTieringWasEnabled() throws Exception {
+    controllers = List.of(1);
+    brokers = List.of(2);
+    settings.put("milena.tier.store", folder.newFolder("remote").toString());
+    settings.put("remote.log.manager.task.interval.ms", "100");
+    start(1, 2);
+    create(TOPIC, 1);
+    keepForever();
+    snapshot(1);
+    run(
+            "configs",
+            "set",
+            "topic",
+            TOPIC,
+            "remote.storage.enable=true",
+            "local.retention.ms=1",
+            "segment.ms=100")
+        .succeeded();
+    write();
+    try (Admin admin = admin()) {
+      Await.until(
+          "only remote storage has records", () -> offset(admin, OffsetSpec.earliestLocal()) == 10);
+    }
+    ClusterImage lost = image(2);
+    kill(1);
+    restoreBlocks(1);
+    start(1);
+
+    awaitRollbackOf(lost);
+    assertEquals(10, records());
+    run("cluster", "accept-rollback", "--dry-run").printed("Without tiering, up to 10 records");
+    run("configs", "set", "topic", TOPIC, "remote.storage.enable=true").succeeded();
+    run("cluster", "accept-rollback", "--yes").succeeded();
+    assertEquals(10, run("consume", TOPIC).lines().size());
+    awaitHealth("All is well");
+  }
+
   /** Leaves all nodes stopped, with an earlier snapshot of node 2. Returns the last metadata. */
   private ClusterImage commitOnTheFirstTwoOnly() throws Exception {
     start(1, 2, 3);
@@ -269,7 +309,9 @@ public class MetadataRollbackIT extends JUnitSuite {
     if (controllers.contains(id)) {
       listeners.put("controller", "CONTROLLER://" + address(id + 3));
     }
-    return MilenaNode.builder()
+    MilenaNode.Builder builder = MilenaNode.builder();
+    settings.forEach(builder::config);
+    return builder
         .config("node.id", "" + id)
         .config("process.roles", String.join(",", listeners.keySet()))
         .config("listeners", String.join(",", listeners.values()))

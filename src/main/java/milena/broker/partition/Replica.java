@@ -23,7 +23,9 @@ import milena.broker.partition.PartitionReplica.TakeOver;
 import milena.broker.partition.PartitionReplica.Tick;
 import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
+import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
+import milena.metadata.Rollback;
 import milena.metadata.TieredTopics;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -261,8 +263,11 @@ public final class Replica {
 
   /** Gives up the remote records if tiering is off, or was off without this replica noticing. */
   private void followTiering() throws IOException {
-    int epoch = TieredTopics.tierEpoch(host.settings().current().image(), handle.id().topicId());
-    boolean wasOff = log.get().enterTierEpoch(epoch) || !config.tiering().enabled();
+    ClusterImage cluster = host.settings().current().image();
+    int epoch = TieredTopics.tierEpoch(cluster, handle.id().topicId());
+    // Metadata that was lost in a rollback may have enabled tiering.
+    boolean isOff = !config.tiering().enabled() && !Rollback.isPending(cluster);
+    boolean wasOff = log.get().enterTierEpoch(epoch) || isOff;
     if (wasOff && log.get().leaveTier()) {
       LOG.info(
           "{} starts at offset {} now: its tiering was turned off.",

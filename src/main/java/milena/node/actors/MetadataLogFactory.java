@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import milena.broker.membership.FounderChoice;
 import milena.broker.raft.ActorTransport;
+import milena.broker.raft.ExistingCluster;
 import milena.broker.raft.FollowedMetadataLog;
 import milena.broker.raft.ImportedLog;
 import milena.broker.raft.JoiningMetadataLog;
@@ -17,6 +18,7 @@ import milena.broker.raft.MetadataLog;
 import milena.broker.raft.RaftRpc;
 import milena.broker.raft.RaftSettings;
 import milena.broker.raft.RatisMetadataLog;
+import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.node.network.QuorumPeers;
 
@@ -54,6 +56,11 @@ public final class MetadataLogFactory {
     if (imported.isPresent() && imported.get().founder() == ImportedLog.UNKNOWN) {
       imported.get().settle(await(founder), config.nodeId());
     }
+    if (peers.ids().size() == 1
+        && !peers.otherBootstrapServers().isEmpty()
+        && !RatisMetadataLog.exists(config.directories().metadata())) {
+      requireNoCluster(await(system));
+    }
     RaftSettings settings =
         new RaftSettings(
             config.nodeId(),
@@ -82,6 +89,16 @@ public final class MetadataLogFactory {
         : voter;
   }
 
+  private void requireNoCluster(ActorSystem<?> actorSystem) {
+    if (ExistingCluster.isServedBy(
+        () -> peers.bootstrapFeeds(actorSystem), actorSystem.scheduler())) {
+      throw new StartFailure(
+          "This controller is formatted to create a new cluster, but another node in"
+              + " controller.quorum.bootstrap.servers already belongs to a cluster. To join it, format"
+              + " an empty directory with --no-initial-controllers instead of --standalone.");
+    }
+  }
+
   /** Provides the actor system; until then, requests to other voters wait. */
   public void connect(ActorSystem<?> actorSystem) {
     system.complete(actorSystem);
@@ -104,6 +121,7 @@ public final class MetadataLogFactory {
   /** Ends {@link #open} if it waits for other controllers. */
   public void giveUp(Throwable why) {
     founder.completeExceptionally(why);
+    system.completeExceptionally(why);
   }
 
   private static <T> T await(CompletableFuture<T> future) throws IOException {

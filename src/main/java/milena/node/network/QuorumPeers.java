@@ -71,7 +71,7 @@ public final class QuorumPeers {
         voters.stream().filter(each -> each.id() != nodeId).map(Voter::address);
     this.names =
         new ControllerNames(
-            Stream.concat(others, bootstrap.stream().filter(each -> !each.equals(own))).toList(),
+            Stream.concat(others, otherBootstrapServers().stream()).toList(),
             port.filter(NodePort::isSecure)
                 .<ControllerNames.Lookup>map(secure -> secure::identify)
                 .orElse(NodeGreeting.PLAIN));
@@ -124,6 +124,20 @@ public final class QuorumPeers {
       feed = Map.entry(turn, all.get(Math.floorMod(turn, all.size())));
     }
     return resolve(system, feed.getValue(), "user/" + MetadataFeed.NAME);
+  }
+
+  /** The metadata feeds of the other bootstrap servers. */
+  public List<ActorRef<MetadataFeed.Ask>> bootstrapFeeds(ActorSystem<?> system) {
+    return otherBootstrapServers().stream()
+        .map(
+            address ->
+                this.<MetadataFeed.Ask>resolve(
+                    system, names.nameAt(address), "user/" + MetadataFeed.NAME))
+        .toList();
+  }
+
+  public List<Address> otherBootstrapServers() {
+    return bootstrap.stream().filter(each -> !each.equals(own)).toList();
   }
 
   /** The first voters or the bootstrap servers, and the voters that were added since. */

@@ -1,6 +1,7 @@
 package milena.it.cluster;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import milena.it.fixture.Await;
 import milena.it.fixture.LocalNodes;
@@ -19,6 +21,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
 import org.apache.kafka.common.Uuid;
+import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
@@ -190,5 +193,17 @@ public class FormattedQuorumIT extends JUnitSuite {
     addController(1, second);
     nodes.node(2);
     assertEquals(Set.of(1, 2), voters(2));
+  }
+
+  @Test
+  public void aSecondStandaloneControllerFoundsNoSecondCluster() throws Exception {
+    Map<String, String> bootstrap =
+        Map.of(BOOTSTRAP, nodes.controller(1) + "," + nodes.controller(2));
+    format(nodes.configure(1, "controller", bootstrap), "--standalone");
+    format(nodes.configure(2, "controller", bootstrap), "--standalone");
+    nodes.start(1);
+
+    String error = Assert.assertThrows(ExecutionException.class, () -> nodes.start(2)).getMessage();
+    assertTrue(error, error.contains("--no-initial-controllers"));
   }
 }

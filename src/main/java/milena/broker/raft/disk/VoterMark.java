@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.StringJoiner;
 import milena.log.disk.ChecksummedLine;
+import milena.log.disk.DurableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +34,7 @@ public final class VoterMark {
   private final Path group;
   private long recordedIndex = Long.MIN_VALUE;
   private boolean isStopped;
+  private boolean isCopy;
 
   /**
    * @param group Ratis's directory
@@ -45,12 +47,12 @@ public final class VoterMark {
   /**
    * @param lastIndex the last entry in the log or its snapshot
    */
-  public Found find(long lastIndex) throws IOException {
+  public synchronized Found find(long lastIndex) throws IOException {
     String[] fields = ChecksummedLine.read(file).orElse("").split(" ", 3);
     if (fields.length < 3) {
       return Found.ORIGINAL;
     }
-    boolean isCopy = !fields[2].equals(inodes());
+    isCopy = !fields[2].equals(inodes());
     if (lastIndex < Long.parseLong(fields[0]) || isCopy && fields[1].equals(RUNNING)) {
       return Found.INCOMPLETE;
     }
@@ -74,8 +76,10 @@ public final class VoterMark {
   private void write(long index, String state) {
     recordedIndex = index;
     try {
-      if (Files.notExists(file)) {
-        Files.createFile(file);
+      if (isCopy || Files.notExists(file)) {
+        // Deleting a copy and copying again gives the same inodes on ext4, but not this later one.
+        DurableFiles.replace(file, new byte[0], false);
+        isCopy = false;
       }
       ChecksummedLine.write(file, index + " " + state + " " + inodes());
     } catch (IOException e) {
