@@ -51,6 +51,7 @@ import milena.metrics.Metrics;
 import milena.node.network.QuorumPeers;
 import milena.node.settings.SharedSettings;
 import milena.node.storage.DiskTraffic;
+import milena.node.storage.HistoryMark;
 
 /**
  * Starts the actors around the metadata log: images, controller gateway, and replication of the
@@ -87,7 +88,7 @@ final class MetadataActors {
     MetadataLog own = log instanceof JoiningMetadataLog joining ? joining.voter() : log;
     history =
         new KnownHistory(
-            HistoryRecorder.read(setup.directories().paths())
+            HistoryMark.read(setup.directories().paths())
                 .orElseGet(() -> MetadataHistory.endOf(log.image())),
             own instanceof RatisMetadataLog voter ? Optional.of(voter) : Optional.empty(),
             setup.endListener()::removed);
