@@ -112,13 +112,11 @@ public final class RatisMetadataLog implements MetadataLog {
     ownProgress = new VoterProgress(settings);
     RaftRpc.Transport guarded =
         gate.guard(
-            (peer, kind, request) -> {
-              if (ownProgress.mustYield()) {
-                throw new IOException("This voter's metadata log makes no progress");
-              }
-              forceState();
-              return transport.call(peer, kind, request);
-            });
+            ownProgress.guard(
+                (peer, kind, request) -> {
+                  forceState();
+                  return transport.call(peer, kind, request);
+                }));
     ThreadGroup threads = new ThreadGroup("metadata-log-" + settings.nodeId());
     server = VoterServer.start(settings, machine, guarded, threads);
     ownProgress.watch(server.getDivision(GROUP));

@@ -1,10 +1,15 @@
 package milena.broker.raft;
 
+import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import milena.common.StallTimer;
 import org.apache.kafka.common.utils.Time;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +31,7 @@ final class VoterProgress {
   private final StallTimer flush = new StallTimer();
   private final StallTimer apply = new StallTimer();
   private final AtomicBoolean isYielding = new AtomicBoolean();
+  private final AtomicLong nominatedTerm = new AtomicLong();
   private volatile RaftServer.Division division;
 
   VoterProgress(RaftSettings settings) {
@@ -69,5 +75,41 @@ final class VoterProgress {
       LOG.info("The metadata log is stalled, so this voter won't lead until its disk responds");
     }
     return yields;
+  }
+
+  /**
+   * Wraps the transport so that this voter sends no heartbeats or vote requests while it must
+   * yield.
+   */
+  RaftRpc.Transport guard(RaftRpc.Transport transport) {
+    return (peer, kind, request) -> {
+      if (mustYield()) {
+        nominate(peer, transport);
+        throw new IOException("This voter's metadata log makes no progress");
+      }
+      return transport.call(peer, kind, request);
+    };
+  }
+
+  /**
+   * Starts an election on one follower, which saves its timeout and a split vote. A new leader
+   * doesn't, because its first write takes the most fsyncs: on slow disks, leadership would go
+   * round in circles.
+   */
+  private void nominate(String peer, RaftRpc.Transport transport) throws IOException {
+    long term = division.getInfo().getCurrentTerm();
+    TermIndex last = division.getRaftLog().getLastEntryTermIndex();
+    if (last != null
+        && division.getInfo().isLeaderReady()
+        && nominatedTerm.getAndSet(term) != term) {
+      StartLeaderElectionRequestProto request =
+          StartLeaderElectionRequestProto.newBuilder()
+              .setServerRequest(
+                  EarlyElections.requestBy(division.getId(), division.getRaftServer()).toBuilder()
+                      .setReplyId(RaftPeerId.valueOf(peer).toByteString()))
+              .setLeaderLastEntry(last.toProto())
+              .build();
+      transport.call(peer, RaftRpc.Kind.START_LEADER_ELECTION, request.toByteArray());
+    }
   }
 }

@@ -58,7 +58,7 @@ record RecoveredConfigs(
       configs.putAll(UNLIMITED);
       report.add(
           "Topics recovered from their directories, with unlimited retention and no compaction. Their configs are unknown, and lost brokers may have had more partitions",
-          "%s (%d)".formatted(topic.name(), topic.directories().lastKey() + 1));
+          "%s (partitions: %d)".formatted(topic.name(), topic.directories().lastKey() + 1));
       if (topic.replicas().anyMatch(Replica::compacted)) {
         report.add(
             "These topics were compacted at some time. Set cleanup.policy again", topic.name());

@@ -182,8 +182,9 @@ public class RecoverIT extends JUnitSuite {
     byte[] damaged = Files.readAllBytes(segment);
     damaged[new String(damaged, StandardCharsets.ISO_8859_1).indexOf("unreadable")] ^= 1;
     Files.write(segment, damaged);
+    Files.move(path("1/unreadable-0"), path("1/unreadable-0.id-stray"));
 
-    recover(1, "--dry-run").printed("1 unreadable entries", "unreadable (1)");
+    recover(1, "--dry-run").printed("1 unreadable entries", "unreadable (partitions: 1)");
     startFails();
     recover(1, "--yes").succeeded();
     // As after a crash between the two renames.
