@@ -6,7 +6,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeSet;
+import milena.common.OffsetRange;
 import milena.common.config.LogConfig;
+import milena.log.disk.IncompleteMark;
 import milena.log.disk.LogFiles;
 import milena.log.producer.ProducerReplay;
 import milena.log.producer.ProducerSnapshots;
@@ -29,8 +35,7 @@ import org.slf4j.LoggerFactory;
  * rebuilt where they differ from the batches. Producer states come from the newest valid snapshot
  * and the batches after it.
  *
- * <p>A log starts at or after its first segment, unless it has a {@link TierMark} or its first
- * segments are known to be missing.
+ * <p>{@link FoundLog#judge} decides where the log starts and whether it is complete.
  */
 final class LogRecovery {
 
@@ -39,7 +44,9 @@ final class LogRecovery {
   private final Path directory;
   private final LogConfig config;
   private final PartitionLog.OpenOptions options;
+  private final Optional<ReplicaFacts> replica;
   private final long nowMs;
+  private final List<OffsetRange> damaged = new ArrayList<>();
 
   final List<Segment> segments = new ArrayList<>();
   final ProducerStates producers = new ProducerStates();
@@ -48,35 +55,36 @@ final class LogRecovery {
   SegmentList list;
   LeaderEpochs epochs;
   LeaderEpochs epochsOnDisk;
-  long logStartOffset;
+  LogVerdict verdict;
   long logEndOffset;
   long recoveryPoint;
 
   /** Start offset of the first damage that was kept, -1 if there is none. */
   long damagedFrom = -1;
 
-  /** The first offset of a listed segment that is gone or shorter, -1 if there is none. */
-  long missingFrom = -1;
-
-  private SegmentList.Content listed;
-
-  /**
-   * The end offset of the last segment that was found, without offsets that are skipped after it.
-   */
-  private long foundEnd;
-
   /** Whether the directory differs from what a clean close leaves. */
   boolean changed;
 
-  LogRecovery(Path directory, LogConfig config, PartitionLog.OpenOptions options, long nowMs) {
+  LogRecovery(
+      Path directory,
+      LogConfig config,
+      PartitionLog.OpenOptions options,
+      Optional<ReplicaFacts> replica,
+      long nowMs) {
     this.directory = directory;
     this.config = config;
     this.options = options;
+    this.replica = replica;
     this.nowMs = nowMs;
   }
 
   void run(Uuid topicId) throws IOException {
     PartitionFiles files = PartitionFiles.find(directory);
+    if (replica.isPresent() && replica.get().wasMissing()) {
+      // This comes first, because a directory with a topic id no longer counts as missing.
+      new IncompleteMark(0, replica.get().highWatermark(), 0, replica.get().leaderEpoch())
+          .write(directory);
+    }
     if (!files.has(LogFiles.PARTITION_METADATA)) {
       LogFiles.writeTopicId(directory, topicId);
     }
@@ -88,31 +96,44 @@ final class LogRecovery {
   }
 
   private void run(PartitionFiles files) throws IOException {
-    listed =
+    SegmentList.Content listed =
         files.has(LogFiles.SEGMENT_LIST) ? SegmentList.read(directory) : SegmentList.Content.NONE;
-    recoverLog(files);
-    missingFrom = listed.firstMissing(segments, logStartOffset);
-    if (missingFrom >= 0) {
-      LOG.warn("{}: the segment with offset {} was deleted or shortened", directory, missingFrom);
+    snapshots = new ProducerSnapshots(directory, files.snapshots());
+    mark = files.has(LogFiles.TIER_MARK) ? TierMark.read(directory) : TierMark.none(directory);
+    FoundLog.Markers markers =
+        new FoundLog.Markers(
+            mark.exists() ? OptionalLong.of(mark.logStart()) : OptionalLong.empty(),
+            listed.start(),
+            listed.confirmedStart(),
+            Optional.ofNullable(
+                files.has(LogFiles.LEADER_EPOCHS)
+                    ? LeaderEpochs.read(directory.resolve(LogFiles.LEADER_EPOCHS))
+                    : null),
+            replica.isPresent() ? IncompleteMark.read(directory) : Optional.empty());
+    epochsOnDisk = markers.epochs().orElse(LeaderEpochs.EMPTY);
+    int firstInDoubt = files.segments().isEmpty() ? 0 : readSegments(files, markers.epochs());
+    FoundLog.Segments found = describeSegments(listed);
+    verdict =
+        new FoundLog(options, replica, markers, found, config.tiering().enabled(), mayHaveGaps())
+            .judge();
+
+    // The later steps remove the traces of a loss.
+    recordVerdict(markers);
+    if (segments.isEmpty() || verdict.logStart() > found.expectedEnd()) {
+      restart();
+    } else {
+      resume(firstInDoubt);
     }
-    list = SegmentList.open(directory, listed, logStartOffset, segments);
+    list = SegmentList.open(directory, listed, verdict.logStart(), segments, replica.isPresent());
+    if (markers.epochs().isEmpty() && found.bytes() > 0) {
+      epochs.write(directory.resolve(LogFiles.LEADER_EPOCHS));
+      epochsOnDisk = epochs;
+    }
   }
 
-  private void recoverLog(PartitionFiles files) throws IOException {
-    snapshots = new ProducerSnapshots(directory, files.snapshots());
-    LeaderEpochs found =
-        files.has(LogFiles.LEADER_EPOCHS)
-            ? LeaderEpochs.read(directory.resolve(LogFiles.LEADER_EPOCHS))
-            : null;
-    mark = files.has(LogFiles.TIER_MARK) ? TierMark.read(directory) : TierMark.none(directory);
-    epochsOnDisk = found == null ? LeaderEpochs.EMPTY : found;
-    long savedStart = Math.max(options.logStartOffset(), mark.logStart());
-    if (files.segments().isEmpty()) {
-      recoverWithoutSegments(savedStart);
-      return;
-    }
-    long firstBase = files.segments().first();
-    epochs = found == null ? mark.epochs().truncatedTo(firstBase) : found;
+  /** Returns the index of the first segment whose batches were read. */
+  private int readSegments(PartitionFiles files, Optional<LeaderEpochs> found) throws IOException {
+    epochs = found.orElse(mark.epochs().truncatedTo(files.segments().first()));
     changed = !epochs.equals(epochsOnDisk);
     for (long base : files.segments()) {
       segments.add(
@@ -123,29 +144,78 @@ final class LogRecovery {
               files.sizeOfLog(base),
               files.has(base, LogFiles.TRANSACTION_INDEX)));
     }
-    if (found == null && segments.stream().anyMatch(segment -> segment.size() > 0)) {
+    if (found.isEmpty() && segments.stream().anyMatch(segment -> segment.size() > 0)) {
       rebuildEpochs();
     }
     int firstInDoubt = recoverSegments();
     checkSealed(firstInDoubt, files);
-    if (isContradicted(savedStart)) {
-      savedStart = keepRecordsBelow(savedStart);
-    } else if (logEndOffset < savedStart) {
+    return firstInDoubt;
+  }
+
+  private FoundLog.Segments describeSegments(SegmentList.Content listed) throws IOException {
+    List<OffsetRange> gaps = listed.missing(segments);
+    if (!mayHaveGaps() && replica.isPresent() && replica.get().isReplicated()) {
+      gaps.addAll(SegmentGaps.between(segments));
+    }
+    NavigableSet<Long> baseOffsets = new TreeSet<>();
+    long bytes = 0;
+    for (Segment segment : segments) {
+      baseOffsets.add(segment.baseOffset());
+      bytes += segment.size();
+    }
+    return new FoundLog.Segments(
+        baseOffsets, logEndOffset, Math.max(logEndOffset, endIfClean()), bytes, damaged, gaps);
+  }
+
+  private void recordVerdict(FoundLog.Markers markers) throws IOException {
+    if (verdict.isStartRefuted()) {
       LOG.warn(
-          "{}: the log ends at {}, below its start offset {}; starting an empty log there",
+          "{}: ignoring the saved start offset {}, which the log's own files don't confirm; it starts at {}",
           directory,
+          Math.max(options.logStartOffset(), mark.logStart()),
+          verdict.logStart());
+    }
+    if (!verdict.missing().isEmpty()) {
+      LOG.warn("{}: offsets {} are missing or damaged", directory, verdict.missing());
+    }
+    if (verdict.incomplete().isPresent()) {
+      verdict.incomplete().get().write(directory);
+    } else if (markers.incomplete().isPresent()) {
+      IncompleteMark.remove(directory);
+    }
+    if (verdict.mayEndBeforeRemote()) {
+      UncheckedEnd.mark(directory, verdict.logEnd());
+    }
+  }
+
+  /** Starts an empty log, because no batch lies at or past the log start offset. */
+  private void restart() throws IOException {
+    cutFrom(0);
+    logEndOffset = verdict.logEnd();
+    recoveryPoint = logEndOffset;
+    epochs = verdict.startsRemotely() ? mark.epochs() : LeaderEpochs.EMPTY;
+    for (OffsetRange lost : verdict.missing()) {
+      reportDamage(lost.from(), lost.to(), "the segments are missing");
+    }
+    updateTierMark(logEndOffset);
+    segments.add(Segment.create(directory, logEndOffset, ""));
+    snapshots.deleteAbove(-1);
+  }
+
+  private void resume(int firstInDoubt) throws IOException {
+    if (logEndOffset < verdict.logEnd()) {
+      reportDamage(
           logEndOffset,
-          savedStart);
-      cutFrom(0);
-      mark.remove();
-      startAt(savedStart);
-      return;
+          verdict.logEnd(),
+          "records are missing at the end of " + segments.get(segments.size() - 1));
+      continueAt(verdict.logEnd());
     }
     if (!options.cleanShutdown()) {
       segments.get(segments.size() - 1).markCut();
     }
-    logStartOffset = mark.exists() ? savedStart : startWithoutMark(savedStart, firstBase);
-    epochs = epochs.truncatedTo(logEndOffset).startingAt(logStartOffset);
+    long firstBase = segments.get(0).baseOffset();
+    updateTierMark(firstBase);
+    epochs = epochs.truncatedTo(logEndOffset).startingAt(verdict.logStart());
     recoveryPoint =
         options.cleanShutdown() ? logEndOffset : Math.min(options.recoveryPoint(), logEndOffset);
     if (mark.exists()) {
@@ -155,85 +225,23 @@ final class LogRecovery {
     recoverProducers(firstInDoubt);
   }
 
-  /**
-   * Whether the saved log start belongs to another copy of the log. Only a power loss can leave
-   * records that all lie below the start, and then the recovery point doesn't lie past them.
-   */
-  private boolean isContradicted(long savedStart) {
-    return foundEnd < savedStart
-        && segments.stream().anyMatch(segment -> segment.size() > 0)
-        && (options.cleanShutdown()
-            || foundEnd < Math.max(options.recoveryPoint(), mark.logStart()));
-  }
-
-  /** Ignores a log start that would delete all records, and returns the one to use. */
-  private long keepRecordsBelow(long savedStart) throws IOException {
-    LOG.warn(
-        "{}: ignoring the saved start offset {}, because the records end at {}",
-        directory,
-        savedStart,
-        foundEnd);
-    if (logEndOffset < options.logStartOffset()) {
-      reportDamage(logEndOffset, options.logStartOffset(), "the checkpoints are of a longer log");
-      continueAt(options.logStartOffset());
-    }
-    if (mark.logStart() > foundEnd) {
+  private void updateTierMark(long firstBase) throws IOException {
+    if (!verdict.startsRemotely()) {
       mark.remove();
-    }
-    return mark.logStart();
-  }
-
-  /**
-   * Usually the first segment's base offset. But the segment list says where the log starts, and
-   * after a clean close so do the leader epochs. If one of them and the checkpoint say that it
-   * starts earlier, somebody removed files. The start then stays, since a higher one would delete
-   * the intact records of other replicas and of remote storage.
-   */
-  private long startWithoutMark(long savedStart, long firstBase) throws IOException {
-    boolean isKnown =
-        options.cleanShutdown()
-            && options.recoveryPoint() > 0
-            && !epochsOnDisk.starts().isEmpty()
-            && !mayHaveGaps();
-    long byEpochs = isKnown ? epochsOnDisk.starts().get(0).offset() : firstBase;
-    long start = Math.max(savedStart, listed.start() < firstBase ? listed.start() : byEpochs);
-    if (start >= firstBase) {
-      return start;
-    }
-    LOG.warn(
-        "{}: the segments from offset {} to {} are not on disk", directory, start, firstBase - 1);
-    if (config.tiering().enabled()) {
-      TierMark.write(directory, start, epochs.truncatedTo(firstBase));
+    } else if (!mark.exists() || mark.logStart() > verdict.logStart()) {
+      LOG.warn(
+          "{}: recreating {}; offsets {} to {} are expected in remote storage",
+          directory,
+          LogFiles.TIER_MARK,
+          verdict.logStart(),
+          firstBase - 1);
+      TierMark.write(directory, verdict.logStart(), epochs.truncatedTo(firstBase));
       mark = TierMark.read(directory);
     }
-    return start;
   }
 
   private boolean mayHaveGaps() {
     return config.compaction().enabled() || options.cleanedUpTo() > 0;
-  }
-
-  private void recoverWithoutSegments(long savedStart) throws IOException {
-    long end = Math.max(savedStart, endIfClean());
-    if (end == savedStart) {
-      mark.remove();
-    } else {
-      reportDamage(savedStart, end, "the segments are missing");
-    }
-    startAt(end);
-    if (mark.exists()) { // a higher log start would delete what remote storage has
-      logStartOffset = savedStart;
-      epochs = mark.epochs();
-    }
-  }
-
-  private void startAt(long offset) throws IOException {
-    segments.add(Segment.create(directory, offset, ""));
-    logStartOffset = offset;
-    logEndOffset = offset;
-    recoveryPoint = offset;
-    epochs = LeaderEpochs.EMPTY;
-    snapshots.deleteAbove(-1);
   }
 
   /**
@@ -241,8 +249,7 @@ final class LogRecovery {
    * sealed and trusted.
    */
   private int recoverSegments() throws IOException {
-    int last = segments.size() - 1;
-    int first = last;
+    int first = segments.size() - 1;
     if (!options.cleanShutdown()) {
       while (first > 0 && segments.get(first).baseOffset() >= options.recoveryPoint()) {
         first--;
@@ -253,13 +260,6 @@ final class LogRecovery {
     }
     for (int i = first; i < segments.size(); i++) {
       recover(i);
-    }
-    foundEnd = logEndOffset;
-    long expectedEnd = endIfClean();
-    if (logEndOffset < expectedEnd) {
-      reportDamage(
-          logEndOffset, expectedEnd, "records are missing at the end of " + segments.get(last));
-      continueAt(expectedEnd);
     }
     return first;
   }
@@ -311,6 +311,7 @@ final class LogRecovery {
   }
 
   private void reportDamage(long from, long to, String where) {
+    damaged.add(new OffsetRange(from, to));
     damagedFrom = damagedFrom < 0 ? from : damagedFrom;
     LOG.error(
         "{}: records between offsets {} and {} are damaged: {}. The files are kept, and"
@@ -340,8 +341,6 @@ final class LogRecovery {
       }
       segment.file().closeUntilNeeded();
     }
-    epochs.write(directory.resolve(LogFiles.LEADER_EPOCHS));
-    epochsOnDisk = epochs;
   }
 
   /**

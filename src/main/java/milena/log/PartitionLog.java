@@ -1,6 +1,7 @@
 package milena.log;
 
 import java.io.Closeable;
+import java.io.Flushable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -8,6 +9,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import milena.common.OffsetAndEpoch;
 import milena.common.config.LogConfig;
+import milena.log.disk.DurableFiles;
+import milena.log.disk.LogFiles;
 import milena.log.producer.AppendCheck;
 import milena.log.producer.AppendOutcome;
 import milena.log.producer.ProducerSnapshots;
@@ -63,7 +66,7 @@ public final class PartitionLog implements Closeable {
   private final TierMark mark;
   private final LogCleanup cleanup;
   private final LogTruncation truncation;
-  private final long missingFrom;
+  private final LogVerdict verdict;
   private LogConfig config;
   private LogCipher cipher;
 
@@ -81,7 +84,7 @@ public final class PartitionLog implements Closeable {
     this.config = config;
     this.cipher = LogCipher.withoutKeys(name.topic(), topicId);
     this.segments = new LogSegments(directory, recovered.segments, recovered.list);
-    this.missingFrom = recovered.missingFrom;
+    this.verdict = recovered.verdict;
     this.epochs =
         new LeaderEpochCheckpoint(
             directory, recovered.epochs, recovered.epochsOnDisk, options.cleanShutdown());
@@ -92,7 +95,7 @@ public final class PartitionLog implements Closeable {
         new LogStatus(
             name,
             epochs,
-            recovered.logStartOffset,
+            verdict.logStart(),
             recovered.damagedFrom,
             !options.cleanShutdown() || recovered.changed);
     this.tail =
@@ -126,7 +129,20 @@ public final class PartitionLog implements Closeable {
       OpenOptions options,
       long nowMs)
       throws IOException {
-    LogRecovery recovered = new LogRecovery(directory, config, options, nowMs);
+    return open(directory, name, topicId, config, options, Optional.empty(), nowMs);
+  }
+
+  /** The same, and also checks a replica's log against what the replica is known to have had. */
+  public static PartitionLog open(
+      Path directory,
+      TopicPartition name,
+      Uuid topicId,
+      LogConfig config,
+      OpenOptions options,
+      Optional<ReplicaFacts> replica,
+      long nowMs)
+      throws IOException {
+    LogRecovery recovered = new LogRecovery(directory, config, options, replica, nowMs);
     recovered.run(topicId);
     return new PartitionLog(directory, name, topicId, config, options, recovered, nowMs);
   }
@@ -224,12 +240,9 @@ public final class PartitionLog implements Closeable {
     return status.damagedFrom();
   }
 
-  /**
-   * The first offset of a sealed segment that {@link #open} found deleted or shortened, according
-   * to the {@link SegmentList}; -1 if there is none. The next opening no longer knows it.
-   */
-  public long missingAtOpening() {
-    return missingFrom;
+  /** What {@link #open} has concluded from the files. */
+  public LogVerdict verdict() {
+    return verdict;
   }
 
   /** The newest leader epoch, -1 if there is none. */
@@ -372,6 +385,7 @@ public final class PartitionLog implements Closeable {
    */
   public LogFlush startFlush() throws IOException {
     status.ensureOpen();
+    segments.list().wantStart(status.startOffset(), segments.published());
     return recoveryPoint.startFlush(tail.writtenEnd());
   }
 
@@ -435,6 +449,8 @@ public final class PartitionLog implements Closeable {
     boolean rose = raiseLogStart(localStartOffset());
     if (mark.exists()) {
       segments.list().keep(segments.first().baseOffset(), segments.all());
+      // Without the mark and the list, recovery would expect the earlier records in remote storage.
+      DurableFiles.forceFile(directory.resolve(LogFiles.SEGMENT_LIST));
     }
     mark.remove();
     return rose;
@@ -454,6 +470,15 @@ public final class PartitionLog implements Closeable {
     }
     status.raiseStart(offset);
     return true;
+  }
+
+  /**
+   * Returns the blocking work that must precede a checkpoint of the log start offset. Any thread
+   * may run it.
+   */
+  public Flushable confirmStart() {
+    segments.list().wantStart(status.startOffset(), segments.published());
+    return segments.list()::save;
   }
 
   /** Writes and flushes everything to disk, stores the producer states, and closes the log. */

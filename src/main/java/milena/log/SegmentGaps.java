@@ -5,6 +5,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import milena.common.OffsetRange;
 import milena.log.disk.LogFiles;
 import milena.log.segment.BatchHeaders;
 import milena.log.segment.Segment;
@@ -24,22 +27,21 @@ public final class SegmentGaps {
   private SegmentGaps() {}
 
   /**
-   * The first offset that is missing before one of the segments; -1 for none. A gap beside
-   * compacted records doesn't count, since the topic may have been compacted in the past.
+   * The offsets that are missing between the segments. A gap beside compacted records doesn't
+   * count, since the topic may have been compacted in the past.
    */
-  public static long first(LogView view) throws IOException {
-    Segment[] segments = ((LogSnapshot) view).segments();
-    for (int i = 0; i < segments.length; i++) {
-      long base = segments[i].baseOffset();
-      if (base <= view.localStartOffset() || i > 0 && tailEnd(segments[i - 1]) >= base) {
-        continue;
-      }
-      Walk before = i == 0 ? new Walk(0, false) : walk(segments[i - 1], 0);
-      if (before.end < base && !before.isSparse && !walk(segments[i], 0).isSparse) {
-        return Math.max(before.end, view.localStartOffset());
+  static List<OffsetRange> between(List<Segment> segments) throws IOException {
+    List<OffsetRange> gaps = new ArrayList<>();
+    for (int i = 1; i < segments.size(); i++) {
+      long base = segments.get(i).baseOffset();
+      if (tailEnd(segments.get(i - 1)) < base) {
+        Walk before = walk(segments.get(i - 1), 0);
+        if (before.end < base && !before.isSparse && !walk(segments.get(i), 0).isSparse) {
+          gaps.add(new OffsetRange(before.end, base));
+        }
       }
     }
-    return -1;
+    return gaps;
   }
 
   /** The offset after the log's last batch, which may lie behind damage; 0 if it has none. */

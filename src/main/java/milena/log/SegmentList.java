@@ -3,13 +3,16 @@ package milena.log;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import milena.common.OffsetRange;
 import milena.log.disk.CheckpointLines;
 import milena.log.disk.DurableFiles;
 import milena.log.disk.LogFiles;
@@ -21,42 +24,53 @@ import milena.log.segment.Segment;
  * from which the broker has given up no records; each other entry is a segment's base offset and
  * size.
  *
+ * <p>A replica's list also confirms its log start offset, which is checkpointed outside the
+ * partition's directory. That entry looks like a segment at offset -1, so that release 0.4, which
+ * would not update it, removes it.
+ *
  * <p>The log's writer shortens the list before it deletes or replaces a segment. A flush extends it
- * on another thread, so that no append waits for it. It needs no fsync: a list that is missing,
+ * on another thread, so that no append waits for it. That needs no fsync: a list that is missing,
  * torn or too short raises no alarm.
  */
 final class SegmentList {
+  private static final String CONFIRMED_START = "-1";
+
   /** The contents of the file. */
-  record Content(long start, NavigableMap<Long, Integer> sizes) {
-    static final Content NONE = new Content(Long.MAX_VALUE, new TreeMap<>());
+  record Content(
+      OptionalLong start, OptionalLong confirmedStart, NavigableMap<Long, Integer> sizes) {
+    static final Content NONE =
+        new Content(OptionalLong.empty(), OptionalLong.empty(), new TreeMap<>());
 
     /**
-     * The first offset from the log start on whose segment is gone or shorter; -1 for none. The
-     * log's end is not checked here, since a power loss may shorten it.
+     * The offsets whose segments are gone or shorter. The log's end is not checked here, since a
+     * power loss may shorten it.
      */
-    long firstMissing(List<Segment> segments, long logStart) throws IOException {
+    List<OffsetRange> missing(List<Segment> segments) throws IOException {
+      List<OffsetRange> missing = new ArrayList<>();
       long previous = -1;
       for (int i = 0; i < segments.size(); i++) {
         Segment segment = segments.get(i);
         long base = segment.baseOffset();
         Long listed = sizes.higherKey(previous);
-        if (listed != null && listed < base && base > logStart) {
-          return Math.max(listed, logStart);
+        if (listed != null && listed < base) {
+          missing.add(new OffsetRange(listed, base));
         }
-        if (i < segments.size() - 1
-            && segments.get(i + 1).baseOffset() > logStart
-            && segment.size() < sizes.getOrDefault(base, 0)) {
-          return Math.max(SegmentGaps.endOf(segment), logStart);
+        if (i < segments.size() - 1 && segment.size() < sizes.getOrDefault(base, 0)) {
+          missing.add(
+              new OffsetRange(SegmentGaps.endOf(segment), segments.get(i + 1).baseOffset()));
         }
         previous = base;
       }
-      return -1;
+      return missing;
     }
   }
 
   private final Path file;
   private long start;
-  private boolean exists;
+  private volatile boolean exists;
+
+  /** Empty unless the log is a replica's. */
+  private volatile OptionalLong confirmedStart = OptionalLong.empty();
 
   /** The log's segments, with the active one, if the file may lack some; else null. */
   private final AtomicReference<Segment[]> unlisted = new AtomicReference<>();
@@ -67,11 +81,15 @@ final class SegmentList {
   }
 
   /** The list of a log that was just recovered. The file is replaced if it says something else. */
-  static SegmentList open(Path directory, Content found, long logStart, List<Segment> segments)
+  static SegmentList open(
+      Path directory, Content found, long logStart, List<Segment> segments, boolean isReplica)
       throws IOException {
     SegmentList list = new SegmentList(directory, Math.min(logStart, segments.get(0).baseOffset()));
     list.exists = found != Content.NONE;
-    if (!found.equals(new Content(list.start, sealedSizes(segments)))) {
+    list.confirmedStart = isReplica ? OptionalLong.of(logStart) : OptionalLong.empty();
+    if (list.isNeeded(segments)
+        && !found.equals(
+            new Content(OptionalLong.of(list.start), list.confirmedStart, sealedSizes(segments)))) {
       list.keep(segments);
     }
     return list;
@@ -83,11 +101,16 @@ final class SegmentList {
     try {
       List<String[]> entries = CheckpointLines.entries(text.lines().toList());
       NavigableMap<Long, Integer> sizes = new TreeMap<>();
+      OptionalLong confirmedStart = OptionalLong.empty();
       for (String[] entry : entries.subList(1, entries.size())) {
-        sizes.put(Long.parseLong(entry[0]), Integer.parseInt(entry[1]));
+        if (entry[0].equals(CONFIRMED_START)) {
+          confirmedStart = OptionalLong.of(Long.parseLong(entry[2]));
+        } else {
+          sizes.put(Long.parseLong(entry[0]), Integer.parseInt(entry[1]));
+        }
       }
       return text.endsWith("\n")
-          ? new Content(Long.parseLong(entries.get(0)[0]), sizes)
+          ? new Content(OptionalLong.of(Long.parseLong(entries.get(0)[0])), confirmedStart, sizes)
           : Content.NONE;
     } catch (IllegalArgumentException | IndexOutOfBoundsException torn) {
       return Content.NONE;
@@ -99,11 +122,39 @@ final class SegmentList {
     unlisted.set(segments);
   }
 
+  /**
+   * Schedules a replica's log start offset for the next {@link #extend}, unless the file has it.
+   */
+  void wantStart(long logStart, Segment[] segments) {
+    if (confirmedStart.isPresent() && (!exists || confirmedStart.getAsLong() != logStart)) {
+      confirmedStart = OptionalLong.of(logStart);
+      want(segments);
+    }
+  }
+
+  /**
+   * Makes sure that no power loss leaves an older confirmed start. A torn file refutes nothing. Any
+   * thread.
+   */
+  void save() throws IOException {
+    extend();
+    try {
+      DurableFiles.forceDirectory(file.getParent());
+    } catch (NoSuchFileException gone) {
+      // The log was deleted or moved meanwhile.
+    }
+  }
+
   /** Lists the wanted segments, unless the file has them. Any thread. */
   synchronized void extend() throws IOException {
     Segment[] segments = unlisted.getAndSet(null);
     if (segments != null) {
-      write(List.of(segments));
+      try {
+        write(List.of(segments));
+      } catch (IOException e) {
+        unlisted.compareAndSet(null, segments); // for the retry
+        throw e;
+      }
     }
   }
 
@@ -119,10 +170,15 @@ final class SegmentList {
     write(segments);
   }
 
+  /** A new log gets its list with the first flush, so that creating a partition stays cheap. */
+  private boolean isNeeded(List<Segment> segments) {
+    return exists || segments.size() > 1 || segments.get(0).baseOffset() > 0;
+  }
+
   private void write(List<Segment> segments) throws IOException {
-    // Most logs have one segment, and need no file.
-    if (exists || segments.size() > 1 || start < segments.get(0).baseOffset()) {
+    if (isNeeded(segments) || confirmedStart.isPresent()) {
       List<String> entries = new ArrayList<>(List.of(Long.toString(start)));
+      confirmedStart.ifPresent(offset -> entries.add(CONFIRMED_START + " 0 " + offset));
       for (Map.Entry<Long, Integer> each : sealedSizes(segments).entrySet()) {
         entries.add(each.getKey() + " " + each.getValue());
       }

@@ -13,8 +13,7 @@ import milena.log.segment.LeaderEpochs;
 
 /**
  * Maintains the marker file of a log that starts below its first local segment, in remote storage.
- * Without it, recovery starts a log at its first segment, so that a stale checkpoint is never taken
- * for a gap.
+ * Without it, recovery takes the start from the {@link SegmentList} or the checkpoint.
  *
  * <p>The file holds what can't be rebuilt from the local segments: a log start offset from which
  * remote storage had all records, and the leader epochs from there. It is a checkpoint whose first

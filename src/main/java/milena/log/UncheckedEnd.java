@@ -5,7 +5,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.stream.Stream;
 import milena.log.disk.DurableFiles;
 import milena.log.disk.LogFiles;
 
@@ -18,23 +17,13 @@ import milena.log.disk.LogFiles;
 public final class UncheckedEnd {
   private UncheckedEnd() {}
 
-  /** Whether a log that is about to be opened has no segment file, not even an empty one. */
-  public static boolean lacksSegments(Path directory) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      return true;
-    }
-    try (Stream<Path> files = Files.list(directory)) {
-      return files.noneMatch(file -> file.toString().endsWith(LogFiles.LOG));
-    }
-  }
-
-  public static void mark(PartitionLog log) throws IOException {
-    DurableFiles.replace(fileOf(log), contentOf(log), true);
+  public static void mark(Path directory, long logEnd) throws IOException {
+    DurableFiles.replace(directory.resolve(LogFiles.TIER_UNCHECKED), contentOf(logEnd), true);
   }
 
   public static boolean isMarked(PartitionLog log) throws IOException {
     return Files.exists(fileOf(log))
-        && Arrays.equals(Files.readAllBytes(fileOf(log)), contentOf(log));
+        && Arrays.equals(Files.readAllBytes(fileOf(log)), contentOf(log.logEndOffset()));
   }
 
   /** Needs no fsync: if the file returns, the check is repeated. */
@@ -46,7 +35,7 @@ public final class UncheckedEnd {
     return log.directory().resolve(LogFiles.TIER_UNCHECKED);
   }
 
-  private static byte[] contentOf(PartitionLog log) {
-    return (log.logEndOffset() + "\n").getBytes(StandardCharsets.US_ASCII);
+  private static byte[] contentOf(long logEnd) {
+    return (logEnd + "\n").getBytes(StandardCharsets.US_ASCII);
   }
 }

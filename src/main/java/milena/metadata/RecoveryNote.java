@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -18,6 +19,7 @@ import milena.common.TopicIdPartition;
  */
 public record RecoveryNote(Map<String, String> settings) {
   private static final String DISPUTE = "dispute";
+  private static final String BASELINE = "baseline";
   private static final String END = "end.";
 
   /** The leader epochs that a note can name. */
@@ -42,7 +44,12 @@ public record RecoveryNote(Map<String, String> settings) {
      * The epoch that began with a verified leader, from which a damaged replica fetches its records
      * again.
      */
-    REPAIR
+    REPAIR,
+    /**
+     * The epoch of the last election after a power loss: a replica that missed it sets its further
+     * records aside.
+     */
+    POWER_LOSS
   }
 
   /** The sets of brokers that a note can name. */
@@ -107,6 +114,10 @@ public record RecoveryNote(Map<String, String> settings) {
         Stream.concat(get(which).stream(), brokers.stream()).distinct().sorted().toList());
   }
 
+  public RecoveryNote without(Brokers which) {
+    return with(which.name(), List.of());
+  }
+
   public RecoveryNote minus(Brokers which, int broker) {
     return with(which.name(), get(which).stream().filter(each -> each != broker).toList());
   }
@@ -117,6 +128,24 @@ public record RecoveryNote(Map<String, String> settings) {
 
   public RecoveryNote withEnd(int broker, End end) {
     return with(END + broker, List.of(end.brokerEpoch, end.epoch, end.offset, end.committedEnd));
+  }
+
+  /**
+   * The replica that had all committed records until a power loss, usually the last leader. Kafka
+   * elects it, so a log that includes its records may lead without waiting for all others.
+   */
+  public OptionalInt baseline(PartitionImage partition) {
+    return numbers(BASELINE).stream()
+        .mapToInt(n -> (int) n[0])
+        .filter(partition.replicas()::contains)
+        .findAny();
+  }
+
+  /**
+   * @param broker -1 for none
+   */
+  public RecoveryNote withBaseline(int broker) {
+    return with(BASELINE, broker < 0 ? List.of() : List.of(broker));
   }
 
   public Optional<Dispute> dispute() {
@@ -133,7 +162,8 @@ public record RecoveryNote(Map<String, String> settings) {
   public RecoveryNote afterElection() {
     Map<String, String> kept = new HashMap<>(settings);
     kept.keySet().removeIf(name -> name.startsWith(END));
-    kept.keySet().removeAll(Set.of(DISPUTE, Brokers.INCOMPLETE.name(), Brokers.WITNESSES.name()));
+    kept.keySet()
+        .removeAll(Set.of(DISPUTE, BASELINE, Brokers.INCOMPLETE.name(), Brokers.WITNESSES.name()));
     return new RecoveryNote(kept);
   }
 

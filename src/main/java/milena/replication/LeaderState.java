@@ -68,6 +68,7 @@ public final class LeaderState {
    * Begins a leader epoch, or continues it after the leader's log was closed and opened again.
    *
    * @param self the leader's broker id
+   * @param safeEnd as in {@link #onOwnLog}
    * @param highWatermark the last known high watermark; the true one may be higher
    * @param before the last state in which this replica led, in any epoch; null for none. Within the
    *     same leader epoch, its proposals may still be accepted, so they stay pending
@@ -79,6 +80,7 @@ public final class LeaderState {
       ReplicaMembership members,
       Limits limits,
       long logEnd,
+      long safeEnd,
       long highWatermark,
       long nowMs,
       LeaderState before) {
@@ -90,7 +92,7 @@ public final class LeaderState {
     this.epochStart = logEnd;
     this.followers = new Followers(self, brokers);
     this.logEnd = logEnd;
-    this.safeEnd = logEnd;
+    this.safeEnd = safeEnd;
     this.highWatermark = highWatermark;
     this.limits = limits;
     apply(members, nowMs);

@@ -17,6 +17,7 @@ public final class ListingWaits {
 
   private final Map<Integer, Long> askedMs = new HashMap<>();
   private long listedAsOfMs = Long.MIN_VALUE;
+  private long succeededAsOfMs = Long.MIN_VALUE;
 
   /** Whether the follower must keep its log for now. */
   public synchronized boolean mustWait(int follower, long nowMs) {
@@ -29,8 +30,16 @@ public final class ListingWaits {
   }
 
   /** A listing that began at this time has failed, or its result is published. */
-  public synchronized void onListingEnded(long beganMs) {
+  public synchronized void onListingEnded(long beganMs, boolean hasSucceeded) {
     listedAsOfMs = beganMs;
+    succeededAsOfMs = hasSucceeded ? beganMs : succeededAsOfMs;
+  }
+
+  /**
+   * Whether a listing has succeeded since the follower's request. Otherwise it sets its log aside.
+   */
+  public synchronized boolean isListedFor(int follower) {
+    return succeededAsOfMs >= askedMs.getOrDefault(follower, Long.MAX_VALUE);
   }
 
   private boolean waits(long asked, long nowMs) {

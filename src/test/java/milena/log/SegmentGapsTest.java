@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
+import milena.common.OffsetRange;
 import milena.common.config.TestSettings;
 import milena.log.disk.LogFiles;
 import milena.record.AppendOrigin;
@@ -26,7 +28,7 @@ public class SegmentGapsTest extends JUnitSuite {
 
   @Before
   public void write() throws IOException {
-    try (PartitionLog log = open(0)) {
+    try (PartitionLog log = open(0, 0)) {
       for (int i = 0; i < 12; i++) {
         log.append(
             TestBatches.plain(NOW + i / 3 * 10, "x".repeat(5000)), 5, AppendOrigin.CLIENT, NOW);
@@ -62,9 +64,8 @@ public class SegmentGapsTest extends JUnitSuite {
   @Test
   public void ignoresGapsBelowTheLogStart() throws IOException {
     Files.delete(segment(3));
-    try (PartitionLog log = open(12)) {
-      log.raiseLogStart(6);
-      assertEquals(-1, SegmentGaps.first(log.view()));
+    try (PartitionLog log = open(12, 6)) {
+      assertEquals(-1, firstMissing(log));
     }
   }
 
@@ -76,8 +77,8 @@ public class SegmentGapsTest extends JUnitSuite {
   }
 
   private void assertFound(long gap, long batchesEnd) throws IOException {
-    try (PartitionLog log = open(12)) {
-      assertEquals(gap, SegmentGaps.first(log.view()));
+    try (PartitionLog log = open(12, 0)) {
+      assertEquals(gap, firstMissing(log));
       assertEquals(batchesEnd, SegmentGaps.batchesEnd(log.view()));
     }
   }
@@ -91,13 +92,19 @@ public class SegmentGapsTest extends JUnitSuite {
     return LogFiles.path(folder.getRoot().toPath(), base, LogFiles.LOG);
   }
 
-  private PartitionLog open(long recoveryPoint) throws IOException {
+  static long firstMissing(PartitionLog log) {
+    return log.verdict().missing().stream().mapToLong(OffsetRange::from).findFirst().orElse(-1);
+  }
+
+  private PartitionLog open(long recoveryPoint, long logStart) throws IOException {
+    Files.deleteIfExists(folder.getRoot().toPath().resolve(LogFiles.SEGMENT_LIST));
     return PartitionLog.open(
         folder.getRoot().toPath(),
         new TopicPartition("orders", 0),
         new Uuid(1, 2),
         TestSettings.topic(Map.of("segment.ms", 1L)),
-        new PartitionLog.OpenOptions(recoveryPoint, 0, 0, true, 86_400_000),
+        new PartitionLog.OpenOptions(recoveryPoint, logStart, 0, true, 86_400_000),
+        Optional.of(new ReplicaFacts(0, 5, true, false)),
         NOW);
   }
 }

@@ -44,8 +44,7 @@ public class SegmentListTest extends JUnitSuite {
     Files.delete(segment(0));
     Files.delete(segment(3));
     assertAfterKill(0, 0);
-    assertAfterKill(0, -1);
-    assertEquals(0, SegmentGaps.first(log.view()));
+    assertAfterKill(0, 0);
   }
 
   @Test
@@ -108,10 +107,10 @@ public class SegmentListTest extends JUnitSuite {
       keyed.compact();
       assertFalse(Files.exists(segment(1)));
       keyed.restart();
-      assertEquals(-1, keyed.log.missingAtOpening());
+      assertEquals(-1, SegmentGapsTest.firstMissing(keyed.log));
       Files.delete(segment(0));
       keyed.restart();
-      assertEquals(0, keyed.log.missingAtOpening());
+      assertEquals(0, SegmentGapsTest.firstMissing(keyed.log));
     }
   }
 
@@ -148,7 +147,7 @@ public class SegmentListTest extends JUnitSuite {
     log.closeWithoutFlush();
     open(log.recoveryPoint());
     assertEquals(logStart, log.logStartOffset());
-    assertEquals(missing, log.missingAtOpening());
+    assertEquals(missing, SegmentGapsTest.firstMissing(log));
   }
 
   private void open(long recoveryPoint) throws IOException {

@@ -56,7 +56,7 @@ public final class TieredStory {
       replica.log.leaveTier();
       promise(disk, "the time after it", 700, 700L);
 
-      UncheckedEnd.mark(replica.log);
+      UncheckedEnd.mark(replica.log.directory(), replica.log.logEndOffset());
       disk.promise("a log that must be compared with remote storage", TieredStory::isUnchecked);
     }
   }

@@ -12,11 +12,13 @@ import static org.junit.Assert.assertFalse;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -313,6 +315,72 @@ public class ReturningReplicasIT extends JUnitSuite {
     assertEquals(numbers(1, 10), read(10));
     awaitProblem(2, Problem.Kind.DATA_LOSS, "set aside offsets 5 to 6");
     assertEquals(numbers(11, 12), setAside(2));
+  }
+
+  @Test
+  public void aPowerLossDoesNotWaitForAReplicaThatHadLeftTheIsr() throws Exception {
+    start(MilenaCluster.builder().controllers(1).brokers(3), 2, 2, 3, 4);
+    cluster.stopNode(4);
+    write(1, 10);
+    losePower(3, 10, 10);
+    losePower(2, 8, 10);
+
+    cluster.startNode(2);
+    cluster.startNode(3);
+    assertNothingLost(10, 2, 3);
+  }
+
+  @Test
+  public void aReplicaThatReturnsLateAfterAPowerLossSetsItsTailAside() throws Exception {
+    start(MilenaCluster.builder().controllers(1).brokers(3), 2, 2, 3, 4);
+    write(1, 10);
+    losePower(2, 10, 10);
+    losePower(3, 9, 9);
+    losePower(4, 9, 9);
+
+    cluster.startNode(3);
+    cluster.startNode(4);
+    write(11, 12);
+    cluster.startNode(2);
+    awaitInSync(2, 3, 4);
+    assertEquals(numbers(11, 12), read(11).subList(9, 11));
+    awaitProblem(2, Problem.Kind.DATA_LOSS, "power failure. Broker 2 has set aside offsets 9 to 9");
+    assertEquals(numbers(10, 10), setAside(2));
+  }
+
+  /** Kills the broker, and leaves its files as after a reboot. Each record is a batch. */
+  private void losePower(int node, int keptRecords, int checkpoint) throws Exception {
+    kill(node);
+    byte[] bytes = Files.readAllBytes(data(node).resolve(SEGMENT));
+    int size = 0;
+    for (int i = 0; i < keptRecords; i++) {
+      size += RecordBatch.at(ByteBuffer.wrap(bytes), size).sizeInBytes();
+    }
+    Files.write(data(node).resolve(SEGMENT), Arrays.copyOf(bytes, size));
+    Files.writeString(
+        data(node).resolve("replication-offset-checkpoint"), "0\n1\nt 0 " + checkpoint + "\n");
+    Files.writeString(data(node).resolve("milena.boot"), "another\n");
+  }
+
+  @Test
+  public void segmentsThatAllReplicasLackAreNotFetchedAgain() throws Exception {
+    start(MilenaCluster.builder().controllers(1).brokers(2).config("log.roll.ms", "1"), 2, 2, 3);
+    for (int i = 1; i <= 5; i++) {
+      write(i, i); // a segment each
+    }
+    for (int node : List.of(3, 2)) {
+      cluster.stopNode(node);
+      Files.delete(data(node).resolve(SEGMENT));
+      Files.delete(data(node).resolve("t-0/00000000000000000001.log"));
+    }
+
+    cluster.startNode(2);
+    cluster.startNode(3);
+    write(6, 6);
+    assertEquals(numbers(3, 6), read(6));
+    awaitProblem(await(now -> true).leader(), Problem.Kind.DATA_LOSS, "offsets 0 to 1 are missing");
+    assertEquals(List.of(), files(data(2), "-truncated"));
+    assertEquals(List.of(), files(data(3), "-truncated"));
   }
 
   @Test

@@ -18,6 +18,7 @@ import milena.broker.raft.VoterStory;
 import milena.cli.NodeStory;
 import milena.cli.client.backup.BackupStory;
 import milena.log.LogStory;
+import milena.log.MarkerStory;
 import milena.log.SetAsideStory;
 import milena.log.TieredStory;
 import milena.log.disk.DurableFiles;
@@ -48,6 +49,7 @@ public class PowerLossTest extends JUnitSuite {
   private static final Story COPY = LogStory::ofACopy;
   private static final Story TIERED = TieredStory::run;
   private static final Story SET_ASIDE = SetAsideStory::run;
+  private static final Story MARKERS = MarkerStory::run;
   private static final Story ALONE = VoterStory::alone;
   private static final Story LEADING = VoterStory::leading;
   private static final Story FOLLOWING = VoterStory::following;
@@ -102,6 +104,11 @@ public class PowerLossTest extends JUnitSuite {
   }
 
   @Test
+  public void markerFilesDoNotGoBackInTime() throws Exception {
+    check(steps(MARKERS, 0), 10 * EFFORT);
+  }
+
+  @Test
   public void recordsThatWereSetAsideStay() throws Exception {
     check(steps(SET_ASIDE, 0), 20 * EFFORT);
   }
@@ -144,7 +151,9 @@ public class PowerLossTest extends JUnitSuite {
         prove(unproven, steps(story, round), round);
       }
       for (Story story :
-          List.of(TIERED, SET_ASIDE, IMPORTED, LEADING, FOLLOWING, SERVED, STORED, BACKED_UP)) {
+          List.of(
+              TIERED, SET_ASIDE, MARKERS, IMPORTED, LEADING, FOLLOWING, SERVED, STORED,
+              BACKED_UP)) {
         prove(unproven, steps(story, 0), round);
       }
     }

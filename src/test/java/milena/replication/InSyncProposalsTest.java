@@ -28,6 +28,7 @@ public class InSyncProposalsTest extends JUnitSuite {
             new LeaderState.Limits(1, LAG),
             10,
             10,
+            10,
             0,
             null);
     for (int follower : inSync) {
@@ -154,6 +155,7 @@ public class InSyncProposalsTest extends JUnitSuite {
         leaderEpoch,
         members,
         new LeaderState.Limits(1, LAG),
+        12,
         12,
         10,
         7,

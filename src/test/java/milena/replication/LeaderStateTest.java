@@ -37,6 +37,7 @@ public class LeaderStateTest extends JUnitSuite {
         members,
         new LeaderState.Limits(minInSync, LAG),
         logEnd,
+        logEnd,
         highWatermark,
         NOW,
         null);

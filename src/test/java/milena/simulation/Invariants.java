@@ -1,48 +1,60 @@
 package milena.simulation;
 
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import milena.log.MemoryLog.Entry;
+import milena.broker.partition.PartitionView;
+import milena.log.LogView;
+import milena.log.segment.LeaderEpochs;
 import milena.metadata.PartitionImage;
+import milena.record.RecordBatch;
 
-/** These invariants of a partition are checked during and after each event. */
+/**
+ * Checks one partition after each step of a replica, from the published views and the files alone.
+ * A record is <i>owed</i> to consumers from its commit until it is deleted on purpose, or until an
+ * election that may lose records chooses a leader without it.
+ */
 final class Invariants {
-  /** A committed entry, and who of those in sync at the time still has what it had. */
-  private record Committed(Entry entry, Set<Integer> keepers) {}
+  private enum Fate {
+    OWED,
+    DELETED,
+    LOST
+  }
 
-  private record Last(long offset, int sequence) {}
+  /**
+   * An election that may lose records.
+   *
+   * @param rivals the leader must have as many of the owed records as each of these replicas
+   */
+  private record RiskyChoice(boolean isUnclean, Set<Integer> rivals, int lastLeader) {}
+
+  private record Acknowledgement(long baseOffset, RecordBatch sent) {}
 
   private final ReplicationWorld world;
   private final int partition;
+  private final TreeMap<Long, Entry> owed = new TreeMap<>();
+  private final Map<Entry, Fate> fates = new HashMap<>();
+  private final Set<Entry> acknowledged = new HashSet<>();
+  private final List<Acknowledgement> unchecked = new ArrayList<>();
   private final Map<Integer, Integer> leaderOfEpoch = new HashMap<>();
-  private final TreeSet<Integer> lastResortEpochs = new TreeSet<>();
+  private final TreeMap<Integer, RiskyChoice> riskyElections = new TreeMap<>();
+  private final Map<Long, Entry> lastOfProducer = new HashMap<>();
 
-  /** The newest epoch that somebody has come to lead in. */
-  private int ledEpoch = -1;
+  /** The history with which the newest leader began. */
+  private LeaderEpochs history = LeaderEpochs.EMPTY;
 
-  private final TreeMap<Long, Committed> committed = new TreeMap<>();
-  private final Map<SimulatedReplica, Long> shown = new HashMap<>();
+  /** The last elected broker, which Kafka elects again when no replica is eligible. */
+  private int lastLeader;
 
-  /** Where the last committed record of each producer is. */
-  private final Map<Long, Last> lasts = new HashMap<>();
-
-  /** Below it records were deleted, though not everywhere yet. */
   private long deletedUpTo;
-
-  /** From where on a replica may differ that has not cut yet what was given up. */
-  private final Map<Integer, Long> excusedFrom = new HashMap<>();
-
-  /** After an unclean election, replicas may show different records until they hear of it. */
-  private boolean forked;
-
-  private long acknowledgements;
-  private long excuses;
-  private long compared;
-  private long givenUp;
+  private boolean hasLostRecords;
 
   Invariants(ReplicationWorld world, int partition) {
     this.world = world;
@@ -50,26 +62,24 @@ final class Invariants {
   }
 
   long acknowledgements() {
-    return acknowledgements;
+    return acknowledged.size();
   }
 
-  long givenUp() {
-    return givenUp;
+  int lastLeader() {
+    return lastLeader;
   }
 
-  /**
-   * @param lastResort neither the ISR nor the ELR had anybody left, or both lost the last with this
-   */
-  void elected(int leaderEpoch, boolean lastResort) {
-    if (lastResort) {
-      lastResortEpochs.add(leaderEpoch);
-    }
+  List<Entry> owed(long from, long to) {
+    return List.copyOf(owed.subMap(Math.min(from, to), to).values());
   }
 
-  /** From now on only the end of the world is checked here, and {@link TierInvariants} go on. */
-  void electedUncleanly() {
-    forked = true;
-    committed.clear();
+  void release(Entry entry) {
+    owed.remove(entry.offset(), entry);
+    fates.put(entry, Fate.DELETED);
+  }
+
+  void electedUncleanly(PartitionImage now) {
+    riskyElections.put(now.leaderEpoch(), new RiskyChoice(true, Set.of(), lastLeader));
   }
 
   /** A decision about the partition is committed. */
@@ -83,241 +93,285 @@ final class Invariants {
     if (!sound) {
       throw new Violation("OneController", before + " becomes " + now);
     }
-  }
-
-  void appends(SimulatedReplica broker, int leaderEpoch) {
-    Integer other = leaderOfEpoch.putIfAbsent(leaderEpoch, broker.id);
-    if (other != null && other != broker.id) {
-      throw new Violation(
-          "OneLeaderPerEpoch",
-          broker + " appends in epoch " + leaderEpoch + ", as broker " + other + " did");
+    lastLeader = before.lastKnownLeader() >= 0 ? before.lastKnownLeader() : lastLeader;
+    if (!now.replicas().containsAll(before.replicas())
+        && world.electsUncleanly()
+        && Collections.disjoint(before.isr(), now.replicas())) {
+      electedUncleanly(now); // only then may a cancelled reassignment drop the whole ISR
+    }
+    if (now.hasLeader()
+        && before.isr().isEmpty()
+        && !before.elr().contains(now.leader())
+        && (world.hasLostFiles() || world.electsUncleanly())) {
+      riskyElections.putIfAbsent(
+          now.leaderEpoch(), new RiskyChoice(world.electsUncleanly(), rivals(now), lastLeader));
+    }
+    if (!before.isr().containsAll(now.isr())) {
+      owed.descendingMap().values().stream().limit(1).forEach(this::mustBeOnCandidates);
     }
   }
 
-  /** A new leader has all that was ever committed, if anybody can have it. */
-  void leads(SimulatedReplica broker, int leaderEpoch) {
-    PartitionImage now = world.decided(partition);
-    if (leaderEpoch < now.leaderEpoch() && now.leader() != broker.id) {
-      return; // it leads in its own mind only, and commits nothing
-    }
-    for (Map.Entry<Long, Committed> each : committed.entrySet()) {
-      if (!each.getValue().entry().equals(broker.log.get(each.getKey()))) {
-        boolean excused = each.getValue().keepers().isEmpty() || isLastResort(leaderEpoch);
-        if (!excused) {
-          throw new Violation(
-              "AckedIsDurable",
-              "%s leads in epoch %d without %s at %d, which %s still have"
-                  .formatted(
-                      broker,
-                      leaderEpoch,
-                      each.getValue().entry(),
-                      each.getKey(),
-                      each.getValue().keepers()));
-        }
-        giveUpFrom(each.getKey(), broker);
-        break;
-      }
-    }
-    // Nobody misses deleted records, but their producers' last sequence numbers went with them.
-    givenUp += Math.max(0, deletedUpTo - broker.log.end());
-    ledEpoch = Math.max(ledEpoch, leaderEpoch);
+  private Set<Integer> rivals(PartitionImage now) {
+    Set<Integer> rivals = new TreeSet<>(now.replicas());
+    rivals.removeIf(id -> id != lastLeader && !world.quorum.image().brokers().get(id).active());
+    return world.electsUncleanly() ? Set.of() : rivals;
+  }
+
+  /** The replica is acknowledging a batch. It is checked when the replica's step has ended. */
+  void acknowledging(long baseOffset, RecordBatch sent) {
+    unchecked.add(new Acknowledgement(baseOffset, sent));
   }
 
   /**
-   * Whether it was elected as a last resort, or another was before it who never came to lead: it
-   * follows from that election who is in sync now.
+   * @param before null if the replica has just started
+   * @param isDeletion whether the step was a DeleteRecords request
    */
-  private boolean isLastResort(int leaderEpoch) {
-    return lastResortEpochs.contains(leaderEpoch)
-        || ledEpoch < leaderEpoch
-            && !lastResortEpochs.subSet(ledEpoch, false, leaderEpoch, false).isEmpty();
+  void published(
+      ReplicaDriver replica, PartitionView before, LogView logBefore, boolean isDeletion) {
+    PartitionView view = replica.view();
+    world.ifTiered(tiered -> tiered.invariants.beforePublishing(replica, logBefore));
+    boolean startsToLead =
+        view.leading()
+            && (before == null || !before.leading() || before.leaderEpoch() != view.leaderEpoch());
+    if (startsToLead || view.log().logStartOffset() > logBefore.logStartOffset()) {
+      onLogStart(replica, logBefore, isDeletion, startsToLead);
+    }
+    if (startsToLead) {
+      leads(replica);
+    }
+    // A step may commit records, and then end the role.
+    int ledEpoch =
+        view.leading()
+            ? view.leaderEpoch()
+            : before != null && before.leading() ? before.leaderEpoch() : -1;
+    long from = before == null || startsToLead ? 0 : before.highWatermark();
+    for (long offset = Math.max(from, view.log().localStartOffset());
+        offset < view.highWatermark();
+        offset++) {
+      shows(replica, ledEpoch, replica.files.get(offset));
+    }
+    unchecked.forEach(each -> acknowledged(replica, each));
+    unchecked.clear();
+    world.ifTiered(tiered -> tiered.invariants.published(replica, logBefore));
   }
 
-  private void giveUpFrom(long offset, SimulatedReplica leader) {
-    for (SimulatedReplica other : world.replicas(partition)) {
-      if (other != leader) {
-        excusedFrom.merge(other.id, offset, Math::min);
+  private void onLogStart(
+      ReplicaDriver replica, LogView logBefore, boolean isDeletion, boolean startsToLead) {
+    long start = replica.log().logStartOffset();
+    deletedUpTo = Math.max(deletedUpTo, start);
+    for (Entry entry : owed(0, start)) {
+      if (isDeletion && entry.fits(logBefore.epochs())
+          || world.tiering != null && world.tiering.invariants.hasExpired(replica, entry)) {
+        release(entry);
+      } else if (replica.leads()
+          && replica.view().leaderEpoch() >= history.latest()
+          && !(startsToLead && !entry.fits(logBefore.epochs()))) {
+        throw new Violation("OnlyExpiredGoes", replica + " starts past " + entry);
       }
     }
-    givenUp += committed.tailMap(offset).size();
-    committed.tailMap(offset).clear();
-    shown.replaceAll((broker, end) -> Math.min(end, offset));
   }
 
-  /** Records are deleted, and nobody need have them any more. */
-  void deleted(long upTo) {
-    deletedUpTo = Math.max(deletedUpTo, upTo);
-    world.ifOperated(operator -> operator.deleted(partition, upTo));
-    committed.headMap(deletedUpTo).clear();
+  private void leads(ReplicaDriver leader) {
+    int epoch = leader.view().leaderEpoch();
+    if (leaderOfEpoch.computeIfAbsent(epoch, any -> leader.id) != leader.id) {
+      throw new Violation("OneLeaderPerEpoch", leader + " is not the first in its epoch");
+    }
+    if (epoch < history.latest()) {
+      return; // it has been replaced, and can't commit what its successor lacks
+    }
+    List<Entry> missing =
+        owed.values().stream()
+            .filter(each -> !leader.has(each) || each.offset() < leader.log().logStartOffset())
+            .toList();
+    if (!missing.isEmpty()) {
+      mustBeUnavoidable(leader, missing);
+      world.trace("%s loses %d records from %s on", leader, missing.size(), missing.get(0));
+      missing.forEach(this::lose);
+    }
+    // Nobody misses deleted records, but their producers' sequence numbers went with them.
+    hasLostRecords |= leader.log().logEndOffset() < deletedUpTo;
+    // Remote storage has no producer state either.
+    hasLostRecords |=
+        leader.log().sizeInBytes() == 0 && riskyElections.higherKey(history.latest()) != null;
+    history = leader.log().epochs();
+  }
+
+  private void lose(Entry entry) {
+    owed.remove(entry.offset(), entry);
+    fates.put(entry, Fate.LOST);
+    hasLostRecords = true;
+  }
+
+  private void mustBeUnavoidable(ReplicaDriver leader, List<Entry> missing) {
+    world.ifTiered(tiered -> tiered.invariants.leadsWithout(leader, missing));
+    Collection<RiskyChoice> choices =
+        riskyElections.subMap(history.latest(), false, leader.view().leaderEpoch(), true).values();
+    if (world.hidesLoss(leader) || choices.stream().anyMatch(RiskyChoice::isUnclean)) {
+      return;
+    }
+    if (choices.isEmpty()) {
+      throw new Violation("AckedIsDurable", leader + " lacks " + missing.get(0));
+    }
+    // Of two logs that diverge after a power loss, only the last leader's can be preferred.
+    boolean diverges =
+        world.scenario != Scenario.OPERATOR && leader.files.get(missing.get(0).offset()) != null;
+    for (ReplicaDriver rival : world.replicas(partition)) {
+      if (choices.stream()
+              .allMatch(
+                  choice ->
+                      choice.rivals().contains(rival.id)
+                          && (!diverges || rival.id == choice.lastLeader()))
+          && rival.hasOnDisk(missing.get(0))
+          && owed.values().stream().takeWhile(rival::has).count() > owed.size() - missing.size()) {
+        throw new Violation(
+            "LeaderIsComplete",
+            "%s lacks %s, which %s has".formatted(leader, missing.get(0), rival));
+      }
+    }
+  }
+
+  /** The record is below the replica's high watermark; null if its files lack that offset. */
+  private void shows(ReplicaDriver replica, int ledEpoch, Entry entry) {
+    if (entry == null || entry.equals(owed.get(entry.offset()))) {
+      return;
+    }
+    Fate fate = fates.get(entry);
+    if (ledEpoch < 0) {
+      // An elected replica serves nothing while it waits for remote storage.
+      if (fate == null
+          && entry.offset() >= deletedUpTo
+          && replica.view().leaderId() != replica.id) {
+        throw new Violation("LogMatching", replica + " shows the uncommitted " + entry);
+      }
+    } else if (ledEpoch >= history.latest()) {
+      // A lost record that returns may have been deleted meanwhile.
+      if (fate == null
+          || fate == Fate.LOST && world.tiering == null && entry.offset() >= deletedUpTo) {
+        commit(replica, entry);
+      }
+    } else if (fate == null) {
+      commitLate(replica, ledEpoch, entry);
+    }
+  }
+
+  private void commitLate(ReplicaDriver deposed, int ledEpoch, Entry entry) {
+    if (riskyElections.higherKey(ledEpoch) != null || world.scenario == Scenario.OPERATOR) {
+      lose(entry);
+    } else if (entry.fits(history)) {
+      commit(deposed, entry);
+    } else {
+      throw new Violation(
+          "AckedIsDurable", deposed + " commits what its successor lacks: " + entry);
+    }
+  }
+
+  private void commit(ReplicaDriver leader, Entry entry) {
+    Entry other = owed.put(entry.offset(), entry);
+    if (other != null) {
+      throw new Violation(
+          "MonotoneOffsets", "%s shows %s in place of %s".formatted(leader, entry, other));
+    }
+    fates.put(entry, Fate.OWED);
+    mustBeOnCandidates(entry);
+    if (entry.producer() >= 0) {
+      Entry last = lastOfProducer.put(entry.producer(), entry);
+      if (remembers(last) && entry.sequence() != (last == null ? 0 : last.sequence() + 1)) {
+        throw new Violation(
+            "NoGapNoDuplicate", "%s commits %s after %s".formatted(leader, entry, last));
+      }
+    }
+  }
+
+  /** A replica that starts after deleted records doesn't know their producers. */
+  private boolean remembers(Entry last) {
+    return !hasLostRecords && (last == null ? 0 : last.offset()) >= deletedUpTo;
+  }
+
+  private void mustBeOnCandidates(Entry entry) {
+    if (riskyElections.higherKey(history.latest()) != null || world.scenario == Scenario.OPERATOR) {
+      return;
+    }
+    PartitionImage now = world.decided(partition);
+    for (ReplicaDriver each : world.replicas(partition)) {
+      boolean isCandidate = now.isr().contains(each.id) || now.elr().contains(each.id);
+      if (isCandidate && !each.has(entry) && !each.broker.hasUnreportedLoss()) {
+        throw new Violation("VisibleIsCommitted", "%s lacks %s in %s".formatted(each, entry, now));
+      }
+    }
+  }
+
+  private void acknowledged(ReplicaDriver leader, Acknowledgement batch) {
+    long end = batch.baseOffset() + batch.sent().recordCount();
+    for (long offset = Math.max(batch.baseOffset(), leader.log().localStartOffset());
+        offset < end;
+        offset++) {
+      Entry entry = leader.files.get(offset);
+      if (!fates.containsKey(entry) || entry.producer() != batch.sent().producerId()) {
+        throw new Violation(
+            "AckedIsDurable", leader + " acknowledges the uncommitted offset " + offset);
+      }
+      acknowledged.add(entry);
+      if (world.requiresFsync && offset == end - 1) {
+        mustBeFlushed(leader, entry);
+      }
+    }
+  }
+
+  private void mustBeFlushed(ReplicaDriver leader, Entry entry) {
+    PartitionImage now = world.decided(partition);
+    for (int id : now.isr()) {
+      if (now.leaderEpoch() == leader.view().leaderEpoch()
+          && world.replica(id, partition).files.isUnflushed(entry)) {
+        throw new Violation(
+            "AckedIsFlushed",
+            "%s acknowledges %s before the fsync of broker %d".formatted(leader, entry, id));
+      }
+    }
   }
 
   /** A producer can't have the record of this sequence number appended any more. */
   void refusedForGood(long producer, int sequence) {
-    Last last = lasts.get(producer);
-    boolean isCommitted = last != null && last.sequence() >= sequence;
-    if (!isCommitted && givenUp == 0 && !forked && !hasCutEpochs()) {
+    Entry last = lastOfProducer.get(producer);
+    if (remembers(last) && (last == null || last.sequence() < sequence)) {
       throw new Violation(
           "NoGapNoDuplicate",
-          "producer %d of partition %d can't send %d after %s"
+          "producer %d of t-%d can't send %d after %s"
               .formatted(producer, partition, sequence, last));
     }
   }
 
-  /**
-   * Only tiered worlds delete segments, and their leader epochs with them. A follower may then keep
-   * records below the log start that were never committed, and remember their producers.
-   */
-  private boolean hasCutEpochs() {
-    return world.tiering != null && deletedUpTo > 0;
-  }
-
-  /** A replica cuts what its leader does not have. */
-  void truncated(SimulatedReplica broker) {
-    excuses++;
-    excusedFrom.remove(broker.id);
-  }
-
-  /**
-   * The broker shows its consumers all below its high watermark. One that has not heard that the
-   * end was given up may still show that.
-   */
-  void committed(SimulatedReplica broker) {
-    long from = Math.max(deletedUpTo, shown.getOrDefault(broker, 0L));
-    long to = agreedEnd(broker);
-    for (long offset = from; offset < to; offset++) {
-      Entry entry = broker.log.get(offset);
-      Committed before = committed.get(offset);
-      if (entry == null) {
-        throw new Violation("VisibleIsCommitted", broker + " shows what it lacks at " + offset);
-      } else if (before == null) {
-        commit(broker, offset, entry);
-      } else if (!before.entry().equals(entry)) {
+  /** The replica has taken these records out of its segments. */
+  void removed(ReplicaDriver replica, List<Entry> entries) {
+    Set<Entry> setAside = null;
+    for (Entry entry : entries) {
+      Fate fate = fates.get(entry);
+      boolean isLost =
+          fate == Fate.LOST && acknowledged.contains(entry) && entry.offset() >= deletedUpTo;
+      if (fate != Fate.OWED && !isLost
+          || world.tiering != null
+              && world.tiering.invariants.mayLeaveToStore(replica, entry, isLost)) {
+        continue;
+      }
+      setAside = setAside == null ? replica.files.setAside() : setAside;
+      if (!setAside.contains(entry)) {
+        throw new Violation("CopyIsKept", replica + " deletes " + entry);
+      }
+      ReplicaDriver leader = replica.fetcher.leader();
+      if (isLost
+          && world.hidesLoss(leader)
+          && leader.leads()
+          && leader.log().logEndOffset() <= entries.get(0).offset()
+          && riskyElections.higherKey(entry.epoch()) == null) {
         throw new Violation(
-            "MonotoneOffsets",
-            "%s shows %s at %d, where %s was committed"
-                .formatted(broker, entry, offset, before.entry()));
-      }
-    }
-    shown.put(broker, Math.max(from, to));
-  }
-
-  private void commit(SimulatedReplica broker, long offset, Entry entry) {
-    committed.put(offset, new Committed(entry, keepers(broker, offset, entry)));
-    Last last = lasts.put(entry.producer(), new Last(offset, entry.sequence()));
-    // A replica that begins behind deleted records does not know who wrote them.
-    boolean isForgotten =
-        givenUp > 0 || hasCutEpochs() || last != null && last.offset() < deletedUpTo;
-    if (!isForgotten && entry.sequence() != (last == null ? 0 : last.sequence() + 1)) {
-      throw new Violation(
-          "NoGapNoDuplicate",
-          "%s commits %s at %d after %s".formatted(broker, entry, offset, last));
-    }
-  }
-
-  /** Whoever is in sync now, as the controller has it, must have it now. */
-  private Set<Integer> keepers(SimulatedReplica broker, long offset, Entry entry) {
-    Set<Integer> keepers = new HashSet<>();
-    PartitionImage now = world.decided(partition);
-    for (int member : now.isr()) {
-      if (entry.equals(world.replica(member, partition).log.get(offset))) {
-        keepers.add(member);
-      } else if (!world.hasLostLately(member)) {
-        throw new Violation(
-            "VisibleIsCommitted",
-            "%s shows %s at %d, which %s lacks though in sync: %s"
-                .formatted(broker, entry, offset, world.replica(member, partition), now));
-      }
-    }
-    return keepers;
-  }
-
-  void acknowledged(SimulatedReplica broker, long offset) {
-    acknowledgements++;
-    world.ifOperated(operator -> operator.acknowledged(broker, offset));
-    if (forked
-        || offset < deletedUpTo
-        || offset >= excusedFrom.getOrDefault(broker.id, Long.MAX_VALUE)) {
-      return;
-    }
-    Entry entry = broker.log.get(offset);
-    Committed before = committed.get(offset);
-    if (before == null) {
-      commit(broker, offset, entry);
-    } else if (!before.entry().equals(entry)) {
-      throw new Violation(
-          "MonotoneOffsets", "%s acknowledges %s at %d".formatted(broker, entry, offset));
-    }
-  }
-
-  /** The controller has let replicas go: those that are in sync now must have everything. */
-  void moved(PartitionImage now) {
-    for (Map.Entry<Long, Committed> each : committed.entrySet()) {
-      Set<Integer> keepers = each.getValue().keepers();
-      boolean hadKeepers = !keepers.isEmpty();
-      keepers.retainAll(now.replicas());
-      for (int member : now.isr()) {
-        SimulatedReplica replica = world.replica(member, partition);
-        if (each.getValue().entry().equals(replica.log.get(each.getKey()))) {
-          keepers.add(member);
-        } else if (hadKeepers && !world.hasLostLately(member)) {
-          throw new Violation(
-              "AckedIsDurable",
-              "%s lacks %s at %d, and others are let go: %s"
-                  .formatted(replica, each.getValue().entry(), each.getKey(), now));
-        }
+            "AckedIsReadable",
+            "%s gives up %s, although %s has nothing else".formatted(replica, entry, leader));
       }
     }
   }
 
-  /** A replica was deleted; nobody's high watermark is held against it any more. */
-  void gaveUp(SimulatedReplica replica) {
-    excuses++;
-    shown.remove(replica);
-    excusedFrom.remove(replica.id);
-  }
-
-  /**
-   * A machine died, and with it perhaps the end of the broker's log. Nobody can know how much, so
-   * the broker counts for none of it.
-   */
-  void lost(SimulatedReplica broker) {
-    shown.put(broker, Math.min(shown.getOrDefault(broker, 0L), broker.log.end()));
-    committed.values().forEach(each -> each.keepers().remove(broker.id));
-  }
-
-  /** Up to the smaller high watermark two logs are the same. */
-  void afterEach() {
-    long state = excuses;
-    for (SimulatedReplica each : world.replicas(partition)) {
-      state = state * 31 + each.log.changes() + each.highWatermark() + (each.isUp() ? 7 : 0);
-    }
-    if (state == compared) {
-      return;
-    }
-    compared = state;
-    for (SimulatedReplica a : world.replicas(partition)) {
-      for (SimulatedReplica b : world.replicas(partition)) {
-        if (a.id < b.id && a.isUp() && b.isUp()) {
-          compare(a, b);
-        }
-      }
-    }
-  }
-
-  private long agreedEnd(SimulatedReplica broker) {
-    return forked
-        ? 0
-        : Math.min(broker.highWatermark(), excusedFrom.getOrDefault(broker.id, Long.MAX_VALUE));
-  }
-
-  private void compare(SimulatedReplica a, SimulatedReplica b) {
-    long end = Math.min(agreedEnd(a), agreedEnd(b));
-    long from = Math.max(end - 20, deletedUpTo);
-    for (long offset = from; offset < end; offset++) {
-      Entry entry = a.log.get(offset);
-      if (entry == null || !entry.equals(b.log.get(offset))) {
-        throw new Violation("LogMatching", "at %d: %s and %s".formatted(offset, a, b));
-      }
-    }
+  /** After the faults, each replica has all owed records below this offset. */
+  boolean isComplete(ReplicaDriver replica, long end) {
+    return owed.headMap(end).values().stream()
+        .allMatch(each -> replica.has(each) && each.offset() >= replica.log().logStartOffset());
   }
 }

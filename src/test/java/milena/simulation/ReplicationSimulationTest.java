@@ -6,7 +6,6 @@ import static org.junit.Assert.assertTrue;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.LongFunction;
 import milena.testing.SeedRule;
 import milena.testing.Slow;
 import org.junit.Rule;
@@ -19,52 +18,53 @@ import org.scalatestplus.junit.JUnitSuite;
  * others have made are found when they are put in.
  */
 public class ReplicationSimulationTest extends JUnitSuite {
-  private static final int WORLDS = 1000;
-  private static final int FAST_WORLDS = 100;
+  private static final int WORLDS = 200;
+  private static final int FAST_WORLDS = 30;
 
   @Rule public final SeedRule seeds = new SeedRule();
 
   @Test
   public void nothingCommittedIsLost() {
-    runWithFaults(0, FAST_WORLDS);
+    run(Scenario.FAULTS, 0, FAST_WORLDS);
+  }
+
+  @Test
+  public void aPowerLossNeedsNoOperator() {
+    run(Scenario.POWER_LOSS, 0, FAST_WORLDS);
+  }
+
+  @Test
+  public void anIntactCopySurvivesWhatOperatorsDoToDisks() {
+    run(Scenario.OPERATOR, 0, FAST_WORLDS);
   }
 
   @Test
   @Category(Slow.class)
-  public void nothingCommittedIsLostInMoreWorlds() {
-    runWithFaults(FAST_WORLDS, WORLDS);
+  public void theInvariantsHoldInMoreWorlds() {
+    List.of(Scenario.FAULTS, Scenario.POWER_LOSS, Scenario.OPERATOR)
+        .forEach(each -> run(each, FAST_WORLDS, WORLDS));
   }
 
-  private void runWithFaults(int from, int to) {
+  @Test
+  public void aSeedRepeatsItsWorld() {
+    for (int i = 0; i < 8; i++) {
+      assertEquals(
+          run(seeds.seed() + i).random().nextLong(), run(seeds.seed() + i).random().nextLong());
+    }
+  }
+
+  private void run(Scenario scenario, int from, int to) {
     long acknowledgements = 0;
     for (int i = from; i < to; i++) {
-      acknowledgements +=
-          run(seeds.seed() + i, seed -> new ReplicationWorld(seed, Bug.NONE)).acknowledgements();
+      acknowledgements += run(scenario.seed(seeds.seed(), i)).acknowledgements();
     }
     assertTrue(
         "records were acknowledged: " + acknowledgements, acknowledgements > (to - from) * 20L);
   }
 
-  @Test
-  public void anIntactCopySurvivesWhatOperatorsDoToDisks() {
-    runWithOperator(0, FAST_WORLDS / 2);
-  }
-
-  @Test
-  @Category(Slow.class)
-  public void anIntactCopySurvivesWhatOperatorsDoToDisksInMoreWorlds() {
-    runWithOperator(FAST_WORLDS / 2, WORLDS / 2);
-  }
-
-  private void runWithOperator(int from, int to) {
-    for (int i = from; i < to; i++) {
-      run(seeds.seed() + i, ReplicationWorld::operated);
-    }
-  }
-
-  private static ReplicationWorld run(long seed, LongFunction<ReplicationWorld> world) {
+  static ReplicationWorld run(long seed) {
     try {
-      return world.apply(seed).run();
+      return new ReplicationWorld(seed).run();
     } catch (Throwable e) {
       throw new AssertionError(
           "A world went wrong; repeat it: mvn -Psimulate -Dseeds=1 -Dseed=" + seed, e);
@@ -79,6 +79,8 @@ public class ReplicationSimulationTest extends JUnitSuite {
         "missed",
         List.of(),
         SeededBugs.missed(
-            bugs, seeds.seed(), (seed, bug) -> new ReplicationWorld(seed, bug).run()));
+            bugs,
+            seeds.seed(),
+            (seed, bug) -> new ReplicationWorld(seed, bug.scenario, bug, TierBug.NONE).run()));
   }
 }

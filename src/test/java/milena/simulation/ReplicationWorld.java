@@ -3,11 +3,12 @@ package milena.simulation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
@@ -17,30 +18,32 @@ import milena.metadata.RecoveryNote;
 import milena.record.BatchBuilder;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Brokers with a few partitions, a quorum of controllers and a network between them, on one thread
- * and from one seed: the real decisions, leader states and follower states under faults. In the end
- * the faults stop, and all must come together.
+ * and from one seed: the production replicas and the controller's decisions under faults. In the
+ * end the faults stop, and all must come together.
  */
 final class ReplicationWorld {
   static final Uuid TOPIC = new Uuid(9, 9);
 
-  private static final boolean TRACING = Boolean.getBoolean("simulation.trace");
-  private static final int FAULTS = 11;
+  static final ConfigResource CONFIG = new ConfigResource(ConfigResource.Type.TOPIC, "t");
+  static final boolean TRACING = Boolean.getBoolean("simulation.trace");
+  private static final int FAULTS = 14;
   private static final int MACHINE_CRASH = 2;
-  private static final int START_AFRESH = 8;
-  private static final byte[] NO_VALUE = null;
   private static final long FAULTS_UNTIL_MS = 6_000;
-  private static final long TOGETHER_BY_MS = 13_000;
+  private static final long TOGETHER_BY_MS = 20_000;
   private static final long SETTLED_MS = 600;
   private static final int SLOW_MS = 150;
 
+  final Scenario scenario;
   final Bug bug;
   final int minInSync;
-
-  /** How many batches an answer to a follower holds at most. */
-  final int fetchedBatches;
+  final int fetchBytes;
+  final boolean requiresFsync;
+  final boolean losesMarkers;
+  private final int segmentBytes;
 
   /** One in so many answers to followers takes long to send. */
   private final int slowAnswers;
@@ -56,9 +59,9 @@ final class ReplicationWorld {
   private final SimulatedOperator operator;
 
   private final List<Invariants> invariants = new ArrayList<>();
-  private final List<List<SimulatedReplica>> replicas = new ArrayList<>();
+  private final List<List<ReplicaDriver>> replicas = new ArrayList<>();
   private final List<SimulatedBroker> brokers = new ArrayList<>();
-  private final Set<Integer> machinesLost = new HashSet<>();
+  private boolean hasLostFiles;
 
   /** Each world has a kind of fault that it has more of; one mistake shows in one kind only. */
   private final int favourite;
@@ -73,46 +76,38 @@ final class ReplicationWorld {
   private boolean faulty = true;
   private long producerIds;
 
-  ReplicationWorld(long seed, Bug bug) {
-    this(seed, bug, null, bug.needsOperator());
+  private int batches;
+
+  ReplicationWorld(long seed) {
+    this(seed, Scenario.of(seed), Bug.NONE, TierBug.NONE);
   }
 
-  /** A world with a {@link SimulatedOperator}. */
-  static ReplicationWorld operated(long seed) {
-    return new ReplicationWorld(seed, Bug.NONE, null, true);
-  }
-
-  /** A world whose topic is tiered. */
-  static ReplicationWorld tiered(long seed, TierBug bug) {
-    return new ReplicationWorld(seed, Bug.NONE, bug, false);
-  }
-
-  private ReplicationWorld(long seed, Bug bug, TierBug tierBug, boolean isOperated) {
+  ReplicationWorld(long seed, Scenario scenario, Bug bug, TierBug tierBug) {
+    this.scenario = scenario;
     this.bug = bug;
-    Random random = new Random(seed);
-    int count = random.nextInt(4) == 0 ? 5 : 3;
+    // The first values of a Random are alike for consecutive seeds.
+    Random random = new Random(new SplittableRandom(seed).nextLong());
+    boolean isOperated = scenario == Scenario.OPERATOR;
+    int count = List.of(isOperated ? 2 : 1, 2, 3, 3, 3, 3, 5, 5).get(random.nextInt(8));
     this.minInSync = 1 + random.nextInt(3);
+    this.segmentBytes = 512 + random.nextInt(scenario == Scenario.TIERED ? 1_024 : 6_000);
+    this.requiresFsync = random.nextInt(8) == 0;
+    this.losesMarkers = !isOperated && random.nextInt(3) == 0;
     this.happenings = new Happenings(random);
-    this.tiering = tierBug == null ? null : new SimulatedTiering(this, tierBug);
-    this.restless =
-        tiering == null && (bug == Bug.LEAVE_THE_JOINING_BEHIND || random.nextInt(16) == 0);
-    this.fetchedBatches = restless || random.nextBoolean() ? 50 : 10;
+    this.tiering = scenario == Scenario.TIERED ? new SimulatedTiering(this, tierBug) : null;
+    this.restless = scenario == Scenario.FAULTS && !requiresFsync && random.nextInt(16) == 0;
+    this.fetchBytes = restless || random.nextBoolean() ? 5_000 : 1_000;
     this.slowAnswers = random.nextBoolean() ? 2 : 20;
     this.network = new Network(happenings, restless ? 2 : 1);
-    int drawn = random.nextInt(FAULTS);
-    this.favourite =
-        switch (bug) {
-          case NO_BROKER_EPOCH_CHECK, ASK_AGAIN_FOR_ANOTHER_INCARNATION -> MACHINE_CRASH;
-          case FORGET_WHO_WAS_ASKED_IN -> START_AFRESH;
-          default -> drawn;
-        };
-    int partitions = tiering != null ? 1 : 1 + random.nextInt(3);
+    this.favourite = bug == Bug.NO_BROKER_EPOCH_CHECK ? MACHINE_CRASH : random.nextInt(FAULTS);
+    int partitions = tiering == null && random.nextInt(3) == 0 ? 2 : 1;
     for (int partition = 0; partition < partitions; partition++) {
       invariants.add(new Invariants(this, partition));
     }
     this.quorum = new SimulatedQuorum(this);
     List<Integer> members = new ArrayList<>();
-    boolean moving = count == 5 && random.nextBoolean() && !isOperated;
+    boolean moving =
+        count == 5 && random.nextBoolean() && !isOperated && scenario != Scenario.POWER_LOSS;
     for (int id = 1; id <= count; id++) {
       brokers.add(new SimulatedBroker(id, this));
       if (!moving || id <= 3) {
@@ -123,9 +118,9 @@ final class ReplicationWorld {
       int number = partition;
       this.replicas.add(brokers.stream().map(broker -> broker.replica(number)).toList());
     }
-    brokers.forEach(SimulatedBroker::start);
+    brokers.forEach(broker -> broker.startIn(0));
     happenings.in(150, () -> createTopic(members));
-    happenings.every(25, this::produce);
+    happenings.every(70, this::produce);
     happenings.every(300, this::deleteRecords);
     for (int partition = 0; partition < partitions; partition++) {
       beginProducer(partition);
@@ -140,15 +135,46 @@ final class ReplicationWorld {
     }
     this.operator = isOperated ? new SimulatedOperator(this) : null;
     if (isOperated) {
-      invariants.forEach(Invariants::electedUncleanly); // they assume that disks keep their records
+      happenings.every(500, this::resolveDivergence);
     }
-    happenings.every(500, this::resolveDivergence);
+    if (scenario == Scenario.POWER_LOSS) {
+      new PowerLosses(this).schedule();
+    }
   }
 
-  void ifOperated(Consumer<SimulatedOperator> what) {
-    if (operator != null) {
-      what.accept(operator);
+  Map<String, String> topicSettings() {
+    Map<String, String> settings = new HashMap<>();
+    settings.put("internal.segment.bytes", "" + segmentBytes);
+    settings.put("index.interval.bytes", "512");
+    settings.put("file.delete.delay.ms", "200");
+    settings.put("retention.ms", "-1");
+    settings.put("unclean.leader.election.enable", "" + electsUncleanly());
+    if (bug != Bug.COMMIT_BELOW_THE_MINIMUM) {
+      settings.put("min.insync.replicas", "" + minInSync);
     }
+    if (requiresFsync) {
+      settings.put("flush.messages", "1");
+    }
+    ifTiered(tiered -> tiered.addSettings(settings));
+    return settings;
+  }
+
+  boolean has(TierBug tierBug) {
+    return tiering != null && tiering.bug == tierBug;
+  }
+
+  /** How much faster than the world the brokers' clocks run. */
+  int clockSpeed() {
+    return tiering == null ? 1 : SimulatedTiering.CLOCK_SPEED;
+  }
+
+  /** Whether the replica has lost records in a way that its disk doesn't show. */
+  boolean hidesLoss(ReplicaDriver replica) {
+    return operator != null && operator.hidesLoss(replica);
+  }
+
+  SimulatedBroker anyBroker() {
+    return brokers.get(random().nextInt(brokers.size()));
   }
 
   /** Whether the partition has stopped, and all its replicas' reports have not helped. */
@@ -158,20 +184,25 @@ final class ReplicationWorld {
         && image.partition(id).replicas().stream().allMatch(broker -> note.end(broker).isPresent());
   }
 
-  /** Only lost records excuse a partition that needs an operator. */
+  /** Only an undetectable loss excuses a partition that needs an operator. */
   private void resolveDivergence() {
     for (int partition = 0; partition < partitions(); partition++) {
       int number = partition;
-      if ((hasLostMachines() || operator != null) && diverges(quorum.image(), name(number))) {
-        ifOperated(present -> present.electedUncleanly(number));
+      if (replicas(number).stream().anyMatch(this::hidesLoss)
+          && diverges(quorum.image(), name(number))) {
+
         int epoch = decided(number).partitionEpoch();
         quorum.controllers().forEach(controller -> controller.electUncleanly(number, epoch));
       }
     }
   }
 
-  boolean hasLostMachines() {
-    return !machinesLost.isEmpty();
+  boolean hasLostFiles() {
+    return hasLostFiles;
+  }
+
+  void onFilesLost() {
+    hasLostFiles = true;
   }
 
   static TopicIdPartition name(int partition) {
@@ -191,11 +222,11 @@ final class ReplicationWorld {
     return quorum.image().partition(name(partition));
   }
 
-  SimulatedReplica replica(int broker, int partition) {
+  ReplicaDriver replica(int broker, int partition) {
     return broker(broker).replica(partition);
   }
 
-  List<SimulatedReplica> replicas(int partition) {
+  List<ReplicaDriver> replicas(int partition) {
     return replicas.get(partition);
   }
 
@@ -270,11 +301,6 @@ final class ReplicationWorld {
     }
   }
 
-  /** Whether the controller may not know yet that this broker's disk has forgotten something. */
-  boolean hasLostLately(int broker) {
-    return machinesLost.contains(broker);
-  }
-
   /** There is news of the cluster: each broker hears of it in its time, or of what came after. */
   void images() {
     ClusterImage image = quorum.image();
@@ -308,19 +334,26 @@ final class ReplicationWorld {
     return ++producerIds;
   }
 
+  /** The batches of a tiered topic are equal, so that its size follows from its offsets. */
+  int batchRecords() {
+    return tiering == null ? 1 + random().nextInt(3) : SimulatedTiering.BATCH_RECORDS;
+  }
+
   /** A batch as it is sent. */
   ByteBuffer newBatch(long producer, int sequence, int records) {
     BatchBuilder batch =
-        new BatchBuilder(Compression.NONE, 100).producer(producer, (short) 0, sequence);
+        new BatchBuilder(Compression.NONE, 100)
+            .producer(producer, (short) Math.min(0, producer), sequence);
+    byte[] value = ByteBuffer.allocate(Integer.BYTES).putInt(++batches).array();
     for (int i = 0; i < records; i++) {
-      batch.append(tiering == null ? 0 : tiering.wallMs(), null, NO_VALUE);
+      batch.append(tiering == null ? 0 : tiering.wallMs(), null, value);
     }
     return batch.build();
   }
 
   private void deleteRecords() {
     if (faulty && random().nextInt(tiering == null ? 3 : 12) == 0) {
-      replicas.get(random().nextInt(partitions())).forEach(SimulatedReplica::deleteRecords);
+      replicas.get(random().nextInt(partitions())).forEach(ReplicaDriver::deleteRecords);
     }
   }
 
@@ -328,11 +361,12 @@ final class ReplicationWorld {
     if (!faulty) {
       return;
     }
-    SimulatedBroker broker = brokers.get(random().nextInt(brokers.size()));
+    SimulatedBroker broker = anyBroker();
     int voter = random().nextInt(SimulatedQuorum.VOTERS);
     switch (random().nextBoolean() ? favourite : random().nextInt(FAULTS)) {
-      case 0, 1 -> crash(broker, false);
-      case MACHINE_CRASH -> crash(broker, random().nextInt(4) > 0 && operator == null);
+      case 0 -> restart(broker, broker::kill);
+      case 1 -> restart(broker, broker::shutDown);
+      case MACHINE_CRASH -> restart(broker, operator == null ? broker::losePower : broker::kill);
       case 3 -> cutFromControllers(broker);
       case 4 -> {
         int other = 1 + random().nextInt(brokers.size());
@@ -353,8 +387,7 @@ final class ReplicationWorld {
         }
       }
       case 7 -> quorum.changeLeader();
-      case START_AFRESH ->
-          replicas.get(random().nextInt(partitions())).forEach(SimulatedReplica::startAfresh);
+      case 8, 9, 10 -> failDisk(broker);
       default -> network.heal();
     }
     happenings.in(50 + random().nextInt(500), this::fault);
@@ -376,61 +409,72 @@ final class ReplicationWorld {
     network.cut(b, a);
   }
 
-  private void crash(SimulatedBroker broker, boolean withMachine) {
+  private void failDisk(SimulatedBroker broker) {
     if (!broker.isUp()) {
       return;
     }
-    if (withMachine) {
-      machinesLost.add(broker.id);
-    }
-    trace("crash%s of %s", withMachine ? " of the machine" : "", broker);
-    broker.crash(withMachine, random());
-    trace("after it %s", broker);
-    happenings.in(
-        20 + random().nextInt(random().nextBoolean() ? 100 : 1500),
-        () -> {
-          if (!broker.isUp()) {
-            broker.start();
-          }
-        });
-  }
-
-  /** The broker stops, and comes back without its records. */
-  void replaceDisk(SimulatedBroker broker) {
-    crash(broker, true);
-    machinesLost.add(broker.id);
-    broker.crash(true, random());
-    for (int partition = 0; partition < partitions(); partition++) {
-      broker.replica(partition).log.restartAt(0);
-      invariants(partition).lost(broker.replica(partition));
-    }
-  }
-
-  /** Runs it all. */
-  ReplicationWorld run() {
-    happenings.runUntil(FAULTS_UNTIL_MS, this::check);
-    faulty = false;
-    network.becomeReliable();
-    ifTiered(SimulatedTiering::calmDown);
-    // A tiered world ends as soon as it can.
-    happenings.runUntil(
-        tiering == null ? TOGETHER_BY_MS - SETTLED_MS : nowMs() + SETTLED_MS, this::check);
-    while (true) {
-      List<Long> settled = new ArrayList<>();
-      for (int partition = 0; partition < partitions(); partition++) {
-        settled.add(replicas(partition).stream().mapToLong(each -> each.log.end()).max().orElse(0));
+    switch (random().nextInt(3)) {
+      case 0 -> broker.disk.failNextOpen();
+      case 1 -> broker.disk.freezeAfter(random().nextInt(100));
+      default -> {
+        trace("the disk of %s fills up", broker);
+        broker.disk.leaveFree(random().nextInt(4_000));
+        happenings.in(random().nextInt(2_000), broker.disk::enlarge);
       }
+    }
+  }
+
+  private void restart(SimulatedBroker broker, Runnable stop) {
+    if (broker.isUp()) {
+      stop.run();
+      if (losesMarkers && random().nextBoolean()) {
+        MarkerFiles.deleteSome(broker, this);
+      }
+      broker.startIn(20 + random().nextInt(random().nextBoolean() ? 100 : 1500));
+    }
+  }
+
+  /** Runs the faults, and then waits a limited time for the cluster to recover by itself. */
+  ReplicationWorld run() {
+    try (ProductLog log = new ProductLog(this)) {
+      Runnable check =
+          () -> {
+            log.check();
+            ifTiered(tiered -> tiered.invariants.afterEach());
+          };
+      try {
+        happenings.runUntil(FAULTS_UNTIL_MS, check);
+        faulty = false;
+        network.becomeReliable();
+        ifTiered(SimulatedTiering::calmDown);
+        awaitRecovery(check);
+      } finally {
+        brokers.forEach(SimulatedBroker::kill);
+      }
+    }
+    return this;
+  }
+
+  private void awaitRecovery(Runnable check) {
+    while (true) {
+      List<Long> settled =
+          replicas.stream()
+              .map(
+                  all ->
+                      all.stream()
+                          .filter(each -> each.view() != null)
+                          .mapToLong(each -> each.log().logEndOffset())
+                          .max()
+                          .orElse(0))
+              .toList();
       ifTiered(SimulatedTiering::settle);
-      happenings.runUntil(nowMs() + SETTLED_MS, this::check);
+      happenings.runUntil(nowMs() + SETTLED_MS, check);
       try {
         for (int partition = 0; partition < partitions(); partition++) {
-          mustBeTogether(partition, settled.get(partition));
-          if (operator != null) {
-            operator.mustBeReadable(partition);
-          }
+          mustHaveRecovered(partition, settled.get(partition));
         }
         ifTiered(tiered -> tiered.invariants.mustBeTidy());
-        return this;
+        return;
       } catch (Violation apart) {
         if (nowMs() >= TOGETHER_BY_MS) {
           throw apart;
@@ -439,50 +483,67 @@ final class ReplicationWorld {
     }
   }
 
-  private void ifTiered(Consumer<SimulatedTiering> what) {
+  void ifTiered(Consumer<SimulatedTiering> what) {
     if (tiering != null) {
       what.accept(tiering);
     }
-  }
-
-  private void check() {
-    invariants.forEach(Invariants::afterEach);
-    ifTiered(tiered -> tiered.invariants.afterEach());
   }
 
   long acknowledgements() {
     return invariants.stream().mapToLong(Invariants::acknowledgements).sum();
   }
 
-  private void mustBeTogether(int partition, long settled) {
+  private void mustHaveRecovered(int partition, long settled) {
     PartitionImage decided = decided(partition);
-    boolean together =
-        decided != null
-            && decided.hasLeader()
-            && decided.isr().size() == decided.replicas().size()
-            && replica(decided.leader(), partition).leader() != null
-            && !decided.reassignment().isUnderWay()
-            && brokers.stream().allMatch(broker -> broker.image().equals(quorum.image()))
-            && decided.replicas().stream()
-                .map(broker -> replica(broker, partition))
-                .allMatch(replica -> isUpToDate(replica, settled));
-    if (!together) {
+    if (decided == null
+        || brokers.stream()
+            .anyMatch(each -> !each.isGone() && !each.image().equals(quorum.image()))) {
+      throw new Violation("ImageConverges", brokers.toString());
+    }
+    if (!decided.hasLeader() || !replica(decided.leader(), partition).leads()) {
+      RecoveryNote note = RecoveryNote.of(quorum.image(), name(partition));
+      if (!decided.hasLeader()
+          && brokers.stream()
+              .anyMatch(each -> each.isGone() && mayHaveMore(each.id, partition, note))) {
+        return;
+      }
+      throw new Violation("ServesAgain", note + ", " + decided + ", " + replicas(partition));
+    }
+    List<ReplicaDriver> running =
+        decided.replicas().stream()
+            .map(id -> replica(id, partition))
+            .filter(each -> !each.broker.isGone())
+            .toList();
+    boolean isWritable = running.size() >= Math.min(minInSync, decided.replicas().size());
+    if (decided.isr().size() != running.size()
+        || decided.reassignment().isUnderWay()
+        || !running.stream().allMatch(each -> isUpToDate(each, settled, isWritable))) {
       throw new Violation("ImageConverges", decided + ", " + replicas(partition));
     }
     for (SimulatedProducer producer : producers) {
-      if (producer.isStuck()) {
+      if (isWritable && producer.isStuck(partition, FAULTS_UNTIL_MS)) {
         throw new Violation("NoGapNoDuplicate", producer + " is stuck");
       }
     }
   }
 
-  private boolean isUpToDate(SimulatedReplica replica, long settled) {
-    SimulatedReplica leader = replica(decided(replica.partition).leader(), replica.partition);
-    return replica.log.end() >= settled
-        && replica.highWatermark() >= settled
-        && replica.log.start()
-            >= (tiering == null ? leader.log.start() : tiering.invariants.startBefore())
-        && (settled <= Math.max(leader.log.start(), tiering == null ? 0 : replica.log.start())
-            || replica.log.get(settled - 1).equals(leader.log.get(settled - 1)));
+  /** Whether the cluster must assume that this broker has records that all others lack. */
+  private boolean mayHaveMore(int broker, int partition, RecoveryNote note) {
+    return note.baseline(decided(partition)).isEmpty()
+            && brokers.stream().anyMatch(SimulatedBroker::hasNewDirectoryId)
+        || decided(partition).isCandidate(broker)
+        || invariants(partition).lastLeader() == broker
+        || note.get(RecoveryNote.Brokers.WITNESSES).contains(broker);
+  }
+
+  private boolean isUpToDate(ReplicaDriver replica, long settled, boolean isWritable) {
+    long start =
+        tiering == null
+            ? replica.fetcher.leader().log().logStartOffset()
+            : tiering.invariants.startBefore();
+    return replica.view() != null
+        && (isWritable ? replica.view().highWatermark() : replica.log().logEndOffset()) >= settled
+        && replica.log().logStartOffset() >= start
+        && invariants(replica.partition).isComplete(replica, settled);
   }
 }

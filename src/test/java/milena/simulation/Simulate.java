@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import milena.simulation.mirror.MirrorWorld;
 
 /**
- * Runs as many seeds as wanted on all processors, each as a plain world, a tiered one, a mirror and
- * one with an operator: {@code mvn -Psimulate -Dseeds=1000000}. It ends at the first that goes
- * wrong, and says how to repeat that one.
+ * Runs as many seeds as wanted on all processors, each as one {@link Scenario} and as a mirror:
+ * {@code mvn -Psimulate -Dseeds=1000000}. It ends at the first that goes wrong, and says how to
+ * repeat that one.
  */
 public final class Simulate {
   private static final long WORD_EVERY_SECONDS = 10;
@@ -68,12 +68,9 @@ public final class Simulate {
 
   private void simulate(long seed) {
     try {
-      acknowledgements.addAndGet(new ReplicationWorld(seed, Bug.NONE).run().acknowledgements());
-      ReplicationWorld tiered = ReplicationWorld.tiered(seed, TierBug.NONE).run();
-      acknowledgements.addAndGet(tiered.acknowledgements());
-      acknowledgements.addAndGet(ReplicationWorld.operated(seed).run().acknowledgements());
+      acknowledgements.addAndGet(new ReplicationWorld(seed).run().acknowledgements());
       new MirrorWorld(seed).run();
-      done.addAndGet(4);
+      done.incrementAndGet();
     } catch (Throwable wrong) {
       if (failed.compareAndSet(false, true)) {
         wrong.printStackTrace();
@@ -89,7 +86,7 @@ public final class Simulate {
 
   private void tell(String when) {
     System.out.printf(
-        "%,d worlds, %,d records acknowledged, %,d s: %s%n",
+        "%,d seeds, %,d records acknowledged, %,d s: %s%n",
         done.get(),
         acknowledgements.get(),
         TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos),

@@ -1,61 +1,91 @@
 package milena.simulation;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Random;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import milena.broker.partition.LeaderProposal;
 import milena.common.Outcome;
+import milena.common.StartFailure;
+import milena.metadata.AssignedReplica;
+import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
-import milena.metadata.DirectoryHistory;
 import milena.metadata.InSyncChange;
 import milena.metadata.LogReport;
-import milena.metadata.PartitionImage;
 import milena.metadata.PreviousStop;
-import milena.replication.FollowerBrokers;
+import milena.replication.InSyncProposal;
+import milena.simulation.disk.MemoryDirectory;
+import milena.simulation.disk.MemoryDisk;
+import milena.simulation.disk.MemoryFile;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A broker with a replica of each partition: it registers, beats, and hears of decisions. */
-final class SimulatedBroker implements FollowerBrokers {
+/** A broker's machine and disk. Its process registers, sends heartbeats, and receives metadata. */
+final class SimulatedBroker {
+  static final String LOG_DIRECTORY = "data";
+
   /** How often a voter looks for a controller of its own before it gives a request up. */
   private static final int WAITS = 40;
 
   final int id;
+  final MemoryDisk disk = new MemoryDisk();
   private final ReplicationWorld world;
-  private final List<SimulatedReplica> replicas = new ArrayList<>();
+  private final List<ReplicaDriver> replicas = new ArrayList<>();
 
-  // What a crash ends.
-  private boolean up;
+  /** Null while the broker is down. */
+  private BrokerProcess process;
+
   private long life;
-  private Uuid incarnation;
   private long brokerEpoch = -1;
-  private ClusterImage image = ClusterImage.EMPTY;
   private int controller;
   private long heardOfControllerMs;
   private Clock clock;
+  private long downUntilMs;
 
-  // What it leaves behind.
-  private long incarnations;
-  private boolean lossy;
-  private DirectoryHistory history;
+  private final Set<Uuid> directoryIds = new HashSet<>();
 
-  /** A copy of the broker's disk. */
-  record Snapshot(DirectoryHistory history, List<SimulatedDisk.Snapshot> replicas) {}
+  /** Whether the disk may have lost records, and the controller may not know that yet. */
+  private boolean hasUnreportedLoss;
 
   SimulatedBroker(int id, ReplicationWorld world) {
     this.id = id;
     this.world = world;
-    this.clock = world.newClock();
-    this.history = new DirectoryHistory(SimulatedController.directory(id), -1, List.of());
     for (int partition = 0; partition < world.partitions(); partition++) {
-      replicas.add(new SimulatedReplica(this, partition, world));
+      replicas.add(new ReplicaDriver(this, partition, world));
     }
+    world.happenings.every(1_500, disk::sync);
   }
 
   boolean isUp() {
-    return up;
+    return process != null;
+  }
+
+  /** Whether the broker will never start again. */
+  boolean isGone() {
+    return downUntilMs == Long.MAX_VALUE;
+  }
+
+  boolean hasUnreportedLoss() {
+    return hasUnreportedLoss;
+  }
+
+  /** Whether its log directory has lost its id, so that it may look like a new disk. */
+  boolean hasNewDirectoryId() {
+    return directoryIds.size() > 1;
+  }
+
+  BrokerProcess process() {
+    return process;
+  }
+
+  /** Null on an empty disk. */
+  MemoryDirectory logDirectory() {
+    return (MemoryDirectory) disk.root().get(LOG_DIRECTORY);
   }
 
   /** Another one after each crash and each start. */
@@ -68,79 +98,113 @@ final class SimulatedBroker implements FollowerBrokers {
   }
 
   long nowMs() {
-    return clock.nowMs();
+    return world.tiering == null ? clock.nowMs() : world.tiering.wallMs();
+  }
+
+  long worldMs(long ownMs) {
+    return world.tiering == null ? clock.worldMs(ownMs) : 1 + ownMs / world.clockSpeed();
   }
 
   ClusterImage image() {
-    return image;
+    return isUp() ? process.current() : ClusterImage.EMPTY;
   }
 
-  @Override
-  public boolean isAlive(int other) {
-    BrokerImage its = image.brokers().get(other);
-    return its != null && !its.fenced();
-  }
-
-  @Override
-  public boolean mayJoin(int other, long itsEpoch) {
-    BrokerImage its = image.brokers().get(other);
-    return world.bug != Bug.LEAVE_THE_JOINING_BEHIND
-        && its != null
-        && its.active()
-        && its.epoch() == itsEpoch;
-  }
-
-  SimulatedReplica replica(int partition) {
+  ReplicaDriver replica(int partition) {
     return replicas.get(partition);
   }
 
-  void start() {
-    up = true;
+  List<ReplicaDriver> replicas() {
+    return replicas;
+  }
+
+  /** Keeps a stopped broker down for this long, and then starts it. */
+  void startIn(long ms) {
+    downUntilMs = Math.max(downUntilMs, world.nowMs() + ms);
+    world.happenings.in(
+        ms,
+        () -> {
+          if (!isUp() && world.nowMs() >= downUntilMs) {
+            start();
+          }
+        });
+  }
+
+  private void start() {
     life++;
     brokerEpoch = -1;
     clock = world.newClock();
-    beginIncarnation();
+    try {
+      process = new BrokerProcess(this, world);
+    } catch (StartFailure e) {
+      if (!disk.isSmall()) {
+        throw e;
+      }
+      startIn(200);
+      return;
+    }
+    directoryIds.add(process.directory.id());
+    world.trace("%s starts after %s", this, process.previousStop);
     controller = world.random().nextInt(SimulatedQuorum.VOTERS);
-    heardOfControllerMs = nowMs();
-    replicas.forEach(SimulatedReplica::open);
+    heard();
     register();
-    repeat(100, this::heartbeat);
-    repeat(60, () -> replicas.forEach(SimulatedReplica::tick));
-    repeat(250, () -> replicas.forEach(SimulatedReplica::checkpoint));
-    repeat(400, () -> replicas.forEach(replica -> replica.log.flush()));
+    repeat(150, this::heartbeat);
+    process.startTimers();
   }
 
-  private void beginIncarnation() {
-    incarnation = new Uuid(id, ++incarnations);
-    List<Uuid> all = new ArrayList<>(history.incarnations());
-    all.add(incarnation);
-    history = new DirectoryHistory(history.directory(), history.brokerEpoch(), all);
+  void shutDown() {
+    if (isUp()) {
+      process.shutDown();
+    }
+    kill();
   }
 
-  Snapshot snapshot() {
-    return new Snapshot(
-        history, replicas.stream().map(replica -> replica.disk.snapshot()).toList());
+  void kill() {
+    if (isUp()) {
+      world.trace("%s stops", this);
+      process.kill();
+      process = null;
+      life++;
+    }
   }
 
-  void restore(Snapshot snapshot) {
-    history = snapshot.history();
-    replicas.forEach(replica -> replica.disk.restore(snapshot.replicas().get(replica.partition)));
+  void killForGood() {
+    kill();
+    downUntilMs = Long.MAX_VALUE;
   }
 
-  void crash(boolean withMachine, Random random) {
-    up = false;
-    life++;
-    lossy |= withMachine;
-    replicas.forEach(replica -> replica.crash(withMachine, random));
-    image = ClusterImage.EMPTY;
+  void losePower() {
+    kill();
+    world.trace("%s loses power", this);
+    disk.losePower(world.random());
+    if (logDirectory() != null && logDirectory().get("milena.boot") instanceof MemoryFile bootId) {
+      bootId.truncate(1);
+    }
+    onFilesLost();
   }
 
-  private void repeat(long ms, Runnable what) {
+  /** Call it after changing the files of the stopped broker. */
+  void onFilesLost() {
+    disk.sync();
+    hasUnreportedLoss = true;
+    world.onFilesLost();
+    replicas.forEach(replica -> replica.files.refresh());
+  }
+
+  /** The process was killed in the middle of a step, or exits because its only disk has failed. */
+  void onDirectoryFailed() {
+    if (!disk.isFrozen()) {
+      world.onFilesLost();
+    }
+    kill();
+    startIn(20 + world.random().nextInt(500));
+  }
+
+  void repeat(long ms, Runnable what) {
     long mine = life;
     world.happenings.in(
         1 + world.random().nextInt((int) clock.worldMs(ms)),
         () -> {
-          if (mine == life && up) {
+          if (mine == life) {
             what.run();
             repeat(ms, what);
           }
@@ -151,7 +215,7 @@ final class SimulatedBroker implements FollowerBrokers {
   Runnable alive(Runnable what) {
     long mine = life;
     return () -> {
-      if (mine == life && up) {
+      if (mine == life) {
         what.run();
       }
     };
@@ -185,31 +249,31 @@ final class SimulatedBroker implements FollowerBrokers {
   }
 
   private void heard() {
-    heardOfControllerMs = nowMs();
+    heardOfControllerMs = clock.nowMs();
   }
 
   private void register() {
-    long mine = life;
-    Uuid self = incarnation;
-    PreviousStop stop = lossy ? PreviousStop.LOSSY : PreviousStop.PROCESS_CRASH;
-    List<DirectoryHistory> histories =
-        world.bug == Bug.TRUST_ANY_SNAPSHOT ? List.of() : List.of(history);
+    BrokerProcess asking = process;
+    BrokerIdentity identity =
+        new BrokerIdentity(
+            id,
+            asking.directories.incarnation(),
+            Optional.empty(),
+            Map.of(),
+            Optional.empty(),
+            asking.directories.ids(),
+            world.bug == Bug.HIDE_A_POWER_LOSS ? PreviousStop.PROCESS_CRASH : asking.previousStop,
+            world.bug == Bug.TRUST_ANY_SNAPSHOT ? List.of() : asking.directories.histories());
     toController(
         there ->
             there.register(
-                id,
-                self,
-                stop,
-                histories,
+                identity,
                 registration -> {
-                  boolean expected = mine == life && self.equals(incarnation);
-                  if (expected && brokerEpoch < 0 && registration.outcome().ok()) {
+                  if (process == asking && brokerEpoch < 0 && registration.outcome().ok()) {
                     heard();
                     brokerEpoch = registration.epoch();
-                    history =
-                        new DirectoryHistory(
-                            history.directory(), brokerEpoch, history.incarnations());
-                    lossy = false;
+                    process.directories.registered(brokerEpoch);
+                    hasUnreportedLoss = false;
                   }
                 }));
   }
@@ -220,7 +284,7 @@ final class SimulatedBroker implements FollowerBrokers {
   }
 
   private void heartbeat() {
-    if (nowMs() - heardOfControllerMs > 350) {
+    if (clock.nowMs() - heardOfControllerMs > 350) {
       controller = world.random().nextInt(SimulatedQuorum.VOTERS);
       heard();
     }
@@ -229,7 +293,11 @@ final class SimulatedBroker implements FollowerBrokers {
       return;
     }
     long epoch = brokerEpoch;
-    long applied = image.lastSequence();
+    List<AssignedReplica> assignments = process.assignments();
+    if (!assignments.isEmpty()) {
+      toController(there -> there.assign(id, epoch, assignments));
+    }
+    long applied = image().lastSequence();
     long mine = life;
     toController(
         there ->
@@ -241,7 +309,9 @@ final class SimulatedBroker implements FollowerBrokers {
                   if (mine == life) {
                     heard();
                     if (outcome.toError() == Errors.STALE_BROKER_EPOCH) {
-                      registerAnew(epoch);
+                      // A late registration of an earlier process has replaced this one.
+                      kill();
+                      startIn(1);
                     }
                   }
                 }));
@@ -253,20 +323,32 @@ final class SimulatedBroker implements FollowerBrokers {
     }
   }
 
-  /** What an earlier life asked for came late, and the controller takes that for the newer one. */
-  private void registerAnew(long staleEpoch) {
-    if (brokerEpoch == staleEpoch) {
-      brokerEpoch = -1;
-      beginIncarnation();
-      register();
+  void propose(LeaderProposal proposal) {
+    InSyncChange change = proposal.change();
+    if (world.bug == Bug.NO_BROKER_EPOCH_CHECK) {
+      change =
+          new InSyncChange(
+              change.id(),
+              change.leaderEpoch(),
+              change.partitionEpoch(),
+              change.inSync().stream()
+                  .map(each -> new InSyncChange.Member(each.brokerId(), InSyncProposal.UNCHECKED))
+                  .toList());
     }
+    alterInSync(
+        change,
+        outcome ->
+            proposal.settle(
+                world.bug == Bug.TIMEOUT_IS_A_REJECTION && !outcome.ok()
+                    ? Errors.INELIGIBLE_REPLICA
+                    : outcome.toError()));
   }
 
   /**
    * What is asked reaches one controller once at most, but may do so after its leader was told that
    * nobody has answered, or that the controller is another now, and has asked again.
    */
-  void alterInSync(InSyncChange change, Consumer<Outcome> reply) {
+  private void alterInSync(InSyncChange change, Consumer<Outcome> reply) {
     long epoch = brokerEpoch;
     long mine = life;
     AtomicBoolean answered = new AtomicBoolean();
@@ -299,22 +381,14 @@ final class SimulatedBroker implements FollowerBrokers {
   void onImage(ClusterImage now) {
     BrokerImage self = now.brokers().get(id);
     boolean known = brokerEpoch >= 0 && self != null && self.epoch() >= brokerEpoch;
-    if (!up || !known || now.lastSequence() <= image.lastSequence()) {
-      return;
-    }
-    image = now;
-    for (SimulatedReplica replica : replicas) {
-      replica.onSettings();
-      PartitionImage partition = now.partition(ReplicationWorld.name(replica.partition));
-      if (partition != null) {
-        replica.onDecided(partition);
-      }
+    if (isUp() && known && now.lastSequence() > image().lastSequence()) {
+      process.onImage(now);
     }
   }
 
   @Override
   public String toString() {
     return "broker %d (%s, epoch %d, event %d)"
-        .formatted(id, up ? "up" : "down", brokerEpoch, image.lastSequence());
+        .formatted(id, isUp() ? "up" : "down", brokerEpoch, image().lastSequence());
   }
 }

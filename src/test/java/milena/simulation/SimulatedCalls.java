@@ -1,63 +1,97 @@
 package milena.simulation;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.WritableByteChannel;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
-import milena.log.MemoryLog;
-import milena.log.MemoryLog.Entry;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import milena.broker.tier.work.TierThreads;
+import milena.broker.tier.work.TierWork;
+import milena.common.Problems;
+import milena.common.config.TierConfig;
+import milena.log.ClosedSegment;
 import milena.log.segment.LeaderEpochs;
+import milena.log.segment.SegmentFile;
 import milena.simulation.SimulatedStore.Content;
+import milena.store.SegmentStore;
+import milena.store.StoreException;
+import milena.store.TransferThrottle;
 import milena.tier.Listing;
-import milena.tier.LocalLog;
 import milena.tier.ObjectName;
+import milena.tier.SegmentTrailer;
 import milena.tier.StartNote;
 import milena.tier.StoredSegment;
-import milena.tier.TierResult;
-import milena.tier.TierTask;
+import milena.tier.TieredPartition;
 
 /**
- * A broker's calls to its store in one life. A call may wait long for its thread, fail, lose its
- * answer, or have its effect after it has failed or the broker has died.
+ * Connects a broker's production {@link TierWork} to a {@link SimulatedStore}. A call may wait long
+ * for its thread, fail, lose its response, or take effect after it has failed or the broker has
+ * died.
  */
-final class SimulatedCalls {
-  private static final TierResult FAILED = new TierResult.Failed(false);
-  private static final TierResult DONE = new TierResult.Done();
-
+final class SimulatedCalls implements SegmentStore {
   final SimulatedStore store;
   private final ReplicationWorld world;
   private final SimulatedTiering tiering;
-  private final SimulatedReplica replica;
+  private final SimulatedBroker broker;
   private final Random random;
   private long pausedUntilMs;
 
-  SimulatedCalls(ReplicationWorld world, SimulatedReplica replica) {
+  /** Runs its tasks as simulated events, and starts no thread. */
+  private final class Pool extends ThreadPoolExecutor {
+    Pool() {
+      super(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      getQueue().add(task);
+      runIn(1 + random.nextInt(atTimes(30) ? 1200 : 5), task);
+    }
+
+    private void runIn(long ms, Runnable task) {
+      world.happenings.in(
+          ms,
+          broker.alive(
+              () -> {
+                if (world.nowMs() < pausedUntilMs) {
+                  runIn(pausedUntilMs - world.nowMs(), task);
+                } else if (getQueue().remove(task)) {
+                  task.run();
+                }
+              }));
+    }
+  }
+
+  SimulatedCalls(ReplicationWorld world, SimulatedBroker broker) {
     this.world = world;
     this.tiering = world.tiering;
-    this.replica = replica;
+    this.broker = broker;
     this.random = world.random();
     this.store = tiering.drawStore();
   }
 
+  TierWork work(Problems problems) {
+    TierConfig usual = BrokerProcess.CONFIG.tier();
+    TierConfig config =
+        new TierConfig(
+            usual.store(),
+            5_000,
+            tiering.settleMs(),
+            usual.copying(),
+            usual.reading(),
+            usual.chores(),
+            false);
+    Pool pool = new Pool();
+    return new TierWork(
+        this, () -> true, config, new TierThreads(pool, pool, pool, pool, pool), problems);
+  }
+
   void pauseUntil(long worldMs) {
     pausedUntilMs = worldMs;
-  }
-
-  private boolean isPaused() {
-    return world.nowMs() < pausedUntilMs;
-  }
-
-  /** Runs it on this broker, not during a pause, and not after a crash. */
-  void later(long ms, Runnable what) {
-    Runnable awake =
-        () -> {
-          if (isPaused()) {
-            later(pausedUntilMs - world.nowMs(), what);
-          } else {
-            what.run();
-          }
-        };
-    world.happenings.in(ms, world.broker(replica.id).alive(awake));
   }
 
   private boolean atTimes(int oneIn) {
@@ -68,99 +102,154 @@ final class SimulatedCalls {
     return atTimes(3) ? random.nextInt(tiering.lateMs + 1) : 0;
   }
 
-  void call(TierTask task, int leaderEpoch, Consumer<TierResult> reply) {
-    Content copy = task instanceof TierTask.Copy of ? read(of.segment(), leaderEpoch) : null;
-    if (task instanceof TierTask.Delete) {
-      tiering.onDeleting(replica);
-    }
-    Supplier<TierResult> effect = () -> carryOut(task, copy, leaderEpoch);
-    TierResult silence =
-        copy != null && tiering.bug == TierBug.TRUST_AN_UNANSWERED_COPY
-            ? new TierResult.Copied(copy.segment())
-            : FAILED;
-    later(1 + random.nextInt(atTimes(30) ? 1200 : 5), () -> send(effect, silence, reply));
-  }
-
-  private void send(Supplier<TierResult> effect, TierResult silence, Consumer<TierResult> reply) {
-    Consumer<TierResult> answer = result -> later(random.nextInt(5), () -> reply.accept(result));
+  private void connect() throws StoreException {
     if (tiering.isAway() || atTimes(20)) {
-      answer.accept(silence);
-    } else if (atTimes(15)) {
-      world.happenings.in(lateMs(), effect::get);
-      answer.accept(silence);
-    } else {
-      answer.accept(effect.get());
+      throw new StoreException("it is unavailable");
     }
   }
 
-  private Content read(LocalLog.Segment local, int leaderEpoch) {
-    MemoryLog log = replica.log;
+  private void change(String verb, Object object, Runnable effect) throws StoreException {
+    connect();
+    world.trace("broker %d %s %s in %s", broker.id, verb, object, this);
+    if (atTimes(15)) {
+      world.happenings.in(lateMs(), effect);
+      throw new StoreException("the call timed out");
+    }
+    effect.run();
+  }
+
+  @Override
+  public Listing list(TieredPartition partition) throws IOException {
+    connect();
+    world.trace("broker %d lists %s: %s", broker.id, this, store);
+    Listing listing = store.list();
+    ReplicaDriver replica = broker.replica(0);
+    return switch (tiering.bug) {
+      case TRUST_A_SHORT_OBJECT -> new Listing(listing.segments(), listing.notes());
+      case START_EMPTY_AFTER_A_WIPE ->
+          replica.log().logEndOffset() == 0 ? new Listing(List.of(), List.of()) : listing;
+
+      default -> listing;
+    };
+  }
+
+  @Override
+  public StoredSegment copy(
+      TieredPartition partition, ClosedSegment local, int leaderEpoch, TransferThrottle pace)
+      throws IOException {
+    List<Entry> entries = new ArrayList<>();
+    try (SegmentFile file = local.open()) {
+      ByteBuffer bytes = ByteBuffer.allocate(local.sizeInBytes());
+      file.channel().read(bytes, 0);
+      Entry.parse(bytes.flip(), entries);
+    }
     long base = local.baseOffset();
     long next = local.nextOffset();
-    tiering.invariants.copies(replica, next);
-    List<Entry> entries = log.entries(base, next);
-    LeaderEpochs epochs = log.epochs().truncatedTo(next);
-    int crc = epochs.checksum(base, next);
+    tiering.invariants.copies(broker.replica(0), next);
     StoredSegment segment =
         ObjectName.segment(
-            base, next, local.newestMs(), local.sizeInBytes(), crc, false, leaderEpoch);
-    return new Content(
-        segment,
-        entries,
-        epochs,
-        tiering.operator.wipes ? log.historyUpTo(next).batches() : List.of());
-  }
-
-  private TierResult carryOut(TierTask task, Content copy, int leaderEpoch) {
-    world.trace("the %s store does for broker %d: %s", name(), replica.id, task);
-    if (task instanceof TierTask.ListAll list) {
-      world.trace("it has %s", store);
-      return list.digest().apply(list(leaderEpoch));
-    } else if (task instanceof TierTask.ReadEpochs read) {
-      Content content = store.get(read.segment());
-      return content == null ? FAILED : new TierResult.EpochsRead(content.epochs());
-    } else if (task instanceof TierTask.Verify verify) {
-      boolean isIntact = store.verify(verify.segment());
-      if (isIntact) {
-        tiering.invariants.trustsUpTo(verify.segment().nextOffset());
-      }
-      return isIntact || tiering.bug == TierBug.TRUST_A_SHORT_OBJECT ? DONE : FAILED;
-    } else if (task instanceof TierTask.Copy) {
-      boolean isNew = store.get(copy.segment()) == null;
-      store.put(copy, lateMs());
-      if (isNew && tiering.operator.cutsShort(copy.segment())) {
-        return FAILED;
-      }
-      return new TierResult.Copied(copy.segment());
-    } else if (task instanceof TierTask.Note note) {
-      store.put(note.note(), lateMs());
-    } else if (task instanceof TierTask.Forget forget) {
-      store.delete(forget.note(), lateMs());
-    } else if (task instanceof TierTask.Delete delete) {
-      boolean isSpared =
-          tiering.bug == TierBug.DELETE_ONLY_OWN_COPIES
-              && delete.segment().leaderEpoch() != leaderEpoch;
-      Content gone = isSpared ? null : store.delete(delete.segment(), lateMs());
-      if (gone != null) {
-        tiering.invariants.deleted(gone);
-      }
+            base,
+            next,
+            local.newestMs(),
+            local.sizeInBytes(),
+            local.epochs().checksum(base, next),
+            false,
+            leaderEpoch);
+    if (tiering.bug == TierBug.TRUST_AN_UNANSWERED_COPY && atTimes(10)) {
+      return segment;
     }
-    return DONE;
-  }
-
-  private Listing list(int leaderEpoch) {
-    Listing listing = store.list();
-    if (tiering.bug == TierBug.TRUST_A_SHORT_OBJECT) {
-      return new Listing(listing.segments(), listing.notes());
+    boolean isNew = store.get(segment) == null;
+    put(new Content(segment, entries, local.epochs()));
+    if (isNew && tiering.operator.cutsShort(segment)) {
+      throw new StoreException.Damaged("the upload was cut short");
     }
-    return tiering.bug != TierBug.NOTE_FOR_ALL_HISTORIES
-        ? listing
-        : new Listing(
-            listing.segments(),
-            listing.notes().stream().map(n -> new StartNote(n.logStart(), leaderEpoch)).toList());
+    return segment;
   }
 
-  private String name() {
-    return store == tiering.store ? "right" : "wrong";
+  @Override
+  public boolean bridge(
+      TieredPartition partition, long from, long to, LeaderEpochs epochs, long newestMs)
+      throws IOException {
+    put(
+        new Content(
+            ObjectName.segment(
+                from, to, newestMs, 0, epochs.checksum(from, to), false, epochs.latest()),
+            List.of(),
+            epochs));
+    return true;
+  }
+
+  private void put(Content content) throws StoreException {
+    change("uploads", content.segment().id(), () -> store.put(content, lateMs()));
+  }
+
+  @Override
+  public void verify(TieredPartition partition, StoredSegment segment) throws IOException {
+    connect();
+    if (store.verify(segment)) {
+      tiering.invariants.trustsUpTo(segment.nextOffset());
+    } else if (tiering.bug != TierBug.TRUST_A_SHORT_OBJECT
+        && tiering.bug != TierBug.TRUST_AN_UNANSWERED_COPY) {
+      throw new StoreException.Missing(segment.id());
+    }
+  }
+
+  @Override
+  public void verifyBatches(TieredPartition partition, StoredSegment segment, TransferThrottle pace)
+      throws IOException {
+    verify(partition, segment);
+  }
+
+  @Override
+  public SegmentTrailer trailer(TieredPartition partition, StoredSegment segment)
+      throws IOException {
+    connect();
+    if (!store.verify(segment)) {
+      throw new StoreException.Missing(segment.id());
+    }
+    return new SegmentTrailer(store.get(segment).epochs(), List.of(), 0, List.of());
+  }
+
+  @Override
+  public void noteLogStart(TieredPartition partition, StartNote note) throws IOException {
+    change("uploads", note, () -> store.put(note, lateMs()));
+  }
+
+  @Override
+  public void forgetLogStart(TieredPartition partition, StartNote note) throws IOException {
+    change("deletes", note, () -> store.delete(note, lateMs()));
+  }
+
+  @Override
+  public void delete(TieredPartition partition, StoredSegment segment) throws IOException {
+    tiering.onDeleting(broker);
+    if (tiering.bug != TierBug.DELETE_ONLY_OWN_COPIES
+        || segment.leaderEpoch() == broker.replica(0).log().epochs().latest()) {
+      change(
+          "deletes",
+          segment.id(),
+          () -> {
+            store.delete(segment, lateMs());
+            tiering.invariants.deleted(segment);
+          });
+    }
+  }
+
+  @Override
+  public void read(
+      TieredPartition partition,
+      StoredSegment segment,
+      int position,
+      int length,
+      WritableByteChannel into) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public void close() {}
+
+  @Override
+  public String toString() {
+    return store == tiering.store ? "the right bucket" : "the wrong bucket";
   }
 }

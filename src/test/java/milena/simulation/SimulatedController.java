@@ -9,33 +9,34 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import milena.common.Outcome;
+import milena.metadata.AssignedReplica;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
-import milena.metadata.DirectoryHistory;
 import milena.metadata.FormatVersion;
 import milena.metadata.InSyncChange;
 import milena.metadata.LogReport;
 import milena.metadata.MetadataEvent;
 import milena.metadata.NewReplicas;
 import milena.metadata.PartitionImage;
-import milena.metadata.PreviousStop;
+import milena.metadata.TieredTopics;
 import milena.metadata.TopicEvent;
 import milena.metadata.decision.BrokerDecisions;
 import milena.metadata.decision.BrokerDecisions.Heartbeat;
 import milena.metadata.decision.BrokerDecisions.Registration;
 import milena.metadata.decision.BrokerSessions;
+import milena.metadata.decision.DirectoryDecisions;
 import milena.metadata.decision.ElectionDecisions;
 import milena.metadata.decision.ElectionDecisions.Elected;
 import milena.metadata.decision.ElectionDecisions.Named;
 import milena.metadata.decision.ElectionRules;
 import milena.metadata.decision.InSyncDecisions;
+import milena.metadata.decision.LogEndWaits;
 import milena.metadata.decision.Proposal;
 import milena.metadata.decision.Reassignments;
 import milena.metadata.decision.RecoveryDecisions;
 import org.apache.kafka.common.ElectionType;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
@@ -54,6 +55,7 @@ final class SimulatedController {
   private final RecoveryDecisions recovery;
   private final ElectionDecisions elections;
   private final BrokerSessions sessions;
+  private final LogEndWaits logEndWaits;
   private final Clock clock;
   private final Deque<Runnable> waiting = new ArrayDeque<>();
   private ClusterImage image;
@@ -73,11 +75,8 @@ final class SimulatedController {
     this.recovery = new RecoveryDecisions(rules);
     this.elections = new ElectionDecisions(rules);
     this.sessions = new BrokerSessions(SESSION_MS, clock.nowMs(), -1);
+    this.logEndWaits = new LogEndWaits(SESSION_MS, clock::nowMs);
     check();
-  }
-
-  static Uuid directory(int broker) {
-    return new Uuid(5, broker);
   }
 
   ClusterImage image() {
@@ -106,8 +105,24 @@ final class SimulatedController {
     }
   }
 
-  void commit(MetadataEvent event) {
-    carryOut(() -> new Proposal<>(List.of(event), true), 0, done -> {});
+  void configure(Map<String, String> settings) {
+    carryOut(() -> new Proposal<>(configChange(settings), true), 0, done -> {});
+  }
+
+  private List<MetadataEvent> configChange(Map<String, String> settings) {
+    List<MetadataEvent> events = new ArrayList<>();
+    if (!world.has(TierBug.MISS_A_SWITCH)) {
+      TieredTopics.nextTierEpoch(image, ReplicationWorld.CONFIG, settings).ifPresent(events::add);
+    }
+    events.add(new ClusterEvent.ConfigsReplaced(ReplicationWorld.CONFIG, settings));
+    return events;
+  }
+
+  void assign(int id, long brokerEpoch, List<AssignedReplica> replicas) {
+    carryOut(
+        () -> new DirectoryDecisions(brokers.rules()).assign(image, id, brokerEpoch, replicas),
+        id,
+        outcomes -> {});
   }
 
   void createTopic(List<Integer> replicas) {
@@ -115,7 +130,8 @@ final class SimulatedController {
   }
 
   private List<MetadataEvent> creation(List<Integer> replicas) {
-    if (image.partition(ReplicationWorld.name(0)) != null) {
+    if (image.partition(ReplicationWorld.name(0)) != null
+        || image.brokers().size() < world.brokers().size()) {
       return List.of();
     }
     List<PartitionImage> partitions = new ArrayList<>();
@@ -123,7 +139,7 @@ final class SimulatedController {
       partitions.add(
           new PartitionImage(
               replicas,
-              replicas.stream().map(SimulatedController::directory).toList(),
+              replicas.stream().map(id -> image.brokers().get(id).directories().get(0)).toList(),
               replicas,
               List.of(),
               replicas.get(partition % replicas.size()),
@@ -138,26 +154,13 @@ final class SimulatedController {
               Map.of("metadata.version", "" + FormatVersion.LATEST)));
     }
     events.add(new TopicEvent.TopicCreated(ReplicationWorld.TOPIC, "t", partitions));
+    events.addAll(configChange(world.topicSettings()));
+    events.add(new ClusterEvent.ProducerIdsAllocated(1_000_000));
     return events;
   }
 
-  void register(
-      int id,
-      Uuid incarnation,
-      PreviousStop stop,
-      List<DirectoryHistory> histories,
-      Consumer<Registration> reply) {
-    BrokerIdentity candidate =
-        new BrokerIdentity(
-            id,
-            incarnation,
-            Optional.empty(),
-            Map.of(),
-            Optional.empty(),
-            List.of(directory(id)),
-            stop,
-            histories);
-    carryOut(() -> brokers.register(image, candidate, false), id, reply);
+  void register(BrokerIdentity candidate, Consumer<Registration> reply) {
+    carryOut(() -> brokers.register(image, candidate, false), candidate.id(), reply);
   }
 
   void heartbeat(int id, long epoch, long applied, Consumer<Outcome> reply) {
@@ -180,7 +183,10 @@ final class SimulatedController {
   }
 
   void report(int id, long brokerEpoch, LogReport report) {
-    carryOut(() -> recovery.report(image, id, brokerEpoch, List.of(report)), id, outcomes -> {});
+    carryOut(
+        () -> recovery.report(image, id, brokerEpoch, List.of(report), logEndWaits),
+        id,
+        outcomes -> {});
   }
 
   /** An operator does what the health check says about logs that diverge. */

@@ -1,150 +1,233 @@
 package milena.simulation;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
-import milena.log.MemoryLog;
-import milena.log.producer.AppendOutcome;
-import milena.log.producer.AppendOutcome.Appended;
-import milena.log.producer.AppendOutcome.Refused;
-import milena.metadata.decision.ReplicaEvidence.Cut;
-import milena.metadata.decision.ReplicaEvidence.Verdict;
-import milena.record.RecordBatch;
-import milena.replication.FollowerState;
-import milena.simulation.SimulatedReplica.Fetch;
-import milena.simulation.SimulatedReplica.Fetched;
+import milena.broker.partition.FetcherCommand;
+import milena.broker.partition.FetcherCommand.Follow;
+import milena.broker.partition.FetcherCommand.Position;
+import milena.broker.partition.PartitionReplica.Fetched;
+import milena.broker.partition.PartitionReplica.FollowerFetched;
+import milena.broker.partition.PartitionView;
+import milena.broker.partition.ResponseMemory;
+import milena.broker.reading.FetchIsolation;
+import milena.broker.reading.PartitionReader;
+import milena.common.OffsetAndEpoch;
+import milena.common.OffsetRange;
+import milena.log.LogSlice;
+import milena.log.LogView;
+import milena.log.TieredHistory;
+import milena.replication.FollowerState.Answer;
+import org.apache.kafka.common.protocol.Errors;
 
-/** A follower's fetch loop sends requests to the leader, and appends or truncates in response. */
+/** Carries one follower's fetches over the simulated network, in place of the Fetch API. */
 final class SimulatedFetcher {
-  private final SimulatedReplica replica;
-  private final SimulatedBroker broker;
-  private final ReplicationWorld world;
-  private final Invariants invariants;
-  private final MemoryLog log;
-  private long fetchNumber;
+  private static final int RETRY_MS = 200;
+  private static final int MAX_WAIT_MS = 50;
 
-  SimulatedFetcher(SimulatedReplica replica, SimulatedBroker broker, ReplicationWorld world) {
-    this.replica = replica;
-    this.broker = broker;
+  private record Request(Position position, long brokerEpoch) {}
+
+  private final ReplicaDriver follower;
+  private final ReplicationWorld world;
+
+  /** {@code follower.fetch.last.tiered.offset.enable} */
+  private final boolean skipsCopied;
+
+  private int leaderId;
+
+  /** Null unless the replica follows a leader. */
+  private Position position;
+
+  /** The request whose response is awaited; null for none. */
+  private Request pending;
+
+  private Answer lastAnswer;
+
+  SimulatedFetcher(ReplicaDriver follower, ReplicationWorld world) {
+    this.follower = follower;
     this.world = world;
-    this.invariants = world.invariants(replica.partition);
-    this.log = replica.log;
+    this.leaderId = follower.id;
+    this.skipsCopied = world.random().nextBoolean();
   }
 
-  void fetch() {
-    long number = ++fetchNumber;
-    FollowerState asking = replica.follower();
-    int to = asking.leader();
-    Fetch fetch =
-        new Fetch(
-            replica.id,
-            broker.brokerEpoch(),
-            number,
-            asking.leaderEpoch(),
-            log.end(),
-            log.latestEpoch(),
-            log.start(),
-            replica.tier != null && replica.tier.skipsCopied && log.latestEpoch() < 0);
-    world.network.sendCarelessly(
-        replica.id, to, () -> world.replica(to, replica.partition).receives(fetch));
+  /** The replica's leader; itself if it follows nobody. */
+  ReplicaDriver leader() {
+    return position == null ? follower : world.replica(leaderId, follower.partition);
+  }
+
+  /** The gap in remote storage that the leader has last reported; null for none. */
+  OffsetRange reportedGap() {
+    return lastAnswer == null ? null : lastAnswer.gap();
+  }
+
+  void follow(Follow follow) {
+    leaderId = follow.leader();
+    position = follow.position();
+    fetch();
+  }
+
+  void unfollow() {
+    position = null;
+    pending = null;
+    lastAnswer = null;
+  }
+
+  private void onProcessed(FetcherCommand result) {
+    if (result instanceof Position now) {
+      position = now;
+      fetch();
+    } else {
+      retryLater(MAX_WAIT_MS);
+    }
+  }
+
+  private void retryLater(int ms) {
+    Request request = new Request(position, follower.broker.brokerEpoch());
+    pending = request;
     world.happenings.in(
-        200,
-        broker.alive(
+        ms,
+        () -> {
+          if (pending == request) {
+            fetch();
+          }
+        });
+  }
+
+  private void fetch() {
+    retryLater(RETRY_MS);
+    Request request = pending;
+    ReplicaDriver leader = leader();
+    world.network.sendCarelessly(
+        follower.id,
+        leader.id,
+        () -> {
+          try {
+            serve(leader, request);
+          } catch (IOException e) {
+            world.trace("%s can't serve %s: %s", leader, request, e);
+          }
+        });
+  }
+
+  private void serve(ReplicaDriver leader, Request request) throws IOException {
+    Position at = request.position();
+    PartitionView view = leader.view();
+    if (!leader.leads() || view.leaderEpoch() != at.leaderEpoch()) {
+      return;
+    }
+    LogView log = view.log();
+    Errors error =
+        new PartitionReader(leader.handle(), view, FetchIsolation.FOLLOWER)
+            .checkOffset(at.offset());
+    if (at.lastEpoch() >= 0 && world.bug != Bug.NO_EPOCH_CHECK) {
+      OffsetAndEpoch end = log.endOffsetForEpoch(at.lastEpoch());
+      if (end.leaderEpoch() < 0) {
+        error = Errors.OFFSET_OUT_OF_RANGE;
+      } else if (end.leaderEpoch() < at.lastEpoch() || end.offset() < at.offset()) {
+        respond(
+            leader, request, new Answer(view.highWatermark(), log.logStartOffset(), end, false));
+        return;
+      }
+    }
+    if (error == Errors.OFFSET_OUT_OF_RANGE) {
+      respond(leader, request, new Answer(view.highWatermark(), log.logStartOffset(), null, true));
+      return;
+    }
+    leader.tell(
+        new FollowerFetched(
+            follower.id, request.brokerEpoch(), at.leaderEpoch(), at.offset(), at.logStart()));
+    if (error == Errors.NONE) {
+      sendRecords(leader, request);
+    } else if (at.lastEpoch() < 0 || !leader.handle().listsFirstFor(follower.id)) {
+      sendHistory(leader, request);
+    }
+  }
+
+  private void sendHistory(ReplicaDriver leader, Request request) throws IOException {
+    PartitionView view = leader.view();
+    boolean skips = skipsCopied && request.position().lastEpoch() < 0;
+    TieredHistory history =
+        view.log()
+            .historyUpTo(
+                skips ? Math.min(view.stored().settledEnd(), view.lastStableOffset()) : -1);
+    OffsetRange gap = view.stored().lastGapBelow(request.position().offset());
+    respond(
+        leader,
+        request,
+        new Answer(
+            view.highWatermark(),
+            history.logStart(),
+            null,
+            false,
+            leader.handle().listedEndFor(follower.id),
+            history,
+            gap));
+  }
+
+  /** As with sendfile, the bytes are read when they are sent, perhaps after a truncation. */
+  private void sendRecords(ReplicaDriver leader, Request request) throws IOException {
+    PartitionView view = leader.view();
+    long tieredEnd =
+        world.has(TierBug.DELETE_UNCOPIED) ? view.highWatermark() : view.stored().verifiedEnd();
+    Answer answer =
+        new Answer(
+            view.highWatermark(),
+            view.log().logStartOffset(),
+            null,
+            false,
+            tieredEnd,
+            null,
+            view.stored().lastGap());
+    LogSlice slice =
+        view.log().read(request.position().offset(), Long.MAX_VALUE, world.fetchBytes, true);
+    slice.close(); // a file in memory stays readable
+    world.happenings.in(
+        slice.sizeInBytes() == 0 ? MAX_WAIT_MS : world.sendingMs(),
+        leader.broker.alive(
             () -> {
-              if (replica.follower() == asking && fetchNumber == number) {
-                fetch();
+              try {
+                respond(leader, request, answer, slice.readBatches());
+              } catch (IOException e) {
+                world.trace("%s closes the connection: %s", leader, e);
               }
             }));
   }
 
-  void onFetched(Fetched fetched) {
-    Fetch fetch = fetched.fetch();
-    FollowerState follower = replica.follower();
-    boolean expected =
-        broker.isUp()
-            && follower != null
-            && fetch.number() == fetchNumber
-            && fetch.brokerEpoch() == broker.brokerEpoch()
-            && fetch.leaderEpoch() == follower.leaderEpoch();
-    if (!expected || fetched.state() == null) {
-      return; // the timer fetches again
-    }
-    FollowerState.Step step = follower.onAnswer(fetched.state(), log.end(), log::endOffsetForEpoch);
-    if (step instanceof FollowerState.TruncateTo truncate
-            && !mayTruncate(truncate.offset(), fetched.state())
-        || step instanceof FollowerState.StartAt && !mayTruncate(0, fetched.state())) {
-      return; // the timer fetches again
-    }
-    if (step instanceof FollowerState.TruncateTo truncate) {
-      log.truncateTo(truncate.offset());
-      world.trace("%s has cut its log", replica);
-      invariants.truncated(replica);
-      follower.onTruncated(log.end());
-      replica.setHighWatermark(follower.highWatermark());
-    } else if (step instanceof FollowerState.StartAt start) {
-      log.restartAt(start.offset());
-      world.trace("%s has started over", replica);
-      invariants.truncated(replica);
-      follower.onStartedAt(start.offset());
-      replica.setHighWatermark(follower.highWatermark());
-    } else if (step instanceof FollowerState.StartBehind start) {
-      if (!replica.tier.mayStartBehind()) {
-        return; // the timer fetches again
-      }
-      log.restartBehind(fetched.moved());
-      world.tiering.invariants.leavesToStore(replica, log.start(), log.localStart());
-      world.trace("%s has begun behind the store", replica);
-      invariants.truncated(replica);
-      follower.onStartedAt(start.history().localStart());
-      replica.setHighWatermark(follower.highWatermark());
-    } else if (take(fetched)) {
-      follower.onTaken(fetched.state().highWatermark(), log.end());
-      replica.setHighWatermark(Math.max(replica.highWatermark(), follower.highWatermark()));
-      invariants.committed(replica);
-    } else {
-      return; // the timer fetches again
-    }
-    fetch();
+  private void respond(ReplicaDriver leader, Request request, Answer answer) {
+    respond(leader, request, answer, ByteBuffer.allocate(0));
   }
 
-  private boolean mayTruncate(long offset, FollowerState.Answer answer) {
-    long from = Math.max(offset, Math.max(log.start(), answer.logStart()));
-    if (from >= log.end()) {
-      return true;
-    }
-    Cut cut =
-        new Cut(
-            log.epochs().epochOf(from - 1),
-            from,
-            log.latestEpoch(),
-            replica.highWatermark(),
-            answer.highWatermark());
-    boolean deletesAnyway =
-        world.bug == Bug.TRUNCATE_COMMITTED
-            || world.bug == Bug.TRUST_OWN_HIGH_WATERMARK && from >= replica.highWatermark();
-    Verdict verdict = deletesAnyway ? Verdict.DELETE : replica.evidence().judge(cut);
-    world.trace("%s is to make %s: %s", replica, cut, verdict);
-    if (verdict.keeps()) {
-      broker.report(replica.evidence().claim(cut, verdict));
-      return false;
-    }
-    world.ifOperated(operator -> operator.truncates(replica, from, verdict != Verdict.DELETE));
-    replica.disk.checkpoint = Math.min(replica.disk.checkpoint, from);
-    return true;
+  private void respond(ReplicaDriver leader, Request request, Answer answer, ByteBuffer records) {
+    world.network.send(
+        leader.id,
+        follower.id,
+        () -> {
+          if (pending == request) {
+            pending = null;
+            Position at = request.position();
+            ResponseMemory memory =
+                new ResponseMemory(() -> lastAnswer = position == null ? null : answer);
+            follower.tell(
+                new Fetched(
+                    at.leaderEpoch(),
+                    at.offset(),
+                    withBug(answer),
+                    records,
+                    memory,
+                    this::onProcessed));
+          }
+        });
   }
 
-  private boolean take(Fetched fetched) {
-    ByteBuffer records = fetched.records();
-    log.raiseStart(fetched.state().logStart());
-    if (world.bug == Bug.NO_START_WITHIN_A_BATCH
-        && records.hasRemaining()
-        && RecordBatch.at(records, 0).baseOffset() < log.end()) {
-      return false;
-    }
-    int epoch =
-        world.bug == Bug.TAKE_LATER_EPOCHS ? Integer.MAX_VALUE : fetched.fetch().leaderEpoch();
-    AppendOutcome outcome = log.appendAsFollower(records, epoch);
-    if (outcome instanceof Refused refused) {
-      world.trace("%s does not take it: %s", replica, refused.message());
-    }
-    return outcome instanceof Appended;
+  private Answer withBug(Answer answer) {
+    return world.has(TierBug.DELETE_THE_GAPS_LAST_COPY)
+        ? new Answer(
+            answer.highWatermark(),
+            answer.logStart(),
+            answer.diverging(),
+            answer.outOfRange(),
+            answer.tieredEnd(),
+            answer.moved(),
+            null)
+        : answer;
   }
 }

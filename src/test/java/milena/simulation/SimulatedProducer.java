@@ -11,9 +11,8 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class SimulatedProducer {
   private static final int IN_FLIGHT = 5;
-  private static final int BATCHES = 40;
+  private static final int BATCHES = 20;
   private static final long PATIENCE_MS = 400;
-  private static final long STUCK_MS = 4_000;
 
   private static final class Batch {
     private final int sequence;
@@ -68,8 +67,8 @@ final class SimulatedProducer {
     goOn();
   }
 
-  boolean isStuck() {
-    return !batches.isEmpty() && world.nowMs() - progressMs > STUCK_MS;
+  boolean isStuck(int inPartition, long sinceMs) {
+    return partition == inPartition && !batches.isEmpty() && progressMs < sinceMs;
   }
 
   private void goOn() {
@@ -81,7 +80,7 @@ final class SimulatedProducer {
       send();
     }
     if (made < BATCHES || !batches.isEmpty()) {
-      world.happenings.in(1 + world.random().nextInt(50), this::goOn);
+      world.happenings.in(1 + world.random().nextInt(250), this::goOn);
     } else {
       world.happenings.in(world.random().nextInt(200), () -> world.beginProducer(partition));
     }
@@ -112,7 +111,7 @@ final class SimulatedProducer {
       }
     }
     while (made < BATCHES && batches.size() < IN_FLIGHT && world.random().nextInt(3) > 0) {
-      Batch batch = new Batch(nextSequence, 1 + world.random().nextInt(4));
+      Batch batch = new Batch(nextSequence, world.batchRecords());
       if (batches.isEmpty()) {
         progressMs = world.nowMs();
       }
@@ -135,7 +134,7 @@ final class SimulatedProducer {
         lastArrivalMs - nowMs,
         () -> {
           if (batch.isUnderWay(attempt) && batch.to.isUp()) {
-            SimulatedReplica there = batch.to.replica(partition);
+            ReplicaDriver there = batch.to.replica(partition);
             there.produce(
                 world.newBatch(id, batch.sequence, batch.records),
                 true,
@@ -167,7 +166,7 @@ final class SimulatedProducer {
       batches.forEach(given -> given.underWay = false);
       batches.clear();
       made = BATCHES;
-    } else if (error == Errors.NOT_LEADER_OR_FOLLOWER) {
+    } else if (error == Errors.NOT_LEADER_OR_FOLLOWER || error == Errors.KAFKA_STORAGE_ERROR) {
       leader = 0;
     }
   }

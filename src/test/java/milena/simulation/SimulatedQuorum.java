@@ -1,6 +1,5 @@
 package milena.simulation;
 
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -213,34 +212,18 @@ final class SimulatedQuorum {
         if (!world.electsUncleanly() && !ReplicationWorld.diverges(before, election.id())) {
           throw new Violation("NoUncleanElection", risky.toString());
         }
-        world.invariants(election.id().partition()).electedUncleanly();
+        world
+            .invariants(election.id().partition())
+            .electedUncleanly(committed.partition(election.id()));
       }
     }
     for (int partition = 0; partition < world.partitions(); partition++) {
       PartitionImage was = before.partition(ReplicationWorld.name(partition));
       PartitionImage is = committed.partition(ReplicationWorld.name(partition));
       if (was != null && was != is) {
-        changed(world.invariants(partition), was, is);
+        world.invariants(partition).decided(was, is);
       }
     }
     world.images();
-  }
-
-  private void changed(Invariants invariants, PartitionImage before, PartitionImage now) {
-    invariants.decided(before, now);
-    if (!now.replicas().containsAll(before.replicas())) {
-      if (world.electsUncleanly() && Collections.disjoint(before.isr(), now.replicas())) {
-        invariants.electedUncleanly(); // only then may a cancelled move drop all that are in sync
-      }
-      invariants.moved(now);
-    }
-    if (now.leaderEpoch() > before.leaderEpoch() && now.hasLeader()) {
-      boolean wasEligible =
-          before.isr().contains(now.leader()) || before.elr().contains(now.leader());
-      boolean isAlone = now.isr().size() == 1 && now.elr().isEmpty();
-      invariants.elected(
-          now.leaderEpoch(),
-          !wasEligible && isAlone && world.hasLostMachines() && world.bug == Bug.NONE);
-    }
   }
 }

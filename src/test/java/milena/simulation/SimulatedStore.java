@@ -2,12 +2,10 @@ package milena.simulation;
 
 import static java.util.stream.Collectors.toSet;
 
-import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import milena.log.MemoryLog.Entry;
 import milena.log.segment.LeaderEpochs;
 import milena.tier.Listing;
 import milena.tier.StartNote;
@@ -15,16 +13,12 @@ import milena.tier.StoredSegment;
 
 /** A partition's objects in one store. Lists may show a put or a deletion late. */
 final class SimulatedStore {
-  /**
-   * What a stored segment holds.
-   *
-   * @param batches from the uploader's log start to the segment's end, for a log that resumes
-   */
-  record Content(
-      StoredSegment segment, List<Entry> entries, LeaderEpochs epochs, List<ByteBuffer> batches) {
+  /** What a stored segment holds; a bridge has no entries. */
+  record Content(StoredSegment segment, List<Entry> entries, LeaderEpochs epochs) {
     /** Null if the offset is not in it. */
     Entry get(long offset) {
-      boolean isIn = offset >= segment.baseOffset() && offset < segment.nextOffset();
+      boolean isIn =
+          offset >= segment.baseOffset() && offset < segment.baseOffset() + entries.size();
       return isIn ? entries.get((int) (offset - segment.baseOffset())) : null;
     }
   }
@@ -103,10 +97,10 @@ final class SimulatedStore {
     return contents.get(segment);
   }
 
-  /** A segment that has this record at this offset; null for none. */
-  Content holding(long offset, Entry entry) {
+  /** A segment that has this record; null for none. */
+  Content holding(Entry entry) {
     return contents.values().stream()
-        .filter(content -> entry.equals(content.get(offset)))
+        .filter(content -> entry.equals(content.get(entry.offset())))
         .findFirst()
         .orElse(null);
   }

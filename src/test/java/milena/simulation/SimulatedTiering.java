@@ -2,26 +2,25 @@ package milena.simulation;
 
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
-import milena.common.config.LogConfig;
 import milena.common.config.LogConfig.Retention;
 import milena.common.config.LogConfig.Tiering;
-import milena.metadata.ClusterEvent.ConfigsReplaced;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
-import org.apache.kafka.common.config.ConfigResource;
+import milena.metadata.TieredTopics;
 
 /**
  * This class adds tiering to a world: the topic's settings, remote storage, and their faults. Its
- * topic has one partition. Each record counts as one byte.
+ * topic has one partition.
  */
 final class SimulatedTiering {
-  private static final ConfigResource TOPIC = new ConfigResource(ConfigResource.Type.TOPIC, "t");
-  private static final String MODE = "mode";
-  private static final String OFFS = "offs";
-  private static final String KEEPS_ALL = "keeps-all";
+  /** The wall clock runs so much faster than the world, so that long pauses end in it. */
+  static final int CLOCK_SPEED = 200;
+
+  static final int BATCH_RECORDS = 2;
+  static final int BATCH_BYTES = 83;
+  private static final String COPY_DISABLE = "remote.log.copy.disable";
   private static final int LEASE_MS = 150;
   private static final long HOUR_MS = 3_600_000;
 
@@ -34,7 +33,7 @@ final class SimulatedTiering {
 
   final TierBug bug;
   final boolean unclean;
-  private final Retention limited;
+  final Retention limited;
   final TierOperator operator;
 
   /** How late the store may be with a call's effect, and its lists with that; world's time. */
@@ -52,12 +51,9 @@ final class SimulatedTiering {
   private final boolean switches;
   private final boolean mistakes;
 
-  /** The wall clock runs so much faster than the world, so that long pauses end in it. */
-  private final int speed;
-
   private long skippedMs;
   private long awayUntilMs;
-  private int offs;
+
   private Mode mode = Mode.ON;
   private boolean keepsAll;
 
@@ -70,11 +66,12 @@ final class SimulatedTiering {
     boolean damages = bug.needsDamage() || bug == TierBug.NONE && !wipes && random.nextInt(3) == 0;
     this.unclean = !wipes && random.nextInt(3) == 0 || bug.needsUncleanElections();
     this.switches = !wipes && random.nextInt(3) == 0 || bug == TierBug.MISS_A_SWITCH;
-    this.mistakes = !wipes && !damages && random.nextInt(5) == 0 || bug == TierBug.SKIP_THE_GAP;
+    this.mistakes = !wipes && !damages && random.nextInt(5) == 0;
     this.lateMs = wipes || bug == TierBug.MISS_A_SWITCH || random.nextInt(3) == 0 ? 0 : 100;
-    this.speed = random.nextBoolean() ? 100 : 1000;
-    this.limited = new Retention(true, limit(100, 800), limit(500 * speed, 4000 * speed));
-    this.local = new Retention(true, limit(0, 100), limit(0, 500 * speed));
+
+    this.limited =
+        new Retention(true, limit(1_000, 8_000), limit(500 * CLOCK_SPEED, 4000 * CLOCK_SPEED));
+    this.local = new Retention(true, limit(0, 1_000), limit(0, 500 * CLOCK_SPEED));
     this.store = new SimulatedStore(world.happenings);
     this.wrongStore = new SimulatedStore(world.happenings);
     this.invariants = new TierInvariants(world, this);
@@ -87,51 +84,41 @@ final class SimulatedTiering {
   }
 
   long wallMs() {
-    return world.nowMs() * speed + skippedMs;
+    return world.nowMs() * CLOCK_SPEED + skippedMs;
   }
 
   /** What the brokers are told of the store's delays; by the wall clock. */
   long settleMs() {
-    return 2L * lateMs * speed;
+    return 2L * lateMs * CLOCK_SPEED;
   }
 
-  Tiering settings(ClusterImage image) {
-    Mode set = Mode.valueOf(image.config(TOPIC).getOrDefault(MODE, Mode.ON.name()));
-    return new Tiering(set != Mode.OFF, set == Mode.ON, local, 0, -1, true);
+  void addSettings(Map<String, String> settings) {
+    settings.put(Tiering.ENABLE, "" + (mode != Mode.OFF));
+    settings.put(COPY_DISABLE, "" + (mode == Mode.NO_COPIES));
+    settings.put("remote.log.delete.on.disable", "true");
+    settings.put("local.retention.bytes", "" + local.bytes());
+    settings.put("local.retention.ms", "" + local.ms());
+    if (!keepsAll) {
+      settings.put("retention.bytes", "" + limited.bytes());
+      settings.put("retention.ms", "" + limited.ms());
+    }
+  }
+
+  static boolean isOn(ClusterImage image) {
+    return TieredTopics.isTiered(image, "t");
+  }
+
+  static boolean uploads(ClusterImage image) {
+    return isOn(image) && image.config(ReplicationWorld.CONFIG).get(COPY_DISABLE).equals("false");
+  }
+
+  static boolean limitsRetention(ClusterImage image) {
+    return image.config(ReplicationWorld.CONFIG).containsKey("retention.bytes");
   }
 
   /** As {@code broker.session.timeout.ms}; by the wall clock. */
   long leaseMs() {
-    return (long) LEASE_MS * speed;
-  }
-
-  Retention retention(ClusterImage image) {
-    return image.config(TOPIC).containsKey(KEEPS_ALL) ? new Retention(true, -1, -1) : limited;
-  }
-
-  LogConfig config(ClusterImage image) {
-    LogConfig usual = LogConfig.DEFAULT;
-    return new LogConfig(
-        usual.segments(),
-        usual.flush(),
-        retention(image),
-        settings(image),
-        usual.compaction(),
-        usual.batches(),
-        world.minInSync,
-        unclean,
-        usual.encryptionKey(),
-        usual.mirror());
-  }
-
-  /** Whether tiering is on in the image, and has not been switched off since. */
-  boolean isInForce(ClusterImage image) {
-    return settings(image).enabled() && tierEpoch(image) == tierEpoch(world.quorum.image());
-  }
-
-  /** How often tiering was turned off. */
-  static int tierEpoch(ClusterImage image) {
-    return Integer.parseInt(image.config(TOPIC).getOrDefault(OFFS, "0"));
+    return (long) LEASE_MS * CLOCK_SPEED;
   }
 
   /** The store that a broker uses until it is started again. */
@@ -157,7 +144,7 @@ final class SimulatedTiering {
       awayUntilMs = world.nowMs() + random.nextInt(1000);
     }
     if (switches && random.nextBoolean()) {
-      boolean isOn = settings(world.quorum.image()).enabled();
+      boolean isOn = isOn(world.quorum.image());
       switchTo(isOn ? Mode.values()[Math.min(2, random.nextInt(5))] : Mode.ON);
     }
     if (decided.hasLeader() && random.nextInt(5) == 0) {
@@ -180,12 +167,13 @@ final class SimulatedTiering {
 
   private void switchTo(Mode wanted) {
     mode = wanted;
-    offs += mode == Mode.OFF ? 1 : 0;
+
     if (mode == Mode.OFF && (random.nextInt(3) == 0 || bug == TierBug.MISS_A_SWITCH)) {
       missTheSwitch(
           world.broker(
               Collections.max(
-                      world.replicas(0), Comparator.comparingLong(each -> each.log.localStart()))
+                      world.replicas(0),
+                      Comparator.comparingLong(each -> each.log().localStartOffset()))
                   .id));
     }
     commitSettings();
@@ -204,33 +192,19 @@ final class SimulatedTiering {
   }
 
   private void restartIn(int ms, SimulatedBroker broker) {
-    if (broker.isUp()) {
-      broker.crash(false, random);
-    }
-    world.happenings.in(
-        ms,
-        () -> {
-          if (!broker.isUp()) {
-            broker.start();
-          }
-        });
+    broker.kill();
+    broker.startIn(ms);
   }
 
   private void commitSettings() {
-    Map<String, String> settings = new HashMap<>(Map.of(MODE, mode.name(), OFFS, "" + offs));
-    if (keepsAll) {
-      settings.put(KEEPS_ALL, "");
-    }
-    world.trace("an operator wants %s", settings);
-    var change = new ConfigsReplaced(TOPIC, settings);
-    world.quorum.controllers().forEach(controller -> controller.commit(change));
+    world.quorum.controllers().forEach(controller -> controller.configure(world.topicSettings()));
   }
 
   /** A leader is about to delete a segment: the worst moment for a pause. */
-  void onDeleting(SimulatedReplica leader) {
-    boolean empties = !leader.tier.settings().enabled();
+  void onDeleting(SimulatedBroker leader) {
+    boolean empties = !isOn(leader.image());
     if (world.isFaulty() && random.nextInt(empties ? 3 : 40) == 0) {
-      pause(world.broker(leader.id));
+      pause(leader);
       if (empties) {
         switchTo(Mode.ON);
       }
@@ -242,16 +216,17 @@ final class SimulatedTiering {
     int ms = 300 + random.nextInt(1800);
     world.trace("%s is paused for %d ms", broker, ms);
     world.cutOff(broker);
-    broker.replica(0).tier.pauseUntil(world.nowMs() + ms);
+    if (broker.isUp()) {
+      broker.process().calls.pauseUntil(world.nowMs() + ms);
+    }
     world.happenings.in(ms + random.nextInt(500), world.network::heal);
   }
 
   /** The faults are over. An operator mends the wrong settings and moves the stray objects. */
   void calmDown() {
-    for (SimulatedReplica replica : world.replicas(0)) {
-      if (replica.isUp() && replica.tier.store() == wrongStore) {
-        world.broker(replica.id).crash(false, random);
-        world.broker(replica.id).start();
+    for (SimulatedBroker broker : world.brokers()) {
+      if (broker.isUp() && broker.process().calls.store == wrongStore) {
+        restartIn(0, broker);
       }
     }
     world.happenings.in(lateMs + 10, () -> store.takeAll(wrongStore));

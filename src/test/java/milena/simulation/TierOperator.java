@@ -61,6 +61,11 @@ final class TierOperator {
   private void wipe() {
     world.trace("an operator wipes all disks");
     tiering.invariants.wiped();
-    world.brokers().forEach(world::replaceDisk);
+    for (SimulatedBroker broker : world.brokers()) {
+      broker.kill();
+      broker.disk.root().remove(SimulatedBroker.LOG_DIRECTORY);
+      broker.onFilesLost();
+      broker.startIn(20 + random.nextInt(1_000));
+    }
   }
 }

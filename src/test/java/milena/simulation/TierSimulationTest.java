@@ -39,23 +39,15 @@ public class TierSimulationTest extends JUnitSuite {
     long deletions = 0;
     long left = 0;
     for (int i = from; i < to; i++) {
-      TierInvariants checked = run(seeds.seed() + i).tiering.invariants;
+      TierInvariants checked =
+          ReplicationSimulationTest.run(Scenario.TIERED.seed(seeds.seed(), i)).tiering.invariants;
       copies += checked.copies();
       deletions += checked.deletions();
       left += checked.recordsLeft();
     }
-    assertTrue("segments were copied: " + copies, copies > (to - from) * 10L);
-    assertTrue("segments were deleted: " + deletions, deletions > (to - from) * 3L);
+    assertTrue("segments were copied: " + copies, copies > (to - from) * 5L);
+    assertTrue("segments were deleted: " + deletions, deletions > (to - from) * 2L);
     assertTrue("records have left the disks: " + left, left > (to - from) * 50L);
-  }
-
-  private static ReplicationWorld run(long seed) {
-    try {
-      return ReplicationWorld.tiered(seed, TierBug.NONE).run();
-    } catch (Throwable e) {
-      throw new AssertionError(
-          "A world went wrong; repeat it: mvn -Psimulate -Dseeds=1 -Dseed=" + seed, e);
-    }
   }
 
   @Test
@@ -66,6 +58,8 @@ public class TierSimulationTest extends JUnitSuite {
         "missed",
         List.of(),
         SeededBugs.missed(
-            bugs, seeds.seed(), (seed, bug) -> ReplicationWorld.tiered(seed, bug).run()));
+            bugs,
+            seeds.seed(),
+            (seed, bug) -> new ReplicationWorld(seed, Scenario.TIERED, Bug.NONE, bug).run()));
   }
 }

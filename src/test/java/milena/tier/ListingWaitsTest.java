@@ -12,9 +12,9 @@ public class ListingWaitsTest extends JUnitSuite {
   @Test
   public void eachFollowerWaitsForAListingThatBeganAfterItsRequest() {
     assertTrue(waits.mustWait(2, 100));
-    waits.onListingEnded(99);
+    waits.onListingEnded(99, true);
     assertTrue(waits.mustWait(2, 110) && waits.isListingAwaited(110));
-    waits.onListingEnded(110);
+    waits.onListingEnded(110, true);
     assertFalse(waits.mustWait(2, 120) || waits.isListingAwaited(120));
     assertTrue(waits.mustWait(3, 120));
     assertTrue(waits.mustWait(2, 101 + ListingWaits.VALID_MS));
@@ -24,5 +24,14 @@ public class ListingWaitsTest extends JUnitSuite {
   public void aListingThatHangsHoldsAFollowerOnlyForAWhile() {
     assertTrue(waits.mustWait(2, 0));
     assertFalse(waits.mustWait(2, ListingWaits.WAIT_MS_MAX));
+  }
+
+  @Test
+  public void aFailedListingEndsTheWaitButConfirmsNothing() {
+    waits.mustWait(2, 100);
+    waits.onListingEnded(100, false);
+    assertFalse(waits.mustWait(2, 110) || waits.isListedFor(2));
+    waits.onListingEnded(120, true);
+    assertTrue(waits.isListedFor(2));
   }
 }

@@ -55,6 +55,7 @@ import milena.metadata.decision.ElectionRules;
 import milena.metadata.decision.FeatureLevels;
 import milena.metadata.decision.InSyncDecisions;
 import milena.metadata.decision.KeyDecisions;
+import milena.metadata.decision.LogEndWaits;
 import milena.metadata.decision.MembershipDecisions;
 import milena.metadata.decision.MirrorDecisions;
 import milena.metadata.decision.NodeClocks;
@@ -96,6 +97,7 @@ final class CommandDecisions {
   private final InSyncDecisions inSync;
   private final DirectoryDecisions directories;
   private final RecoveryDecisions recovery;
+  private final LogEndWaits logEndWaits;
   private final Reassignments reassignments;
   private final MutationQuotas quotas;
   private final NodeClocks clocks;
@@ -124,6 +126,7 @@ final class CommandDecisions {
     this.inSync = new InSyncDecisions(electionRules);
     this.directories = new DirectoryDecisions(electionRules);
     this.recovery = new RecoveryDecisions(electionRules);
+    this.logEndWaits = new LogEndWaits(settings.session().toMillis(), clockMs);
     this.reassignments = new Reassignments(electionRules);
     this.quotas = new MutationQuotas(ThrottleConfig.of(settings.node().layers()).ofMutations());
   }
@@ -221,7 +224,9 @@ final class CommandDecisions {
           ReplicasAssigned::new);
     } else if (command instanceof RecoveryCommands.ReportLogs c) {
       return reply(
-          c, recovery.report(image, c.brokerId(), c.brokerEpoch(), c.reports()), LogsReported::new);
+          c,
+          recovery.report(image, c.brokerId(), c.brokerEpoch(), c.reports(), logEndWaits),
+          LogsReported::new);
     } else if (command instanceof Controller.AlterReassignments c) {
       return reply(
           c,

@@ -306,7 +306,7 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
             history.logStart(),
             null,
             false,
-            -1,
+            TierFields.tieredEnd(data),
             history,
             TierFields.gap(data));
     pass(partition, answer, data, memory);

@@ -1,6 +1,7 @@
 package milena.broker.partition;
 
 import java.io.IOException;
+import java.util.List;
 import milena.broker.partition.FetcherCommand.Follow;
 import milena.broker.partition.FetcherCommand.Position;
 import milena.broker.partition.FetcherCommand.Rejected;
@@ -8,6 +9,7 @@ import milena.broker.partition.FetcherCommand.Unfollow;
 import milena.broker.partition.PartitionReplica.Fetched;
 import milena.broker.partition.PartitionReplica.StoreAnswered;
 import milena.broker.tier.work.TierWork;
+import milena.common.OffsetRange;
 import milena.log.PartitionLog;
 import milena.log.TieredHistory;
 import milena.log.disk.DiskSpace;
@@ -40,12 +42,24 @@ final class FollowerRole extends ReplicaRole {
   /** Null until the leader reports a gap in remote storage that this replica may fill. */
   private GapUpload gapUpload;
 
+  /** Null unless the log has missing or damaged records before its end. */
+  private FollowerRepair repair;
+
+  /** Whether the fetchers are yet to get the position, which waits for a required fsync. */
+  private boolean awaitsFlush;
+
+  /**
+   * Whether the log is empty, and has no leader epoch to show that its start offset belongs to the
+   * leader's history. After a loss, the leader may have other records below it.
+   */
+  private boolean isUncompared;
+
   /** The fetcher that waits for this replica's new position; null for none. */
   private Recipient<FetcherCommand> waitingFetcher;
 
   /**
    * Begins at the log's end and drops trailing epochs that have no records. A damaged log is
-   * truncated at the damage if there is a leader to fetch the rest from.
+   * repaired if there is a leader to fetch from.
    */
   FollowerRole(ReplicaRole before, PartitionImage image) throws IOException {
     super(before, image);
@@ -54,10 +68,15 @@ final class FollowerRole extends ReplicaRole {
     this.lastLed = null;
     PartitionLog open = log.get();
     if (hasLeader()) {
-      log.recovery().truncateDamage(image);
+      List<OffsetRange> missing = log.recovery().truncateDamage(image);
+      repair = missing.isEmpty() ? null : new FollowerRepair(this, missing);
       state.onTruncated(open.logEndOffset());
     }
     open.truncateTo(open.logEndOffset());
+    isUncompared =
+        open.latestEpoch() < 0
+            && open.view().sizeInBytes() == 0
+            && !image.isCandidate(host.brokerId());
     tellFetchers();
   }
 
@@ -138,8 +157,11 @@ final class FollowerRole extends ReplicaRole {
   }
 
   @Override
-  void tellFetchers() {
-    if (hasLeader()) {
+  void tellFetchers() throws IOException {
+    awaitsFlush = hasLeader() && log.needsFlush();
+    if (awaitsFlush) {
+      log.startFlush();
+    } else if (hasLeader()) {
       host.replication().tellFetchers(new Follow(state.leader(), position(), handle.replica()));
     }
   }
@@ -154,9 +176,13 @@ final class FollowerRole extends ReplicaRole {
     return new Position(
         handle.id(),
         state.leaderEpoch(),
-        open.logEndOffset(),
-        open.latestEpoch(),
+        fetchOffset(),
+        repair == null ? open.latestEpoch() : open.view().epochOfOffset(fetchOffset() - 1),
         open.logStartOffset());
+  }
+
+  private long fetchOffset() {
+    return repair == null ? log.get().logEndOffset() : repair.fetchOffset();
   }
 
   @Override
@@ -167,11 +193,14 @@ final class FollowerRole extends ReplicaRole {
     }
     PartitionLog open = log.get();
     int bytes = fetched.records().remaining();
-    if (fetched.fetchOffset() == open.logEndOffset() && !take(fetched, host.nowMs())) {
+    if (fetched.fetchOffset() == fetchOffset()
+        && !(repair == null ? take(fetched, host.nowMs()) : continueRepair(fetched))) {
       fetched.fetcher().tell(new Rejected(handle.id(), epoch));
       return;
     }
-    log.recovery().onFollowed();
+    if (repair == null) {
+      log.recovery().onFollowed();
+    }
     handle.counter().add(ReplicaCount.REPLICATION_BYTES_IN, bytes);
     if (joins) {
       handle.counter().add(ReplicaCount.REASSIGNMENT_BYTES_IN, bytes);
@@ -186,8 +215,22 @@ final class FollowerRole extends ReplicaRole {
     fillGap();
   }
 
+  private boolean continueRepair(Fetched fetched) throws IOException {
+    boolean hasProgressed = repair.onAnswer(fetched.answer(), fetched.records());
+    if (repair.isDone()) {
+      repair = null;
+      state.onTruncated(log.get().logEndOffset());
+      log.recovery().onFollowed();
+      propose();
+    }
+    return hasProgressed;
+  }
+
   @Override
   void onForced() throws IOException {
+    if (awaitsFlush) {
+      tellFetchers();
+    }
     if (waitingFetcher != null) {
       acknowledgeWhenFlushed();
     }
@@ -213,10 +256,16 @@ final class FollowerRole extends ReplicaRole {
     PartitionLog open = log.get();
     FollowerState.Step step =
         state.onAnswer(fetched.answer(), open.logEndOffset(), open::endOffsetForEpoch);
-    if (step instanceof TruncateTo truncate && !mayTruncate(truncate.offset(), fetched.answer())
+    if (isUncompared
+        && step instanceof FollowerState.Take
+        && fetched.answer().logStart() < open.logEndOffset()) {
+      step = new StartAt(fetched.answer().logStart());
+    } else if (step instanceof TruncateTo truncate
+            && !mayTruncate(truncate.offset(), fetched.answer())
         || step instanceof StartAt && !mayTruncate(0, fetched.answer())) {
       return false;
     }
+    isUncompared = false;
     if (step instanceof TruncateTo truncate) {
       long end = open.logEndOffset();
       open.truncateTo(truncate.offset());
@@ -243,7 +292,7 @@ final class FollowerRole extends ReplicaRole {
       open.truncateFullyAndStartAt(start.offset());
       state.onStartedAt(start.offset());
     } else if (step instanceof StartBehind start) {
-      return startBehind(start.history());
+      return startBehind(start.history(), fetched.answer().tieredEnd());
     } else {
       // Before the append: an empty log may start within the leader's first batch.
       open.raiseLogStart(fetched.answer().logStart());
@@ -285,7 +334,10 @@ final class FollowerRole extends ReplicaRole {
     return log.recovery().mayTruncate(image, cut);
   }
 
-  private boolean startBehind(TieredHistory history) throws IOException {
+  /**
+   * @param listedEnd where remote storage ended in the leader's new listing; -1 if that has failed
+   */
+  private boolean startBehind(TieredHistory history, long listedEnd) throws IOException {
     PartitionLog open = log.get();
     fillGap();
     if (gapUpload != null && gapUpload.hasLastCopy()) {
@@ -298,8 +350,8 @@ final class FollowerRole extends ReplicaRole {
       // With older settings than the leader's, this log would assume that tiering is off.
       boolean isCurrent = host.settings().confirmedMs(host.nowMs()) >= 0;
       if (isCurrent && open.config().tiering().enabled() && history.localStart() > end) {
-        if (hasGapToFill()) {
-          log.recovery().setAside(open.localStartOffset()); // it can't be uploaded
+        if (hasGapToFill() || listedEnd < end) {
+          log.recovery().setAside(open.localStartOffset()); // remote storage may lack it
         }
         open.restartBehind(history);
         state.onStartedAt(history.localStart());
@@ -325,7 +377,7 @@ final class FollowerRole extends ReplicaRole {
   }
 
   /** Retention and DeleteRecords need the leader's offsets to free this disk. */
-  private void awaitSpace(FollowerState.Answer answer) {
+  private void awaitSpace(FollowerState.Answer answer) throws IOException {
     PartitionLog open = log.get();
     boolean hasNewStart = open.logStartOffset() > handle.view().log().logStartOffset();
     state.onTaken(answer.highWatermark(), open.logEndOffset());

@@ -117,6 +117,7 @@ final class LeaderRole extends ReplicaRole {
     open.beginEpoch(epoch);
     long end = open.logEndOffset();
 
+    this.safeEnd = log.needsFlush() ? open.recoveryPoint() : end;
     this.state =
         new LeaderState(
             host.brokerId(),
@@ -125,14 +126,18 @@ final class LeaderRole extends ReplicaRole {
             members(),
             limits(),
             end,
+            safeEnd,
             before.highWatermark(),
             host.nowMs(),
             lastLed);
     this.lastLed = state;
     this.counter = handle.counter();
-    this.safeEnd = end;
+
     this.unanswered = new PendingAppends(() -> log.get().logStartOffset(), state::hasEnoughInSync);
     this.deletions = new RecordDeletions(log, state);
+    if (safeEnd < end) {
+      log.startFlush();
+    }
   }
 
   private ReplicaMembership members() {

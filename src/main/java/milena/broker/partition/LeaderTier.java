@@ -54,6 +54,9 @@ final class LeaderTier implements LeaderRole.Tier {
   /** The task whose failure is reported as a problem; null for none. */
   private TierTask failed;
 
+  /** When the listing began whose result is not published yet; -1 for none. */
+  private long listingBeganMs = -1;
+
   private long wakeAtMs = Long.MAX_VALUE;
 
   /** The log start that the ISR has yet to take; -1 for none. */
@@ -185,10 +188,12 @@ final class LeaderTier implements LeaderRole.Tier {
     call = null;
     taskLog = null;
     boolean isListing = task instanceof TierTask.ListAll;
-    long beganMs = taskBeganMs;
+    listingBeganMs = isListing ? taskBeganMs : listingBeganMs;
     onResult(isListing ? endCheck.onListing(answered.result(), read()) : answered.result());
-    if (isListing) {
-      listingWaits.onListingEnded(beganMs);
+    if (listingBeganMs >= 0 && !(call != null && task instanceof TierTask.ReadEpochs)) {
+      listingWaits.onListingEnded(
+          listingBeganMs, !(answered.result() instanceof TierResult.Failed));
+      listingBeganMs = -1;
     }
   }
 

@@ -71,6 +71,14 @@ public interface PartitionHandle {
     return false;
   }
 
+  /**
+   * Where remote storage ends, if it was listed for this follower ({@link #listsFirstFor}); else
+   * -1.
+   */
+  default long listedEndFor(int follower) {
+    return -1;
+  }
+
   /** The node's cache of remote records; empty if the node has no remote storage. */
   Optional<TierCache> cache();
 

@@ -209,6 +209,12 @@ final class ReplicaHandle implements PartitionHandle {
     return mustWait;
   }
 
+  @Override
+  public long listedEndFor(int follower) {
+    ListingWaits waits = listingWaits;
+    return waits != null && waits.isListedFor(follower) ? view.stored().tieredEnd() : -1;
+  }
+
   /** A follower has reported its log start. */
   void followerStartsAt(int follower, long logStart) {
     boolean isLater = logStart > view.log().logStartOffset();

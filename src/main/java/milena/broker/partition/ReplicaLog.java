@@ -1,5 +1,6 @@
 package milena.broker.partition;
 
+import java.io.Flushable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -12,7 +13,7 @@ import milena.common.FileErrors;
 import milena.common.config.LogConfig;
 import milena.log.LogFlush;
 import milena.log.PartitionLog;
-import milena.log.UncheckedEnd;
+import milena.log.ReplicaFacts;
 import milena.log.disk.LogDirectory.Checkpoint;
 import milena.log.segment.DamagedLogException;
 import milena.metadata.PartitionImage;
@@ -115,9 +116,9 @@ final class ReplicaLog {
             ? directory.reopening(name, host.producerIdExpirationMs())
             : directory.firstOpening(name, topicId, host.producerIdExpirationMs());
     tried = true;
-    boolean mayReplaceLost =
-        config.tiering().enabled() && image.leaderEpoch() > 0 && UncheckedEnd.lacksSegments(folder);
-    PartitionLog opened = PartitionLog.open(folder, name, topicId, config, options, host.nowMs());
+    Optional<ReplicaFacts> facts = Optional.of(recovery.facts(image));
+    PartitionLog opened =
+        PartitionLog.open(folder, name, topicId, config, options, facts, host.nowMs());
     if (needsAll && opened.logEndOffset() < committedEnd) {
       opened.closeWithoutFlush();
       throw new DamagedLogException(
@@ -125,10 +126,7 @@ final class ReplicaLog {
               .formatted(opened.logEndOffset(), committedEnd - 1, folder));
     }
     use(opened);
-    recovery.check(image, directory.highWatermark(name));
-    if (mayReplaceLost) {
-      UncheckedEnd.mark(opened);
-    }
+    recovery.onOpened();
     note(Checkpoint.CLEANED_UP_TO, log.cleanup().cleanedUpTo());
     committedEnd =
         Math.min(
@@ -281,7 +279,12 @@ final class ReplicaLog {
     note(Checkpoint.LOG_START, start);
     PartitionLog saving = log;
     ReplicaDirectory directory = handle.directory();
-    DiskWork write = () -> directory.writeCheckpoint(Checkpoint.LOG_START);
+    Flushable confirmation = log.confirmStart();
+    DiskWork write =
+        () -> {
+          confirmation.flush();
+          directory.writeCheckpoint(Checkpoint.LOG_START);
+        };
     host.blocking()
         .execute(
             () -> {
@@ -296,7 +299,8 @@ final class ReplicaLog {
       return false;
     }
     if (saved.succeeded()) {
-      savedStart = saved.start();
+      // Two saves may end in either order.
+      savedStart = Math.min(savingStart, Math.max(savedStart, saved.start()));
     } else {
       savingStart = savedStart; // the next call retries
     }

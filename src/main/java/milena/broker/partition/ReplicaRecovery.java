@@ -2,12 +2,16 @@ package milena.broker.partition;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.LongStream;
+import milena.common.OffsetRange;
 import milena.log.LogView;
 import milena.log.LogView.ProducerStateView;
 import milena.log.PartitionLog;
+import milena.log.ReplicaFacts;
 import milena.log.SegmentGaps;
 import milena.log.TruncatedRecords;
 import milena.log.UncheckedEnd;
@@ -47,8 +51,14 @@ final class ReplicaRecovery {
   /** Where the background scan has found damage in the open log; -1 if it hasn't. */
   private long scannedDamage = -1;
 
-  /** Null unless the directory has vanished and the log was not opened since. */
-  private IncompleteMark missing;
+  /** The high watermark of a directory that has vanished, until the log is opened; else -1. */
+  private long vanishedUpTo = -1;
+
+  /**
+   * The offsets that were missing or damaged at the opening, until the replica repairs them or
+   * leads.
+   */
+  private List<OffsetRange> missing = List.of();
 
   /** Whether the metadata have been found at least as new as the log, since that was opened. */
   private boolean fitsMetadata;
@@ -68,61 +78,37 @@ final class ReplicaRecovery {
   /** The partition's directory has vanished since the node's last run. */
   void onMissing() {
     // Creating the directory again clears its checkpoints.
-    missing = new IncompleteMark(0, handle.directory().highWatermark(handle.name()), 0);
+    vanishedUpTo = handle.directory().highWatermark(handle.name());
   }
 
-  /**
-   * Checks the log that was just opened against what the replica is known to have had.
-   *
-   * @param committedEnd the checkpointed high watermark
-   */
-  void check(PartitionImage image, long committedEnd) throws IOException {
-    PartitionLog open = log.get();
-    Optional<IncompleteMark> earlier =
-        missing != null ? Optional.of(missing) : IncompleteMark.read(open.directory());
-    long expectedEnd = Math.max(committedEnd, earlier.map(IncompleteMark::committedEnd).orElse(0L));
-    long end = intactEnd(open, image);
-    incomplete = null;
-    if (earlier.isPresent() && open.view().sizeInBytes() <= earlier.get().logBytes()) {
-      mark(Math.min(end, earlier.get().intactEnd()), expectedEnd);
-    } else if (end < Math.max(expectedEnd, open.logEndOffset())) {
-      mark(end, expectedEnd);
-    } else if (earlier.isPresent()) {
-      IncompleteMark.remove(open.directory());
-    }
-    missing = null;
+  ReplicaFacts facts(PartitionImage image) {
+    long highWatermark = Math.max(vanishedUpTo, handle.directory().highWatermark(handle.name()));
+    return new ReplicaFacts(
+        highWatermark, image.leaderEpoch(), image.replicas().size() > 1, vanishedUpTo >= 0);
+  }
+
+  void onOpened() throws IOException {
+    incomplete = log.get().verdict().incomplete().orElse(null);
+    missing = incomplete == null ? List.of() : log.get().verdict().missing();
+    vanishedUpTo = -1;
     scannedDamage = -1;
     wasOutOfSync = false;
     fitsMetadata = false;
-    batchesEnd = incomplete == null ? 0 : SegmentGaps.batchesEnd(open.view());
+    batchesEnd = incomplete == null ? 0 : SegmentGaps.batchesEnd(log.get().view());
   }
 
-  /**
-   * A single replica has no source for a missing segment. The background scan reports that, unless
-   * the log is compacted.
-   */
-  private long intactEnd(PartitionLog open, PartitionImage image) throws IOException {
-    long end = open.damagedFrom() >= 0 ? open.damagedFrom() : open.logEndOffset();
-    boolean isCompacted =
-        open.config().compaction().enabled() || handle.directory().wasCompacted(handle.name());
-    if (!isCompacted && image.replicas().size() == 1) {
-      return end;
-    }
-    long gap = isCompacted ? -1 : SegmentGaps.first(open.view());
-    return LongStream.of(end, gap, open.missingAtOpening())
-        .filter(at -> at >= 0)
-        .min()
-        .orElseThrow();
-  }
-
-  private void mark(long intactEnd, long committedEnd) throws IOException {
-    incomplete = new IncompleteMark(intactEnd, committedEnd, log.get().view().sizeInBytes());
-    incomplete.write(log.get().directory());
+  /** Marks a log that is intact, but may lack records after its end. */
+  private void mark(long committedEnd, int leaderEpoch) throws IOException {
+    PartitionLog open = log.get();
+    incomplete =
+        new IncompleteMark(
+            open.logEndOffset(), committedEnd, open.view().sizeInBytes(), leaderEpoch);
+    incomplete.write(open.directory());
   }
 
   /** Remote storage has committed records up to this offset, so the log has lost its end. */
   void onShorterThanRemote(long remoteEnd) throws IOException {
-    mark(log.get().logEndOffset(), remoteEnd);
+    mark(remoteEnd, handle.view().leaderEpoch());
     wasOutOfSync = false;
     batchesEnd = 0;
   }
@@ -161,13 +147,18 @@ final class ReplicaRecovery {
       return false;
     }
     ReplicaEvidence evidence = evidence(image);
-    if (incomplete != null && !evidence.mayLeadIncomplete()) {
+    if (incomplete != null
+        && !evidence.mayLeadIncomplete()
+        && !evidence.hasAcceptedLossSince(incomplete.leaderEpoch())) {
       LOG.warn("{} can't lead: {}.", handle, shortfall());
       return false;
     }
-    boolean hasLost = incomplete != null || evidence.isElectedWithLoss();
-    if (hasLost && log.get().config().tiering().enabled()) {
-      UncheckedEnd.mark(log.get()); // remote storage may have what this log lacks
+    if (log.get().config().tiering().enabled()
+        && (incomplete != null
+            || evidence.hasAcceptedLossSince(
+                log.get().view().epochOfOffset(log.get().logEndOffset() - 1)))) {
+      // Remote storage may have what this log lacks.
+      UncheckedEnd.mark(log.get().directory(), log.get().logEndOffset());
     }
     if (incomplete != null) {
       lost(
@@ -190,9 +181,15 @@ final class ReplicaRecovery {
     if (incomplete.committedEnd() == 0 && incomplete.logBytes() == 0) {
       return "its log is missing (harmless if the broker was killed during the partition's creation)";
     }
-    return incomplete.committedEnd() > incomplete.intactEnd()
-        ? "offsets %d to %d are missing or damaged in its log"
-            .formatted(incomplete.intactEnd(), incomplete.committedEnd() - 1)
+    List<OffsetRange> lost = new ArrayList<>(missing);
+    if (incomplete.committedEnd() > log.get().logEndOffset()) {
+      lost.add(new OffsetRange(log.get().logEndOffset(), incomplete.committedEnd()));
+    }
+    return !lost.isEmpty()
+        ? "offsets %s%s are missing or damaged in its log"
+            .formatted(
+                lost.get(0),
+                lost.size() > 1 ? " and others up to " + (lost.get(lost.size() - 1).to() - 1) : "")
         : "its log is missing or damaged from offset %d on".formatted(incomplete.intactEnd());
   }
 
@@ -205,49 +202,60 @@ final class ReplicaRecovery {
     evidence(image).scanReport(damagedFrom >= 0).ifPresent(host.replication()::report);
   }
 
-  /** Truncates a damaged log, so that the rest can be fetched from the leader. */
-  void truncateDamage(PartitionImage image) throws IOException {
+  /**
+   * Truncates a damaged log where that needs no further check, so that the rest can be fetched from
+   * the leader.
+   *
+   * @return the missing or damaged offsets that other batches follow, for a {@link FollowerRepair}
+   */
+  List<OffsetRange> truncateDamage(PartitionImage image) throws IOException {
     PartitionLog open = log.get();
     if (scannedDamage >= 0 && evidence(image).mayRefetch()) {
       // The whole segment is removed: it may be unreadable, and no checksum covers a batch's
       // offset.
       long before = SegmentGaps.before(open.view(), scannedDamage);
-      truncateAt(before < open.logStartOffset() ? WHOLE_LOG : before, image);
+      long from = before < open.logStartOffset() ? WHOLE_LOG : before;
+      truncateAt(from, from, image);
       scannedDamage = -1;
     }
-    long end = incomplete != null ? incomplete.intactEnd() : open.damagedFrom();
-    if (end >= 0 && end < open.logEndOffset()) {
-      truncateAt(end, image);
+    if (!missing.isEmpty() && missing.get(missing.size() - 1).from() >= batchesEnd) {
+      long from = missing.get(missing.size() - 1).from();
+      truncateAt(from, from, image);
     }
+    return missing;
   }
 
-  private void truncateAt(long offset, PartitionImage image) throws IOException {
+  /** Truncates the log at the offset, after setting aside the records from {@code keptFrom} on. */
+  void truncateAt(long offset, long keptFrom, PartitionImage image) throws IOException {
     PartitionLog open = log.get();
     LOG.warn(
         "Truncating damaged {} at offset {}; refetching from broker {}.",
         handle,
         Math.max(offset, open.localStartOffset()),
         image.leader());
-    setAside(offset); // the leader may lack the intact batches after the damage
+    setAside(keptFrom); // the leader may lack the intact batches after the damage
     if (offset == WHOLE_LOG) {
       open.truncateFullyAndStartAt(open.logStartOffset());
     } else {
       open.truncateTo(offset);
     }
+    missing = missing.stream().filter(each -> each.from() < offset).toList();
     log.cleanup().onDamageTruncated();
   }
 
-  /** A follower has taken its leader's response, so all of its log is intact. */
+  /** A follower has taken its leader's response, so nothing is left to repair. */
   void onFollowed() throws IOException {
+    missing = List.of();
     resumed();
     if (incomplete != null && incomplete.intactEnd() != log.get().logEndOffset()) {
-      mark(log.get().logEndOffset(), incomplete.committedEnd());
+      mark(incomplete.committedEnd(), incomplete.leaderEpoch());
     }
   }
 
   private void complete() throws IOException {
     IncompleteMark.remove(log.get().directory());
     incomplete = null;
+    missing = List.of();
     saveHighWatermark(log.get().logEndOffset());
   }
 
@@ -275,11 +283,13 @@ final class ReplicaRecovery {
     }
     ReplicaEvidence evidence = evidence(image);
     wasOutOfSync |= !image.isr().contains(host.brokerId());
-    if (incomplete != null && (evidence.mustCatchUp() || hasRejoined(image))) {
+    if (incomplete != null && missing.isEmpty() && (evidence.mustCatchUp() || hasRejoined(image))) {
       complete();
       return false;
     }
-    Optional<LogReport> report = logReport(evidence, highWatermark);
+    Optional<LogReport> report =
+        logReport(evidence, highWatermark)
+            .flatMap(own -> evidence.againstBaseline(own, log.get().view().epochs()));
     report.ifPresent(host.replication()::report);
     if (image.awaitsLogEnds()) {
       stopped(whyOffline(image, evidence.note()));
@@ -288,7 +298,7 @@ final class ReplicaRecovery {
           "%s is offline: broker %d was elected, but %s. %s"
               .formatted(handle, host.brokerId(), shortfall(), adviceForOldController()));
     }
-    return report.isPresent();
+    return report.isPresent() || image.awaitsLogEnds();
   }
 
   /** A controller of an earlier release takes no report, and keeps the replica eligible. */
@@ -339,11 +349,14 @@ final class ReplicaRecovery {
     if (verdict == Verdict.SET_ASIDE_AS_LOST) {
       saveHighWatermark(cut.offset());
       lost(
-          ("Acknowledged records of %s were lost in an unclean election. Broker %d has set aside"
+          ("Acknowledged records of %s %s. Broker %d has set aside"
                   + " offsets %d to %d; read them there with: milena log show %s"
                   + " --records")
               .formatted(
                   handle,
+                  evidence.predatesPowerLoss(cut)
+                      ? "may have been lost in a power failure"
+                      : "were lost in an unclean election",
                   host.brokerId(),
                   cut.offset(),
                   last,
@@ -377,6 +390,11 @@ final class ReplicaRecovery {
               image.replicas(),
               command);
     }
+    OptionalInt baseline = note.baseline(image);
+    if (baseline.isPresent()) {
+      return "%s is offline after a power loss. It resumes by itself when broker %d runs, and the other replicas have had time to return."
+          .formatted(handle, baseline.getAsInt());
+    }
     List<Integer> silent =
         image.replicas().stream().filter(broker -> note.end(broker).isEmpty()).toList();
     return ("%s is offline: no replica is known to be complete, so the controller compares the logs of all. Start or upgrade brokers %s. To continue without their records, run: %s")
@@ -393,7 +411,7 @@ final class ReplicaRecovery {
     host.replication().problems().lost(handle.id(), text, host.nowMs());
   }
 
-  private void stopped(String text) {
+  void stopped(String text) {
     if (!text.equals(problem)) {
       LOG.info("{}", text);
       problem = text;

@@ -150,7 +150,7 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
   // Follower operations.
 
   /** Reports the follower's position to the fetchers. */
-  void tellFetchers() {}
+  void tellFetchers() throws IOException {}
 
   /** Processes fetched data. Data of another epoch are outdated; the fetcher drops them, too. */
   void onFetched(Fetched fetched) throws IOException {}

@@ -15,8 +15,9 @@ import java.util.Optional;
  * @param intactEnd the records below this offset are there
  * @param committedEnd the high watermark that the replica had; 0 if it is unknown
  * @param logBytes the log's size; if it has grown, an operator has put records back
+ * @param leaderEpoch the partition's when the loss was found; MAX_VALUE if it is unknown
  */
-public record IncompleteMark(long intactEnd, long committedEnd, long logBytes) {
+public record IncompleteMark(long intactEnd, long committedEnd, long logBytes, int leaderEpoch) {
   private static final String FILE = "incomplete";
 
   public static Optional<IncompleteMark> read(Path partition) throws IOException {
@@ -25,7 +26,10 @@ public record IncompleteMark(long intactEnd, long committedEnd, long logBytes) {
       String[] fields = new String(bytes, StandardCharsets.UTF_8).strip().split(" ");
       return Optional.of(
           new IncompleteMark(
-              Long.parseLong(fields[0]), Long.parseLong(fields[1]), Long.parseLong(fields[2])));
+              Long.parseLong(fields[0]),
+              Long.parseLong(fields[1]),
+              Long.parseLong(fields[2]),
+              fields.length > 3 ? Integer.parseInt(fields[3]) : Integer.MAX_VALUE));
     } catch (NoSuchFileException | NumberFormatException | IndexOutOfBoundsException none) {
       return Optional.empty();
     }
@@ -33,7 +37,8 @@ public record IncompleteMark(long intactEnd, long committedEnd, long logBytes) {
 
   public void write(Path partition) throws IOException {
     byte[] bytes =
-        (intactEnd + " " + committedEnd + " " + logBytes + "\n").getBytes(StandardCharsets.UTF_8);
+        (intactEnd + " " + committedEnd + " " + logBytes + " " + leaderEpoch + "\n")
+            .getBytes(StandardCharsets.UTF_8);
     DurableFiles.replace(partition.resolve(FILE), bytes, false);
   }
 

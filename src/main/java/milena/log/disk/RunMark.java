@@ -12,8 +12,7 @@ import org.apache.kafka.common.Uuid;
 /**
  * Records which incarnations of a broker last used a log directory, so that the controller can
  * detect a restored snapshot however the broker stopped. The file has a line with the broker epoch,
- * then a line for each incarnation. It needs no fsync: an outdated mark only makes the controller
- * cautious.
+ * then a line for each incarnation.
  *
  * @param brokerEpoch the last one that was registered; -1 if it is unknown
  * @param incarnations those that have started since, and may have been registered too
@@ -56,6 +55,9 @@ public record RunMark(long brokerEpoch, List<Uuid> incarnations) {
     StringBuilder text = new StringBuilder().append(brokerEpoch).append('\n');
     incarnations.forEach(incarnation -> text.append(incarnation).append('\n'));
     byte[] bytes = text.toString().getBytes(StandardCharsets.UTF_8);
-    DurableFiles.replace(directory.resolve(FILE), bytes, false);
+    // If a power loss dropped a further incarnation, the directory would look like an older
+    // snapshot.
+    boolean isRestart = incarnations.size() > 1;
+    DurableFiles.replace(directory.resolve(FILE), bytes, isRestart);
   }
 }

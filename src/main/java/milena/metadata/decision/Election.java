@@ -10,8 +10,9 @@ import milena.metadata.decision.ElectionRules.Terms;
  * Elects partition leaders. The in-sync replicas (ISR) have all committed records. A replica that
  * leaves the ISR while fewer than {@code min.insync.replicas} would remain stays eligible (ELR),
  * because the high watermark can't advance without it (KIP-966). Leaders come from the ISR, then
- * from the ELR. If both are empty, the last known leader may lead again. Any other replica leads
- * only if unclean elections are allowed, because committed records may be lost.
+ * from the ELR. If both are empty, the last known leader may lead again, unless {@link
+ * RecoveryDecisions} compares the logs first. Any other replica leads only if unclean elections are
+ * allowed, because committed records may be lost.
  *
  * <p>A reassignment ends with the first change after which all wanted replicas are in sync. That
  * change also increases the leader epoch, because a removed replica may return without the records

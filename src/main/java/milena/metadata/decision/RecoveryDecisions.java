@@ -7,12 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Stream;
 import milena.common.Outcome;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterEvent.ProducerIdsAllocated;
 import milena.metadata.ClusterImage;
+import milena.metadata.FormatVersion;
 import milena.metadata.LogReport;
 import milena.metadata.PartitionImage;
 import milena.metadata.RecoveryNote;
@@ -30,6 +32,8 @@ import org.apache.kafka.common.protocol.Errors;
  * <ul>
  *   <li>An incomplete replica leaves the ISR and the ELR, and is no longer the last known leader.
  *   <li>If no candidate is left, all replicas report their log ends, and the longest log leads.
+ *   <li>After a power loss, only the {@linkplain RecoveryNote#baseline baseline} must report. The
+ *       others get a limited time ({@link LogEndWaits}).
  *   <li>If a follower claims records that its leader lacks, the partition stops. The follower takes
  *       over if it also has all that this leader may have committed. Otherwise a certain claim
  *       waits for an unclean election, and a claim in doubt is overruled.
@@ -44,16 +48,21 @@ public record RecoveryDecisions(ElectionRules rules) {
 
   /** Decides each report separately, in order. Replicas repeat theirs until they take effect. */
   public Proposal<List<Outcome>> report(
-      ClusterImage image, int broker, long brokerEpoch, List<LogReport> reports) {
+      ClusterImage image,
+      int broker,
+      long brokerEpoch,
+      List<LogReport> reports,
+      LogEndWaits waits) {
     if (!image.hasBroker(broker, brokerEpoch)) {
       Outcome stale = Outcome.of(Errors.STALE_BROKER_EPOCH);
       return Proposal.reply(reports.stream().map(report -> stale).toList());
     }
     MetadataDelta delta = new MetadataDelta(image);
-    return delta.proposeEach(reports, report -> take(delta, broker, brokerEpoch, report));
+    return delta.proposeEach(reports, report -> take(delta, broker, brokerEpoch, report, waits));
   }
 
-  private Outcome take(MetadataDelta delta, int broker, long brokerEpoch, LogReport report) {
+  private Outcome take(
+      MetadataDelta delta, int broker, long brokerEpoch, LogReport report, LogEndWaits waits) {
     TopicIdPartition id = report.id();
     PartitionImage partition = delta.image().partition(id);
     if (partition == null || !partition.replicas().contains(broker)) {
@@ -66,10 +75,10 @@ public record RecoveryDecisions(ElectionRules rules) {
       case CLAIM, CLAIM_IN_DOUBT -> claim(delta, broker, report);
       case INCOMPLETE -> {
         distrust(delta, id, broker);
-        compare(delta, broker, brokerEpoch, report);
+        compare(delta, broker, brokerEpoch, report, waits);
       }
       case OUTDATED_METADATA -> skipUsedNumbers(delta, partition, report);
-      case END -> compare(delta, broker, brokerEpoch, report);
+      case END -> compare(delta, broker, brokerEpoch, report, waits);
       case DAMAGED -> repair(delta, id).onDamaged(delta, broker);
       case INTACT -> repair(delta, id).onIntact(delta, broker);
     }
@@ -99,6 +108,38 @@ public record RecoveryDecisions(ElectionRules rules) {
     PartitionImage now = delta.image().partition(id);
     if (now.lastKnownLeader() == broker && now.replicas().size() > 1) {
       delta.add(new PartitionChanged(id, now.withoutLastLeader()));
+    }
+  }
+
+  /** The replica has lost at most what it had not fsynced. Another one may have kept more. */
+  void onPowerLoss(MetadataDelta delta, TopicIdPartition id, int broker) {
+    boolean wasComplete =
+        delta.image().partition(id).isCandidate(broker)
+            || RecoveryNote.of(delta.image(), id).get(Brokers.WITNESSES).contains(broker);
+    forget(delta, id, broker);
+    PartitionImage now = delta.image().partition(id);
+    RecoveryNote note = RecoveryNote.of(delta.image(), id);
+    if (!wasComplete
+        || now.hasLeader()
+        || now.replicas().size() == 1
+        || note.dispute().filter(Dispute::isCertain).isPresent()
+        || terms(delta, id).unclean()
+        || !ReadableMetadata.isReadByAll(delta.image(), FormatVersion.WITH_DATA_CHECKS)) {
+      return;
+    }
+    if (now.lastKnownLeader() == broker || note.baseline(now).isEmpty()) {
+      RecoveryNotes.put(delta, id, note.withBaseline(broker));
+    }
+    if (now.lastKnownLeader() == broker) {
+      delta.add(new PartitionChanged(id, now.withoutLastLeader()));
+    }
+  }
+
+  /** The replica's log directory is another one, or an older copy. */
+  static void onReplaced(MetadataDelta delta, TopicIdPartition id, int broker) {
+    RecoveryNote note = RecoveryNote.of(delta.image(), id);
+    if (note.baseline(delta.image().partition(id)).equals(OptionalInt.of(broker))) {
+      RecoveryNotes.put(delta, id, note.withBaseline(-1));
     }
   }
 
@@ -136,7 +177,8 @@ public record RecoveryDecisions(ElectionRules rules) {
     delta.add(new PartitionChanged(id, partition.stopped(List.of(), NO_LEADER)));
   }
 
-  private void compare(MetadataDelta delta, int broker, long brokerEpoch, LogReport report) {
+  private void compare(
+      MetadataDelta delta, int broker, long brokerEpoch, LogReport report, LogEndWaits waits) {
     TopicIdPartition id = report.id();
     if (!delta.image().partition(id).awaitsLogEnds()) {
       return;
@@ -150,7 +192,7 @@ public record RecoveryDecisions(ElectionRules rules) {
     if (note.dispute().isPresent() && !note.get(Brokers.WITNESSES).isEmpty()) {
       settle(delta, id, note, note.dispute().get());
     } else {
-      electLongest(delta, id, note);
+      electLongest(delta, id, note, waits);
     }
   }
 
@@ -180,13 +222,24 @@ public record RecoveryDecisions(ElectionRules rules) {
     }
   }
 
-  private void electLongest(MetadataDelta delta, TopicIdPartition id, RecoveryNote note) {
+  private void electLongest(
+      MetadataDelta delta, TopicIdPartition id, RecoveryNote note, LogEndWaits waits) {
     PartitionImage partition = delta.image().partition(id);
     Map<Integer, End> ends = ends(delta.image(), id);
     Set<Integer> incomplete = note.get(Brokers.INCOMPLETE);
-    int longest = longest(ends, incomplete).orElseThrow();
     Terms terms = terms(delta, id);
-    if (ends.size() < partition.replicas().size() || !terms.canLead().test(longest)) {
+    int baseline = note.baseline(partition).orElse(NO_LEADER);
+    boolean awaitsRunningBroker =
+        partition.replicas().stream()
+            .anyMatch(each -> !ends.containsKey(each) && terms.canLead().test(each));
+    boolean hasWaited =
+        ends.containsKey(baseline)
+            && waits.isOver(id, partition.leaderEpoch(), awaitsRunningBroker);
+    if (hasWaited) {
+      ends.keySet().removeIf(each -> each != baseline && !terms.canLead().test(each));
+    }
+    int longest = longest(ends, incomplete).orElseThrow();
+    if (!hasWaited && ends.size() < partition.replicas().size() || !terms.canLead().test(longest)) {
       // A topic that allows unclean elections doesn't wait for brokers that are down.
       Election.elect(partition, narrowed(delta.image(), id, terms))
           .ifPresent(elected -> RecoveryNotes.change(delta, id, elected, terms.unclean()));
@@ -201,10 +254,19 @@ public record RecoveryDecisions(ElectionRules rules) {
                     each.getValue().committedEnd() > end
                         || incomplete.contains(each.getKey())
                             && each.getValue().committedEnd() <= each.getValue().offset());
-    RecoveryNote compared = note.plus(Brokers.OVERRULED, partition.replicas());
-    if (mayHaveLost) {
-      RecoveryNote lost = compared.with(Epoch.LOSS, partition.leaderEpoch() + 1);
-      resume(delta, id, partition.stopped(List.of(), longest), lost);
+    waits.end(id);
+    int epoch = partition.leaderEpoch() + 1;
+    RecoveryNote compared = note.without(Brokers.OVERRULED).plus(Brokers.OVERRULED, ends.keySet());
+    if (baseline != NO_LEADER) {
+      // A follower of release 0.4 knows only the second, and would otherwise delete its records.
+      compared = compared.with(Epoch.POWER_LOSS, epoch).with(Epoch.UNVERIFIED, epoch);
+    }
+    if (mayHaveLost || baseline != NO_LEADER) {
+      resume(
+          delta,
+          id,
+          partition.stopped(List.of(), longest),
+          mayHaveLost ? compared.with(Epoch.LOSS, epoch) : compared);
     } else {
       elect(delta, id, List.of(longest), compared);
     }

@@ -50,10 +50,8 @@ final class RecoveryNotes {
     } else if (next.get(Epoch.AUTHORED) < 0) {
       next = next.with(Epoch.AUTHORED, before.leaderEpoch() - 1);
     }
-    for (int broker : note.get(Brokers.OVERRULED)) {
-      next = next.minus(Brokers.OVERRULED, broker); // this leader may lack other records
-    }
-    return next.with(Epoch.UNVERIFIED, epoch);
+    // This leader may lack other records.
+    return next.without(Brokers.OVERRULED).with(Epoch.UNVERIFIED, epoch);
   }
 
   static void add(MetadataDelta delta, TopicIdPartition id, Brokers which, int broker) {

@@ -3,6 +3,7 @@ package milena.metadata.decision;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import milena.common.TopicIdPartition;
+import milena.log.segment.LeaderEpochs;
 import milena.metadata.ClusterImage;
 import milena.metadata.FormatVersion;
 import milena.metadata.LogReport;
@@ -49,7 +50,7 @@ public record ReplicaEvidence(
     DELETE,
     /** They may have been acknowledged, but the partition has gone on without them. */
     SET_ASIDE,
-    /** They were committed, and an unclean election has given them up. */
+    /** An unclean election or a power loss has given them up, which the operator must learn. */
     SET_ASIDE_AS_LOST,
     /** They stay, since the leader has lost them. */
     KEEP,
@@ -72,6 +73,12 @@ public record ReplicaEvidence(
     if (cut.lastEpoch < note.get(Epoch.UNCLEAN) || isMissed && mayLoseUnnoted()) {
       return isCommitted ? Verdict.SET_ASIDE_AS_LOST : Verdict.SET_ASIDE;
     }
+    if (predatesPowerLoss(cut)) {
+      boolean isOverruled = note.get(Brokers.OVERRULED).contains(self);
+      return !isOverruled && cut.leadersHighWatermark <= cut.offset
+          ? Verdict.KEEP_IN_DOUBT
+          : Verdict.SET_ASIDE_AS_LOST;
+    }
     if (isMissed) {
       return Verdict.KEEP;
     }
@@ -83,6 +90,40 @@ public record ReplicaEvidence(
     }
     boolean canTakeOver = cut.leadersHighWatermark <= cut.offset && doAllReport();
     return canTakeOver ? Verdict.KEEP_IN_DOUBT : Verdict.SET_ASIDE;
+  }
+
+  /** Whether the partition has since continued with what was left after a power loss. */
+  public boolean predatesPowerLoss(Cut cut) {
+    return cut.lastEpoch < note().get(Epoch.POWER_LOSS);
+  }
+
+  /**
+   * Adjusts the report of a log end after a power loss. A former leader's uncommitted records may
+   * have a later epoch than the baseline's committed ones, so a log that diverges from the
+   * baseline's offers nothing.
+   *
+   * @return empty until the baseline has reported
+   */
+  public Optional<LogReport> againstBaseline(LogReport report, LeaderEpochs history) {
+    int baseline = note().baseline(partition).orElse(self);
+    if (baseline == self || !partition.awaitsLogEnds()) {
+      return Optional.of(report);
+    }
+    return note()
+        .end(baseline)
+        .map(
+            end -> {
+              int ownEpoch = history.epochOf(end.offset() - 1);
+              boolean diverges =
+                  end.epoch() >= 0
+                      && ownEpoch > end.epoch()
+                      && report.committedEnd()
+                          <= history.endOf(end.epoch(), report.offset()).offset();
+              return diverges
+                  ? new LogReport(
+                      id, report.leaderEpoch(), report.kind(), -1, 0, report.committedEnd())
+                  : report;
+            });
   }
 
   /** The report of a follower that keeps its records. */
@@ -119,6 +160,14 @@ public record ReplicaEvidence(
   /** Whether the election of this epoch may have lost acknowledged records. */
   public boolean isElectedWithLoss() {
     return note().get(Epoch.LOSS) == partition.leaderEpoch();
+  }
+
+  /**
+   * Whether an election after this epoch has accepted a loss, even if its winner never came to
+   * lead.
+   */
+  public boolean hasAcceptedLossSince(int leaderEpoch) {
+    return note().get(Epoch.LOSS) > leaderEpoch;
   }
 
   /** Whether an elected replica leads although it has lost records. */

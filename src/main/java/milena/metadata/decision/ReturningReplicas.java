@@ -36,6 +36,7 @@ record ReturningReplicas(ElectionRules rules, MetadataDelta delta, int broker) {
     forEach(
         (id, directory) -> {
           if (restored.contains(directory) || !restored.isEmpty() && isUnknown(directory)) {
+            RecoveryDecisions.onReplaced(delta, id, broker);
             recovery.distrust(delta, id, broker);
             return;
           }
@@ -46,9 +47,11 @@ record ReturningReplicas(ElectionRules rules, MetadataDelta delta, int broker) {
                 new TopicEvent.PartitionChanged(
                     id, partition.withDirectory(broker, Uuid.ZERO_UUID)));
           }
-          if (candidate.previousStop() == PreviousStop.LOSSY
-              || isLost(directory, candidate.directories()) && !renamed.contains(directory)) {
+          if (isLost(directory, candidate.directories()) && !renamed.contains(directory)) {
+            RecoveryDecisions.onReplaced(delta, id, broker);
             recovery.forget(delta, id, broker);
+          } else if (candidate.previousStop() == PreviousStop.LOSSY) {
+            recovery.onPowerLoss(delta, id, broker);
           }
         });
   }

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import milena.it.fixture.Await;
 import milena.it.fixture.StockTool;
 import milena.it.fixture.ToolProcess;
+import milena.log.disk.LogFiles;
 import milena.testing.Slow;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -83,6 +84,19 @@ public class TieredLossesIT extends JUnitSuite {
     String health = milena("cluster", "health").output();
     assertTrue(health, health.contains("has recovered those below offset 300"));
     assertFalse(health, health.replaceAll("\\s+", " ").contains("from offset 1000000300 on"));
+  }
+
+  @Test
+  public void missingMarkerFilesDeleteNoRemoteSegment() throws Exception {
+    TieredTopic topic = TieredTopic.moved(CLUSTER, 2);
+    CLUSTER.kill(2);
+    for (String marker : List.of(LogFiles.TIER_MARK, LogFiles.SEGMENT_LIST)) {
+      Files.delete(CLUSTER.directory(2).resolve(topic.partition + "/" + marker));
+    }
+    CLUSTER.start(2);
+    topic.write(250, 350);
+    topic.awaitStored(0, 100, 200);
+    assertEquals(offsets(0, 350), topic.read());
   }
 
   @Test

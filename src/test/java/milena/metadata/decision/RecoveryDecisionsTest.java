@@ -32,6 +32,10 @@ import org.scalatestplus.junit.JUnitSuite;
 public class RecoveryDecisionsTest extends JUnitSuite {
   private static final TopicIdPartition ID = new TopicIdPartition(Images.topicId("t"), 0);
 
+  private static final long SESSION_MS = 3_000;
+
+  private long nowMs;
+  private final LogEndWaits waits = new LogEndWaits(SESSION_MS, () -> nowMs);
   private ElectionRules rules = new ElectionRules(1, false);
   private ClusterImage image = Images.withTopic(Images.brokers(3), "t", Images.partition(1, 2, 3));
 
@@ -282,7 +286,7 @@ public class RecoveryDecisionsTest extends JUnitSuite {
     LogReport report =
         new LogReport(ID, partition().leaderEpoch(), kind, epoch, offset, committedEnd);
     long brokerEpoch = image.brokers().get(broker).epoch();
-    apply(new RecoveryDecisions(rules).report(image, broker, brokerEpoch, List.of(report)));
+    apply(new RecoveryDecisions(rules).report(image, broker, brokerEpoch, List.of(report), waits));
   }
 
   private void electUncleanly() {

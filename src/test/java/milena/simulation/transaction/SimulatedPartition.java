@@ -15,7 +15,6 @@ import milena.log.producer.AppendOutcome.Refused;
 import milena.record.AppendOrigin;
 import milena.record.ControlRecord;
 import milena.record.RecordBatch;
-import milena.record.RecordBatches;
 import milena.record.VerificationGuard;
 import milena.transaction.message.TransactionRequest;
 import milena.transaction.message.TransactionRequest.AddPartitions;
@@ -32,7 +31,7 @@ abstract class SimulatedPartition {
 
   final TopicPartition name;
   final TransactionWorld world;
-  private MemoryLog log = new MemoryLog(false);
+  private MemoryLog log = new MemoryLog();
   private int leaderEpoch;
   private long highWatermark;
   private final List<Waiting> waiting = new ArrayList<>();
@@ -157,9 +156,7 @@ abstract class SimulatedPartition {
 
   private void show(long from) {
     if (from < highWatermark) {
-      RecordBatches batches = new RecordBatches().wrap(log.read(from, (int) log.end()).read());
-      while (batches.next()) {
-        RecordBatch batch = batches.batch();
+      for (RecordBatch batch : log.read(from)) {
         committed(batch, batch.isControl() ? ControlRecord.of(batch) : null);
       }
     }
@@ -168,9 +165,7 @@ abstract class SimulatedPartition {
   /** The leader dies. The next one has any part of what wasn't committed, and no guards. */
   void fail() {
     long kept = highWatermark + world.random().nextInt((int) (log.end() - highWatermark) + 1);
-    MemoryLog next = new MemoryLog(false);
-    next.appendAsFollower(log.read(0, (int) log.end()).read(), leaderEpoch);
-    next.truncateTo(kept);
+    MemoryLog next = log.replicatedUpTo(kept);
     log = next;
     leaderEpoch++;
     world.trace("the leader of %s dies; %s stay", name, kept);

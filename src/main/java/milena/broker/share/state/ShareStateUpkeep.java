@@ -2,7 +2,6 @@ package milena.broker.share.state;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
-import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import java.time.Duration;
 import java.util.Collection;
@@ -40,7 +39,7 @@ public final class ShareStateUpkeep {
   }
 
   private final ShareStateCoordinators coordinators;
-  private final ActorContext<Tick> context;
+
   private final ImageSource images;
   private final PartitionRegistry replicas;
 
@@ -58,19 +57,15 @@ public final class ShareStateUpkeep {
                     Behaviors.withTimers(
                         timers -> {
                           timers.startTimerWithFixedDelay(Tick.PRUNE, interval);
-                          var upkeep =
-                              new ShareStateUpkeep(context, coordinators, images, replicas);
+                          var upkeep = new ShareStateUpkeep(coordinators, images, replicas);
                           return Behaviors.receiveMessage(tick -> upkeep.onPrune());
                         })))
         .onFailure(SupervisorStrategy.restart());
   }
 
   private ShareStateUpkeep(
-      ActorContext<Tick> context,
-      ShareStateCoordinators coordinators,
-      ImageSource images,
-      PartitionRegistry replicas) {
-    this.context = context;
+      ShareStateCoordinators coordinators, ImageSource images, PartitionRegistry replicas) {
+
     this.coordinators = coordinators;
     this.images = images;
     this.replicas = replicas;

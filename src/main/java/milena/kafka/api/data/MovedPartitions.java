@@ -28,7 +28,8 @@ final class MovedPartitions {
    * @param upTo the follower may begin here, or earlier
    * @param gap the next one that the follower's log may fill; null for none
    */
-  private record Moved(PartitionReader reader, long upTo, OffsetRange gap, PartitionData data) {}
+  private record Moved(
+      PartitionReader reader, long upTo, long listedEnd, OffsetRange gap, PartitionData data) {}
 
   private final List<Moved> moved = new ArrayList<>();
 
@@ -44,8 +45,9 @@ final class MovedPartitions {
     if (!(hasRecords && handle.listsFirstFor(follower)) && moved.size() < HISTORIES_MAX) {
       // The follower may lead next. So it skips only what any leader will find in remote storage.
       long copied = Math.min(view.stored().settledEnd(), view.lastStableOffset());
+      long listedEnd = handle.listedEndFor(follower);
       OffsetRange gap = handle.view().stored().lastGapBelow(position.fetchOffset());
-      moved.add(new Moved(reader, position.skipsCopied() ? copied : -1, gap, data));
+      moved.add(new Moved(reader, position.skipsCopied() ? copied : -1, listedEnd, gap, data));
     }
   }
 
@@ -58,7 +60,9 @@ final class MovedPartitions {
         byte[] history = each.reader.view().log().historyUpTo(each.upTo).toBytes();
         TierFields.putHistory(each.data, history);
         if (each.gap != null) {
-          TierFields.putGap(each.data, -1, each.gap);
+          TierFields.putGap(each.data, each.listedEnd, each.gap);
+        } else {
+          TierFields.putTieredEnd(each.data, each.listedEnd);
         }
         bytes += history.length;
       } catch (IOException e) {

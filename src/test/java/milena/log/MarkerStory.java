@@ -1,0 +1,59 @@
+package milena.log;
+
+import static milena.log.TestBatches.NOW;
+import static org.junit.Assert.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import milena.common.config.LogConfig;
+import milena.log.disk.RunMark;
+import milena.power.Disk;
+import milena.record.AppendOrigin;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * A broker restarts, and a replica deletes records. No power loss may leave the older marker files.
+ */
+public final class MarkerStory {
+  private MarkerStory() {}
+
+  public static void run(Disk disk, Random random) throws Exception {
+    RunMark registered = new RunMark(7, List.of(new Uuid(1, 1)));
+    registered.write(disk.root());
+    try (PartitionLog log = open(disk.root(), 0)) {
+      log.append(TestBatches.plain(NOW, "a", "b", "c"), 0, AppendOrigin.CLIENT, NOW);
+      log.writeStaged();
+      log.flush(NOW);
+      disk.settle();
+
+      RunMark restarted = registered.plus(new Uuid(1, 2));
+      restarted.write(disk.root());
+      log.raiseLogStart(2);
+      log.confirmStart().flush();
+      disk.promise(
+          "the checkpoint",
+          root -> {
+            assertEquals(restarted, RunMark.read(root));
+            try (PartitionLog recovered = open(root, 2)) {
+              assertEquals(2, recovered.logStartOffset());
+            }
+          });
+      log.closeWithoutFlush();
+    }
+  }
+
+  private static PartitionLog open(Path root, long logStart) throws IOException {
+    return PartitionLog.open(
+        root.resolve("t-0"),
+        new TopicPartition("t", 0),
+        TieredLog.TOPIC,
+        LogConfig.DEFAULT,
+        new PartitionLog.OpenOptions(0, logStart, 0, false, Integer.MAX_VALUE),
+        Optional.of(new ReplicaFacts(0, 0, true, false)),
+        NOW);
+  }
+}

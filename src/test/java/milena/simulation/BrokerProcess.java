@@ -1,0 +1,214 @@
+package milena.simulation;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import milena.broker.partition.FetcherCommand;
+import milena.broker.partition.PartitionRegistry;
+import milena.broker.partition.PartitionReplica.Reconfigure;
+import milena.broker.partition.ReplicaDirectory;
+import milena.broker.partition.ReplicaHost;
+import milena.broker.partition.ReplicationServices;
+import milena.broker.partition.UpkeepSettings;
+import milena.broker.partition.UpkeepTasks;
+import milena.broker.partition.UpkeepTasks.Task;
+import milena.broker.reconciler.TestReconciler;
+import milena.common.Problems;
+import milena.common.TopicIdPartition;
+import milena.common.config.BrokerConfig;
+import milena.common.config.LogConfig;
+import milena.common.config.TestSettings;
+import milena.metadata.AssignedReplica;
+import milena.metadata.ClusterImage;
+import milena.metadata.EffectiveSettings;
+import milena.metadata.HiddenConfig;
+import milena.metadata.ImageSource;
+import milena.metadata.PartitionImage;
+import milena.metadata.PreviousStop;
+import milena.node.storage.Directories;
+import milena.node.storage.TestDirectories;
+import milena.record.KeySource;
+import milena.replication.SettingsLease;
+import milena.streams.Subscription;
+import org.apache.kafka.common.Uuid;
+
+/** Wires the production classes of one run of a broker to simulated time, threads and messages. */
+final class BrokerProcess implements ImageSource {
+  private static final long LAG_MAX_MS = 800;
+  static final BrokerConfig CONFIG =
+      TestSettings.broker(Map.of("producer.id.expiration.ms", Integer.MAX_VALUE));
+  private static final EffectiveSettings SETTINGS = new EffectiveSettings(CONFIG, null);
+
+  final Directories directories;
+  final PreviousStop previousStop;
+  final ReplicaDirectory directory;
+  final ReplicaHost host;
+  final Problems problems;
+
+  /** Null in a world without tiering. */
+  final SimulatedCalls calls;
+
+  private final SimulatedBroker broker;
+  private final ReplicationWorld world;
+  private final UpkeepTasks upkeep;
+  private final List<Runnable> blockingWork = new ArrayList<>();
+  private final SettingsLease lease = new SettingsLease();
+  private ClusterImage image = ClusterImage.EMPTY;
+  private LogConfig config;
+
+  BrokerProcess(SimulatedBroker broker, ReplicationWorld world) {
+    this.broker = broker;
+    this.world = world;
+    this.directories =
+        TestDirectories.open(broker.id, broker.disk.getPath(SimulatedBroker.LOG_DIRECTORY));
+    Directories.Loaded loaded = directories.read();
+    this.previousStop = loaded.previousStop();
+    this.directory = loaded.directories().get(0);
+    this.problems = new Problems(broker.id);
+    this.calls = world.tiering == null ? null : new SimulatedCalls(world, broker);
+    ReplicationServices replication = new ReplicationServices(LAG_MAX_MS * world.clockSpeed());
+    replication.connect(this::tellFetcher, broker::propose, this::imageForReplicas);
+    replication.connectRecovery(pending -> broker.report(pending.report()), problems);
+    this.host =
+        new ReplicaHost(
+            broker.id,
+            new PartitionRegistry(),
+            broker::nowMs,
+            this::runBlocking,
+            new UpkeepSettings(CONFIG.upkeep()),
+            failed -> world.happenings.in(0, broker.alive(broker::onDirectoryFailed)),
+            replication,
+            KeySource.NONE,
+            Optional.ofNullable(calls).map(store -> store.work(problems)));
+    this.upkeep = new UpkeepTasks(host, loaded.directories());
+    host.settings().follow(this, SETTINGS);
+  }
+
+  void startTimers() {
+    broker.repeat(400, directory.space()::measure);
+    broker.repeat(200, () -> upkeep.run(Task.LAG));
+    broker.repeat(500, () -> upkeep.run(Task.HIGH_WATERMARKS));
+    broker.repeat(3_000, () -> upkeep.run(Task.LOG_STARTS));
+    broker.repeat(3_000, () -> upkeep.run(Task.RECOVERY_POINTS));
+    broker.repeat(calls == null ? 1_500 : 300, () -> upkeep.run(Task.RETENTION));
+    if (calls != null) {
+      broker.repeat(200, () -> upkeep.run(Task.TIER));
+      if (!world.has(TierBug.EXPIRE_WHILE_ISOLATED)) {
+        host.settings().confirmBy(lease);
+        broker.repeat(70, this::renewLease);
+      }
+    }
+  }
+
+  private void renewLease() {
+    lease.onHeartbeat(
+        broker.nowMs(),
+        world.quorum.image().lastSequence(),
+        image.lastSequence(),
+        world.tiering.leaseMs());
+  }
+
+  @Override
+  public ClusterImage current() {
+    return image;
+  }
+
+  @Override
+  public Subscription subscribe(Listener listener) {
+    throw new UnsupportedOperationException();
+  }
+
+  private ClusterImage imageForReplicas() {
+    return world.bug == Bug.TRUST_OWN_HIGH_WATERMARK
+        ? image.apply(HiddenConfig.recovery(ReplicationWorld.name(0)).replacedBy(Map.of()))
+        : image;
+  }
+
+  void onImage(ClusterImage now) {
+    ClusterImage before = image;
+    image = now;
+    if (config == null
+        || !now.config(ReplicationWorld.CONFIG).equals(before.config(ReplicationWorld.CONFIG))) {
+      config = SETTINGS.topic(now, "t");
+      broker.replicas().forEach(replica -> replica.tell(new Reconfigure(config)));
+    }
+    if (before == ClusterImage.EMPTY) {
+      Predicate<TopicIdPartition> isOnDisk =
+          TestReconciler.findReplicas(List.of(directory), host, now);
+      broker.replicas().forEach(replica -> replica.files.refresh());
+      reconcile(isOnDisk.negate());
+    } else {
+      reconcile();
+    }
+  }
+
+  void reconcile() {
+    reconcile(any -> false);
+  }
+
+  private void reconcile(Predicate<TopicIdPartition> lacksDirectory) {
+    for (ReplicaDriver replica : broker.replicas()) {
+      PartitionImage partition = image.partition(replica.name());
+      if (partition != null) {
+        boolean isNew = partition.leaderEpoch() == 0 && partition.elr().isEmpty();
+        replica.onDecided(partition, config, !isNew && lacksDirectory.test(replica.name()));
+      }
+    }
+  }
+
+  /** The replicas whose directory is not the one in the metadata. */
+  List<AssignedReplica> assignments() {
+    List<AssignedReplica> changed = new ArrayList<>();
+    for (ReplicaDriver replica : broker.replicas()) {
+      if (replica.view() != null) {
+        Uuid place =
+            replica.view().offline() && directory.isOnline()
+                ? PartitionImage.NOWHERE
+                : directory.id();
+        if (!place.equals(image.partition(replica.name()).directoryOf(broker.id))) {
+          changed.add(new AssignedReplica(replica.name(), place));
+        }
+      }
+    }
+    return changed;
+  }
+
+  private void tellFetcher(FetcherCommand command) {
+    if (command instanceof FetcherCommand.Follow follow) {
+      broker.replica(follow.position().id().partition()).fetcher.follow(follow);
+    } else if (command instanceof FetcherCommand.Unfollow unfollow) {
+      broker.replica(unfollow.id().partition()).fetcher.unfollow();
+    }
+  }
+
+  private void runBlocking(Runnable work) {
+    blockingWork.add(work);
+    boolean isSlow = world.isFaulty() && world.random().nextInt(10) == 0;
+    world.happenings.in(
+        world.random().nextInt(isSlow ? 300 : 8),
+        () -> {
+          if (blockingWork.remove(work)) {
+            work.run();
+          }
+        });
+  }
+
+  void shutDown() {
+    boolean isClean =
+        broker.replicas().stream().map(ReplicaDriver::stop).reduce(true, Boolean::logicalAnd);
+    upkeep.finish(any -> isClean, broker.brokerEpoch());
+  }
+
+  /** Releases the open files, which the JVM tracks globally, without changing the disk. */
+  void kill() {
+    broker.disk.freezeAfter(0);
+    broker.replicas().forEach(ReplicaDriver::onStopped);
+    while (!blockingWork.isEmpty()) {
+      blockingWork.remove(0).run();
+    }
+    directories.close();
+    broker.disk.unfreeze();
+  }
+}

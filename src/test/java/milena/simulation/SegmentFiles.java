@@ -1,0 +1,124 @@
+package milena.simulation;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import milena.log.disk.LogFiles;
+import milena.simulation.disk.MemoryDirectory;
+import milena.simulation.disk.MemoryFile;
+
+/** Reads one replica's records straight from the disk, whatever its log claims to have. */
+final class SegmentFiles {
+  private static final class Parsed {
+    final MemoryFile file;
+    final int rewrites;
+    final List<Entry> entries = new ArrayList<>();
+    int position;
+
+    Parsed(MemoryFile file) {
+      this.file = file;
+      this.rewrites = file.rewrites();
+    }
+  }
+
+  private final SimulatedBroker broker;
+  private final String name;
+  private final List<Parsed> segments = new ArrayList<>();
+  private final Map<Long, Entry> entries = new HashMap<>();
+  private List<MemoryFile> files = List.of();
+  private MemoryDirectory listed;
+  private int listedChanges;
+
+  SegmentFiles(SimulatedBroker broker, String name) {
+    this.broker = broker;
+    this.name = name;
+  }
+
+  /** The partition's directory; null if it is missing. */
+  MemoryDirectory directory() {
+    return broker.logDirectory() == null ? null : (MemoryDirectory) broker.logDirectory().get(name);
+  }
+
+  /** The names of the segment files, oldest first. */
+  List<String> names() {
+    return directory() == null
+        ? List.of()
+        : directory().names().stream()
+            .filter(each -> each.endsWith(LogFiles.LOG))
+            .sorted()
+            .toList();
+  }
+
+  /** The record as of the last {@link #refresh}; null for none. */
+  Entry get(long offset) {
+    return entries.get(offset);
+  }
+
+  /** Reads what has changed, and returns the records that are gone. */
+  List<Entry> refresh() {
+    MemoryDirectory directory = directory();
+    boolean hasOtherFiles =
+        directory != listed || directory != null && directory.changes() != listedChanges;
+    if (hasOtherFiles) {
+      files = names().stream().map(each -> (MemoryFile) directory.get(each)).toList();
+      listed = directory;
+      listedChanges = directory == null ? 0 : directory.changes();
+    }
+    List<Entry> gone = new ArrayList<>();
+    for (Iterator<Parsed> all = segments.iterator(); all.hasNext(); ) {
+      Parsed each = all.next();
+      if (each.rewrites != each.file.rewrites() || hasOtherFiles && !files.contains(each.file)) {
+        all.remove();
+        gone.addAll(each.entries);
+      }
+    }
+    gone.forEach(each -> entries.remove(each.offset(), each));
+    for (int i = 0; i < files.size(); i++) {
+      if (i == segments.size() || segments.get(i).file != files.get(i)) {
+        segments.add(i, new Parsed(files.get(i)));
+      }
+      readAppended(segments.get(i));
+    }
+    gone.removeIf(each -> each.equals(get(each.offset())));
+    return gone;
+  }
+
+  private void readAppended(Parsed segment) {
+    if (segment.position < segment.file.size()) {
+      int known = segment.entries.size();
+      segment.position =
+          Entry.parse(segment.file.content().position(segment.position), segment.entries);
+      segment
+          .entries
+          .listIterator(known)
+          .forEachRemaining(each -> entries.put(each.offset(), each));
+    }
+  }
+
+  /** Whether the record is in the part of a segment that was not fsynced. */
+  boolean isUnflushed(Entry entry) {
+    List<Entry> unflushed = new ArrayList<>();
+    files.forEach(file -> Entry.parse(file.content().position(file.flushedSize()), unflushed));
+    return unflushed.contains(entry);
+  }
+
+  /** The records that were taken out of the log, but not deleted. */
+  Set<Entry> setAside() {
+    List<Entry> found = new ArrayList<>();
+    for (String each : broker.logDirectory().names()) {
+      if (each.startsWith(name)
+          && broker.logDirectory().get(each) instanceof MemoryDirectory directory) {
+        for (String file : directory.names()) {
+          if (file.endsWith(".log-stray") || file.endsWith(LogFiles.LOG) && !each.equals(name)) {
+            Entry.parse(((MemoryFile) directory.get(file)).content(), found);
+          }
+        }
+      }
+    }
+    return new HashSet<>(found);
+  }
+}
