@@ -16,7 +16,10 @@ public enum TaggedField {
   /** Request partition, empty: a follower without records wants to skip the uploaded ones. */
   SKIP_UPLOADED(ApiKeys.FETCH, 10_000),
 
-  /** Response partition without an error, one long: the confirmed end of remote storage. */
+  /**
+   * Response partition, one long: the confirmed end of remote storage. With {@link
+   * #TIERED_HISTORY}, the end in a listing that was made for this follower.
+   */
   TIERED_END(ApiKeys.FETCH, 10_000),
 
   /** Response partition with OFFSET_MOVED_TO_TIERED_STORAGE: an encoded {@code TieredHistory}. */

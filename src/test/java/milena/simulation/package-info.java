@@ -1,8 +1,6 @@
 /**
- * A cluster on one thread, from one seed: the real decisions and states of {@code milena.metadata},
- * {@code milena.replication} and {@code milena.tier}, and the real checks of {@code milena.log}, on
- * a network that loses and delays, over disks that forget, with every invariant checked after every
- * event. A world that goes wrong names its seed; {@code mvn -Psimulate -Dseeds=1 -Dseed=<it>
- * -Dsimulation.trace=true} tells its story.
+ * Simulates a cluster on one thread, from one seed. The production replicas, logs and controller
+ * decisions run on disks in memory and a faulty network, and the invariants are checked after each
+ * step. {@code mvn -Psimulate -Dseeds=1 -Dseed=SEED -Dsimulation.trace=true} replays a failure.
  */
 package milena.simulation;

@@ -3,6 +3,7 @@ package milena.broker.partition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.LongStream;
 import milena.common.OffsetRange;
 import milena.log.ClosedSegment;
 import milena.log.LogView;
@@ -72,11 +73,11 @@ final class FollowerRepair {
    */
   private void refetch() throws IOException {
     long from = check.firstMissing();
-    long ownBytes = bytesFrom(from);
+    long freedBytes = wholeSegmentBytesFrom(from);
     long unverifiedBytes = bytesFrom(check.nextOffset());
     long fetchedBytes = check.leaderBytes() + unverifiedBytes;
-    long copiedBytes = Math.min(ownBytes, role.log.get().config().segments().bytes());
-    long neededBytes = fetchedBytes - (ownBytes - unverifiedBytes);
+    long copiedBytes = bytesFrom(from) - freedBytes;
+    long neededBytes = fetchedBytes - Math.max(0, freedBytes - unverifiedBytes);
     DiskSpace space = role.handle.directory().space();
     boolean keepsAll = space.hasRoomFor(fetchedBytes + copiedBytes);
     isDone = keepsAll || space.hasRoomFor(DiskSpace.Writer.FOLLOWER, neededBytes);
@@ -87,6 +88,16 @@ final class FollowerRepair {
           "%s has no room for %d more bytes. Free some space there"
               .formatted(role.handle.directory(), neededBytes));
     }
+  }
+
+  /** The size of the segments that start at or past the offset. */
+  private long wholeSegmentBytesFrom(long offset) {
+    return role.log.get().view().closedSegments().stream()
+        .flatMapToLong(each -> LongStream.of(each.baseOffset(), each.nextOffset()))
+        .filter(base -> base >= offset)
+        .map(this::bytesFrom)
+        .findFirst()
+        .orElse(0);
   }
 
   /** The size of the segments with records at or past the offset. */

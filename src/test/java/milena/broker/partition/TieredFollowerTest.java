@@ -23,6 +23,7 @@ import milena.broker.partition.PartitionReplica.Tick;
 import milena.common.config.LogConfig;
 import milena.log.TieredHistory;
 import milena.log.TieredLog;
+import milena.log.disk.LogFiles;
 import milena.replication.FollowerState.Answer;
 import milena.testing.ShownMetrics;
 import org.junit.After;
@@ -131,6 +132,27 @@ public class TieredFollowerTest extends JUnitSuite {
     assertEquals(400, node.view(0).highWatermark());
     assertEquals(40, node.view(0).log().activeProducers().size());
     assertCounts(1, 0);
+  }
+
+  @Test
+  public void setsItsLogAsideIfTheLeaderCouldNotListRemoteStorage() throws IOException {
+    follow(TIERED);
+    hear(moved());
+    assertEquals(1, setAsideCount());
+  }
+
+  @Test
+  public void discardsItsLogAfterAListing() throws IOException {
+    follow(TIERED);
+    hear(new Answer(410, 0, null, false, 400, at400, null));
+    assertEquals("0 400 400", extent());
+    assertEquals(0, setAsideCount());
+  }
+
+  private long setAsideCount() throws IOException {
+    return LogFiles.namesIn(node.directory.path()).stream()
+        .filter(name -> name.endsWith("-truncated"))
+        .count();
   }
 
   @Test

@@ -8,10 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import milena.common.TopicIdPartition;
+import milena.log.segment.LeaderEpochs;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.ClusterImage;
 import milena.metadata.DirectoryHistory;
 import milena.metadata.FormatVersion;
+import milena.metadata.HiddenConfig;
 import milena.metadata.Images;
 import milena.metadata.LogReport;
 import milena.metadata.LogReport.Kind;
@@ -233,6 +235,53 @@ public class RecoveryDecisionsTest extends JUnitSuite {
     assertEquals(Map.of(), RecoveryNote.of(image, ID).settings());
   }
 
+  @Test
+  public void afterAPowerLossARunningReplicaGetsMoreTimeThanAStoppedOne() {
+    losePowerAndRestart(1, 2);
+    report(1, Kind.END, 0, 5, 5);
+    nowMs += LogEndWaits.SESSIONS_FOR_STOPPED_BROKER * SESSION_MS;
+    report(1, Kind.END, 0, 5, 5);
+    assertFalse("broker 2 is recovering its log", partition().hasLeader());
+    ClusterImage waiting = image;
+
+    report(2, Kind.END, 0, 7, 5);
+    assertEquals(2, partition().leader());
+    assertEquals(Verdict.KEEP_IN_DOUBT, evidence(3).judge(new Cut(0, 7, 0, 9, 7)));
+    assertEquals(Verdict.SET_ASIDE_AS_LOST, evidence(3).judge(new Cut(0, 7, 0, 9, 8)));
+
+    image = waiting;
+    report(1, Kind.END, 0, 5, 5);
+    nowMs += LogEndWaits.SESSIONS_FOR_RUNNING_BROKER * SESSION_MS;
+    report(1, Kind.END, 0, 5, 5);
+    assertEquals(1, partition().leader());
+  }
+
+  @Test
+  public void afterAPowerLossALaterEpochWinsOnlyIfItContinuesTheLastLeadersLog() {
+    losePowerAndRestart(1, 2);
+    LogReport own = new LogReport(ID, partition().leaderEpoch(), Kind.END, 1, 12, 5);
+    LeaderEpochs common = LeaderEpochs.EMPTY.with(0, 0);
+    assertEquals(Optional.empty(), evidence(2).againstBaseline(own, common.with(1, 10)));
+
+    report(1, Kind.END, 0, 10, 5);
+    assertEquals(Optional.of(own), evidence(2).againstBaseline(own, common.with(1, 10)));
+    assertEquals(0, evidence(2).againstBaseline(own, common.with(1, 8)).orElseThrow().offset());
+  }
+
+  /** Broker 1 has led last. */
+  private void losePowerAndRestart(int... brokers) {
+    for (int node : image.brokers().keySet()) {
+      image =
+          image.apply(
+              HiddenConfig.nodeVersion(node)
+                  .replacedBy(Map.of("metadata.version", "" + FormatVersion.LATEST)));
+    }
+    stop(3, 2, 1);
+    for (int broker : brokers) {
+      restart(broker, Images.directory(broker), -1, PreviousStop.LOSSY);
+    }
+  }
+
   private void scanned(int broker, Kind kind) {
     report(broker, kind, -1, -1, 0);
   }
@@ -262,6 +311,10 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   }
 
   private void restart(int broker, Uuid directory, long recordedEpoch) {
+    restart(broker, directory, recordedEpoch, PreviousStop.CLEAN);
+  }
+
+  private void restart(int broker, Uuid directory, long recordedEpoch, PreviousStop stop) {
     BrokerIdentity identity =
         new BrokerIdentity(
             broker,
@@ -270,7 +323,7 @@ public class RecoveryDecisionsTest extends JUnitSuite {
             Map.of(),
             Optional.empty(),
             List.of(directory),
-            PreviousStop.CLEAN,
+            stop,
             List.of(new DirectoryHistory(directory, recordedEpoch, List.of())));
     apply(new BrokerDecisions(rules).register(image, identity, false));
     unfence(broker);

@@ -52,14 +52,12 @@ public final class ShareStateUpkeep {
       PartitionRegistry replicas,
       Duration interval) {
     return Behaviors.supervise(
-            Behaviors.<Tick>setup(
-                context ->
-                    Behaviors.withTimers(
-                        timers -> {
-                          timers.startTimerWithFixedDelay(Tick.PRUNE, interval);
-                          var upkeep = new ShareStateUpkeep(coordinators, images, replicas);
-                          return Behaviors.receiveMessage(tick -> upkeep.onPrune());
-                        })))
+            Behaviors.<Tick>withTimers(
+                timers -> {
+                  timers.startTimerWithFixedDelay(Tick.PRUNE, interval);
+                  var upkeep = new ShareStateUpkeep(coordinators, images, replicas);
+                  return Behaviors.receiveMessage(tick -> upkeep.onPrune());
+                }))
         .onFailure(SupervisorStrategy.restart());
   }
 

@@ -58,11 +58,11 @@ final class MovedPartitions {
       Moved each = moved.get(i);
       try {
         byte[] history = each.reader.view().log().historyUpTo(each.upTo).toBytes();
+        // Tags must ascend, and a gap's field replaces that of the end.
+        TierFields.putTieredEnd(each.data, each.gap == null ? each.listedEnd : -1);
         TierFields.putHistory(each.data, history);
         if (each.gap != null) {
           TierFields.putGap(each.data, each.listedEnd, each.gap);
-        } else {
-          TierFields.putTieredEnd(each.data, each.listedEnd);
         }
         bytes += history.length;
       } catch (IOException e) {

@@ -1,0 +1,97 @@
+package milena.log;
+
+import static milena.log.TestBatches.NOW;
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import milena.common.OffsetRange;
+import milena.common.config.LogConfig;
+import milena.log.disk.LogFiles;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.Rule;
+import org.junit.Test;
+import org.junit.rules.TemporaryFolder;
+import org.scalatestplus.junit.JUnitSuite;
+
+/**
+ * A replica with the offsets 0 to 249 in three segments finds its marker files missing or wrong.
+ */
+public class FoundLogTest extends JUnitSuite {
+  private static final List<String> MARKERS =
+      List.of(LogFiles.TIER_MARK, LogFiles.SEGMENT_LIST, LogFiles.LEADER_EPOCHS);
+
+  @Rule public final TemporaryFolder folder = new TemporaryFolder();
+  private Path directory;
+
+  @Test
+  public void noSetOfMissingMarkersGivesUpRemoteRecords() throws IOException {
+    for (int set = 0; set < 1 << MARKERS.size(); set++) {
+      write(200);
+      deleteMarkers(set);
+      try (PartitionLog log = open(TieredLog.config(Map.of()), 0)) {
+        assertEquals("0 200 250", TieredLog.extent(log.view()));
+        assertEquals(Optional.empty(), log.verdict().incomplete());
+      }
+    }
+  }
+
+  @Test
+  public void noSetOfMissingMarkersHidesALostFirstSegment() throws IOException {
+    for (int set = 0; set < 1 << MARKERS.size(); set++) {
+      write(0);
+      deleteMarkers(set);
+      Files.delete(LogFiles.path(directory, 0, LogFiles.LOG));
+      try (PartitionLog log = open(LogConfig.DEFAULT, 0)) {
+        assertEquals(0, log.logStartOffset());
+        assertEquals(List.of(new OffsetRange(0, 100)), log.verdict().missing());
+        assertTrue(log.verdict().incomplete().isPresent());
+      }
+    }
+  }
+
+  @Test
+  public void aCheckpointCountsOnlyAsFarAsTheLogConfirmsIt() throws IOException {
+    write(0);
+    try (PartitionLog log = open(LogConfig.DEFAULT, 20)) {
+      assertEquals("a list of release 0.4 refutes nothing", 20, log.logStartOffset());
+      log.raiseLogStart(30);
+      log.confirmStart().flush();
+      log.closeWithoutFlush();
+    }
+    try (PartitionLog log = open(LogConfig.DEFAULT, 220)) {
+      assertEquals(30, log.logStartOffset());
+    }
+  }
+
+  private void write(long localStart) throws IOException {
+    directory = folder.newFolder().toPath();
+    try (TieredLog written = new TieredLog(directory)) {
+      written.fill(250, 3).retain(localStart).log.flush(NOW);
+    }
+  }
+
+  private void deleteMarkers(int set) throws IOException {
+    for (int i = 0; i < MARKERS.size(); i++) {
+      if ((set >> i & 1) != 0) {
+        Files.deleteIfExists(directory.resolve(MARKERS.get(i)));
+      }
+    }
+  }
+
+  private PartitionLog open(LogConfig config, long checkpointedStart) throws IOException {
+    return PartitionLog.open(
+        directory,
+        new TopicPartition("t", 0),
+        TieredLog.TOPIC,
+        config,
+        new PartitionLog.OpenOptions(0, checkpointedStart, 0, false, Integer.MAX_VALUE),
+        Optional.of(new ReplicaFacts(0, 3, true, false)),
+        NOW);
+  }
+}
