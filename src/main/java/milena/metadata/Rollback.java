@@ -54,13 +54,16 @@ public record Rollback(int epoch, long declaredMs, String cause, boolean isAccep
    */
   public static List<MetadataEvent> declare(
       ClusterImage image, int usedEpoch, long nowMs, String cause) {
-    int highest = Math.max(usedEpoch, of(image).epochAt(nowMs));
+    int byTime = of(image).epochAt(nowMs);
+    int highest = Math.max(usedEpoch, byTime);
     for (TopicImage topic : image.topics().values()) {
       for (PartitionImage partition : topic.partitions()) {
         highest = Math.max(highest, partition.leaderEpoch());
       }
     }
-    int epoch = Math.addExact(highest, EPOCHS_SKIPPED);
+    // The last digits follow the time, also if earlier skips have overtaken it.
+    int epoch =
+        Math.addExact(highest, EPOCHS_SKIPPED + Math.floorMod(byTime - highest, EPOCHS_SKIPPED));
     List<MetadataEvent> events = new ArrayList<>();
     for (TopicImage topic : image.topics().values()) {
       for (int i = 0; i < topic.partitions().size(); i++) {

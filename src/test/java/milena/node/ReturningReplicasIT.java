@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import milena.broker.partition.PartitionHandle;
 import milena.common.Problem;
 import milena.it.fixture.Await;
+import milena.it.fixture.ToolProcess;
 import milena.metadata.PartitionImage;
 import milena.record.RecordBatch;
 import milena.testing.Slow;
@@ -144,6 +145,8 @@ public class ReturningReplicasIT extends JUnitSuite {
     List.of(1, 2, 3).forEach(cluster::startNode);
 
     await(now -> now.leaderEpoch() > lastEpoch && now.isr().size() == 2);
+    ToolProcess.milena("", "cluster", "accept-rollback", "--yes", "-b", cluster.bootstrapServers())
+        .printed("Accepted the rollback");
     write(11, 12);
     assertNothingLost(12, 2, 3);
   }

@@ -26,7 +26,15 @@ enum Bug {
   /** A replica leads although its log ends below its checkpointed high watermark. */
   LEAD_WITH_A_SHORT_LOG(Scenario.OPERATOR),
   /** A follower takes all records above its own high watermark for unacknowledged. */
-  TRUST_OWN_HIGH_WATERMARK(Scenario.OPERATOR);
+  TRUST_OWN_HIGH_WATERMARK(Scenario.OPERATOR),
+  /** Nodes take equal numbers of events for equal metadata. */
+  COMPARE_ONLY_EVENT_NUMBERS(Scenario.ROLLBACK),
+  /** A restarted broker doesn't tell the controller which metadata it knew. */
+  FORGET_THE_HISTORY_ON_RESTART(Scenario.ROLLBACK),
+  /** A broker gets producer ids before its heartbeat has revealed a rollback. */
+  ALLOCATE_IDS_UNCHECKED(Scenario.ROLLBACK),
+  /** Retention continues before the operator has accepted a rollback. */
+  EXPIRE_AFTER_A_ROLLBACK(Scenario.ROLLBACK);
 
   final Scenario scenario;
 

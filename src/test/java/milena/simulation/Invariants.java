@@ -99,9 +99,13 @@ final class Invariants {
         && Collections.disjoint(before.isr(), now.replicas())) {
       electedUncleanly(now); // only then may a cancelled reassignment drop the whole ISR
     }
+    // A rollback forgets that a sole replica has lost records. It would lead in any case.
+    boolean isEligible =
+        before.elr().contains(now.leader())
+            && (world.rollbacks == null || now.replicas().size() > 1);
     if (now.hasLeader()
         && before.isr().isEmpty()
-        && !before.elr().contains(now.leader())
+        && !isEligible
         && (world.hasLostFiles() || world.electsUncleanly())) {
       riskyElections.putIfAbsent(
           now.leaderEpoch(), new RiskyChoice(world.electsUncleanly(), rivals(now), lastLeader));
@@ -128,6 +132,9 @@ final class Invariants {
    */
   void published(
       ReplicaDriver replica, PartitionView before, LogView logBefore, boolean isDeletion) {
+    if (world.hasForked()) {
+      return;
+    }
     PartitionView view = replica.view();
     world.ifTiered(tiered -> tiered.invariants.beforePublishing(replica, logBefore));
     boolean startsToLead =
@@ -161,6 +168,7 @@ final class Invariants {
     deletedUpTo = Math.max(deletedUpTo, start);
     for (Entry entry : owed(0, start)) {
       if (isDeletion && entry.fits(logBefore.epochs())
+          || world.rollbacks != null && world.rollbacks.wantsExpiry()
           || world.tiering != null && world.tiering.invariants.hasExpired(replica, entry)) {
         release(entry);
       } else if (replica.leads()
@@ -284,11 +292,16 @@ final class Invariants {
 
   /** A replica that starts after deleted records doesn't know their producers. */
   private boolean remembers(Entry last) {
-    return !hasLostRecords && (last == null ? 0 : last.offset()) >= deletedUpTo;
+    return !hasLostRecords
+        && !world.hasForked()
+        && (last == null ? 0 : last.offset()) >= deletedUpTo;
   }
 
   private void mustBeOnCandidates(Entry entry) {
-    if (riskyElections.higherKey(history.latest()) != null || world.scenario == Scenario.OPERATOR) {
+    if (riskyElections.higherKey(history.latest()) != null
+        || world.scenario == Scenario.OPERATOR
+        || world.hasOutdatedMetadata()
+        || world.hasForked()) {
       return;
     }
     PartitionImage now = world.decided(partition);
@@ -311,7 +324,7 @@ final class Invariants {
             "AckedIsDurable", leader + " acknowledges the uncommitted offset " + offset);
       }
       acknowledged.add(entry);
-      if (world.requiresFsync && offset == end - 1) {
+      if (world.requiresFsync && !world.hasOutdatedMetadata() && offset == end - 1) {
         mustBeFlushed(leader, entry);
       }
     }
@@ -342,6 +355,9 @@ final class Invariants {
 
   /** The replica has taken these records out of its segments. */
   void removed(ReplicaDriver replica, List<Entry> entries) {
+    if (world.hasForked()) {
+      return;
+    }
     Set<Entry> setAside = null;
     for (Entry entry : entries) {
       Fate fate = fates.get(entry);

@@ -39,9 +39,14 @@ public class ReplicationSimulationTest extends JUnitSuite {
   }
 
   @Test
+  public void lostMetadataCostsNoRecordsAndRepeatsNoNumbers() {
+    run(Scenario.ROLLBACK, 0, FAST_WORLDS);
+  }
+
+  @Test
   @Category(Slow.class)
   public void theInvariantsHoldInMoreWorlds() {
-    List.of(Scenario.FAULTS, Scenario.POWER_LOSS, Scenario.OPERATOR)
+    List.of(Scenario.FAULTS, Scenario.POWER_LOSS, Scenario.OPERATOR, Scenario.ROLLBACK)
         .forEach(each -> run(each, FAST_WORLDS, WORLDS));
   }
 

@@ -55,6 +55,9 @@ final class ReplicationWorld {
   /** Null in a world without tiering. */
   final SimulatedTiering tiering;
 
+  /** Null in a world whose metadata is never lost. */
+  final MetadataRollbacks rollbacks;
+
   /** Null in a world whose disks nobody touches. */
   private final SimulatedOperator operator;
 
@@ -95,6 +98,7 @@ final class ReplicationWorld {
     this.losesMarkers = !isOperated && random.nextInt(3) == 0;
     this.happenings = new Happenings(random);
     this.tiering = scenario == Scenario.TIERED ? new SimulatedTiering(this, tierBug) : null;
+    this.rollbacks = scenario == Scenario.ROLLBACK ? new MetadataRollbacks(this) : null;
     this.restless = scenario == Scenario.FAULTS && !requiresFsync && random.nextInt(16) == 0;
     this.fetchBytes = restless || random.nextBoolean() ? 5_000 : 1_000;
     this.slowAnswers = random.nextBoolean() ? 2 : 20;
@@ -107,7 +111,11 @@ final class ReplicationWorld {
     this.quorum = new SimulatedQuorum(this);
     List<Integer> members = new ArrayList<>();
     boolean moving =
-        count == 5 && random.nextBoolean() && !isOperated && scenario != Scenario.POWER_LOSS;
+        count == 5
+            && random.nextBoolean()
+            && !isOperated
+            && scenario != Scenario.POWER_LOSS
+            && rollbacks == null;
     for (int id = 1; id <= count; id++) {
       brokers.add(new SimulatedBroker(id, this));
       if (!moving || id <= 3) {
@@ -195,6 +203,14 @@ final class ReplicationWorld {
         quorum.controllers().forEach(controller -> controller.electUncleanly(number, epoch));
       }
     }
+  }
+
+  boolean hasOutdatedMetadata() {
+    return rollbacks != null && rollbacks.isUndeclared();
+  }
+
+  boolean hasForked() {
+    return rollbacks != null && rollbacks.hasForked();
   }
 
   boolean hasLostFiles() {
@@ -499,6 +515,9 @@ final class ReplicationWorld {
         || brokers.stream()
             .anyMatch(each -> !each.isGone() && !each.image().equals(quorum.image()))) {
       throw new Violation("ImageConverges", brokers.toString());
+    }
+    if (hasForked()) {
+      return;
     }
     if (!decided.hasLeader() || !replica(decided.leader(), partition).leads()) {
       RecoveryNote note = RecoveryNote.of(quorum.image(), name(partition));

@@ -11,7 +11,9 @@ enum Scenario {
   /** An operator restores snapshots, and deletes or damages segments. */
   OPERATOR,
   /** As {@link #FAULTS}, with a tiered topic and faulty remote storage. */
-  TIERED;
+  TIERED,
+  /** The controllers lose committed metadata. */
+  ROLLBACK;
 
   static Scenario of(long seed) {
     return values()[Math.floorMod(seed, values().length)];

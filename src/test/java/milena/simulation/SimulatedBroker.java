@@ -37,6 +37,9 @@ final class SimulatedBroker {
   private final ReplicationWorld world;
   private final List<ReplicaDriver> replicas = new ArrayList<>();
 
+  /** Null in a world whose metadata is never lost. */
+  private final BrokerHistory history;
+
   /** Null while the broker is down. */
   private BrokerProcess process;
 
@@ -55,6 +58,7 @@ final class SimulatedBroker {
   SimulatedBroker(int id, ReplicationWorld world) {
     this.id = id;
     this.world = world;
+    this.history = world.rollbacks == null ? null : new BrokerHistory(this, world);
     for (int partition = 0; partition < world.partitions(); partition++) {
       replicas.add(new ReplicaDriver(this, partition, world));
     }
@@ -146,6 +150,9 @@ final class SimulatedBroker {
     world.trace("%s starts after %s", this, process.previousStop);
     controller = world.random().nextInt(SimulatedQuorum.VOTERS);
     heard();
+    if (history != null) {
+      history.onStart();
+    }
     register();
     repeat(150, this::heartbeat);
     process.startTimers();
@@ -226,7 +233,7 @@ final class SimulatedBroker {
   /**
    * Asks whoever controls, as far as this broker knows; who is asked and does not, says who does.
    */
-  private void toController(Consumer<SimulatedController> question) {
+  void toController(Consumer<SimulatedController> question) {
     int asked = controller;
     world.network.send(
         id,
@@ -248,6 +255,10 @@ final class SimulatedBroker {
         });
   }
 
+  private void announce(Consumer<SimulatedController> request) {
+    toController(history == null ? request : history.announced(request));
+  }
+
   private void heard() {
     heardOfControllerMs = clock.nowMs();
   }
@@ -264,7 +275,7 @@ final class SimulatedBroker {
             asking.directories.ids(),
             world.bug == Bug.HIDE_A_POWER_LOSS ? PreviousStop.PROCESS_CRASH : asking.previousStop,
             world.bug == Bug.TRUST_ANY_SNAPSHOT ? List.of() : asking.directories.histories());
-    toController(
+    announce(
         there ->
             there.register(
                 identity,
@@ -299,7 +310,7 @@ final class SimulatedBroker {
     }
     long applied = image().lastSequence();
     long mine = life;
-    toController(
+    announce(
         there ->
             there.heartbeat(
                 id,
@@ -381,7 +392,10 @@ final class SimulatedBroker {
   void onImage(ClusterImage now) {
     BrokerImage self = now.brokers().get(id);
     boolean known = brokerEpoch >= 0 && self != null && self.epoch() >= brokerEpoch;
-    if (isUp() && known && now.lastSequence() > image().lastSequence()) {
+    if (isUp()
+        && known
+        && now.lastSequence() > image().lastSequence()
+        && (history == null || history.takes(now))) {
       process.onImage(now);
     }
   }

@@ -18,6 +18,7 @@ import milena.metadata.FormatVersion;
 import milena.metadata.InSyncChange;
 import milena.metadata.LogReport;
 import milena.metadata.MetadataEvent;
+import milena.metadata.MetadataHistory;
 import milena.metadata.NewReplicas;
 import milena.metadata.PartitionImage;
 import milena.metadata.TieredTopics;
@@ -61,6 +62,7 @@ final class SimulatedController {
   private ClusterImage image;
   private boolean writing;
   private boolean over;
+  private boolean hasRecordedTerm;
 
   SimulatedController(ReplicationWorld world, int voter, int term, ClusterImage image) {
     this.world = world;
@@ -214,7 +216,15 @@ final class SimulatedController {
         done -> {});
   }
 
-  private <R> void carryOut(Supplier<Proposal<R>> decide, int to, Consumer<R> reply) {
+  void whenIdle(Runnable task) {
+    if (writing) {
+      waiting.add(task);
+    } else {
+      task.run();
+    }
+  }
+
+  <R> void carryOut(Supplier<Proposal<R>> decide, int to, Consumer<R> reply) {
     if (writing) {
       waiting.add(() -> carryOut(decide, to, reply));
       return;
@@ -232,13 +242,18 @@ final class SimulatedController {
       answer.run();
       return;
     }
+    List<MetadataEvent> events = new ArrayList<>(decision.events());
+    if (!hasRecordedTerm && world.rollbacks != null) {
+      events.add(MetadataHistory.of(image).nextTerm(term));
+      hasRecordedTerm = true;
+    }
     writing = true;
     world.quorum.append(
         term,
         voter,
         image.lastSequence() + 1,
-        decision.events(),
-        committed -> onWritten(committed, decision.events(), answer));
+        events,
+        committed -> onWritten(committed, events, answer));
   }
 
   private MetadataEvent electingAnybody(MetadataEvent event) {

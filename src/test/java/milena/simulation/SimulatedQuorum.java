@@ -152,6 +152,17 @@ final class SimulatedQuorum {
     }
   }
 
+  /** Restarts all voters from snapshots that have this image. */
+  void restore(ClusterImage image) {
+    world.trace("the voters are restored to event %d", image.lastSequence());
+    for (int voter = 0; voter < VOTERS; voter++) {
+      crash(voter);
+      start(voter);
+    }
+    underWay = null;
+    committed = image;
+  }
+
   void start(int voter) {
     up[voter] = true;
   }
@@ -206,6 +217,9 @@ final class SimulatedQuorum {
       }
     } catch (IllegalStateException e) {
       throw new Violation("OneController", e.getMessage());
+    }
+    if (world.rollbacks != null) {
+      world.rollbacks.onCommitted(before, events, committed);
     }
     for (RiskyElection election : risky) {
       if (world.bug == Bug.NONE && !election.ofLastKnownLeader()) {

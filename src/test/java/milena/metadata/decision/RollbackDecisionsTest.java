@@ -2,6 +2,7 @@ package milena.metadata.decision;
 
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertNotEquals;
 import static org.junit.Assert.assertTrue;
 
 import java.util.Collections;
@@ -103,5 +104,13 @@ public class RollbackDecisionsTest extends JUnitSuite {
   public void aClockInTheFarFutureLeavesEpochsOver() {
     ClusterImage image = copy.applyAll(Rollback.declare(copy, 0, Long.MAX_VALUE, "test"));
     assertTrue(Rollback.of(image).epoch() < Integer.MAX_VALUE - 1_000_000_000);
+  }
+
+  @Test
+  public void theSameEvidenceGivesOtherProducerIdsAtAnotherTime() {
+    int used = Rollback.of(revealed(copy, lost)).epoch();
+    assertNotEquals(
+        copy.applyAll(Rollback.declare(copy, used, NOW_MS + 1_000, "test")).nextProducerId(),
+        copy.applyAll(Rollback.declare(copy, used, NOW_MS + 2_000, "test")).nextProducerId());
   }
 }
