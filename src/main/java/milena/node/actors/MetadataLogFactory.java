@@ -91,7 +91,9 @@ public final class MetadataLogFactory {
 
   private void requireNoCluster(ActorSystem<?> actorSystem) {
     if (ExistingCluster.isServedBy(
-        () -> peers.bootstrapFeeds(actorSystem), actorSystem.scheduler())) {
+        () -> peers.bootstrapFeeds(actorSystem),
+        peers::runningBootstrapServers,
+        actorSystem.scheduler())) {
       throw new StartFailure(
           "This controller is formatted to create a new cluster, but another node in"
               + " controller.quorum.bootstrap.servers already belongs to a cluster. To join it, format"

@@ -136,6 +136,14 @@ public final class QuorumPeers {
         .toList();
   }
 
+  /** How many other nodes have given their names at the bootstrap servers' addresses. */
+  public long runningBootstrapServers() {
+    return otherBootstrapServers().stream()
+        .flatMap(address -> names.nodeAt(address).stream())
+        .filter(node -> node.id() != nodeId)
+        .count();
+  }
+
   public List<Address> otherBootstrapServers() {
     return bootstrap.stream().filter(each -> !each.equals(own)).toList();
   }
