@@ -71,8 +71,9 @@ public enum TaggedField {
   DELETED_TOPICS(ApiKeys.DESCRIBE_LOG_DIRS, 10_011),
 
   /**
-   * Request, empty: the names are those of deleted topics, whose files should be erased. Send it
-   * only to a broker that knows {@link #DELETED_TOPICS}; any other would delete live topics.
+   * Request, two longs: the id of a deleted topic with the requested name, whose files should be
+   * erased. Send it only to a broker that knows {@link #DELETED_TOPICS}; any other would delete
+   * live topics.
    */
   PURGE(ApiKeys.DELETE_TOPICS, 10_000),
 

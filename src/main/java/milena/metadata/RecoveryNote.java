@@ -60,6 +60,8 @@ public record RecoveryNote(Map<String, String> settings) {
     OVERRULED,
     /** The ISR and ELR when the dispute began: each has all that the stopped leader committed. */
     WITNESSES,
+    /** Replicas of an undeleted topic that had all committed records at its deletion. */
+    KEPT,
     /** Replicas that have reported damaged batches, and wait for their repair. */
     DAMAGED
   }
@@ -163,7 +165,13 @@ public record RecoveryNote(Map<String, String> settings) {
     Map<String, String> kept = new HashMap<>(settings);
     kept.keySet().removeIf(name -> name.startsWith(END));
     kept.keySet()
-        .removeAll(Set.of(DISPUTE, BASELINE, Brokers.INCOMPLETE.name(), Brokers.WITNESSES.name()));
+        .removeAll(
+            Set.of(
+                DISPUTE,
+                BASELINE,
+                Brokers.INCOMPLETE.name(),
+                Brokers.WITNESSES.name(),
+                Brokers.KEPT.name()));
     return new RecoveryNote(kept);
   }
 

@@ -13,6 +13,7 @@ import milena.metadata.decision.CordonDecisions;
 import milena.metadata.decision.DeletedTopic;
 import milena.metadata.decision.FeatureLevels;
 import milena.metadata.decision.KeyDecisions;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -127,8 +128,8 @@ public final class ClusterCommands {
     }
   }
 
-  /** Lets the brokers delete the files of the deleted topics with these names. */
-  public record PurgeTopics(Set<String> names, ActorRef<GracePeriodsEnded> replyTo)
+  /** Lets the brokers delete the files of a deleted topic, if it has one of these names. */
+  public record PurgeTopic(Uuid topicId, Set<String> names, ActorRef<GracePeriodsEnded> replyTo)
       implements DecidingCommand<GracePeriodsEnded> {
     @Override
     public void refuse(Outcome outcome) {
@@ -141,7 +142,7 @@ public final class ClusterCommands {
     }
   }
 
-  /** The result of {@link EndGracePeriods} and {@link PurgeTopics}. */
+  /** The result of {@link EndGracePeriods} and {@link PurgeTopic}. */
   public record GracePeriodsEnded(Outcome outcome) implements CborSerializable {}
 
   /**

@@ -199,8 +199,9 @@ final class CommandDecisions {
               .deletionGrace()
               .begin(image, topics.delete(image, c.topicIds()), System.currentTimeMillis()),
           TopicsDeleted::new);
-    } else if (command instanceof ClusterCommands.PurgeTopics c) {
-      return reply(c, settings.deletionGrace().purge(image, c.names()), GracePeriodsEnded::new);
+    } else if (command instanceof ClusterCommands.PurgeTopic c) {
+      return reply(
+          c, settings.deletionGrace().purge(image, c.topicId(), c.names()), GracePeriodsEnded::new);
     } else if (command instanceof Controller.AlterConfigs c) {
       return reply(
           c, configs.alter(image, c.changes()).unless(c.validateOnly()), ConfigsAltered::new);

@@ -91,8 +91,13 @@ final class SetAsideCleanup {
         contents.get(kept).stream()
             .filter(each -> !isOld || each.lastOffset() >= startOffset)
             .toList();
-    return needed.stream().allMatch(each -> hasSameHistory(view, each))
-        && needed.stream().allMatch(each -> isIntact(view.log(), each, replica.isCompacted()));
+    // Within the minimum age, a gap or a later start may be a loss that an operator wants to
+    // repair.
+    return needed.stream()
+            .allMatch(
+                each -> (isOld || each.firstOffset() >= startOffset) && hasSameHistory(view, each))
+        && needed.stream()
+            .allMatch(each -> isIntact(view.log(), each, isOld && replica.isCompacted()));
   }
 
   private static List<StrayBatches> read(Path directory) throws IOException {

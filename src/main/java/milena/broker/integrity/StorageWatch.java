@@ -131,7 +131,7 @@ public final class StorageWatch {
     String text =
         "The disk of node %d is full, so it rejects records for the partitions in %s. Lower the"
             + " retention, delete records or topics, reassign partitions, or enlarge the disk."
-            + " Writes then resume without a restart.";
+            + " Compaction may lack the room to free space. Writes resume without a restart.";
     return new Problem(Kind.DISK_FAILED, brokerId, text.formatted(brokerId, directory));
   }
 }

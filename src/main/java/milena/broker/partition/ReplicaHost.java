@@ -197,8 +197,7 @@ public record ReplicaHost(
           pace.await(moved, cancelled);
           // It may use the space of followers, because its result frees space.
           if (!replica.directory().space().hasRoomFor(DiskSpace.Writer.FOLLOWER, 0)) {
-            LOG.warn("Postponing the compaction of {}: its disk is full.", replica);
-            compaction.cancel();
+            compaction.onOutOfSpace();
           }
         });
   }

@@ -36,6 +36,9 @@ import org.apache.kafka.common.InvalidRecordException;
 public final class Compaction {
   private static final int WRITE_BYTES = 1 << 20;
 
+  /** Lets a full disk drop segments of which little remains, such as old committed offsets. */
+  private static final int OUT_OF_SPACE_BYTES_MAX = 256 << 10;
+
   /** Sealed segments and their compacted replacement. */
   public record Group(List<Segment> sources, Segment compacted) {}
 
@@ -56,6 +59,8 @@ public final class Compaction {
 
   private volatile boolean cancelled;
 
+  private boolean isOutOfSpace;
+  private long bytesOutOfSpace;
   private LongConsumer pace;
 
   /** The bytes read and written that the throttle has not counted yet. */
@@ -106,6 +111,11 @@ public final class Compaction {
     cancelled = true;
   }
 
+  /** Ends the run with the segments that are finished, which may free space. For its own thread. */
+  public void onOutOfSpace() {
+    isOutOfSpace = true;
+  }
+
   /** Whether the log no longer wants the result; any thread. */
   public boolean isCancelled() {
     return cancelled;
@@ -154,7 +164,12 @@ public final class Compaction {
           }
         }
         for (List<Segment> sources : grouped()) {
-          groups.add(new Group(sources, rewrite(sources, compactor, transactions)));
+          try {
+            groups.add(new Group(sources, rewrite(sources, compactor, transactions)));
+          } catch (CancellationException e) {
+            cleanedUpTo = sources.get(0).baseOffset();
+            return;
+          }
         }
       }
       pace.accept(unpacedBytes);
@@ -282,6 +297,10 @@ public final class Compaction {
       ByteBuffer kept = compact(batch, compactor);
       moved(batch.sizeInBytes() + (kept == null ? 0 : kept.remaining()));
       if (kept != null) {
+        bytesOutOfSpace += isOutOfSpace ? kept.remaining() : 0;
+        if (bytesOutOfSpace > OUT_OF_SPACE_BYTES_MAX) {
+          throw new CancellationException();
+        }
         if (target.stagedSize() > Integer.MAX_VALUE - kept.remaining()) {
           throw new IllegalStateException("Encrypted, " + source + " would grow beyond 2 GiB");
         }

@@ -21,8 +21,8 @@ import org.apache.kafka.common.Uuid;
  * Keeps the directories of deleted topics in one log directory, so that they can be undeleted. This
  * class is thread-safe: each directory is either restored or erased.
  *
- * <p>Nothing here needs an fsync. After a restart, a restored log counts as complete only when the
- * controller has compared it with the other replicas.
+ * <p>Nothing here needs an fsync. A restored log counts as complete only when the controller has
+ * compared it with the other replicas.
  */
 public final class DeletedReplicas {
   /** Kafka and earlier releases erase a directory with this suffix when they start. */

@@ -2,23 +2,24 @@ package milena.metadata.decision;
 
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
-import milena.metadata.BrokerImage;
+import java.util.stream.IntStream;
+import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
+import milena.metadata.RecoveryNote;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.Uuid;
 
 /**
  * Records where the replicas of a {@link DeletedTopic} were. Brokers keep their files for as long
  * as the metadata has it.
- *
- * @param brokerEpoch the highest broker epoch at the deletion
  */
-public record DeletedAssignment(List<Replicas> partitions, long brokerEpoch) {
+public record DeletedAssignment(List<Replicas> partitions) {
 
   /**
    * The replicas of one partition.
@@ -28,52 +29,46 @@ public record DeletedAssignment(List<Replicas> partitions, long brokerEpoch) {
   public record Replicas(List<Integer> all, List<Integer> complete) {
 
     /** A reassignment is cancelled, unless only its new replicas are complete. */
-    static Replicas of(PartitionImage partition) {
-      List<Integer> complete = partition.isr().isEmpty() ? partition.elr() : partition.isr();
+    static Replicas of(ClusterImage image, TopicIdPartition id) {
+      PartitionImage partition = image.partition(id);
+      // An undeleted partition may not have elected a leader yet.
+      Set<Integer> complete =
+          new TreeSet<>(RecoveryNote.of(image, id).get(RecoveryNote.Brokers.KEPT));
+      complete.addAll(partition.isr());
+      complete.addAll(partition.elr());
       List<Integer> before = partition.replicasBefore();
       List<Integer> all = Collections.disjoint(before, complete) ? partition.replicas() : before;
-      // The last leader comes first, because only it may have records acknowledged with acks=1.
-      return new Replicas(
-          all,
-          complete.stream()
-              .filter(all::contains)
-              .sorted(Comparator.comparing(broker -> broker != partition.leader()))
-              .toList());
+      return new Replicas(all, complete.stream().filter(all::contains).toList());
     }
   }
 
   static DeletedAssignment of(ClusterImage image, TopicImage topic) {
     return new DeletedAssignment(
-        topic.partitions().stream().map(Replicas::of).toList(),
-        image.brokers().values().stream().mapToLong(BrokerImage::epoch).max().orElse(-1));
+        IntStream.range(0, topic.partitions().size())
+            .mapToObj(i -> Replicas.of(image, new TopicIdPartition(topic.id(), i)))
+            .toList());
   }
 
   /**
-   * Returns a partition on its old brokers; empty if none of them is registered any more. A broker
-   * that has restarted since the deletion may have lost records unnoticed, so it isn't in sync.
-   * Without an in-sync replica, the controller compares the logs.
+   * Returns a partition on its old brokers; empty if none of them is registered any more. It has no
+   * leader until the controller has compared the logs, because any broker may have lost its files.
    */
   Optional<PartitionImage> restored(ClusterImage image, int index, int epoch) {
     Replicas old = partitions.get(index);
     List<Integer> replicas = old.all.stream().filter(image.brokers()::containsKey).toList();
-    List<Integer> isr =
-        old.complete.stream()
-            .map(image.brokers()::get)
-            .filter(broker -> broker != null && broker.active() && broker.epoch() <= brokerEpoch)
-            .map(BrokerImage::id)
-            .toList();
-    int leader = isr.isEmpty() ? PartitionImage.NO_LEADER : isr.get(0);
     List<Uuid> unknown = Collections.nCopies(replicas.size(), Uuid.ZERO_UUID);
     return replicas.isEmpty()
         ? Optional.empty()
-        : Optional.of(new PartitionImage(replicas, unknown, isr, List.of(), leader, epoch, epoch));
+        : Optional.of(
+            new PartitionImage(
+                replicas, unknown, List.of(), List.of(), PartitionImage.NO_LEADER, epoch, epoch));
   }
 
-  /** The broker epoch, then a word such as {@code 1,2,3/2,1} for each partition. */
+  /** A word such as {@code 1,2,3/1,2} for each partition. */
   String format() {
     return partitions.stream()
         .map(each -> format(each.all) + "/" + format(each.complete))
-        .collect(Collectors.joining(" ", brokerEpoch + " ", ""));
+        .collect(Collectors.joining(" "));
   }
 
   private static String format(List<Integer> brokers) {
@@ -81,13 +76,11 @@ public record DeletedAssignment(List<Replicas> partitions, long brokerEpoch) {
   }
 
   static DeletedAssignment parse(String text) {
-    String[] words = text.split(" ");
     return new DeletedAssignment(
-        Arrays.stream(words, 1, words.length)
+        Arrays.stream(text.split(" "))
             .map(word -> word.split("/", -1))
             .map(lists -> new Replicas(parseBrokers(lists[0]), parseBrokers(lists[1])))
-            .toList(),
-        Long.parseLong(words[0]));
+            .toList());
   }
 
   private static List<Integer> parseBrokers(String list) {

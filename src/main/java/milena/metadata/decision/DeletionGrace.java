@@ -10,6 +10,7 @@ import milena.metadata.FormatVersion;
 import milena.metadata.MetadataEvent;
 import milena.metadata.Rollback;
 import milena.metadata.TopicEvent;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Decides how long brokers keep the files of a {@link DeletedTopic}.
@@ -50,10 +51,10 @@ public record DeletionGrace(long periodMs, boolean hasRemoteGrace) {
     return new Proposal<>(events, Outcome.SUCCESS);
   }
 
-  /** Ends the periods of all deleted topics with these names. */
-  public Proposal<Outcome> purge(ClusterImage image, Set<String> names) {
+  /** Ends the period of a deleted topic, if it has one of the names that the caller may delete. */
+  public Proposal<Outcome> purge(ClusterImage image, Uuid id, Set<String> names) {
     return new Proposal<>(
-        kept(image).stream()
+        DeletedTopic.find(image, id).stream()
             .filter(topic -> names.contains(topic.name()))
             .map(this::withoutFiles)
             .toList(),

@@ -34,6 +34,7 @@ import org.apache.kafka.common.protocol.Errors;
  *   <li>If no candidate is left, all replicas report their log ends, and the longest log leads.
  *   <li>After a power loss, only the {@linkplain RecoveryNote#baseline baseline} must report. The
  *       others get a limited time ({@link LogEndWaits}).
+ *   <li>After an undelete, the running replicas suffice if one of them is still complete.
  *   <li>If a follower claims records that its leader lacks, the partition stops. The follower takes
  *       over if it also has all that this leader may have committed. Otherwise a certain claim
  *       waits for an unclean election, and a claim in doubt is overruled.
@@ -140,6 +141,8 @@ public record RecoveryDecisions(ElectionRules rules) {
     RecoveryNote note = RecoveryNote.of(delta.image(), id);
     if (note.baseline(delta.image().partition(id)).equals(OptionalInt.of(broker))) {
       RecoveryNotes.put(delta, id, note.withBaseline(-1));
+    } else if (note.get(Brokers.KEPT).contains(broker)) {
+      RecoveryNotes.put(delta, id, note.minus(Brokers.KEPT, broker));
     }
   }
 
@@ -191,9 +194,29 @@ public record RecoveryDecisions(ElectionRules rules) {
     RecoveryNotes.put(delta, id, note);
     if (note.dispute().isPresent() && !note.get(Brokers.WITNESSES).isEmpty()) {
       settle(delta, id, note, note.dispute().get());
-    } else {
+    } else if (!electKept(delta, id, note)) {
       electLongest(delta, id, note, waits);
     }
+  }
+
+  /** Returns false unless an undeleted partition has, or may yet find, a complete replica. */
+  private boolean electKept(MetadataDelta delta, TopicIdPartition id, RecoveryNote note) {
+    PartitionImage partition = delta.image().partition(id);
+    Set<Integer> incomplete = note.get(Brokers.INCOMPLETE);
+    List<Integer> running =
+        partition.replicas().stream().filter(terms(delta, id).canLead()::test).toList();
+    if (note.get(Brokers.KEPT).stream()
+        .noneMatch(each -> running.contains(each) && !incomplete.contains(each))) {
+      return false;
+    }
+    Map<Integer, End> ends = ends(delta.image(), id);
+    if (ends.keySet().containsAll(running)) {
+      ends.keySet().removeIf(each -> !running.contains(each) || incomplete.contains(each));
+      // A power loss may have shortened the kept logs, so an absent replica must not just truncate.
+      RecoveryNote unverified = note.with(Epoch.UNVERIFIED, partition.leaderEpoch() + 1);
+      elect(delta, id, List.of(longest(ends, incomplete).orElseThrow()), unverified);
+    }
+    return true;
   }
 
   private void settle(

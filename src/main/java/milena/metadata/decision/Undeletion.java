@@ -119,6 +119,9 @@ record Undeletion(DeletedTopic deleted, NewTopic request) {
       if (deleted.assignment().isEmpty()) {
         RecoveryNotes.put(
             delta, id, note.with(RecoveryNote.Epoch.UNCLEAN, partition.leaderEpoch()));
+      } else if (partition.awaitsLogEnds()) {
+        List<Integer> complete = deleted.assignment().get().partitions().get(index).complete();
+        RecoveryNotes.put(delta, id, note.plus(RecoveryNote.Brokers.KEPT, complete));
       }
     }
   }

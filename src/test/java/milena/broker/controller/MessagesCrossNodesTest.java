@@ -235,7 +235,8 @@ public class MessagesCrossNodesTest extends JUnitSuite {
         new ClusterCommands.SealStore("seal-1", ref(ClusterCommands.StoreSealed.class)),
         new ClusterCommands.StoreSealed(Outcome.SUCCESS, "seal-1"),
         new ClusterCommands.EndGracePeriods(7, ref(ClusterCommands.GracePeriodsEnded.class)),
-        new ClusterCommands.PurgeTopics(Set.of("t"), ref(ClusterCommands.GracePeriodsEnded.class)),
+        new ClusterCommands.PurgeTopic(
+            new Uuid(1, 2), Set.of("t"), ref(ClusterCommands.GracePeriodsEnded.class)),
         new ClusterCommands.GracePeriodsEnded(FAILED),
         new Controller.AllocateProducerIds(
             1, 5, ref(Controller.ProducerIdBlock.class), MetadataHistory.of(ClusterImage.EMPTY)),

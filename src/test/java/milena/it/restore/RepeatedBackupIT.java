@@ -114,7 +114,7 @@ public class RepeatedBackupIT extends JUnitSuite {
   @Test
   public void aMistakenDeletionOfSomeRecordsDoesNotReachTheBackup() throws Exception {
     try (SingleNode old = SingleNode.start(config(root, "old"))) {
-      old.create("orders", Map.of());
+      old.create("orders", Map.of("retention.bytes", "1000000000"));
       old.write("orders", List.of("first", "second"));
       old.run("backup", backup).succeeded();
       old.admin()

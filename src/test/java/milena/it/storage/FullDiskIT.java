@@ -53,6 +53,7 @@ public class FullDiskIT extends JUnitSuite {
         MilenaCluster.builder()
             .nodes(1)
             .brokers(1)
+            .config("log.cleaner.backoff.ms", "500")
             .config("log.retention.check.interval.ms", "300000")
             .config("log.segment.delete.delay.ms", "600000");
     cluster = new OperatedCluster(plan, folder.getRoot().toPath());
@@ -104,6 +105,20 @@ public class FullDiskIT extends JUnitSuite {
     cluster.create("next", List.of(1, 2), CONFIGS);
     cluster.write("next", mostOfADisk);
     assertEquals(List.of(), cluster.deleted(1));
+  }
+
+  @Test
+  public void compactionFreesADiskThatCannotHoldItsWholeResult() throws Exception {
+    cluster.create("table", List.of(2), Map.of("segment.bytes", "2000000"));
+    try (var producer = cluster.producer(Map.of())) {
+      List<Future<RecordMetadata>> sent = new ArrayList<>();
+      for (int i = 0; i < 140; i++) {
+        sent.add(producer.send(new ProducerRecord<>("table", "key" + i % 40, PADDING)));
+      }
+      cluster.awaitHealth("The disk of node 2 is full");
+      cluster.run("configs set topic table cleanup.policy=compact").succeeded();
+      assertEquals(139, sent.get(139).get().offset());
+    }
   }
 
   @Test

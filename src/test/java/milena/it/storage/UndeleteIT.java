@@ -49,6 +49,7 @@ public class UndeleteIT extends JUnitSuite {
 
     cluster.run("topics list --deleted").printed(id.toString());
     assertFails("topics undelete t", "--id");
+    assertFails("topics purge t", "--id");
     cluster.run("topics undelete t --id " + id).succeeded();
     cluster.run("topics purge t").succeeded();
 
@@ -68,6 +69,19 @@ public class UndeleteIT extends JUnitSuite {
     cluster.run("topics undelete t").succeeded();
 
     assertContinues("a", "b", "c");
+  }
+
+  @Test
+  public void aBrokerThatWasOutOfSyncIsNotAwaited() throws Exception {
+    start(MilenaCluster.builder().nodes(1).brokers(1), 2, 1);
+    cluster.nodes.stopNode(2);
+    delete(1);
+    cluster.nodes.stopNode(1);
+    cluster.nodes.startNode(1);
+
+    cluster.run("topics undelete t").succeeded();
+
+    assertEquals(List.of("a", "b"), cluster.readUpTo("t", "b"));
   }
 
   @Test

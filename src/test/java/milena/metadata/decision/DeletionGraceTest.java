@@ -17,7 +17,7 @@ import org.apache.kafka.common.Uuid;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** How long a deleted topic keeps its files, and which of its replicas are trusted afterwards. */
+/** How long a deleted topic keeps its files. */
 public class DeletionGraceTest extends JUnitSuite {
   private static final Uuid ID = Images.topicId("t");
 
@@ -51,15 +51,6 @@ public class DeletionGraceTest extends JUnitSuite {
     }
     assertEquals(1, grace.expire(image, 1).events().size());
     assertFalse(keepsFilesAt(1));
-  }
-
-  @Test
-  public void theLastLeaderLeadsAgainUnlessTheBrokersHaveRestarted() {
-    delete(FormatVersion.LATEST);
-    DeletedAssignment stored = DeletedTopic.all(image).get(0).assignment().orElseThrow();
-    assertEquals(2, stored.restored(image, 0, 1).orElseThrow().leader());
-    DeletedAssignment beforeRestart = new DeletedAssignment(stored.partitions(), -1);
-    assertTrue(beforeRestart.restored(image, 0, 1).orElseThrow().awaitsLogEnds());
   }
 
   private void delete(int nodeVersion) {

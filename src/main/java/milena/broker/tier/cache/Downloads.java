@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import milena.log.disk.DiskSpace;
 import milena.store.StoreException;
 import milena.tier.SegmentChunks.Range;
 import milena.tier.SegmentTrailer;
@@ -38,6 +40,9 @@ final class Downloads {
   private final CacheDirectory folder;
   private final DownloadProblems problems;
   private boolean isSweepDue;
+
+  /** The directory of the last download; null before the first. */
+  private volatile File disk;
 
   Downloads(TierCache.Setup setup, CacheContents contents, ReadMeters meters) {
     this.setup = setup;
@@ -139,10 +144,8 @@ final class Downloads {
 
   private void download(CachedChunk chunk) throws IOException {
     Path path = folder.newFile();
-    long freeBytes = path.getParent().toFile().getUsableSpace();
-    synchronized (contents) {
-      contents.plan.diskHas(freeBytes);
-    }
+    disk = path.getParent().toFile();
+    long freeBytes = disk.getUsableSpace();
     makeRoom();
     Range range = chunk.range;
     if (freeBytes < 2L * range.bytes()) {
@@ -204,7 +207,14 @@ final class Downloads {
 
   private void makeRoom() {
     List<CachedChunk> evicted;
+    File measured = disk;
+    long totalBytes = measured == null ? 0 : measured.getTotalSpace();
+    long spareBytes =
+        totalBytes == 0 ? 0 : measured.getUsableSpace() - DiskSpace.reserveBytes(totalBytes);
     synchronized (contents) {
+      if (totalBytes > 0) {
+        contents.plan.diskHas(spareBytes);
+      }
       evicted = contents.evict(nowMs());
       if (!isSweepDue && contents.plan.bytes() > 0) {
         isSweepDue = true;

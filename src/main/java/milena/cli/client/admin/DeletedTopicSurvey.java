@@ -59,6 +59,13 @@ record DeletedTopicSurvey(List<DeletedTopicStatus> statuses) {
     return statuses.stream().filter(each -> each.name() != null && seen.add(each.id())).toList();
   }
 
+  /** The topics with this name, and with this id unless it is empty. */
+  List<DeletedTopicStatus> matching(String name, String id) {
+    return topics().stream()
+        .filter(topic -> topic.name().equals(name) && (id.isEmpty() || id.equals(topic.id())))
+        .toList();
+  }
+
   /** The partitions of which no running broker has a complete replica. */
   Set<Integer> incomplete(DeletedTopicStatus topic) {
     Set<Integer> partitions =

@@ -13,6 +13,7 @@ import milena.cli.client.DirectBrokerClient;
 import milena.common.TaggedField;
 import milena.kafka.api.admin.cluster.DeletedTopicStatus;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
@@ -22,6 +23,7 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Timer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Ends the grace period of a deleted topic, and waits until the brokers have dropped its files. */
@@ -31,8 +33,14 @@ import picocli.CommandLine.Parameters;
 final class PurgeCommand extends ClientCommand {
   private static final long POLL_MS = 200;
 
-  @Parameters(paramLabel = "TOPIC", description = "The name of one or more deleted topics.")
+  @Parameters(paramLabel = "TOPIC", description = "The deleted topic's name.")
   private String name;
+
+  @Option(
+      names = "--id",
+      paramLabel = "ID",
+      description = "The topic id, if several deleted topics have this name.")
+  private String id = "";
 
   @Mixin private Confirmation confirmation;
 
@@ -41,16 +49,19 @@ final class PurgeCommand extends ClientCommand {
     Collection<Node> brokers = await(admin().describeCluster().nodes());
     try (DirectBrokerClient client = new DirectBrokerClient(cluster.properties())) {
       List<DeletedTopicStatus> topics =
-          DeletedTopicSurvey.require(client, brokers).topics().stream()
-              .filter(topic -> topic.name().equals(name))
-              .toList();
+          DeletedTopicSurvey.require(client, brokers).matching(name, id);
       if (topics.isEmpty()) {
         throw new CommandFailure("No deleted topic named '" + name + "' is in its grace period.");
       }
+      if (topics.size() > 1) {
+        throw new CommandFailure(
+            "Several deleted topics have this name. Choose one of 'milena topics list --deleted' with --id.");
+      }
+      DeletedTopicStatus topic = topics.get(0);
       confirmation.askAtTerminal("This erases the files of the deleted topic " + name + ".", name);
-      purge(client, brokers.iterator().next());
+      purge(client, brokers.iterator().next(), Uuid.fromString(topic.id()));
       Timer timer = Time.SYSTEM.timer(client.timeoutMs());
-      while (topics.stream().anyMatch(DeletedTopicSurvey.require(client, brokers)::hasFiles)) {
+      while (DeletedTopicSurvey.require(client, brokers).hasFiles(topic)) {
         if (timer.isExpired()) {
           throw new CommandFailure(
               "The grace period has ended, but a broker still has files. See 'milena cluster health'.");
@@ -58,19 +69,22 @@ final class PurgeCommand extends ClientCommand {
         timer.sleep(POLL_MS);
       }
       String remote =
-          topics.stream().anyMatch(DeletedTopicStatus::tiered)
+          topic.tiered()
               ? " Segments in milena.tier.store stay for milena.tier.deleted.topics.ms."
               : "";
       tell("Purged " + name + " on all running brokers." + remote, Map.of("purged", List.of(name)));
     }
   }
 
-  private void purge(DirectBrokerClient client, Node broker) {
+  private void purge(DirectBrokerClient client, Node broker, Uuid topicId) {
     DeleteTopicsRequestData request =
         new DeleteTopicsRequestData()
             .setTimeoutMs(client.timeoutMs())
             .setTopics(List.of(new DeleteTopicState().setName(name)));
-    var builder = new DeleteTopicsRequest.Builder(TaggedField.PURGE.put(request));
+    var builder =
+        new DeleteTopicsRequest.Builder(
+            TaggedField.PURGE.putLongs(
+                request, topicId.getMostSignificantBits(), topicId.getLeastSignificantBits()));
     var response =
         (DeleteTopicsResponseData) client.ask(broker, builder, client.timeoutMs()).data();
     for (var result : response.responses()) {

@@ -83,10 +83,15 @@ final class UndeleteCommand extends ClientCommand {
     DeletedTopicSurvey survey =
         DeletedTopicSurvey.of(client, await(admin().describeCluster().nodes()))
             .orElse(new DeletedTopicSurvey(List.of()));
-    List<DeletedTopicStatus> matches =
-        survey.topics().stream()
-            .filter(topic -> topic.name().equals(name) && (id.isEmpty() || id.equals(topic.id())))
-            .toList();
+    List<DeletedTopicStatus> matches = survey.matching(name, id);
+    List<DeletedTopicStatus> tiered = matches.stream().filter(DeletedTopicStatus::tiered).toList();
+    if (matches.size() > 1 && tiered.size() == 1) {
+      matches = tiered;
+      printError(
+          "Several deleted topics have this name. The default is the tiered one, "
+              + tiered.get(0).id()
+              + ".");
+    }
     // The controller explains any other number of matches.
     Set<Integer> incomplete = matches.size() == 1 ? survey.incomplete(matches.get(0)) : Set.of();
     if (incomplete.isEmpty()) {

@@ -1,6 +1,7 @@
 package milena.cli.client.backup;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import milena.common.config.ConfigLayers;
 import milena.common.config.LogConfig;
 import milena.log.disk.LogDirectory.Checkpoint;
 import milena.log.disk.LogDirectory.PartitionDirectory;
+import milena.log.disk.LogFiles;
 import milena.metadata.ClusterImage;
 import milena.metadata.HiddenConfig;
 import milena.metadata.TopicImage;
@@ -39,6 +41,9 @@ record PreviousBackup(
     SortedMap<String, String> removed,
     SortedSet<String> trimmed) {
 
+  /** A broker may store the same records in this many times the bytes of their backup. */
+  private static final int EXPANSION_MAX = 50;
+
   static PreviousBackup compare(BackupDirectory backup, BackupMetadata cluster, long nowMs)
       throws IOException {
     PreviousBackup found =
@@ -60,13 +65,26 @@ record PreviousBackup(
       } else if (extent == null || extent.end() < last.get().nextOffset()) {
         found.lost.put(name.topic(), "ends at a lower offset than in the backup");
       } else if (extent.start() >= last.get().nextOffset()
-          && !hasExpired(name.topic(), last.get().newestMs(), before, cluster.image(), nowMs)) {
+          && !hasExpired(
+              name.topic(),
+              last.get().newestMs(),
+              maxBytes(partition, start, last.get(), extent),
+              before,
+              cluster.image(),
+              nowMs)) {
         found.removed.put(name.topic(), "emptied before its retention was over");
       } else {
         found.kept.put(name, last.get());
         if (extent.start() > start) {
           long newestMs = BackupSegment.timestampBefore(partition.path(), extent.start());
-          if (newestMs < 0 || hasExpired(name.topic(), newestMs, before, cluster.image(), nowMs)) {
+          if (newestMs < 0
+              || hasExpired(
+                  name.topic(),
+                  newestMs,
+                  maxBytes(partition, start, last.get(), extent),
+                  before,
+                  cluster.image(),
+                  nowMs)) {
             found.trimmed.add(name.topic());
           } else {
             found.removed.putIfAbsent(
@@ -92,13 +110,31 @@ record PreviousBackup(
 
   /** Uses the retention at the time of the backup, since a wrong new setting can lose records. */
   private static boolean hasExpired(
-      String topic, long timestampMs, ClusterImage before, ClusterImage now, long nowMs) {
+      String topic,
+      long timestampMs,
+      double maxBytes,
+      ClusterImage before,
+      ClusterImage now,
+      long nowMs) {
     Map<String, String> settings = new HashMap<>(HiddenConfig.BACKUP.in(now));
     settings.putAll(HiddenConfig.BACKUP.in(before));
     settings.putAll(before.config(Configs.topic(topic)));
     LogConfig.Retention limits = LogConfig.of(settings, ConfigLayers.of(Map.of())).retention();
     boolean isOld = limits.ms() >= 0 && nowMs - timestampMs > limits.ms();
     // Kafka Streams deletes the records of these topics as soon as it has processed them.
-    return topic.endsWith("-repartition") || limits.enabled() && (isOld || limits.bytes() >= 0);
+    return topic.endsWith("-repartition")
+        || limits.enabled() && (isOld || limits.bytes() >= 0 && limits.bytes() <= maxBytes);
+  }
+
+  /**
+   * Estimates how large the partition can have grown since the backup, by its number of records.
+   */
+  private static double maxBytes(
+      PartitionDirectory partition, long start, LastBatch last, Extent now) throws IOException {
+    double bytes = 0;
+    for (long base : BackupSegment.baseOffsets(partition.path())) {
+      bytes += Files.size(LogFiles.path(partition.path(), base, LogFiles.LOG));
+    }
+    return EXPANSION_MAX * bytes / (last.nextOffset() - start) * (now.end() - start);
   }
 }

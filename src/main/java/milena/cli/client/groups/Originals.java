@@ -89,15 +89,20 @@ final class Originals implements AutoCloseable {
       scanned = null; // the scan may fail
       lastOffsets = new KeyOffsets(KEYS_MAX);
       lastOffsets.put(ByteBuffer.wrap(key), dead.sourceOffset());
-      var next = committed.first(dead.source(), dead.sourceOffset() + 1, end.stable());
-      for (; next != null; next = committed.first(dead.source(), next.offset() + 1, end.stable())) {
-        if (next.key() != null) {
-          lastOffsets.put(ByteBuffer.wrap(next.key()), next.offset());
-        }
-      }
+      scanKeys(committed, dead.source(), dead.sourceOffset() + 1, end.stable());
+      scanKeys(uncommitted, dead.source(), end.stable(), end.all());
       scanned = dead.source();
     }
     return lastOffsets.get(ByteBuffer.wrap(key)) > dead.sourceOffset();
+  }
+
+  private void scanKeys(SeekingConsumer consumer, TopicPartition partition, long from, long end) {
+    var next = consumer.first(partition, from, end);
+    for (; next != null; next = consumer.first(partition, next.offset() + 1, end)) {
+      if (next.key() != null) {
+        lastOffsets.put(ByteBuffer.wrap(next.key()), next.offset());
+      }
+    }
   }
 
   private boolean isCompacted(String topic) {

@@ -1,6 +1,7 @@
 package milena.kafka.api.admin.topic;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +49,8 @@ record DeleteTopicsHandler(
     Map<Uuid, String> doomed = new HashMap<>();
     List<DeleteTopicState> wanted = wanted(request);
     if (TaggedField.PURGE.isIn(request)) {
-      return purge(wanted, request.timeoutMs(), response);
+      long[] id = Arrays.copyOf(TaggedField.PURGE.getLongs(request), 2);
+      return purge(new Uuid(id[0], id[1]), wanted, request.timeoutMs(), response);
     }
     Set<Object> repeated = Duplicates.in(wanted, DeleteTopicsHandler::key);
     for (DeleteTopicState topic : wanted) {
@@ -82,7 +84,7 @@ record DeleteTopicsHandler(
   }
 
   private CompletionStage<DeleteTopicsResponseData> purge(
-      List<DeleteTopicState> wanted, int timeoutMs, DeleteTopicsResponseData response) {
+      Uuid id, List<DeleteTopicState> wanted, int timeoutMs, DeleteTopicsResponseData response) {
     // With an id, the permission check may have been for another topic than the named one.
     Set<String> names =
         wanted.stream()
@@ -91,7 +93,7 @@ record DeleteTopicsHandler(
             .collect(Collectors.toSet());
     return controller
         .<ClusterCommands.GracePeriodsEnded>ask(
-            timeoutMs, replyTo -> new ClusterCommands.PurgeTopics(names, replyTo))
+            timeoutMs, replyTo -> new ClusterCommands.PurgeTopic(id, names, replyTo))
         .thenApply(
             reply -> {
               for (String name : names) {
