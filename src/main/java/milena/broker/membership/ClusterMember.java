@@ -1,5 +1,7 @@
 package milena.broker.membership;
 
+import akka.actor.ActorIdentity;
+import akka.actor.Identify;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -12,6 +14,7 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
 import akka.cluster.typed.SelfUp;
 import akka.cluster.typed.Subscribe;
+import akka.pattern.Patterns;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -44,6 +47,9 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
 
   private record Changed(MembershipImage membership) implements Command {}
 
+  /** The node at a contact's address has responded, and is that run unless it says otherwise. */
+  private record Identified(MemberNode contact, boolean isStranger) implements Command {}
+
   private enum Due implements Command {
     ANNOUNCE,
     JOIN
@@ -75,6 +81,11 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
 
   /** The interval while the controller checks whether an earlier run is alive. */
   private static final Duration RETRY = Duration.ofMillis(100);
+
+  private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(10);
+
+  /** Starts the name of a child that shows this run's uid to others. Earlier releases have none. */
+  private static final String RUN = "run-";
 
   private final TimerScheduler<Command> timers;
   private final Setup setup;
@@ -118,6 +129,7 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
     cluster
         .subscriptions()
         .tell(Subscribe.create(context.messageAdapter(SelfUp.class, up -> new Up()), SelfUp.class));
+    context.spawn(Behaviors.ignore(), RUN + self.uid());
     ActorRef<Command> here = context.getSelf();
     setup.images.subscribe(
         (old, now) -> {
@@ -134,6 +146,7 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
         .onMessage(Due.class, this::onDue)
         .onMessage(Answered.class, this::onAnswered)
         .onMessage(Changed.class, this::onChanged)
+        .onMessage(Identified.class, this::onIdentified)
         .onMessage(Up.class, up -> onUp())
         .build();
   }
@@ -204,10 +217,35 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
         membership.contactPoints().stream().filter(node -> node.id() != self.id()).toList();
     if (!contacts.isEmpty()) {
       MemberNode contact = contacts.get(attempts++ % contacts.size());
-      Address name = new Address(contact.host(), contact.port());
-      cluster.manager().tell(Join.create(ActorAddresses.of(name)));
+      identify(contact);
       timers.startSingleTimer(Due.JOIN, setup.timing.join());
     }
+  }
+
+  /**
+   * A node of another cluster may have taken a dead contact's address, and would let anyone join.
+   */
+  private void identify(MemberNode contact) {
+    ActorRef<Command> here = getContext().getSelf();
+    String children = here.path().toStringWithAddress(addressOf(contact)) + "/" + RUN + "*";
+    Patterns.ask(
+            getContext().getSystem().classicSystem().actorSelection(children),
+            new Identify(0),
+            IDENTIFY_TIMEOUT)
+        .thenApply(identity -> ((ActorIdentity) identity).getActorRef())
+        .thenApply(run -> run.filter(each -> !each.path().name().equals(RUN + contact.uid())))
+        .thenAccept(other -> here.tell(new Identified(contact, other.isPresent())));
+  }
+
+  private Behavior<Command> onIdentified(Identified identified) {
+    if (!identified.isStranger() && !self.joined() && membership.seedUid() != self.uid()) {
+      cluster.manager().tell(Join.create(addressOf(identified.contact())));
+    }
+    return this;
+  }
+
+  private static akka.actor.Address addressOf(MemberNode node) {
+    return ActorAddresses.of(new Address(node.host(), node.port()));
   }
 
   private Behavior<Command> onUp() {

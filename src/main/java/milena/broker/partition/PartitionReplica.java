@@ -1,6 +1,5 @@
 package milena.broker.partition;
 
-import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.sharding.typed.ShardingEnvelope;
@@ -57,7 +56,7 @@ public final class PartitionReplica {
    * Starts the shard of a broker's replicas before the first replica: addresses a placeholder that
    * stops at once.
    */
-  public static ShardingEnvelope<Command> startOfShard(int brokerId, ActorSystem<?> system) {
+  public static ShardingEnvelope<Command> startOfShard(int brokerId) {
     TopicIdPartition placeholder = new TopicIdPartition(Uuid.ZERO_UUID, 0);
     return new ShardingEnvelope<>(entityId(brokerId, placeholder), new Stop(true, stopped -> {}));
   }

@@ -180,7 +180,7 @@ public final class BrokerActors {
             "directory-assignments");
     spawn(LateAppends.create(), "late-appends");
     // Allocates this node's shard now, before the shard coordinator can fail.
-    replicas.tell(PartitionReplica.startOfShard(broker.nodeId(), context.getSystem()));
+    replicas.tell(PartitionReplica.startOfShard(broker.nodeId()));
     reconciler =
         spawn(
             ReplicaReconciler.create(
