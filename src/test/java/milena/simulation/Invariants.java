@@ -73,6 +73,14 @@ final class Invariants {
     return List.copyOf(owed.subMap(Math.min(from, to), to).values());
   }
 
+  /**
+   * All replicas agree, so each has set its lost records aside. A snapshot that brings them back
+   * needn't again.
+   */
+  void settleLosses() {
+    acknowledged.removeIf(each -> fates.get(each) == Fate.LOST);
+  }
+
   void release(Entry entry) {
     owed.remove(entry.offset(), entry);
     fates.put(entry, Fate.DELETED);

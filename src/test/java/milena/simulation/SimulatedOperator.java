@@ -79,6 +79,7 @@ final class SimulatedOperator {
       broker.kill();
     }
     hidden.clear();
+    broker.replicas().forEach(each -> world.invariants(each.partition).settleLosses());
     ReplicaDriver replica = broker.replica(random.nextInt(world.partitions()));
     List<String> segments = replica.files.names();
     int choice = random.nextInt(6);
