@@ -10,6 +10,7 @@ import milena.log.disk.DurableFiles;
 import milena.log.disk.LogFiles;
 import milena.log.segment.LeaderEpochs;
 import milena.log.segment.Segment;
+import milena.log.segment.SegmentFile;
 import milena.log.segment.SegmentRecovery;
 
 /**
@@ -138,6 +139,23 @@ final class LogSegments {
     cut.indexes().save();
     cut.aborted().truncateTo(offset);
     return resume.endOffset();
+  }
+
+  /** Shortens a sealed segment. The segments after it stay. */
+  void shorten(int index, int size) throws IOException {
+    Segment before = segments.get(index);
+    try (SegmentFile used = before.file().retain()) {
+      used.channel().truncate(size);
+    }
+    Segment shortened =
+        new Segment(
+            directory, before.baseOffset(), "", size, !before.aborted().entries().isEmpty());
+    shortened.sealedOnDisk();
+    before.file().releaseByLog();
+    segments.set(index, shortened);
+    changed();
+    shortened.indexes().rebuild();
+    list.keep(segments);
   }
 
   /** Deletes all segments. Only {@link #restart} may follow, for a log with this start. */

@@ -18,6 +18,7 @@ import milena.log.producer.ProducerStates;
 import milena.log.segment.LogCipher;
 import milena.log.segment.MissingKeyException;
 import milena.log.segment.Segment;
+import milena.log.segment.SegmentRecovery;
 import milena.record.AppendOrigin;
 import milena.record.KeySource;
 import milena.record.RecordBatch;
@@ -416,6 +417,23 @@ public final class PartitionLog implements Closeable {
   public boolean truncateTo(long offset) throws IOException {
     status.ensureOpen();
     return truncation.cutAt(offset, config.segments().indexIntervalBytes());
+  }
+
+  /**
+   * Sets aside and removes the torn end of the sealed segment that has this offset, if there is
+   * one. Readers fail at such bytes, but pass over a gap.
+   */
+  public void dropTornEnd(long offset, long nowMs) throws IOException {
+    status.ensureOpen();
+    int index = ((LogSnapshot) view()).indexOf(offset);
+    Segment segment = segments.all().get(index);
+    int size = segment.isSealed() ? SegmentRecovery.sizeWithoutTornEnd(segment) : segment.size();
+    if (size < segment.size()) {
+      status.changes();
+      cleanup.cancelCompaction();
+      TruncatedRecords.setAside(this, Math.max(offset, segment.baseOffset()), index, nowMs);
+      segments.shorten(index, size);
+    }
   }
 
   /** Deletes all records; the next one gets {@code offset}. */

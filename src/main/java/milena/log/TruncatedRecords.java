@@ -41,10 +41,16 @@ public final class TruncatedRecords {
    */
   public static Optional<Path> setAside(PartitionLog log, long offset, long nowMs)
       throws IOException {
+    return setAside(log, offset, log.view().segmentCount() - 1, nowMs);
+  }
+
+  /** The same up to the segment with this index. */
+  static Optional<Path> setAside(PartitionLog log, long offset, int lastIndex, long nowMs)
+      throws IOException {
     log.writeStaged();
     Path to = freePath(log.directory(), nowMs);
     Segment[] segments = ((LogSnapshot) log.view()).segments();
-    for (int i = segments.length - 1; i >= 0; i--) {
+    for (int i = lastIndex; i >= 0; i--) {
       Segment segment = segments[i];
       long base = segment.baseOffset();
       if (base <= offset) {

@@ -145,6 +145,21 @@ public class DamagedLogTest extends JUnitSuite {
   }
 
   @Test
+  public void readersPassOverADroppedTornEndButValidBatchesStay() throws Exception {
+    write(true, "a", "b", "c", "d");
+    Files.write(segment(0), Arrays.copyOf(Files.readAllBytes(segment(0)), 4 * BATCH - 1));
+    try (PartitionLog log = open(true, 4)) {
+      append(log, "e");
+      log.dropTornEnd(3, NOW);
+      assertEquals(List.of("a", "b", "c", "e"), values(log, 0));
+
+      overwrite(BATCH + RecordBatch.LENGTH, (byte) 0x7f);
+      log.dropTornEnd(1, NOW);
+      assertEquals(3L * BATCH, Files.size(segment(0)));
+    }
+  }
+
+  @Test
   public void offsetsOfLostRecordsAreNotReused() throws Exception {
     write(true, "a", "b", "c", "d");
     try (RandomAccessFile file = new RandomAccessFile(segment(0).toFile(), "rw")) {

@@ -164,6 +164,12 @@ final class ReplicaRecovery {
       lost(
           "Acknowledged records of %s may be lost: it is led by broker %d, although %s."
               .formatted(handle, host.brokerId(), shortfall()));
+      if (image.replicas().size() > 1) {
+        for (OffsetRange range : missing) {
+          // No follower could fetch past it, so nothing would be committed again.
+          log.get().dropTornEnd(range.from(), host.nowMs());
+        }
+      }
       complete();
     } else if (evidence.isElectedWithLoss()) {
       String how =

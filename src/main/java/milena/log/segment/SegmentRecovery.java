@@ -109,6 +109,22 @@ public final class SegmentRecovery {
     }
   }
 
+  /** The size of a sealed segment without any trailing bytes in which there is no valid batch. */
+  public static int sizeWithoutTornEnd(Segment segment) throws IOException {
+    try (SegmentFile used = segment.file().retain()) {
+      BatchHeaders headers = new BatchHeaders(used.channel(), 0, segment.size());
+      int last = 0;
+      while (headers.next()) {
+        last = headers.position();
+      }
+      // A corrupt length may have led the walk into the middle of a valid batch.
+      int valid =
+          BatchFinder.first(
+              used.channel(), last + 1, segment.size(), segment.baseOffset(), Long.MAX_VALUE);
+      return valid < 0 ? headers.position() : segment.size();
+    }
+  }
+
   private static int sizeOf(FileChannel file) throws IOException {
     return (int) Math.min(Integer.MAX_VALUE, file.size());
   }
