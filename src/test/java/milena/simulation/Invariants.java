@@ -366,6 +366,9 @@ final class Invariants {
     if (world.hasForked()) {
       return;
     }
+    if (world.rollbacks != null && world.rollbacks.wantsExpiry() && wereOldest(replica, entries)) {
+      entries.forEach(this::release); // a crash may keep retention from publishing the log start
+    }
     Set<Entry> setAside = null;
     for (Entry entry : entries) {
       Fate fate = fates.get(entry);
@@ -397,5 +400,11 @@ final class Invariants {
   boolean isComplete(ReplicaDriver replica, long end) {
     return owed.headMap(end).values().stream()
         .allMatch(each -> replica.has(each) && each.offset() >= replica.log().logStartOffset());
+  }
+
+  private static boolean wereOldest(ReplicaDriver replica, List<Entry> removed) {
+    return !removed.isEmpty()
+        && replica.files.get(removed.get(0).offset() - 1) == null
+        && replica.files.get(removed.get(removed.size() - 1).offset() + 1) != null;
   }
 }
