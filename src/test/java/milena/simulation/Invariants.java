@@ -379,6 +379,10 @@ final class Invariants {
               && world.tiering.invariants.mayLeaveToStore(replica, entry, isLost)) {
         continue;
       }
+      if (world.tiering != null && world.tiering.invariants.hasExpired(replica, entry)) {
+        release(entry); // the step may have failed before it published the new log start
+        continue;
+      }
       setAside = setAside == null ? replica.files.setAside() : setAside;
       if (!setAside.contains(entry)) {
         throw new Violation("CopyIsKept", replica + " deletes " + entry);

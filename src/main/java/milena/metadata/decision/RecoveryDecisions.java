@@ -348,7 +348,13 @@ public record RecoveryDecisions(ElectionRules rules) {
       MetadataDelta delta, TopicIdPartition id, List<Integer> complete, RecoveryNote note) {
     PartitionImage partition = delta.image().partition(id);
     List<Integer> eligible = complete.stream().filter(partition.replicas()::contains).toList();
-    resume(delta, id, partition.stopped(eligible, NO_LEADER), note);
+    PartitionImage stopped = partition.stopped(eligible, NO_LEADER);
+    // The witnesses' logs were not compared with each other.
+    resume(
+        delta,
+        id,
+        stopped,
+        eligible.size() > 1 ? note.with(Epoch.UNVERIFIED, stopped.leaderEpoch() + 1) : note);
   }
 
   private void resume(
