@@ -16,6 +16,7 @@ import milena.metadata.CreatedTopic;
 import milena.metadata.NewPartitions;
 import milena.metadata.NewTopic;
 import milena.metadata.PartitionImage;
+import milena.metadata.Rollback;
 import milena.metadata.TopicEvent;
 import milena.metadata.TopicImage;
 import milena.metadata.mirror.MirrorTopic;
@@ -279,11 +280,12 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
         MirrorTopic.find(delta.image(), topic.name())
             .map(mirror -> mirror.config().minEpoch())
             .orElse(0);
-    delta.add(new TopicEvent.PartitionsAdded(topic.id(), startingIn(leaderEpoch, partitions)));
+    // Lost metadata may have added the same partitions, and their remote segments still exist.
+    int unusedEpoch = Math.max(leaderEpoch, Rollback.of(delta.image()).epoch());
+    delta.add(new TopicEvent.PartitionsAdded(topic.id(), startingIn(unusedEpoch, partitions)));
     return added;
   }
 
-  /** Only the partitions of mirrors and promoted topics start in another leader epoch than 0. */
   private static List<PartitionImage> startingIn(int leaderEpoch, List<PartitionImage> placed) {
     return placed.stream()
         .map(

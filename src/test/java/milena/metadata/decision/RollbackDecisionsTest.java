@@ -14,6 +14,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.Images;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataHistory;
+import milena.metadata.NewPartitions;
 import milena.metadata.Rollback;
 import milena.metadata.format.ImageCodec;
 import org.junit.Test;
@@ -73,6 +74,15 @@ public class RollbackDecisionsTest extends JUnitSuite {
       assertTrue(Rollback.isPending(image));
       assertTrue(image.topic("t").partition(0).awaitsLogEnds());
     }
+  }
+
+  @Test
+  public void aPartitionThatIsAddedAgainRepeatsNoLeaderEpoch() {
+    ClusterImage image = copy.applyAll(Rollback.declare(copy, 7, NOW_MS, "it was restored"));
+    MetadataDelta delta = new MetadataDelta(image);
+    TopicDecisions.grow(
+        delta, new PartitionPlans(image, 0), new NewPartitions("t", 2, Optional.empty()), 0);
+    assertTrue(delta.image().topic("t").partition(1).leaderEpoch() > 7);
   }
 
   @Test
