@@ -92,20 +92,23 @@ public record GroupsConfig(
    * @param sessionsMax how many consumers a broker serves
    * @param createsDeadLetterTopics whether a group's dead-letter topic is created if it is missing
    * @param deadLetterPrefix with which the names of such topics must begin
+   * @param blocksOnDeadLetters whether a record that can't be written there is retried indefinitely
    */
   public record ShareConfig(
       int maxSize,
       int initializeRetryMs,
       int sessionsMax,
       boolean createsDeadLetterTopics,
-      String deadLetterPrefix) {
+      String deadLetterPrefix,
+      boolean blocksOnDeadLetters) {
     static ShareConfig of(ConfigLayers layers) {
       return new ShareConfig(
           layers.integer("group.share.max.size"),
           layers.integer("group.share.initialize.retry.interval.ms"),
           layers.integer("group.share.max.share.sessions"),
           layers.flag("errors.deadletterqueue.auto.create.topics.enable"),
-          layers.text("errors.deadletterqueue.topic.name.prefix"));
+          layers.text("errors.deadletterqueue.topic.name.prefix"),
+          layers.flag("milena.deadletterqueue.block"));
     }
   }
 

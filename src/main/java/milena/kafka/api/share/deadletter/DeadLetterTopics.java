@@ -72,7 +72,7 @@ public final class DeadLetterTopics {
 
   /** Removing a group's dead-letter topic always unblocks it. */
   boolean mayDrop(String group) {
-    return !settings.broker().layers().flag("milena.deadletterqueue.block")
+    return !settings.broker().groups().share().blocksOnDeadLetters()
         || nameOf(images.current(), group).isEmpty();
   }
 
