@@ -1,13 +1,16 @@
 package milena.broker.partition;
 
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import milena.common.TopicIdPartition;
 import milena.log.disk.DiskSpace;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
+import milena.metadata.Rollback;
 import milena.metadata.decision.DeletedTopic;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -25,6 +28,10 @@ public final class DirectoryTasks {
 
   private final ReplicaHost host;
   private final ReplicaDirectory directory;
+
+  /** The kept topics whose grace period this run has seen. */
+  private final Set<Uuid> inGracePeriod = new HashSet<>();
+
   private long runs;
 
   public DirectoryTasks(ReplicaHost host, ReplicaDirectory directory) {
@@ -54,16 +61,25 @@ public final class DirectoryTasks {
     Map<Uuid, List<TopicIdPartition>> kept =
         directory.deleted().ids().stream()
             .collect(Collectors.groupingBy(TopicIdPartition::topicId));
-    if (kept.isEmpty() || host.settings().confirmedMs(host.nowMs()) < 0) {
-      return;
-    }
+    inGracePeriod.retainAll(kept.keySet());
+    boolean mayErase = !kept.isEmpty() && host.settings().confirmedMs(host.nowMs()) >= 0;
     ClusterImage image = host.replication().cluster();
     for (Uuid topicId : kept.keySet()) {
-      if (!DeletedTopic.keepsFiles(image, topicId)) {
-        erase(kept.get(topicId).stream().filter(id -> !isReturning(image, id)).toList());
+      if (DeletedTopic.keepsFiles(image, topicId)) {
+        inGracePeriod.add(topicId);
+        continue;
+      }
+      List<TopicIdPartition> unused =
+          kept.get(topicId).stream().filter(id -> !isReturning(image, id)).toList();
+      if (!hasGracePeriodEnded(image, topicId)) {
+        for (TopicIdPartition id : unused) {
+          directory.setDeletedAside(id, "the metadata has lost the deletion of its topic");
+        }
+      } else if (mayErase) {
+        erase(unused);
       }
     }
-    if (directory.space().isScarce()) {
+    if (mayErase && directory.space().isScarce()) {
       for (DeletedTopic oldest : DeletedTopic.all(image)) {
         if (kept.containsKey(oldest.id()) && directory.space().isScarce()) {
           LOG.warn(
@@ -74,6 +90,13 @@ public final class DirectoryTasks {
         }
       }
     }
+  }
+
+  /** A missing entry proves nothing, because a rollback may have lost it. */
+  private boolean hasGracePeriodEnded(ClusterImage image, Uuid topicId) {
+    return inGracePeriod.contains(topicId)
+        || image.removals().hasTopic(topicId)
+        || image.topic(topicId) != null && !Rollback.isPending(image);
   }
 
   /** Whether the topic was undeleted, and this replica has yet to open. */

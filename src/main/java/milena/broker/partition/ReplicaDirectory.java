@@ -213,6 +213,14 @@ public final class ReplicaDirectory {
     setAside(copies.remove(name).path(), name, why);
   }
 
+  /** Renames a deleted topic's directory that can be neither undeleted nor safely erased. */
+  void setDeletedAside(TopicIdPartition id, String why) throws IOException {
+    Optional<PartitionDirectory> found = deleted.take(id);
+    if (found.isPresent()) {
+      setAside(found.get().path(), found.get().name(), why);
+    }
+  }
+
   private void setAside(Path directory, TopicPartition name, String why) throws IOException {
     Path stray = files.markStray(directory, name);
     LOG.warn(

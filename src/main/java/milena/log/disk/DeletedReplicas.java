@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -132,9 +133,14 @@ public final class DeletedReplicas {
 
   /** Deletes a replica's files, unless they are claimed. A crash leaves no part to be restored. */
   public void erase(TopicIdPartition id) throws IOException {
-    PartitionDirectory found = kept.remove(id);
-    if (found != null && Files.exists(found.path())) {
+    PartitionDirectory found = take(id).orElse(null);
+    if (found != null) {
       directory.erase(directory.mark(found.path(), found.name(), LogDirectory.DELETE));
     }
+  }
+
+  /** Hands a replica's directory to the caller, unless it is claimed or gone. */
+  public Optional<PartitionDirectory> take(TopicIdPartition id) {
+    return Optional.ofNullable(kept.remove(id)).filter(found -> Files.exists(found.path()));
   }
 }

@@ -108,7 +108,7 @@ record RecoveredPartitions(Set<Integer> survivors, BrokerConfig node, RecoveryRe
     if (absent.isEmpty()) {
       if (found.isEmpty()) {
         report.add(
-            "Warning: No directory was found for these partitions, so their local records are lost",
+            "Warning: No directory was found for these partitions, so their local records are lost, unless a *_kept-delete directory has them",
             name);
       }
     } else if (found.keySet().stream().anyMatch(partition::isCandidate)) {

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import milena.broker.tier.upkeep.StoredImage;
 import milena.common.StartFailure;
 import milena.common.config.LogConfig;
+import milena.common.config.QuorumConfig;
 import milena.metadata.BrokerEvent;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterEvent;
@@ -137,7 +138,7 @@ final class RecoveryPlan {
     ClusterImage image = withoutTopicsAndRuns(base);
     image = image.applyAll(hasUsers ? List.of() : founding(image));
     image = image.applyAll(topicEvents(topics, base, remote));
-    image = image.applyAll(placeholderAcls(topics, base));
+    image = image.applyAll(placeholderAcls(base));
     image = image.applyAll(ownership(base, remote));
 
     // With a term of its own from the first event on, no old log can pass for a part of this one.
@@ -169,13 +170,16 @@ final class RecoveryPlan {
                   node.replicas().size(),
                   Instant.ofEpochSecond(node.createdMs() / 1000)));
     }
-    config.voters().stream()
-        .filter(voter -> nodes.stream().noneMatch(node -> node.nodeId() == voter.id()))
+    Stream.concat(
+            config.voters().stream().map(QuorumConfig.Voter::id),
+            lastMembers().stream().map(MemberNode::id))
+        .distinct()
+        .filter(id -> nodes.stream().noneMatch(node -> node.nodeId() == id))
         .forEach(
-            voter ->
+            id ->
                 report.add(
-                    "Warning: These controllers have no inventory. If their disks exist, first run 'milena recover --prepare' there",
-                    voter.id()));
+                    "Warning: These nodes have no inventory. If their disks exist, first run 'milena recover --prepare' there",
+                    id));
     for (Source each : sources) {
       report.add(
           "%s the metadata in %s: %d topics, %d ACLs, %d unreadable entries."
@@ -190,6 +194,10 @@ final class RecoveryPlan {
         sources.isEmpty()
             ? "Warning: No metadata was found. Configs, ACLs, quotas and mirrors are lost, and so are the partitions of any broker that is not listed above."
             : "Later or unreadable changes of topics, configs, ACLs and users can't be known. Revoked access may be granted again.");
+    if (hasUsers && BY_AGE.compare(sources.get(sources.size() - 1), sources.get(0)) > 0) {
+      report.add(
+          "Warning: The metadata in remote storage is newer, but has no users. To use it instead, move all __metadata.raft* directories away, and start again.");
+    }
     if (!hasUsers) {
       report.add(
           "Warning: SCRAM users and delegation tokens are lost. Only this node's initial users are created.");
@@ -252,13 +260,10 @@ final class RecoveryPlan {
 
   /**
    * With {@code allow.everyone.if.no.acl.found}, a resource that has lost its ACLs would be open.
+   * Even an intact log may lack the last changes.
    */
-  private List<MetadataEvent> placeholderAcls(Collection<FoundTopic> topics, ClusterImage base) {
-    boolean isKnownIncomplete =
-        sources.isEmpty()
-            || sources.get(0).lostEntries() > 0
-            || topics.stream().anyMatch(topic -> base.topic(topic.id()) == null);
-    if (!isKnownIncomplete || nodes.stream().noneMatch(Inventory::allowsWithoutAcls)) {
+  private List<MetadataEvent> placeholderAcls(ClusterImage base) {
+    if (nodes.stream().noneMatch(Inventory::allowsWithoutAcls)) {
       return List.of();
     }
     if (AclSettings.superUsers(config.broker()).isEmpty()) {

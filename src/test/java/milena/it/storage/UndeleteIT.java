@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import milena.it.fixture.Await;
 import milena.it.fixture.StockTool;
+import milena.log.disk.LogFiles;
 import milena.metadata.decision.DeletedTopic;
 import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
@@ -120,6 +121,16 @@ public class UndeleteIT extends JUnitSuite {
     String abort = "transactions abort t --partition 0 --start-offset 2";
     assertFails("topics undelete t", abort);
     cluster.run(abort).succeeded();
+  }
+
+  @Test
+  public void filesOfADeletionThatTheMetadataLacksBecomeAStray() throws Exception {
+    start(MilenaCluster.builder().nodes(1), 1);
+    delete(1);
+    cluster.nodes.stopNode(1);
+    LogFiles.writeTopicId(cluster.deleted(1).get(0), new Uuid(1, 2));
+    cluster.nodes.startNode(1);
+    cluster.awaitHealth("-stray");
   }
 
   @Test

@@ -69,7 +69,8 @@ public class RecoveryPlanTest extends JUnitSuite {
     Inventory onlyDirectories = node(1, List.of(), replica(OLD, 0, 1, null));
     assertFalse(isOpen(recover(onlyDirectories)));
     assertFalse(isOpen(recover(node(1, List.of(NAMED), replica(OLD, 0, 1, null)))));
-    assertTrue(isOpen(recover(node(1, List.of(KNOWN), replica(OLD, 0, 1, null)))));
+    assertTrue(isOpen(KNOWN));
+    assertFalse(isOpen(recover(node(1, List.of(KNOWN), replica(OLD, 0, 1, null)))));
     superUsers = "";
     Assert.assertThrows(StartFailure.class, () -> recover(onlyDirectories));
   }
