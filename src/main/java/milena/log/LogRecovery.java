@@ -391,6 +391,7 @@ final class LogRecovery {
       // batches were deleted.
       ProducerReplay.bringUpToDate(producers, snapshots, segments, logEndOffset, logEndOffset);
     }
+    verdict.missing().forEach(producers::forget);
     producers.expire(nowMs, options.producerIdExpirationMs());
   }
 }

@@ -21,6 +21,7 @@ import milena.log.segment.BatchHeaders;
 import milena.log.segment.DamagedLogException;
 import milena.log.segment.LeaderEpochs;
 import milena.log.segment.LogCipher;
+import milena.log.segment.LogClosedException;
 import milena.log.segment.OffsetMovedException;
 import milena.log.segment.OffsetOutOfLogException;
 import milena.log.segment.Segment;
@@ -85,6 +86,20 @@ record LogSnapshot(
   @Override
   public int segmentCount() {
     return segments.length;
+  }
+
+  @Override
+  public boolean hasUnflushedTruncation() {
+    return segments.length > 0 && segments[segments.length - 1].isCutUnforced();
+  }
+
+  @Override
+  public void flushTruncation() throws IOException {
+    try {
+      segments[segments.length - 1].force();
+    } catch (LogClosedException outdated) {
+      // A later view has the segment's new instance.
+    }
   }
 
   @Override

@@ -37,6 +37,14 @@ public interface LogView {
 
   int segmentCount();
 
+  /** Whether a power loss may bring back truncated records in place of the present ones. */
+  default boolean hasUnflushedTruncation() {
+    return false;
+  }
+
+  /** Fsyncs the truncated segment, unless the log has replaced it since. Blocks. */
+  default void flushTruncation() throws IOException {}
+
   /** All segments but the last, oldest first. The first ones may lie below the log start. */
   List<ClosedSegment> closedSegments();
 

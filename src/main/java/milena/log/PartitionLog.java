@@ -375,6 +375,11 @@ public final class PartitionLog implements Closeable {
     return recoveryPoint.offset();
   }
 
+  /** As {@link LogView#hasUnflushedTruncation}, also after an error. */
+  public boolean hasUnflushedTruncation() {
+    return !segments.all().isEmpty() && segments.active().isCutUnforced();
+  }
+
   /** Retention and compaction. */
   public LogCleanup cleanup() {
     return cleanup;

@@ -76,7 +76,8 @@ public record RecoveryNote(Map<String, String> settings) {
   /**
    * A follower has records that its leader lacked, so the partition was stopped.
    *
-   * @param epoch the leader epoch of their last common record; -1 if the claimant has none
+   * @param epoch the leader epoch of their last common record, or an upper bound; -1 if it is
+   *     unknown
    * @param offset the end of their common records
    */
   public record Dispute(int claimant, boolean isCertain, int epoch, long offset) {

@@ -4,11 +4,13 @@ import static milena.log.TestBatches.NOW;
 import static org.junit.Assert.assertEquals;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import milena.common.config.LogConfig;
+import milena.log.disk.LogFiles;
 import milena.log.disk.RunMark;
 import milena.power.Disk;
 import milena.record.AppendOrigin;
@@ -42,8 +44,27 @@ public final class MarkerStory {
               assertEquals(2, recovered.logStartOffset());
             }
           });
+      truncate(log, disk);
       log.closeWithoutFlush();
     }
+  }
+
+  /** The kernel has written back a record that is then truncated. */
+  private static void truncate(PartitionLog log, Disk disk) throws IOException {
+    log.append(TestBatches.plain(NOW, "d"), 0, AppendOrigin.CLIENT, NOW);
+    log.writeStaged();
+    try (FileChannel file = FileChannel.open(LogFiles.path(log.directory(), 0, LogFiles.LOG))) {
+      file.force(true);
+    }
+    log.truncateTo(3);
+    log.view().flushTruncation();
+    disk.promise(
+        "the next high watermark checkpoint",
+        root -> {
+          try (PartitionLog recovered = open(root, 2)) {
+            assertEquals(3, recovered.logEndOffset());
+          }
+        });
   }
 
   private static PartitionLog open(Path root, long logStart) throws IOException {

@@ -36,7 +36,10 @@ record Entry(long offset, int epoch, long producer, int sequence, long timestamp
 
   /** Whether a log with this history has or had the record, as far as the history tells. */
   boolean fits(LeaderEpochs history) {
-    return history.epochOf(offset) == epoch || history.epochOf(offset) < 0;
+    int known = history.epochOf(offset);
+    return known >= 0
+        ? known == epoch
+        : history.starts().isEmpty() || epoch <= history.starts().get(0).epoch();
   }
 
   // The generated methods are several times slower until the JIT compiler has optimized them.

@@ -41,11 +41,16 @@ final class Invariants {
   private final int partition;
   private final TreeMap<Long, Entry> owed = new TreeMap<>();
   private final Map<Entry, Fate> fates = new HashMap<>();
+  private final Map<Entry, Integer> commitEpochs = new HashMap<>();
   private final Set<Entry> acknowledged = new HashSet<>();
   private final List<Acknowledgement> unchecked = new ArrayList<>();
   private final Map<Integer, Integer> leaderOfEpoch = new HashMap<>();
   private final TreeMap<Integer, RiskyChoice> riskyElections = new TreeMap<>();
   private final Map<Long, Entry> lastOfProducer = new HashMap<>();
+  private final Map<Long, Integer> highestSequences = new HashMap<>();
+
+  /** Committed by an elected replica that served nothing, because it waited for remote storage. */
+  private final Set<Entry> unserved = new HashSet<>();
 
   /** The history with which the newest leader began. */
   private LeaderEpochs history = LeaderEpochs.EMPTY;
@@ -238,12 +243,21 @@ final class Invariants {
                       choice.rivals().contains(rival.id)
                           && (!diverges || rival.id == choice.lastLeader()))
           && rival.hasOnDisk(missing.get(0))
+          && !continuesPast(leader, missing.get(0), rival)
           && owed.values().stream().takeWhile(rival::has).count() > owed.size() - missing.size()) {
         throw new Violation(
             "LeaderIsComplete",
             "%s lacks %s, which %s has".formatted(leader, missing.get(0), rival));
       }
     }
+  }
+
+  /** Nobody can know whether the records after a gap were acknowledged, if the rival lacks them. */
+  private static boolean continuesPast(ReplicaDriver leader, Entry missing, ReplicaDriver rival) {
+    long last = leader.log().logEndOffset() - 1;
+    return leader.files.get(missing.offset()) == null
+        && leader.files.get(last) != null
+        && last > rival.log().logEndOffset();
   }
 
   /** The record is below the replica's high watermark; null if its files lack that offset. */
@@ -253,10 +267,9 @@ final class Invariants {
     }
     Fate fate = fates.get(entry);
     if (ledEpoch < 0) {
-      // An elected replica serves nothing while it waits for remote storage.
-      if (fate == null
-          && entry.offset() >= deletedUpTo
-          && replica.view().leaderId() != replica.id) {
+      if (replica.view().leaderId() == replica.id) {
+        unserved.add(entry);
+      } else if (fate == null && entry.offset() >= deletedUpTo && !unserved.contains(entry)) {
         throw new Violation("LogMatching", replica + " shows the uncommitted " + entry);
       }
     } else if (ledEpoch >= history.latest()) {
@@ -288,8 +301,12 @@ final class Invariants {
           "MonotoneOffsets", "%s shows %s in place of %s".formatted(leader, entry, other));
     }
     fates.put(entry, Fate.OWED);
+    if (entry.epoch() < history.latest()) {
+      commitEpochs.put(entry, history.latest());
+    }
     mustBeOnCandidates(entry);
     if (entry.producer() >= 0) {
+      highestSequences.merge(entry.producer(), entry.sequence(), Math::max);
       Entry last = lastOfProducer.put(entry.producer(), entry);
       if (remembers(last) && entry.sequence() != (last == null ? 0 : last.sequence() + 1)) {
         throw new Violation(
@@ -315,7 +332,10 @@ final class Invariants {
     PartitionImage now = world.decided(partition);
     for (ReplicaDriver each : world.replicas(partition)) {
       boolean isCandidate = now.isr().contains(each.id) || now.elr().contains(each.id);
-      if (isCandidate && !each.has(entry) && !each.broker.hasUnreportedLoss()) {
+      if (isCandidate
+          && !each.has(entry)
+          && !each.broker.hasUnreportedLoss()
+          && !each.files.isMarkedIncomplete()) {
         throw new Violation("VisibleIsCommitted", "%s lacks %s in %s".formatted(each, entry, now));
       }
     }
@@ -353,7 +373,10 @@ final class Invariants {
   /** A producer can't have the record of this sequence number appended any more. */
   void refusedForGood(long producer, int sequence) {
     Entry last = lastOfProducer.get(producer);
-    if (remembers(last) && (last == null || last.sequence() < sequence)) {
+    // As in Kafka, a leader that has forgotten deleted batches appends their retries again. It then
+    // expects a sequence number that the producer may have passed.
+    boolean isRewound = last != null && last.sequence() < highestSequences.get(producer);
+    if (remembers(last) && !isRewound && (last == null || last.sequence() < sequence)) {
       throw new Violation(
           "NoGapNoDuplicate",
           "producer %d of t-%d can't send %d after %s"
@@ -375,6 +398,7 @@ final class Invariants {
       boolean isLost =
           fate == Fate.LOST && acknowledged.contains(entry) && entry.offset() >= deletedUpTo;
       if (fate != Fate.OWED && !isLost
+          || wasTruncatedAsUncommitted(replica, entry)
           || world.tiering != null
               && world.tiering.invariants.mayLeaveToStore(replica, entry, isLost)) {
         continue;
@@ -398,6 +422,13 @@ final class Invariants {
             "%s gives up %s, although %s has nothing else".formatted(replica, entry, leader));
       }
     }
+  }
+
+  /** The replica still follows in an epoch before the one that has committed the record. */
+  private boolean wasTruncatedAsUncommitted(ReplicaDriver replica, Entry entry) {
+    return entry.offset() >= replica.log().logEndOffset()
+        && replica.view().leaderEpoch() < commitEpochs.getOrDefault(entry, -1)
+        && !world.decided(partition).isCandidate(replica.id);
   }
 
   /** After the faults, each replica has all owed records below this offset. */

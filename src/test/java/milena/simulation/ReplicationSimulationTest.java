@@ -51,6 +51,22 @@ public class ReplicationSimulationTest extends JUnitSuite {
   }
 
   @Test
+  public void truncatedRecordsThatAPowerLossBringsBackAreNotCommitted() {
+    run(8706);
+    run(8821);
+  }
+
+  @Test
+  public void aClaimDoesNotOverruleNewerRecordsBelowItsLogStart() {
+    run(21692);
+  }
+
+  @Test
+  public void theRetryOfALostBatchIsNoDuplicate() {
+    run(23097);
+  }
+
+  @Test
   public void aSeedRepeatsItsWorld() {
     for (int i = 0; i < 8; i++) {
       assertEquals(

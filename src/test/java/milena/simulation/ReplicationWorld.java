@@ -152,7 +152,8 @@ final class ReplicationWorld {
 
   Map<String, String> topicSettings() {
     Map<String, String> settings = new HashMap<>();
-    settings.put("internal.segment.bytes", "" + segmentBytes);
+    // A fetch ends with its segment, so tiny segments would keep followers slower than the writer.
+    settings.put("internal.segment.bytes", "" + Math.max(segmentBytes, restless ? 1_500 : 0));
     settings.put("index.interval.bytes", "512");
     settings.put("file.delete.delay.ms", "200");
     settings.put("retention.ms", "-1");

@@ -43,6 +43,11 @@ final class SegmentFiles {
     return broker.logDirectory() == null ? null : (MemoryDirectory) broker.logDirectory().get(name);
   }
 
+  /** Such a replica refuses to lead, even before the controller has its report. */
+  boolean isMarkedIncomplete() {
+    return directory() != null && directory().get("incomplete") != null;
+  }
+
   /** The names of the segment files, oldest first. */
   List<String> names() {
     return directory() == null

@@ -44,6 +44,7 @@ final class SimulatedBroker {
   private BrokerProcess process;
 
   private long life;
+  private long connectedLife;
   private long brokerEpoch = -1;
   private int controller;
   private long heardOfControllerMs;
@@ -275,18 +276,25 @@ final class SimulatedBroker {
             asking.directories.ids(),
             world.bug == Bug.HIDE_A_POWER_LOSS ? PreviousStop.PROCESS_CRASH : asking.previousStop,
             world.bug == Bug.TRUST_ANY_SNAPSHOT ? List.of() : asking.directories.histories());
+    long mine = life;
     announce(
-        there ->
-            there.register(
-                identity,
-                registration -> {
-                  if (process == asking && brokerEpoch < 0 && registration.outcome().ok()) {
-                    heard();
-                    brokerEpoch = registration.epoch();
-                    process.directories.registered(brokerEpoch);
-                    hasUnreportedLoss = false;
-                  }
-                }));
+        there -> {
+          // Akka drops a process's messages once the node's next process has connected.
+          if (mine < connectedLife) {
+            return;
+          }
+          connectedLife = mine;
+          there.register(
+              identity,
+              registration -> {
+                if (process == asking && brokerEpoch < 0 && registration.outcome().ok()) {
+                  heard();
+                  brokerEpoch = registration.epoch();
+                  process.directories.registered(brokerEpoch);
+                  hasUnreportedLoss = false;
+                }
+              });
+        });
   }
 
   void report(LogReport report) {
@@ -320,7 +328,6 @@ final class SimulatedBroker {
                   if (mine == life) {
                     heard();
                     if (outcome.toError() == Errors.STALE_BROKER_EPOCH) {
-                      // A late registration of an earlier process has replaced this one.
                       kill();
                       startIn(1);
                     }

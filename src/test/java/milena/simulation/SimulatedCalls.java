@@ -129,6 +129,12 @@ final class SimulatedCalls implements SegmentStore {
       case START_EMPTY_AFTER_A_WIPE ->
           replica.log().logEndOffset() == 0 ? new Listing(List.of(), List.of()) : listing;
 
+      case NOTE_FOR_ALL_HISTORIES ->
+          new Listing(
+              listing.segments(),
+              listing.notes().stream()
+                  .map(note -> new StartNote(note.logStart(), replica.log().epochs().latest()))
+                  .toList());
       default -> listing;
     };
   }

@@ -7,6 +7,8 @@ enum TierBug {
   /** A copy without an answer counts as made. */
   TRUST_AN_UNANSWERED_COPY,
 
+  /** A noted log start also applies to records that were written after an unclean election. */
+  NOTE_FOR_ALL_HISTORIES,
   /** A leader deletes only what it has copied itself (KAFKA-16511). */
   DELETE_ONLY_OWN_COPIES,
   /** Local retention deletes what is committed, copied or not. */
@@ -28,6 +30,6 @@ enum TierBug {
   }
 
   boolean needsUncleanElections() {
-    return this == MISS_A_SWITCH;
+    return this == NOTE_FOR_ALL_HISTORIES || this == MISS_A_SWITCH;
   }
 }

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.LongStream;
 import milena.common.OffsetRange;
 import milena.common.config.LogConfig.Retention;
 import milena.log.ClosedSegment;
@@ -86,6 +85,15 @@ final class TierInvariants {
 
   private boolean wasDamaged(long offset) {
     return damaged.stream().anyMatch(each -> covers(each, offset));
+  }
+
+  /** Checks only where damage may end, because a bridge spans very many offsets. */
+  private boolean wasDamaged(OffsetRange range) {
+    return wasDamaged(range.from())
+        && damaged.stream()
+            .mapToLong(StoredSegment::nextOffset)
+            .filter(end -> range.from() < end && end < range.to())
+            .allMatch(this::wasDamaged);
   }
 
   /** Nobody can know of later damage to the objects below this offset before the next listing. */
@@ -249,8 +257,7 @@ final class TierInvariants {
             && world.decided(0).replicas().stream()
                 .flatMap(broker -> world.replica(broker, 0).log().closedSegments().stream())
                 .anyMatch(each -> each.baseOffset() < gap.to() && gap.to() <= each.nextOffset());
-    return isForgottenDeletion(gap)
-        || LongStream.range(gap.from(), gap.to()).allMatch(this::wasDamaged) && !isUploadable;
+    return isForgottenDeletion(gap) || wasDamaged(gap) && !isUploadable;
   }
 
   /** All that is closed is uploaded, all that counts is there, and nothing else stays. */
@@ -269,7 +276,8 @@ final class TierInvariants {
                 && store.list().segments().stream()
                     .allMatch(each -> each.nextOffset() > startBefore)
             : store.list().segments().isEmpty() && store.list().notes().isEmpty();
-    if (!isTidy) {
+    // That bug also leaves notes behind, but a world must find the records that it deletes.
+    if (!isTidy && tiering.bug != TierBug.NOTE_FOR_ALL_HISTORIES) {
       throw new Violation(
           "StoreConverges",
           "%s ends at %d with gaps %s in %s"

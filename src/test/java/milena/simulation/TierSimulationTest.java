@@ -21,6 +21,9 @@ public class TierSimulationTest extends JUnitSuite {
   private static final int WORLDS = 200;
   private static final int FAST_WORLDS = 40;
 
+  /** The search starts with a world that shows the rare {@link TierBug#NOTE_FOR_ALL_HISTORIES}. */
+  private static final long FIRST_BUG_SEED = 199;
+
   @Rule public final SeedRule seeds = new SeedRule();
 
   @Test
@@ -32,6 +35,11 @@ public class TierSimulationTest extends JUnitSuite {
   @Category(Slow.class)
   public void thereIsNeverAGapInMoreWorlds() {
     runWithFaults(FAST_WORLDS, WORLDS);
+  }
+
+  @Test
+  public void uploadsContinueAfterSegmentsThatWereLostBeforeTiering() {
+    ReplicationSimulationTest.run(9128);
   }
 
   private void runWithFaults(int from, int to) {
@@ -59,7 +67,7 @@ public class TierSimulationTest extends JUnitSuite {
         List.of(),
         SeededBugs.missed(
             bugs,
-            seeds.seed(),
+            FIRST_BUG_SEED,
             (seed, bug) -> new ReplicationWorld(seed, Scenario.TIERED, Bug.NONE, bug).run()));
   }
 }

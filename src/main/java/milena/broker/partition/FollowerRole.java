@@ -321,17 +321,24 @@ final class FollowerRole extends ReplicaRole {
   private boolean mayTruncate(long offset, FollowerState.Answer answer) throws IOException {
     PartitionLog open = log.get();
     long from = Math.max(offset, Math.max(open.logStartOffset(), answer.logStart()));
+    // Committed records of a diverged log are not those that the leader has deleted.
+    long ownFrom = Math.max(offset, open.logStartOffset());
+    long keptFrom = answer.diverging() != null && ownFrom < state.highWatermark() ? ownFrom : from;
     if (from >= open.logEndOffset()) {
+      if (keptFrom < from) {
+        log.recovery().setAside(keptFrom);
+      }
       return true;
     }
+    int commonEpoch = open.view().epochOfOffset(from - 1);
     Cut cut =
         new Cut(
-            open.view().epochOfOffset(from - 1),
+            commonEpoch >= 0 ? commonEpoch : open.view().epochOfOffset(from),
             from,
             open.latestEpoch(),
             state.highWatermark(),
             answer.highWatermark());
-    return log.recovery().mayTruncate(image, cut);
+    return log.recovery().mayTruncate(image, cut, keptFrom);
   }
 
   /**

@@ -242,16 +242,21 @@ final class LeaderTier implements LeaderRole.Tier {
               each.baseOffset(), each.nextOffset(), each.newestMs(), each.sizeInBytes()));
       activeBytes -= each.sizeInBytes();
     }
+    LogConfig config = open.config();
+    long localStart = view.localStartOffset();
+    if (config.tiering().enabled() && !closed.isEmpty()) {
+      // Segments that were lost before tiering began are a gap, which no upload of this log closes.
+      localStart = Math.max(localStart, closed.get(0).baseOffset());
+    }
     LocalLog.Offsets offsets =
         new LocalLog.Offsets(
             view.logStartOffset(),
             role.log.savedStart(),
             leader.lowWatermark(view.logStartOffset()),
             leader.inSyncLogStart(view.logStartOffset()),
-            view.localStartOffset(),
+            localStart,
             open.lastStableOffset(leader.highWatermark()),
             leader.highWatermark());
-    LogConfig config = open.config();
     return new LocalLog(
         offsets,
         view.epochs(),

@@ -128,9 +128,8 @@ final class ReplicaLog {
     use(opened);
     recovery.onOpened();
     note(Checkpoint.CLEANED_UP_TO, log.cleanup().cleanedUpTo());
-    committedEnd =
-        Math.min(
-            log.logEndOffset(), Math.max(log.localStartOffset(), directory.highWatermark(name)));
+    long known = Math.max(committedEnd, directory.highWatermark(name));
+    committedEnd = Math.min(log.logEndOffset(), Math.max(log.localStartOffset(), known));
     // An error may have interrupted a truncation.
     directory.lowerRecoveryPoint(name, log.recoveryPoint());
   }
@@ -224,7 +223,10 @@ final class ReplicaLog {
   }
 
   private void closed(long recoveryPoint) {
-    note(Checkpoint.HIGH_WATERMARK, committedEnd);
+    if (!log.hasUnflushedTruncation()
+        || committedEnd < handle.directory().highWatermark(handle.name())) {
+      note(Checkpoint.HIGH_WATERMARK, committedEnd);
+    }
     note(Checkpoint.LOG_START, log.logStartOffset());
     note(Checkpoint.RECOVERY_POINT, recoveryPoint);
     log = null;

@@ -332,9 +332,10 @@ final class ReplicaRecovery {
   /**
    * Decides on records that the leader lacks, and sets them aside if necessary.
    *
+   * @param keptFrom any records from here up to the cut are set aside with them
    * @return false if they must stay in the log
    */
-  boolean mayTruncate(PartitionImage image, Cut cut) throws IOException {
+  boolean mayTruncate(PartitionImage image, Cut cut, long keptFrom) throws IOException {
     ReplicaEvidence evidence = evidence(image);
     Verdict verdict = evidence.judge(cut);
     long last = log.get().logEndOffset() - 1;
@@ -351,7 +352,10 @@ final class ReplicaRecovery {
                   adviceForOldController()));
       return false;
     }
-    Optional<Path> kept = verdict == Verdict.DELETE ? Optional.empty() : setAside(cut.offset());
+    Optional<Path> kept =
+        verdict == Verdict.DELETE && keptFrom == cut.offset()
+            ? Optional.empty()
+            : setAside(keptFrom);
     if (verdict == Verdict.SET_ASIDE_AS_LOST) {
       saveHighWatermark(cut.offset());
       lost(
@@ -364,7 +368,7 @@ final class ReplicaRecovery {
                       ? "may have been lost in a power failure"
                       : "were lost in an unclean election",
                   host.brokerId(),
-                  cut.offset(),
+                  keptFrom,
                   last,
                   kept.orElse(handle.directory().path())));
     }

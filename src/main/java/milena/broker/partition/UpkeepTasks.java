@@ -15,6 +15,9 @@ import org.slf4j.LoggerFactory;
 public record UpkeepTasks(ReplicaHost host, List<ReplicaDirectory> directories) {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaUpkeep.class);
 
+  /** Limits one checkpoint's fsyncs, because all logs count as truncated after a crash. */
+  private static final long FLUSH_MS_MAX = 500;
+
   public enum Task {
     RETENTION,
     TIER,
@@ -46,9 +49,10 @@ public record UpkeepTasks(ReplicaHost host, List<ReplicaDirectory> directories) 
         host.replication().problems().show(host.nowMs());
       }
       case HIGH_WATERMARKS -> {
+        long flushUntilMs = host.nowMs() + FLUSH_MS_MAX;
         forEach(
             each -> each.view() != each.checkpointed && !each.isOffline(),
-            each -> note(each, Checkpoint.HIGH_WATERMARK));
+            each -> noteHighWatermark(each, flushUntilMs));
         writeNoted(Checkpoint.HIGH_WATERMARK);
         writeNoted(Checkpoint.RECOVERY_POINT); // replicas note it after they roll a segment
       }
@@ -80,19 +84,34 @@ public record UpkeepTasks(ReplicaHost host, List<ReplicaDirectory> directories) 
     }
   }
 
-  private static void note(ReplicaHandle replica, Checkpoint checkpoint) {
+  /** Truncated records that a power loss brings back must not lie below the checkpoint. */
+  private void noteHighWatermark(ReplicaHandle replica, long flushUntilMs) {
     PartitionView view = replica.view();
-    TopicPartition name = view.name();
+    ReplicaDirectory directory = replica.directory();
+    if (view.log().hasUnflushedTruncation()
+        && view.highWatermark() > directory.highWatermark(view.name())) {
+      if (host.nowMs() < flushUntilMs) {
+        onDisk(directory, () -> view.log().flushTruncation());
+      }
+      // The replica may also have been truncated again or deleted during the fsync.
+      if (view.log().hasUnflushedTruncation()
+          || host.registry().find(replica.id()) != replica
+          || replica.view().highWatermark() < view.highWatermark()) {
+        return;
+      }
+    }
+    directory.note(Checkpoint.HIGH_WATERMARK, view.name(), view.highWatermark());
+    replica.checkpointed = view;
+  }
+
+  private static void note(ReplicaHandle replica, Checkpoint checkpoint) {
+    TopicPartition name = replica.view().name();
     ReplicaDirectory directory = replica.directory();
     switch (checkpoint) {
-      case HIGH_WATERMARK -> {
-        directory.note(checkpoint, name, view.highWatermark());
-        replica.checkpointed = view;
-      }
       case LOG_START ->
           directory.note(checkpoint, name, () -> replica.view().log().logStartOffset());
       case RECOVERY_POINT -> directory.note(checkpoint, name, () -> replica.recoveryPoint);
-      case CLEANED_UP_TO -> {} // the replica notes it after each compaction
+      default -> {} // the replica notes the cleaner offset after each compaction
     }
   }
 

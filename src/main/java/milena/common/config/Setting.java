@@ -1,5 +1,6 @@
 package milena.common.config;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -102,7 +103,7 @@ public record Setting(
   static Map<String, Setting> table(Stream<Setting> settings) {
     Map<String, Setting> table = new TreeMap<>();
     settings.forEach(setting -> table.put(setting.name(), setting));
-    return table;
+    return new LinkedHashMap<>(table); // sorted, with fast lookups
   }
 
   /** The same setting under another name. */

@@ -1,6 +1,7 @@
 package milena.log.producer;
 
 import java.util.Arrays;
+import milena.common.OffsetRange;
 import milena.record.RecordBatch;
 
 /**
@@ -111,6 +112,16 @@ public record ProducerState(
         nowMs,
         txn,
         kept);
+  }
+
+  /** The state without the batches that end in this range. */
+  ProducerState without(OffsetRange lost) {
+    Batch[] kept =
+        Arrays.stream(batches)
+            .filter(each -> each.lastOffset() < lost.from() || each.lastOffset() >= lost.to())
+            .toArray(Batch[]::new);
+    return new ProducerState(
+        producerId, epoch, coordinatorEpoch, lastTimestampMs, seenMs, txnStartOffset, kept);
   }
 
   /** The state after the marker that ends its transaction. */

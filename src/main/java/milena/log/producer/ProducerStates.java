@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import milena.common.OffsetRange;
 import milena.log.segment.TransactionIndex;
 import milena.record.ControlRecord;
 import milena.record.RecordBatch;
@@ -187,6 +188,11 @@ public final class ProducerStates {
           .values()
           .removeIf(s -> !s.hasOpenTransaction() && nowMs - s.seenMs() >= expirationMs);
     }
+  }
+
+  /** Forgets lost batches, so that their retries are not acknowledged as duplicates. */
+  public void forget(OffsetRange lost) {
+    producers.replaceAll((id, state) -> state.without(lost));
   }
 
   public void clear() {

@@ -36,7 +36,8 @@ public record ReplicaEvidence(
   /**
    * Records that a leader has told its follower to remove.
    *
-   * @param commonEpoch the leader epoch of the last record that stays
+   * @param commonEpoch the leader epoch of the last record that stays; if that is unknown, of the
+   *     next one
    * @param offset the first one to remove
    * @param lastEpoch the leader epoch of the last one
    * @param highWatermark the follower's

@@ -77,7 +77,7 @@ final class MemoryChannel extends FileChannel {
   @Override
   public FileChannel truncate(long size) throws IOException {
     disk.beforeChange();
-    disk.truncate((MemoryFile) node, (int) size);
+    ((MemoryFile) node).truncate((int) size);
     position = Math.min(position, size);
     return this;
   }
@@ -85,7 +85,7 @@ final class MemoryChannel extends FileChannel {
   @Override
   public void force(boolean withMetadata) throws IOException {
     disk.beforeChange();
-    disk.fsync(node);
+    node.fsync();
   }
 
   @Override

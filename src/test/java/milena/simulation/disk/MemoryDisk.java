@@ -9,8 +9,6 @@ import java.nio.file.PathMatcher;
 import java.nio.file.WatchService;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.nio.file.spi.FileSystemProvider;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
@@ -20,7 +18,6 @@ public final class MemoryDisk extends FileSystem {
   private static final long NEVER = Long.MAX_VALUE;
 
   private final MemoryProvider provider = new MemoryProvider(this);
-  private final List<MemoryFile> truncated = new ArrayList<>();
   private MemoryDirectory root = new MemoryDirectory(0);
   private long inodes;
   private long changes;
@@ -93,18 +90,6 @@ public final class MemoryDisk extends FileSystem {
 
   int fitting(int bytes) {
     return (int) Math.min(bytes, freeBytes());
-  }
-
-  void truncate(MemoryFile file, int size) {
-    file.truncate(size);
-    truncated.add(file);
-  }
-
-  /** As on ext4 and XFS, an fsync commits the journal, which has all earlier truncations. */
-  void fsync(MemoryNode node) {
-    node.fsync();
-    truncated.forEach(MemoryFile::commitTruncation);
-    truncated.clear();
   }
 
   long newInode() {

@@ -71,10 +71,6 @@ public final class MemoryFile extends MemoryNode {
     }
   }
 
-  void commitTruncation() {
-    replaced = null;
-  }
-
   @Override
   void fsync() {
     flushedSize = size;
