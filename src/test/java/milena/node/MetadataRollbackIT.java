@@ -139,6 +139,7 @@ public class MetadataRollbackIT extends JUnitSuite {
             .anyMatch(file -> file.toString().matches(".*-forked/.*/log_.*")));
     assertEquals(10, records());
     kill(2);
+    Await.until("broker 2 is fenced", () -> image(1).brokers().get(2).fenced());
     create("needs-the-first-voter", 2);
   }
 

@@ -399,7 +399,9 @@ public class EncryptedTopicsIT extends JUnitSuite {
                   .get("parcels")
                   .partitions()
                   .get(0);
-          return partition.isr().size() == 2 && partition.leader().id() == 2;
+          return partition.isr().size() == 2
+              && partition.leader() != null
+              && partition.leader().id() == 2;
         });
   }
 

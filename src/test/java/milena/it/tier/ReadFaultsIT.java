@@ -100,6 +100,7 @@ public class ReadFaultsIT extends BehindFaultProxy {
   public void aSlowStoreHoldsUpNoOtherPartitionAndIsAskedOnce() throws Exception {
     TieredTopic stored = TieredTopic.moved(cluster, 1);
     TieredTopic local = TieredTopic.empty(cluster, List.of(1));
+    int duringUpload = proxy.requests().size();
     FaultProxy.Rule held = proxy.spoil(Fault.LATE, recordsOf(stored));
     KafkaConsumer<String, String> consumer = consumerOf(stored, local);
     waits(consumer, () -> held.hits() > 0);
@@ -107,7 +108,7 @@ public class ReadFaultsIT extends BehindFaultProxy {
     assertEquals(offsets(0, 50), local.checked(Read.exactly(50, consumer)));
     held.close();
     assertEquals(offsets(0, 250), stored.checked(Read.exactly(250, consumer)));
-    assertEquals(1, proxy.requests().stream().filter(recordsOf(stored)).count());
+    assertEquals(1, proxy.requests().stream().skip(duringUpload).filter(recordsOf(stored)).count());
 
     TieredTopic trickling = TieredTopic.moved(cluster, 1);
     FaultProxy.Rule slow = proxy.spoil(Fault.SLOW, recordsOf(trickling));

@@ -155,6 +155,7 @@ public class StoreFaultsIT extends BehindFaultProxy {
       pause.end();
     }
     Await.until("the late copy is stored", () -> objectsOf(copying).size() == 4);
+    awaitHealth(); // until it has caught up, the woken node describes itself as the leader
     copying.place(2, 1);
     deleting.place(2, 1);
     for (TieredTopic topic : List.of(copying, deleting)) {

@@ -5,6 +5,7 @@ import static org.junit.Assert.assertEquals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
@@ -218,7 +219,8 @@ final class TieredTopic {
               .electLeaders(ElectionType.PREFERRED, Set.of(partition))
               .partitions()
               .get();
-          return describe().leader().id();
+          // The client may take the brokers and the partition from nodes that disagree.
+          return Objects.requireNonNullElse(describe().leader(), Node.noNode()).id();
         });
   }
 
