@@ -90,7 +90,7 @@ public final class FollowerState {
     forgetTieredEnd();
     if (answer.moved() != null) {
       gap = answer.gap();
-      if (gap != null) {
+      if (gap != null && answer.moved().epochs().epochOf(logEnd - 1) >= 0) {
         // The log agrees with the leader's, and only committed records may fill the gap.
         onTaken(answer.highWatermark(), logEnd);
       }

@@ -65,20 +65,28 @@ public record LocalLog(
 
   /** Where the closed segments end that are past local retention; -1 if there are none. */
   long locallyExpiredEnd(long nowMs) {
-    Retention limits = tiering.local();
-    long bytesAfter = activeBytes + closed.stream().mapToLong(Segment::sizeInBytes).sum();
+    long bytesAfter = bytes();
     long end = -1;
     for (Segment each : closed) {
       bytesAfter -= each.sizeInBytes();
-      long ageMs = nowMs - each.newestMs(); // if negative, the file's age counts
-      boolean byTime = limits.ms() >= 0 && (ageMs > limits.ms() || ageMs < 0);
-      boolean bySize = limits.bytes() >= 0 && bytesAfter >= limits.bytes();
-      if (!byTime && !bySize && each.nextOffset() > offsets.logStart) {
+      if (!isLocallyExpired(nowMs - each.newestMs(), bytesAfter)
+          && each.nextOffset() > offsets.logStart) {
         break;
       }
       end = each.nextOffset();
     }
     return end;
+  }
+
+  long bytes() {
+    return activeBytes + closed.stream().mapToLong(Segment::sizeInBytes).sum();
+  }
+
+  /** A segment with a negative age may have expired, because its file's age counts instead. */
+  boolean isLocallyExpired(long ageMs, long bytesAfter) {
+    Retention limits = tiering.local();
+    return limits.ms() >= 0 && (ageMs > limits.ms() || ageMs < 0)
+        || limits.bytes() >= 0 && bytesAfter >= limits.bytes();
   }
 
   /** The segment to upload now, so that the remote data continues at this offset; null for none. */

@@ -182,10 +182,20 @@ public final class StoreContents {
   /** The highest log start that the notes give a log with this history; -1 for none. */
   long notedStart(LeaderEpochs history) {
     return notes.keySet().stream()
-        .filter(note -> !note.isEmptying())
+        .filter(note -> !note.isEmptying() && !isOverruled(note, history))
         .mapToLong(note -> note.logStartIn(history))
         .max()
         .orElse(-1);
+  }
+
+  /**
+   * A leader that has left no record in this history may have deleted other records at the same
+   * offsets. Its note no longer counts once a later leader has noted its own log start.
+   */
+  private boolean isOverruled(StartNote note, LeaderEpochs history) {
+    return notes.keySet().stream()
+            .anyMatch(each -> !each.isEmptying() && each.leaderEpoch() > note.leaderEpoch())
+        && history.starts().stream().noneMatch(start -> start.epoch() == note.leaderEpoch());
   }
 
   /** A note that says no more than this leader's own note of {@code noted}. */

@@ -111,7 +111,7 @@ public final class TierState {
     long settled = settledEnd.follow(found.tieredEnd(), nowMs);
     boolean isSure = lists.isConfirmed() && contents.doubtful() == null && isReady(log, nowMs);
     chain = found.withSettledEnd(isSure ? settled : -1);
-    chain = chain.withVerifiedEnd(verification.verifiedEnd(log));
+    chain = chain.withVerifiedEnd(verification.follow(chain, log, nowMs));
   }
 
   /** Whether the leader knows remote storage well enough to change it. */

@@ -15,6 +15,7 @@ import milena.tier.SegmentChain.Link;
  */
 final class Verification {
   private final RetryTimer backoff = new RetryTimer();
+  private final SkippedSegments skipped = new SkippedSegments();
   private long readOnceEnd = -1;
   private long verifiedEnd = -1;
 
@@ -23,10 +24,21 @@ final class Verification {
 
   private boolean isPendingFinal;
 
+  /** Returns the offset below which replicas may delete their records. */
+  long follow(SegmentChain chain, LocalLog log, long nowMs) {
+    skipped.follow(chain, log, nowMs);
+    return skipped.oldest() == null ? verifiedEnd(log) : skipped.oldest().from();
+  }
+
   /** The read to start now; null for none. */
   TierTask.Verify next(SegmentChain chain, LocalLog log, long nowMs) {
     if (!backoff.isOver(nowMs)) {
       return null;
+    }
+    if (skipped.isOldestDue(log, nowMs)) {
+      isPendingFinal = true;
+      pendingEnd = skipped.oldest().to();
+      return new TierTask.Verify(skipped.oldest().segment(), true);
     }
     long unverified = verifiedEnd(log);
     isPendingFinal = unverified < chain.settledEnd() && unverified < log.locallyExpiredEnd(nowMs);
@@ -42,7 +54,8 @@ final class Verification {
     backoff.succeeded();
     readOnceEnd = Math.max(readOnceEnd, pendingEnd);
     if (isPendingFinal) {
-      verifiedEnd = pendingEnd;
+      verifiedEnd = Math.max(verifiedEnd, pendingEnd);
+      skipped.onVerified(pendingEnd);
     }
   }
 
@@ -61,7 +74,7 @@ final class Verification {
   }
 
   /** The records below this offset were read back when due, or have already left this disk. */
-  long verifiedEnd(LocalLog log) {
+  private long verifiedEnd(LocalLog log) {
     return Math.max(verifiedEnd, log.offsets().localStart());
   }
 

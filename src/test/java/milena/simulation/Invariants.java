@@ -257,7 +257,7 @@ final class Invariants {
     long last = leader.log().logEndOffset() - 1;
     return leader.files.get(missing.offset()) == null
         && leader.files.get(last) != null
-        && last > rival.log().logEndOffset();
+        && last >= rival.log().logEndOffset();
   }
 
   /** The record is below the replica's high watermark; null if its files lack that offset. */
@@ -334,6 +334,7 @@ final class Invariants {
       boolean isCandidate = now.isr().contains(each.id) || now.elr().contains(each.id);
       if (isCandidate
           && !each.has(entry)
+          && !(world.tiering != null && world.tiering.invariants.hasLeftToStore(each, entry))
           && !each.broker.hasUnreportedLoss()
           && !each.files.isMarkedIncomplete()) {
         throw new Violation("VisibleIsCommitted", "%s lacks %s in %s".formatted(each, entry, now));
@@ -399,6 +400,7 @@ final class Invariants {
           fate == Fate.LOST && acknowledged.contains(entry) && entry.offset() >= deletedUpTo;
       if (fate != Fate.OWED && !isLost
           || wasTruncatedAsUncommitted(replica, entry)
+          || isRefetchedWithoutRoom(replica, entry)
           || world.tiering != null
               && world.tiering.invariants.mayLeaveToStore(replica, entry, isLost)) {
         continue;
@@ -422,6 +424,14 @@ final class Invariants {
             "%s gives up %s, although %s has nothing else".formatted(replica, entry, leader));
       }
     }
+  }
+
+  /** A repair without room for two copies deletes the records that its leader has. */
+  private boolean isRefetchedWithoutRoom(ReplicaDriver replica, Entry entry) {
+    return replica.broker.disk.isSmall()
+        && entry.offset() >= replica.log().logEndOffset()
+        && !world.decided(partition).isCandidate(replica.id)
+        && replica.fetcher.leader().hasOnDisk(entry);
   }
 
   /** The replica still follows in an epoch before the one that has committed the record. */

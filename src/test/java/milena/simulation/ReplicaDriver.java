@@ -124,6 +124,13 @@ final class ReplicaDriver {
             && entry.fits(log.epochs());
   }
 
+  /** Whether the record fits the log's history, at an offset that its files lack. */
+  boolean hasGapAt(Entry entry) {
+    return files.get(entry.offset()) == null
+        && entry.offset() < log.logEndOffset()
+        && entry.fits(log.epochs());
+  }
+
   /** Does the reconciler's part. */
   void onDecided(PartitionImage now, LogConfig config, boolean wasMissing) {
     if (isLeaving || now.equals(decided)) {

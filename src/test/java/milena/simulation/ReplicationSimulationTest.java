@@ -67,6 +67,43 @@ public class ReplicationSimulationTest extends JUnitSuite {
   }
 
   @Test
+  public void aFollowerThatTruncatesItsWholeLogTakesTheLeadersLogStart() {
+    run(40008);
+    run(87382);
+  }
+
+  @Test
+  public void aCancelledReassignmentRemovesNoUncomparedLog() {
+    run(38028);
+  }
+
+  @Test
+  public void aSnapshotOfTheFirstRunIsDetectedWithoutItsBrokerEpoch() {
+    run(63957);
+  }
+
+  @Test
+  public void aFailedRepairOfTheTopicIdIsRetried() {
+    run(81215);
+  }
+
+  @Test
+  public void anEmptyLogSurvivesAPowerLossAfterACleanShutdown() {
+    run(1531);
+  }
+
+  @Test
+  public void aRecreatedBootMarkerIsNoCopy() {
+    run(81461);
+  }
+
+  @Test
+  public void theLongestLogLeads() {
+    run(49774);
+    run(69556);
+  }
+
+  @Test
   public void aSeedRepeatsItsWorld() {
     for (int i = 0; i < 8; i++) {
       assertEquals(

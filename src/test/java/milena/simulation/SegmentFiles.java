@@ -1,5 +1,6 @@
 package milena.simulation;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,9 +44,22 @@ final class SegmentFiles {
     return broker.logDirectory() == null ? null : (MemoryDirectory) broker.logDirectory().get(name);
   }
 
-  /** Such a replica refuses to lead, even before the controller has its report. */
+  /**
+   * Such a replica refuses to lead, even before the controller has its report. Until a full disk
+   * has room for the marker file, the missing topic id takes its place.
+   */
   boolean isMarkedIncomplete() {
-    return directory() != null && directory().get("incomplete") != null;
+    return directory() != null
+        && (directory().get("incomplete") != null
+            || names().isEmpty() && directory().get(LogFiles.PARTITION_METADATA) == null);
+  }
+
+  boolean hasTornSegmentList() {
+    if (directory() != null && directory().get(LogFiles.SEGMENT_LIST) instanceof MemoryFile file) {
+      String text = StandardCharsets.UTF_8.decode(file.content()).toString();
+      return !text.endsWith("\n") || text.contains("\0");
+    }
+    return false;
   }
 
   /** The names of the segment files, oldest first. */

@@ -184,6 +184,7 @@ final class SimulatedBroker {
     kill();
     world.trace("%s loses power", this);
     disk.losePower(world.random());
+    world.ifTiered(tiered -> tiered.invariants.lostPower(replica(0)));
     if (logDirectory() != null && logDirectory().get("milena.boot") instanceof MemoryFile bootId) {
       bootId.truncate(1);
     }

@@ -213,6 +213,7 @@ final class SimulatedCalls implements SegmentStore {
     if (!store.verify(segment)) {
       throw new StoreException.Missing(segment.id());
     }
+    tiering.invariants.trustsUpTo(segment.nextOffset()); // a bucket's verify() is this read
     return new SegmentTrailer(store.get(segment).epochs(), List.of(), 0, List.of());
   }
 

@@ -117,7 +117,7 @@ final class SimulatedFetcher {
     LogView log = view.log();
     Errors error =
         new PartitionReader(leader.handle(), view, FetchIsolation.FOLLOWER)
-            .checkOffset(at.offset());
+            .checkFetch(at.offset(), at.lastEpoch());
     if (at.lastEpoch() >= 0 && world.bug != Bug.NO_EPOCH_CHECK) {
       OffsetAndEpoch end = log.endOffsetForEpoch(at.lastEpoch());
       if (end.leaderEpoch() < 0) {

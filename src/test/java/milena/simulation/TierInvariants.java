@@ -8,6 +8,7 @@ import milena.common.OffsetRange;
 import milena.common.config.LogConfig.Retention;
 import milena.log.ClosedSegment;
 import milena.log.LogView;
+import milena.log.disk.LogFiles;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import milena.simulation.SimulatedStore.Content;
@@ -25,6 +26,7 @@ final class TierInvariants {
 
   private long trustedUpTo;
   private boolean isWiped;
+  private boolean hasTornMarker;
 
   /**
    * The metadata event that last turned tiering off, and the last event that each replica has acted
@@ -75,6 +77,12 @@ final class TierInvariants {
     isWiped = true;
   }
 
+  void lostPower(ReplicaDriver replica) {
+    hasTornMarker |=
+        replica.files.hasTornSegmentList()
+            && replica.files.directory().get(LogFiles.TIER_MARK) == null;
+  }
+
   void damaged(StoredSegment object) {
     damaged.add(object);
   }
@@ -103,6 +111,13 @@ final class TierInvariants {
 
   private boolean isStored(Entry entry) {
     return tiering.store.holding(entry) != null || tiering.wrongStore.holding(entry) != null;
+  }
+
+  /** A crash may keep local retention from publishing the new local log start. */
+  boolean hasLeftToStore(ReplicaDriver replica, Entry entry) {
+    return entry.offset() >= replica.log().logStartOffset()
+        && replica.hasGapAt(entry)
+        && isStored(entry);
   }
 
   void afterEach() {
@@ -225,7 +240,7 @@ final class TierInvariants {
    * them.
    */
   private boolean isForgottenDeletion(OffsetRange gap) {
-    return (world.losesMarkers || isWiped)
+    return (world.losesMarkers || hasTornMarker || isWiped)
         && world.invariants(0).owed(gap.from(), gap.to()).stream()
             .allMatch(each -> wasDamaged(each.offset()));
   }
@@ -234,7 +249,10 @@ final class TierInvariants {
   private void mustAgree(ReplicaDriver replica, Link link) {
     Content content = replica.broker.process().calls.store.get(link.segment());
     Entry last = content == null ? null : content.get(link.to() - 1);
-    if (last != null && last.offset() >= replica.log().logStartOffset() && !replica.has(last)) {
+    if (last != null
+        && last.offset() >= replica.log().logStartOffset()
+        && !replica.has(last)
+        && !replica.hasGapAt(last)) {
       throw new Violation("ChainIsCommitted", "%s lacks %s of %s".formatted(replica, last, link));
     }
   }

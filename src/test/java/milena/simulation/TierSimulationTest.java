@@ -42,6 +42,21 @@ public class TierSimulationTest extends JUnitSuite {
     ReplicationSimulationTest.run(9128);
   }
 
+  @Test
+  public void aLeaderVerifiesTheSegmentsThatItHasSkipped() {
+    ReplicationSimulationTest.run(30863);
+  }
+
+  @Test
+  public void aLateLogStartOfAnotherHistoryDeletesNothing() {
+    ReplicationSimulationTest.run(81658);
+  }
+
+  @Test
+  public void aLeaderWithoutEpochsConfirmsNoRecordsOfAFollower() {
+    ReplicationSimulationTest.run(13603);
+  }
+
   private void runWithFaults(int from, int to) {
     long copies = 0;
     long deletions = 0;

@@ -43,7 +43,16 @@ public class VerificationTest extends JUnitSuite {
     PaperLeader next = new PaperLeader(store, 2, 0, FIRST, 100, 200, 250);
     next.run();
     assertEquals(List.of("100-200"), next.verified);
+    assertEquals("its followers may still have the first segment", 0, verifiedEnd(next));
+
+    next.set("local.retention.bytes", 1_500).run();
+    assertEquals(List.of("100-200", "0-100"), next.verified);
     assertEquals(100, verifiedEnd(next));
+
+    PaperLeader last = new PaperLeader(store, 3, 0, FIRST, 100, 200, 250);
+    last.set("local.retention.bytes", 1_500).run();
+    assertEquals(List.of("100-200"), last.verified);
+    assertEquals(100, verifiedEnd(last));
   }
 
   @Test

@@ -73,11 +73,15 @@ final class FollowerRole extends ReplicaRole {
       state.onTruncated(open.logEndOffset());
     }
     open.truncateTo(open.logEndOffset());
-    isUncompared =
-        open.latestEpoch() < 0
-            && open.view().sizeInBytes() == 0
-            && !image.isCandidate(host.brokerId());
+    isUncompared = lacksHistory();
     tellFetchers();
+  }
+
+  private boolean lacksHistory() {
+    PartitionLog open = log.get();
+    return open.latestEpoch() < 0
+        && open.localStartOffset() == open.logEndOffset()
+        && !image.isCandidate(host.brokerId());
   }
 
   /** An incomplete replica that was elected follows nobody until the controller replaces it. */
@@ -269,6 +273,7 @@ final class FollowerRole extends ReplicaRole {
     if (step instanceof TruncateTo truncate) {
       long end = open.logEndOffset();
       open.truncateTo(truncate.offset());
+      isUncompared = lacksHistory();
       LOG.info(
           "Truncated {} from {} to {} to match broker {}, the leader in epoch {}; the high watermark"
               + " was {}.",
@@ -356,7 +361,7 @@ final class FollowerRole extends ReplicaRole {
     try {
       // With older settings than the leader's, this log would assume that tiering is off.
       boolean isCurrent = host.settings().confirmedMs(host.nowMs()) >= 0;
-      if (isCurrent && open.config().tiering().enabled() && history.localStart() > end) {
+      if (isCurrent && open.config().tiering().enabled() && history.localStart() >= end) {
         if (hasGapToFill() || listedEnd < end) {
           log.recovery().setAside(open.localStartOffset()); // remote storage may lack it
         }

@@ -65,6 +65,7 @@ public final class ReplicaDirectory {
 
   private final Map<TopicPartition, PartitionDirectory> unopened = new ConcurrentHashMap<>();
   private final Map<TopicPartition, PartitionDirectory> copies = new ConcurrentHashMap<>();
+  private final Map<TopicPartition, Uuid> unwrittenIds = new ConcurrentHashMap<>();
   private final Set<Path> strays = new ConcurrentSkipListSet<>();
   private final AtomicInteger replicas = new AtomicInteger();
   private final AtomicReference<IOException> failure = new AtomicReference<>();
@@ -184,6 +185,9 @@ public final class ReplicaDirectory {
    */
   PartitionLog.OpenOptions firstOpening(
       TopicPartition name, Uuid topicId, int producerIdExpirationMs) throws IOException {
+    if (topicId.equals(unwrittenIds.get(name))) {
+      repairTopicId(name, topicId);
+    }
     PartitionDirectory found = unopened.remove(name);
     if (found != null && found.topicId().equals(topicId)) {
       return openOptions(name, cleanStopEpoch.isPresent(), producerIdExpirationMs);
@@ -248,10 +252,15 @@ public final class ReplicaDirectory {
     return List.copyOf(strays);
   }
 
-  /** Gives a directory without a valid topic id to this topic. */
+  /**
+   * Gives a directory without a valid topic id to this topic. After an error, the replica retries
+   * when it opens its log.
+   */
   public void repairTopicId(TopicPartition name, Uuid topicId) throws IOException {
-    LogFiles.writeTopicId(partitionPath(name), topicId);
     unopened.put(name, new PartitionDirectory(partitionPath(name), name, topicId));
+    unwrittenIds.put(name, topicId);
+    LogFiles.writeTopicId(partitionPath(name), topicId);
+    unwrittenIds.remove(name);
     LOG.warn("Repaired the topic id of {}, which was missing or damaged.", partitionPath(name));
   }
 
@@ -260,6 +269,7 @@ public final class ReplicaDirectory {
       note(checkpoint, name, 0);
     }
     unopened.remove(name);
+    unwrittenIds.remove(name);
   }
 
   /**

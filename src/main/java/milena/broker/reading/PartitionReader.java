@@ -62,7 +62,7 @@ public record PartitionReader(
   }
 
   /** Returns the error for an offset that this replica can't serve to this client, or NONE. */
-  public Errors checkOffset(long offset) {
+  private Errors checkOffset(long offset) {
     if (isOutsideLog(offset)) {
       return outOfRange(offset);
     }
@@ -74,6 +74,21 @@ public record PartitionReader(
     }
     // Only the leader reads remote storage.
     return view.leading() ? Errors.NONE : Errors.NOT_LEADER_OR_FOLLOWER;
+  }
+
+  /**
+   * Like {@link #checkOffset}, for a client whose last record has this leader epoch. A leader that
+   * has lost the epochs of its remote records can't compare a follower's log that ends with them,
+   * so that follower restarts after them.
+   */
+  public Errors checkFetch(long offset, int lastEpoch) {
+    boolean isIncomparable =
+        isolation == FetchIsolation.FOLLOWER
+            && offset == view.log().localStartOffset()
+            && offset > view.log().logStartOffset()
+            && lastEpoch >= 0
+            && view.log().epochOfOffset(offset - 1) < 0;
+    return isIncomparable ? Errors.OFFSET_MOVED_TO_TIERED_STORAGE : checkOffset(offset);
   }
 
   private boolean isOutsideLog(long offset) {

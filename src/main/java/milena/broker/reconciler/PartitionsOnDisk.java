@@ -159,20 +159,29 @@ final class PartitionsOnDisk {
     if (partition != null) {
       TopicIdPartition id = new TopicIdPartition(topic.id(), name.partition());
       boolean isTorn = Files.exists(folder.path().resolve(LogFiles.PARTITION_METADATA));
-      if (!has(id) && (isTorn || isOnlySource(folder, partition))) {
-        directory.repairTopicId(name, topic.id());
+      if (!has(id) && (isTorn || isOnlySource(directory, folder, partition))) {
         untaken.put(id, directory);
+        directory.repairTopicId(name, topic.id());
         return;
       }
     }
     directory.setAside(name, "it has no topic id");
   }
 
-  private boolean isOnlySource(PartitionDirectory folder, PartitionImage partition)
-      throws IOException {
-    return partition.isr().stream().allMatch(broker -> broker == host.brokerId())
-        && ClosedLog.hasRecords(folder.path())
-        && ClosedLog.latestEpoch(folder.path()) <= partition.leaderEpoch();
+  /**
+   * An empty log is never fsynced, so a power loss can take its id even after a clean shutdown. The
+   * checkpoints then show whether it had records.
+   */
+  private boolean isOnlySource(
+      ReplicaDirectory directory, PartitionDirectory folder, PartitionImage partition) {
+    try {
+      return partition.isr().stream().allMatch(broker -> broker == host.brokerId())
+          && (directory.cleanStopEpoch().isPresent() || ClosedLog.hasRecords(folder.path()))
+          && ClosedLog.latestEpoch(folder.path()) <= partition.leaderEpoch();
+    } catch (IOException e) {
+      LOG.warn("Can't read the log in {}: {}.", folder.path(), FileErrors.describe(e));
+      return true; // or an empty log would replace it
+    }
   }
 
   /** The partition, if it has this name and a replica on this node; otherwise null. */

@@ -51,6 +51,10 @@ public final class BootMark {
     Found found = find(directory);
     Path file = directory.resolve(FILE);
     Path inodeFile = directory.resolve(INODE_FILE);
+    if (Files.notExists(file)) {
+      // If a power loss kept the old inode number, the new file would look like a copy.
+      Files.deleteIfExists(inodeFile);
+    }
     // A crash between the two writes must not spoil a mark that is valid already.
     if (found != Found.SAME_BOOT || read(inodeFile).isEmpty()) {
       Files.writeString(file, thisBoot() + "\n");

@@ -21,6 +21,9 @@ public record RunMark(long brokerEpoch, List<Uuid> incarnations) {
   /** Older than every registered run: for a copy that may lack records of the run that it names. */
   public static final RunMark OUTDATED = new RunMark(0, List.of());
 
+  /** The epoch of a new directory: older than every registered run, but not unknown. */
+  public static final long FIRST_EPOCH = 1;
+
   private static final String FILE = "milena.runs";
   private static final int INCARNATIONS_MAX = 32;
 

@@ -104,9 +104,9 @@ public record Reassignments(ElectionRules rules) {
     return Election.withReplicas(partition, before, terms);
   }
 
-  /** Whether a remaining replica has all committed records, if any replica does. */
+  /** Whether a remaining replica has all committed records. Uncompared logs must all remain. */
   private static boolean holdsAll(PartitionImage partition, ReplicaPlan rest) {
-    return partition.replicas().stream().noneMatch(broker -> ReplicaPlan.holds(partition, broker))
+    return rest.replicas().containsAll(partition.replicas())
         || rest.replicas().stream().anyMatch(broker -> ReplicaPlan.holds(partition, broker));
   }
 }

@@ -2,6 +2,7 @@ package milena.metadata.decision;
 
 import static milena.metadata.PartitionImage.NO_LEADER;
 
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -309,6 +310,7 @@ public record RecoveryDecisions(ElectionRules rules) {
       ends.keySet().removeIf(broker -> !terms.canLead().test(broker));
       longest(ends, note.get(Brokers.INCOMPLETE)).ifPresent(best::add);
     }
+    best.retainAll(image.partition(id).replicas());
     best.removeIf(broker -> !terms.canLead().test(broker));
     return best.isEmpty() ? terms : new Terms(terms.minInSync(), terms.unclean(), best::contains);
   }
@@ -327,8 +329,17 @@ public record RecoveryDecisions(ElectionRules rules) {
                   a.epoch() != b.epoch() && a.epoch() >= 0 && b.epoch() >= 0
                       ? Integer.compare(a.epoch(), b.epoch())
                       : Long.compare(a.offset(), b.offset());
-              return order < 0 || order == 0 && incomplete.contains(best) ? other : best;
+              boolean winsTie =
+                  incomplete.contains(best)
+                      ? !hasOneMore(a)
+                      : incomplete.contains(other) && hasOneMore(b);
+              return order < 0 || order == 0 && winsTie ? other : best;
             });
+  }
+
+  /** A log with batches after its damage reports the offset of its last record as its end. */
+  private static boolean hasOneMore(End incomplete) {
+    return incomplete.committedEnd() == incomplete.offset() + 1;
   }
 
   /** The log ends that the brokers' present incarnations have reported, in the replicas' order. */
@@ -340,7 +351,19 @@ public record RecoveryDecisions(ElectionRules rules) {
           .filter(end -> image.hasBroker(broker, end.brokerEpoch()))
           .ifPresent(end -> ends.put(broker, end));
     }
+    ends.replaceAll((broker, end) -> end.offset() < 0 ? ofDivergedLog(end, ends.values()) : end);
     return ends;
+  }
+
+  /**
+   * A log that {@linkplain ReplicaEvidence#againstBaseline diverges from the baseline's} counts as
+   * empty, unless another replica knows that its last epoch is committed. The power loss has then
+   * undone a truncation of the baseline's log.
+   */
+  private static End ofDivergedLog(End end, Collection<End> all) {
+    return all.stream().anyMatch(other -> other.epoch() == ~end.epoch())
+        ? new End(end.brokerEpoch(), ~end.epoch(), ~end.offset(), end.committedEnd())
+        : new End(end.brokerEpoch(), -1, 0, end.committedEnd());
   }
 
   /** Makes these replicas the only eligible ones, and elects one of them. */

@@ -101,7 +101,8 @@ public record ReplicaEvidence(
   /**
    * Adjusts the report of a log end after a power loss. A former leader's uncommitted records may
    * have a later epoch than the baseline's committed ones, so a log that diverges from the
-   * baseline's offers nothing.
+   * baseline's reports the bitwise complements of its epoch and offset. A controller of release 0.4
+   * takes that for the shortest log.
    *
    * @return empty until the baseline has reported
    */
@@ -122,7 +123,12 @@ public record ReplicaEvidence(
                           <= history.endOf(end.epoch(), report.offset()).offset();
               return diverges
                   ? new LogReport(
-                      id, report.leaderEpoch(), report.kind(), -1, 0, report.committedEnd())
+                      id,
+                      report.leaderEpoch(),
+                      report.kind(),
+                      ~report.epoch(),
+                      ~report.offset(),
+                      report.committedEnd())
                   : report;
             });
   }

@@ -39,7 +39,8 @@ record ReplicaPlan(List<Integer> replicas, List<Uuid> directories, Reassignment 
     List<Integer> before = partition.replicasBefore();
     List<Integer> replicas = new ArrayList<>(wanted);
     for (int broker : partition.replicas()) {
-      boolean needed = before.contains(broker) || holds(partition, broker);
+      boolean needed =
+          before.contains(broker) || holds(partition, broker) || partition.awaitsLogEnds();
       if (!wanted.contains(broker) && needed) {
         replicas.add(broker);
       }

@@ -67,9 +67,11 @@ public final class Directories implements Closeable {
   /** A locked directory and its identity; the cluster is null until {@link #join}. */
   private static final class Owned {
     final LogDirectory directory;
+    final boolean hasNewId;
     volatile Identity identity;
 
-    Owned(LogDirectory directory, Identity identity) {
+    Owned(LogDirectory directory, boolean hasNewId, Identity identity) {
+      this.hasNewId = hasNewId;
       this.directory = directory;
       this.identity = identity;
     }
@@ -132,7 +134,8 @@ public final class Directories implements Closeable {
     }
     try {
       KafkaData.refuse(path);
-      among.add(new Owned(directory, identify(directory)));
+      Identity found = directory.identity();
+      among.add(new Owned(directory, found == null, identify(directory, found)));
     } catch (IOException | RuntimeException e) {
       directory.close();
       throw e;
@@ -140,9 +143,8 @@ public final class Directories implements Closeable {
   }
 
   /** Returns the directory's identity; a new directory becomes this node's. */
-  private Identity identify(LogDirectory directory) throws IOException {
+  private Identity identify(LogDirectory directory, Identity found) throws IOException {
     Path path = directory.path();
-    Identity found = directory.identity();
     if (belongsToAnother(path, found)) {
       throw new StartFailure(
           "The log directory "
@@ -314,7 +316,7 @@ public final class Directories implements Closeable {
         sameBoot &= boot == BootMark.Found.SAME_BOOT;
         ReplicaDirectory loaded =
             ReplicaDirectory.load(entry.directory, entry.identity.directoryId());
-        DirectoryHistory history = markRun(loaded, boot == BootMark.Found.COPY);
+        DirectoryHistory history = markRun(loaded, boot == BootMark.Found.COPY, entry.hasNewId);
         boolean isNew = history.brokerEpoch() < 0 && loaded.unopened().isEmpty();
         if (boot == BootMark.Found.SAME_BOOT || loaded.cleanStopEpoch().isPresent() || isNew) {
           BootMark.replace(loaded.path());
@@ -337,11 +339,13 @@ public final class Directories implements Closeable {
   }
 
   /** Adds this run to the directory's mark before it registers, and returns the earlier ones. */
-  private DirectoryHistory markRun(ReplicaDirectory directory, boolean isCopy) throws IOException {
+  private DirectoryHistory markRun(ReplicaDirectory directory, boolean isCopy, boolean hasNewId)
+      throws IOException {
     boolean isLiveCopy = isCopy && directory.cleanStopEpoch().isEmpty();
     RunMark mark = isLiveCopy ? RunMark.OUTDATED : RunMark.read(directory.path());
     long epoch = Math.max(mark.brokerEpoch(), directory.cleanStopEpoch().orElse(-1));
-    new RunMark(epoch, mark.incarnations()).plus(incarnation).write(directory.path());
+    long recorded = epoch < 0 && hasNewId ? RunMark.FIRST_EPOCH : epoch;
+    new RunMark(recorded, mark.incarnations()).plus(incarnation).write(directory.path());
     return new DirectoryHistory(directory.id(), epoch, mark.incarnations());
   }
 

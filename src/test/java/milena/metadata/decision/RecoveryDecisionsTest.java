@@ -265,7 +265,16 @@ public class RecoveryDecisionsTest extends JUnitSuite {
 
     report(1, Kind.END, 0, 10, 5);
     assertEquals(Optional.of(own), evidence(2).againstBaseline(own, common.with(1, 10)));
-    assertEquals(0, evidence(2).againstBaseline(own, common.with(1, 8)).orElseThrow().offset());
+    LogReport diverged = evidence(2).againstBaseline(own, common.with(1, 8)).orElseThrow();
+    report(2, Kind.END, diverged.epoch(), diverged.offset(), 5);
+    unfence(3);
+    ClusterImage waiting = image;
+    report(3, Kind.END, 0, 6, 5);
+    assertEquals(1, partition().leader());
+
+    image = waiting;
+    report(3, Kind.END, 1, 9, 9);
+    assertEquals("broker 3 knows that epoch 1 is committed", 2, partition().leader());
   }
 
   /** Broker 1 has led last. */

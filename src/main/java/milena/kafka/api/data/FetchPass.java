@@ -243,7 +243,7 @@ final class FetchPass {
       failLater(position, Errors.OFFSET_NOT_AVAILABLE);
       return;
     }
-    Errors error = reader.checkOffset(position.fetchOffset());
+    Errors error = reader.checkFetch(position.fetchOffset(), position.lastFetchedEpoch());
     if (error != Errors.NONE) {
       fail(position, error);
       return;
