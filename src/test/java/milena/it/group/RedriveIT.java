@@ -143,6 +143,19 @@ public class RedriveIT extends JUnitSuite {
   }
 
   @Test
+  public void aKeyWhoseTombstoneIsGoneStaysDeleted() throws Exception {
+    String table = kafka.topic("table", 2, Map.of("cleanup.policy", "compact,delete"));
+    producer.send(record(table, 1, "old"));
+    producer.send(record(table, 1, null));
+    producer.send(letter(group, table, 0, "old"));
+    producer.flush();
+    var both = Map.of(new TopicPartition(table, 1), RecordsToDelete.beforeOffset(2));
+    kafka.admin().deleteRecords(both).all().get();
+    assertEquals(1, redrive().exitCode());
+    assertEquals(List.of(), from(table, 2));
+  }
+
+  @Test
   public void aCopyStandsInForARecordThatIsGone() throws Exception {
     List.of("a", "b", "of a new topic").forEach(value -> producer.send(record(jobs, 1, value)));
     producer.send(letter(group, jobs, 0, "a"));

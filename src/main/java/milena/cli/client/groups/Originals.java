@@ -77,13 +77,21 @@ final class Originals implements AutoCloseable {
     return hidden != null && dead.mayBeAbout(hidden) ? Unavailable.ABORTED : Unavailable.GONE;
   }
 
-  /** Whether a compacted topic has a newer value for the key, which a redrive would replace. */
-  boolean isSuperseded(DeadLetter dead, byte[] key) {
+  /**
+   * Whether a redrive to a compacted topic could replace a newer value, or undo a deletion.
+   *
+   * @param original null if it is gone
+   */
+  boolean isSuperseded(DeadLetter dead, ConsumerRecord<byte[], byte[]> original) {
+    byte[] key = (original == null ? dead.letter() : original).key();
     Ends end = ends.get(dead.source());
     if (key == null
         || end == null
         || !compacted.computeIfAbsent(dead.source().topic(), this::isCompacted)) {
       return false;
+    }
+    if (original == null) {
+      return true; // the tombstone that removed it may be gone too
     }
     if (!dead.source().equals(scanned) || lastOffsets.get(ByteBuffer.wrap(key)) < 0) {
       scanned = null; // the scan may fail

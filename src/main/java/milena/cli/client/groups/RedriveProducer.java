@@ -121,8 +121,10 @@ final class RedriveProducer implements AutoCloseable {
    */
   private CompletableFuture<Result> write(
       DeadLetter dead, ConsumerRecord<byte[], byte[]> original, int partitions) {
-    if (originals.isSuperseded(dead, (original == null ? dead.letter() : original).key())) {
-      return unsent("The topic is compacted, and has a newer value for the record's key.", false);
+    if (originals.isSuperseded(dead, original)) {
+      return unsent(
+          "The topic is compacted, and has a newer value for the record's key, or has deleted it.",
+          false);
     }
     Sent sent = new Sent(original == null);
     if (producer == null) {
