@@ -1,8 +1,10 @@
 package milena.cli.client;
 
+import java.util.Map;
 import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.errors.AuthorizationException;
 
 /** Waits for the results of Kafka's admin client. */
 public final class Results {
@@ -20,6 +22,15 @@ public final class Results {
       return result.toCompletionStage().toCompletableFuture().join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof KafkaException known ? known : e;
+    }
+  }
+
+  /** Returns an empty map if the user may not ask. */
+  public static <K, V> Map<K, V> ifAllowed(KafkaFuture<Map<K, V>> answer) {
+    try {
+      return await(answer);
+    } catch (AuthorizationException e) {
+      return Map.of();
     }
   }
 }

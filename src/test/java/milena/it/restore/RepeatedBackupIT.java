@@ -114,9 +114,12 @@ public class RepeatedBackupIT extends JUnitSuite {
   @Test
   public void aMistakenDeletionOfSomeRecordsDoesNotReachTheBackup() throws Exception {
     try (SingleNode old = SingleNode.start(config(root, "old"))) {
-      old.create("orders", Map.of("retention.bytes", "1000000000"));
+      old.create("orders", Map.of("retention.bytes", "1000"));
+      old.create("events", Map.of());
       old.write("orders", List.of("first", "second"));
+      old.write("events", List.of("event"));
       old.run("backup", backup).succeeded();
+      old.run("configs", "set", "topic", "events", "cleanup.policy=compact", "--yes").succeeded();
       old.admin()
           .deleteRecords(Map.of(new TopicPartition("orders", 0), RecordsToDelete.beforeOffset(1)))
           .all()
@@ -128,6 +131,7 @@ public class RepeatedBackupIT extends JUnitSuite {
     }
     try (SingleNode restored = restore("new")) {
       assertEquals(List.of("first", "second"), restored.read("orders"));
+      assertEquals(List.of("event"), restored.read("events"));
     }
   }
 

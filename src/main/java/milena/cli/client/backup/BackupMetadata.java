@@ -1,6 +1,7 @@
 package milena.cli.client.backup;
 
 import static milena.cli.client.Results.await;
+import static milena.cli.client.Results.ifAllowed;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -58,12 +59,14 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
  * delegation tokens.
  *
  * @param extents what there is of each partition at this moment
+ * @param sizes the bytes of partitions that have a size limit, where they are known
  * @param compacted the topics of which old records may be deleted at any place
  * @param keyNames by topic, the key that its settings name
  */
 record BackupMetadata(
     ClusterImage image,
     Map<TopicPartition, Extent> extents,
+    Map<TopicPartition, Long> sizes,
     Set<String> compacted,
     SortedMap<String, String> keyNames) {
   /**
@@ -123,7 +126,11 @@ record BackupMetadata(
     await(admin.describeClientQuotas(ClientQuotaFilter.all()).entities())
         .forEach((entity, limits) -> events.add(new QuotaReplaced(entity, limits)));
     return new BackupMetadata(
-        ClusterImage.EMPTY.applyAll(events), extents, compacted(settings), keyNames);
+        ClusterImage.EMPTY.applyAll(events),
+        extents,
+        sizes(admin, topics, settings),
+        compacted(settings),
+        keyNames);
   }
 
   private static Map<TopicPartition, Extent> extents(
@@ -148,6 +155,32 @@ record BackupMetadata(
                           end.leaderEpoch().orElse(0))));
     }
     return extents;
+  }
+
+  /** Leaves out tiered topics, since brokers report only their local bytes. */
+  private static Map<TopicPartition, Long> sizes(
+      Admin admin, Collection<TopicDescription> topics, Map<ConfigResource, Config> settings) {
+    Map<TopicPartition, TopicPartitionInfo> limited =
+        Topics.partitions(
+            topics.stream()
+                .filter(each -> hasLocalSizeLimit(settings.get(Configs.topic(each.name()))))
+                .toList());
+    List<Integer> leaders =
+        limited.values().stream()
+            .filter(Topics::hasLeader)
+            .map(each -> each.leader().id())
+            .distinct()
+            .toList();
+    Map<TopicPartition, Long> sizes =
+        new HashMap<>(Topics.sizes(ifAllowed(admin.describeLogDirs(leaders).allDescriptions())));
+    sizes.keySet().retainAll(limited.keySet());
+    return sizes;
+  }
+
+  private static boolean hasLocalSizeLimit(Config topic) {
+    ConfigEntry tiering = topic.get(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG);
+    return Long.parseLong(topic.get(TopicConfig.RETENTION_BYTES_CONFIG).value().strip()) >= 0
+        && (tiering == null || !Boolean.parseBoolean(tiering.value()));
   }
 
   /** The levels of the metadata and of the newer group protocols. */

@@ -64,39 +64,53 @@ record PreviousBackup(
         found.removed.put(name.topic(), topic == null ? "deleted" : "deleted and created again");
       } else if (extent == null || extent.end() < last.get().nextOffset()) {
         found.lost.put(name.topic(), "ends at a lower offset than in the backup");
-      } else if (extent.start() >= last.get().nextOffset()
-          && !hasExpired(
-              name.topic(),
-              last.get().newestMs(),
-              maxBytes(partition, start, last.get(), extent),
-              before,
-              cluster.image(),
-              nowMs)) {
-        found.removed.put(name.topic(), "emptied before its retention was over");
       } else {
-        found.kept.put(name, last.get());
-        if (extent.start() > start) {
-          long newestMs = BackupSegment.timestampBefore(partition.path(), extent.start());
-          if (newestMs < 0
-              || hasExpired(
-                  name.topic(),
-                  newestMs,
-                  maxBytes(partition, start, last.get(), extent),
-                  before,
-                  cluster.image(),
-                  nowMs)) {
-            found.trimmed.add(name.topic());
-          } else {
-            found.removed.putIfAbsent(
-                name.topic(), "lost its oldest records before their retention was over");
-          }
-        }
+        LogConfig config = configOf(name.topic(), before, cluster.image());
+        found.compareRecords(partition, start, last.get(), config, cluster, nowMs);
       }
     }
     if (hasLostAllTopics(before, cluster.image())) {
       found.lost.putAll(found.removed);
     }
     return found;
+  }
+
+  /** Checks whether the previous config explains which records the cluster no longer has. */
+  private void compareRecords(
+      PartitionDirectory partition,
+      long start,
+      LastBatch last,
+      LogConfig config,
+      BackupMetadata cluster,
+      long nowMs)
+      throws IOException {
+    TopicPartition name = partition.name();
+    Extent now = cluster.extents().get(name);
+    if (now.start() > start) {
+      boolean isEmptied = now.start() >= last.nextOffset();
+      long newestMs =
+          isEmptied
+              ? last.newestMs()
+              : BackupSegment.timestampBefore(partition.path(), now.start());
+      double leftBytes =
+          Math.min(
+              maxBytes(partition, start, last, now),
+              cluster.sizes().getOrDefault(name, Long.MAX_VALUE));
+      if (!isEmptied && newestMs < 0
+          || hasExpired(name.topic(), config.retention(), nowMs - newestMs, leftBytes)) {
+        trimmed.add(name.topic());
+      } else if (isEmptied) {
+        removed.put(name.topic(), "emptied before its retention was over");
+        return;
+      } else {
+        removed.putIfAbsent(
+            name.topic(), "lost its oldest records before their retention was over");
+      }
+    }
+    if (cluster.compacted().contains(name.topic()) && !config.compaction().enabled()) {
+      removed.putIfAbsent(name.topic(), "changed to cleanup.policy=compact");
+    }
+    kept.put(name, last);
   }
 
   /**
@@ -108,33 +122,30 @@ record PreviousBackup(
     return topics.size() > 1 && topics.stream().allMatch(each -> now.topic(each.id()) == null);
   }
 
-  /** Uses the retention at the time of the backup, since a wrong new setting can lose records. */
-  private static boolean hasExpired(
-      String topic,
-      long timestampMs,
-      double maxBytes,
-      ClusterImage before,
-      ClusterImage now,
-      long nowMs) {
+  /** The config at the time of the backup, since a wrong new setting can lose records. */
+  private static LogConfig configOf(String topic, ClusterImage before, ClusterImage now) {
     Map<String, String> settings = new HashMap<>(HiddenConfig.BACKUP.in(now));
     settings.putAll(HiddenConfig.BACKUP.in(before));
     settings.putAll(before.config(Configs.topic(topic)));
-    LogConfig.Retention limits = LogConfig.of(settings, ConfigLayers.of(Map.of())).retention();
-    boolean isOld = limits.ms() >= 0 && nowMs - timestampMs > limits.ms();
-    // Kafka Streams deletes the records of these topics as soon as it has processed them.
-    return topic.endsWith("-repartition")
-        || limits.enabled() && (isOld || limits.bytes() >= 0 && limits.bytes() <= maxBytes);
+    return LogConfig.of(settings, ConfigLayers.of(Map.of()));
   }
 
-  /**
-   * Estimates how large the partition can have grown since the backup, by its number of records.
-   */
+  /** Retention by size always leaves at least {@code retention.bytes}. */
+  private static boolean hasExpired(
+      String topic, LogConfig.Retention limits, long ageMs, double leftBytes) {
+    boolean isOld = limits.ms() >= 0 && ageMs > limits.ms();
+    // Kafka Streams deletes the records of these topics as soon as it has processed them.
+    return topic.endsWith("-repartition")
+        || limits.enabled() && (isOld || limits.bytes() >= 0 && limits.bytes() <= leftBytes);
+  }
+
+  /** Estimates how large the partition can be now, by its number of records. */
   private static double maxBytes(
       PartitionDirectory partition, long start, LastBatch last, Extent now) throws IOException {
     double bytes = 0;
     for (long base : BackupSegment.baseOffsets(partition.path())) {
       bytes += Files.size(LogFiles.path(partition.path(), base, LogFiles.LOG));
     }
-    return EXPANSION_MAX * bytes / (last.nextOffset() - start) * (now.end() - start);
+    return EXPANSION_MAX * bytes / (last.nextOffset() - start) * (now.end() - now.start());
   }
 }

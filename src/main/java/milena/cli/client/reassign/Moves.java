@@ -1,6 +1,7 @@
 package milena.cli.client.reassign;
 
 import static milena.cli.client.Results.await;
+import static milena.cli.client.Results.ifAllowed;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,11 +21,9 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.AuthorizationException;
 
 /** Looks up replica assignments, and starts and cancels partition reassignments. */
 final class Moves {
@@ -101,14 +100,6 @@ final class Moves {
         .filter(Node::isFenced)
         .forEach(node -> racks.put(node.id(), node.rack()));
     return racks;
-  }
-
-  private static <K, V> Map<K, V> ifAllowed(KafkaFuture<Map<K, V>> answer) {
-    try {
-      return await(answer);
-    } catch (AuthorizationException e) {
-      return Map.of();
-    }
   }
 
   /** Begins to move partitions to these brokers. */
