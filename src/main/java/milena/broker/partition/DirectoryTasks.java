@@ -1,12 +1,15 @@
 package milena.broker.partition;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.stream.Collectors;
 import milena.common.TopicIdPartition;
+import milena.log.DeletedSegments;
 import milena.log.disk.DiskSpace;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
@@ -32,6 +35,7 @@ public final class DirectoryTasks {
   /** The kept topics whose grace period this run has seen. */
   private final Set<Uuid> inGracePeriod = new HashSet<>();
 
+  private final List<DeletedSegments> deletedSegments = new ArrayList<>();
   private long runs;
 
   public DirectoryTasks(ReplicaHost host, ReplicaDirectory directory) {
@@ -46,6 +50,7 @@ public final class DirectoryTasks {
     DiskSpace space = directory.space();
     space.measure();
     space.renewBallast();
+    host.onDisk(directory, this::eraseDeletedSegments);
     host.onDisk(directory, this::eraseDeletedTopics);
     if (space.isFull() && runs++ % RUNS_PER_RETENTION == 0) {
       for (PartitionHandle handle : host.registry().all()) {
@@ -53,6 +58,20 @@ public final class DirectoryTasks {
           handle.replica().tell(PartitionReplica.Tick.RETENTION);
         }
       }
+    }
+  }
+
+  /** Readers of older views get at least the time between two runs to open the files. */
+  private void eraseDeletedSegments() throws IOException {
+    deletedSegments.removeIf(DeletedSegments::isEmpty);
+    if (!deletedSegments.isEmpty() && directory.space().isScarce()) {
+      for (DeletedSegments segments : deletedSegments) {
+        segments.erase();
+      }
+    }
+    Queue<DeletedSegments> added = directory.newlyDeletedSegments();
+    while (!added.isEmpty()) {
+      deletedSegments.add(added.remove());
     }
   }
 

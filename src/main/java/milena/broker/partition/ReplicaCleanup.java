@@ -23,7 +23,6 @@ import org.slf4j.LoggerFactory;
  */
 final class ReplicaCleanup {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionReplica.class);
-  private static final long FULL_DISK_DELETE_DELAY_MS = 1_000;
 
   private final ReplicaHost host;
   private final ReplicaHandle handle;
@@ -191,11 +190,11 @@ final class ReplicaCleanup {
   /** Erases later, since readers of older views may still open the files. */
   private void eraseLater(DeletedSegments segments) {
     ReplicaDirectory directory = handle.directory();
-    long maxDelayMs = directory.space().isFull() ? FULL_DISK_DELETE_DELAY_MS : Long.MAX_VALUE;
+    directory.newlyDeletedSegments().add(segments);
     handle
         .replica()
         .schedule(
-            ReplicaTimers.delay(Math.min(maxDelayMs, log.config().segments().deleteDelayMs())),
+            ReplicaTimers.delay(log.config().segments().deleteDelayMs()),
             () -> host.blocking().execute(() -> host.onDisk(directory, segments::erase)));
   }
 }

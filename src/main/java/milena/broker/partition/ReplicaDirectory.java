@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -20,6 +22,7 @@ import java.util.function.LongSupplier;
 import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
 import milena.log.ClosedLog;
+import milena.log.DeletedSegments;
 import milena.log.PartitionLog;
 import milena.log.TruncatedRecords;
 import milena.log.disk.BootMark;
@@ -67,6 +70,7 @@ public final class ReplicaDirectory {
   private final Map<TopicPartition, PartitionDirectory> copies = new ConcurrentHashMap<>();
   private final Map<TopicPartition, Uuid> unwrittenIds = new ConcurrentHashMap<>();
   private final Set<Path> strays = new ConcurrentSkipListSet<>();
+  private final Queue<DeletedSegments> newlyDeletedSegments = new ConcurrentLinkedQueue<>();
   private final AtomicInteger replicas = new AtomicInteger();
   private final AtomicReference<IOException> failure = new AtomicReference<>();
 
@@ -125,6 +129,11 @@ public final class ReplicaDirectory {
 
   public DeletedReplicas deleted() {
     return deleted;
+  }
+
+  /** Hands deleted segments to the {@link DirectoryTasks}, which may need their space early. */
+  Queue<DeletedSegments> newlyDeletedSegments() {
+    return newlyDeletedSegments;
   }
 
   public DiskSpace space() {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import milena.cli.client.Topics;
 import milena.it.fixture.Await;
 import milena.it.fixture.StockTool;
 import milena.testing.Slow;
@@ -105,6 +106,26 @@ public class FullDiskIT extends JUnitSuite {
     cluster.create("next", List.of(1, 2), CONFIGS);
     cluster.write("next", mostOfADisk);
     assertEquals(List.of(), cluster.deleted(1));
+  }
+
+  @Test
+  public void segmentsThatWereDeletedEarlierMakeRoom() throws Exception {
+    cluster.create(
+        "table", List.of(2), Map.of("cleanup.policy", "compact", "segment.bytes", "2000000"));
+    try (var producer = cluster.producer(Map.of())) {
+      for (int i = 0; i < 80; i++) {
+        producer.send(new ProducerRecord<>("table", "key", PADDING)).get();
+      }
+    }
+    Await.until(
+        "compaction has replaced most segments",
+        () ->
+            Topics.sizes(cluster.admin.describeLogDirs(List.of(2)).allDescriptions().get())
+                    .get(new TopicPartition("table", 0))
+                < 4_000_000);
+    cluster.write("t", Collections.nCopies(60, PADDING).toArray(String[]::new));
+    cluster.write("t", "last");
+    assertEquals(61, cluster.readUpTo("t", "last").size());
   }
 
   @Test
