@@ -104,6 +104,11 @@ public class ReplicationSimulationTest extends JUnitSuite {
   }
 
   @Test
+  public void anElectedReplicaThatRestartsDoesNotReportItsLossAgain() {
+    run(65836);
+  }
+
+  @Test
   public void aSeedRepeatsItsWorld() {
     for (int i = 0; i < 8; i++) {
       assertEquals(

@@ -293,6 +293,12 @@ final class ReplicaRecovery {
       complete();
       return false;
     }
+    if (incomplete != null
+        && !image.hasLeader()
+        && image.lastKnownLeader() == host.brokerId()
+        && evidence.hasAcceptedLossSince(incomplete.leaderEpoch())) {
+      return false; // it was elected with this loss, and a report would restart the comparison
+    }
     Optional<LogReport> report =
         logReport(evidence, highWatermark)
             .flatMap(own -> evidence.againstBaseline(own, log.get().view().epochs()));
