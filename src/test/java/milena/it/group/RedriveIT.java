@@ -143,6 +143,22 @@ public class RedriveIT extends JUnitSuite {
   }
 
   @Test
+  public void aNewerValueThatIsAbortedLaterDoesNotCount() throws Exception {
+    String table = kafka.topic("table", 2, Map.of("cleanup.policy", "compact"));
+    producer.send(record(table, 1, "old"));
+    producer.send(letter(group, table, 0, null));
+    producer.flush();
+    try (var transactions = transactionalProducer()) {
+      transactions.beginTransaction();
+      transactions.send(record(table, 1, "new")).get();
+      assertEquals(1, redrive().exitCode());
+      transactions.abortTransaction();
+    }
+    Await.until("the transaction has ended", () -> redrive().exitCode() == 0);
+    assertEquals(List.of("k=old [trace]"), from(table, 3));
+  }
+
+  @Test
   public void aKeyWhoseTombstoneIsGoneStaysDeleted() throws Exception {
     String table = kafka.topic("table", 2, Map.of("cleanup.policy", "compact,delete"));
     producer.send(record(table, 1, "old"));

@@ -37,6 +37,14 @@ final class Originals implements AutoCloseable {
     UNDECIDED
   }
 
+  /** Whether a compacted topic has a newer value or a tombstone for a key. */
+  enum NewerValue {
+    NONE,
+    COMMITTED,
+    /** In or after a transaction that is still open. */
+    UNDECIDED
+  }
+
   private record Ends(long stable, long all) {}
 
   private static final int KEYS_MAX = 500_000;
@@ -78,20 +86,20 @@ final class Originals implements AutoCloseable {
   }
 
   /**
-   * Whether a redrive to a compacted topic could replace a newer value, or undo a deletion.
+   * Finds what a redrive would replace.
    *
    * @param original null if it is gone
    */
-  boolean isSuperseded(DeadLetter dead, ConsumerRecord<byte[], byte[]> original) {
+  NewerValue newerValue(DeadLetter dead, ConsumerRecord<byte[], byte[]> original) {
     byte[] key = (original == null ? dead.letter() : original).key();
     Ends end = ends.get(dead.source());
     if (key == null
         || end == null
         || !compacted.computeIfAbsent(dead.source().topic(), this::isCompacted)) {
-      return false;
+      return NewerValue.NONE;
     }
     if (original == null) {
-      return true; // the tombstone that removed it may be gone too
+      return NewerValue.COMMITTED; // the tombstone that removed it may be gone too
     }
     if (!dead.source().equals(scanned) || lastOffsets.get(ByteBuffer.wrap(key)) < 0) {
       scanned = null; // the scan may fail
@@ -101,7 +109,11 @@ final class Originals implements AutoCloseable {
       scanKeys(uncommitted, dead.source(), end.stable(), end.all());
       scanned = dead.source();
     }
-    return lastOffsets.get(ByteBuffer.wrap(key)) > dead.sourceOffset();
+    long lastOffset = lastOffsets.get(ByteBuffer.wrap(key));
+    if (lastOffset <= dead.sourceOffset()) {
+      return NewerValue.NONE;
+    }
+    return lastOffset < end.stable() ? NewerValue.COMMITTED : NewerValue.UNDECIDED;
   }
 
   private void scanKeys(SeekingConsumer consumer, TopicPartition partition, long from, long end) {

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import milena.cli.client.ClusterOptions;
 import milena.cli.client.Topics;
 import milena.cli.client.groups.Originals.Committed;
+import milena.cli.client.groups.Originals.NewerValue;
 import milena.cli.client.groups.Originals.Original;
 import milena.cli.client.groups.Originals.Unavailable;
 import org.apache.kafka.clients.admin.Admin;
@@ -121,7 +122,10 @@ final class RedriveProducer implements AutoCloseable {
    */
   private CompletableFuture<Result> write(
       DeadLetter dead, ConsumerRecord<byte[], byte[]> original, int partitions) {
-    if (originals.isSuperseded(dead, original)) {
+    NewerValue newer = originals.newerValue(dead, original);
+    if (newer == NewerValue.UNDECIDED) {
+      return unsent("A newer value of the record's key is in or behind an open transaction.", true);
+    } else if (newer == NewerValue.COMMITTED) {
       return unsent(
           "The topic is compacted, and has a newer value for the record's key, or has deleted it.",
           false);
