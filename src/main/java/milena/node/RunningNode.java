@@ -3,6 +3,8 @@ package milena.node;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -13,7 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import milena.broker.membership.ActorAddresses;
 import milena.broker.raft.MetadataLog;
-import milena.broker.raft.RaftSettings;
+import milena.broker.raft.RatisMetadataLog;
+import milena.broker.raft.StoredMetadata;
 import milena.broker.tier.work.TierWork;
 import milena.common.Problem;
 import milena.common.config.BrokerConfig;
@@ -149,6 +152,15 @@ final class RunningNode implements NodeGuardian.EndListener {
     up.completeExceptionally(new CannotStart("The node was stopped while it was starting.", null));
   }
 
+  /** In a larger quorum, a voter without a log waits for the others. */
+  private boolean wouldVoteWithoutLog(Path metadataDirectory) throws IOException {
+    return switch (config.voters().size()) {
+      case 1 -> !StoredMetadata.exists(metadataDirectory);
+      case 2 -> !RatisMetadataLog.exists(metadataDirectory); // a recovery leaves an empty one
+      default -> false;
+    };
+  }
+
   private void open() throws Exception {
     long began = System.nanoTime();
     BrokerConfig settings = config.broker();
@@ -159,9 +171,8 @@ final class RunningNode implements NodeGuardian.EndListener {
     }
     directories = Directories.of(settings);
     Recovery.requireFinished(settings.directories().metadata());
-    if (settings.isController() && !config.voters().isEmpty() && config.voters().size() <= 2) {
-      directories.requireMetadataLog(
-          settings.directories().metadata().resolve(RaftSettings.DIRECTORY));
+    if (settings.isController() && wouldVoteWithoutLog(settings.directories().metadata())) {
+      directories.requireNoPartitions(settings.directories().metadata());
     }
     NodeGuardian.Features opened = features.open(config, this::image, this::controller, streams);
     CompletableFuture<MetadataLog> openLog = new CompletableFuture<>();

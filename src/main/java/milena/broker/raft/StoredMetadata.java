@@ -21,6 +21,12 @@ public final class StoredMetadata {
 
   private StoredMetadata() {}
 
+  /** Whether the log directory has any snapshot or segment of the metadata log. */
+  public static boolean exists(Path metadataDirectory) throws IOException {
+    Path group = RaftSettings.groupDirectory(metadataDirectory);
+    return !SnapshotFile.list(group).isEmpty() || !RaftSegment.list(group).isEmpty();
+  }
+
   /**
    * @param metadataDirectory the log directory with the metadata log
    * @throws IOException when there are none, or they can't be read

@@ -80,6 +80,9 @@ public final class Recovery {
 
   /** Makes this node ready to join a cluster that is recovered on another node. */
   public void prepare(Path inventoryFile) {
+    if (Files.isDirectory(inventoryFile)) {
+      throw new StartFailure(inventoryFile + " is a directory. Name a file for the inventory.");
+    }
     if (node.isController() && config.voters().size() == 1) {
       throw new StartFailure(
           "This node is configured as the only initial voter, so it would start a new cluster. Recover the cluster on this node, or list all controllers in controller.quorum.voters.");
@@ -97,14 +100,18 @@ public final class Recovery {
       // Only the owner can read a temporary file; the metadata has secrets.
       Path written =
           Files.createTempFile(inventoryFile.toAbsolutePath().getParent(), "inventory", null);
-      Files.write(written, own.encode());
-      renameStrays(directories, own.replicas().stream());
-      if (node.isController()) {
-        beginLog();
-        PrivateDirectory.create(unfinished.resolve(RaftSettings.DIRECTORY));
-        replaceLog();
+      try {
+        Files.write(written, own.encode());
+        renameStrays(directories, own.replicas().stream());
+        if (node.isController()) {
+          beginLog();
+          PrivateDirectory.create(unfinished.resolve(RaftSettings.DIRECTORY));
+          replaceLog();
+        }
+        DurableFiles.move(written, inventoryFile);
+      } finally {
+        Files.deleteIfExists(written);
       }
-      DurableFiles.move(written, inventoryFile);
       output.accept(
           "Copy %s to the controller that recovers the cluster, and name it in 'milena recover' there."
               .formatted(inventoryFile));

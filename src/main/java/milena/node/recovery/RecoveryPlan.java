@@ -189,6 +189,11 @@ final class RecoveryPlan {
                   each.image().topics().size(),
                   acls(each.image()).size(),
                   each.lostEntries()));
+      if (hasOtherChanges(each.image(), sources.get(0).image())) {
+        report.add(
+            "Warning: These logs have changes that the chosen one lacks. To use one of them, move the chosen log away, and start again",
+            each.place());
+      }
     }
     report.add(
         sources.isEmpty()
@@ -202,6 +207,13 @@ final class RecoveryPlan {
       report.add(
           "Warning: SCRAM users and delegation tokens are lost. Only this node's initial users are created.");
     }
+  }
+
+  /** The longest log may end with changes that were never committed. */
+  private static boolean hasOtherChanges(ClusterImage other, ClusterImage chosen) {
+    return !HiddenConfig.HISTORY.in(other).isEmpty()
+        && Rollback.of(other).epoch() == Rollback.of(chosen).epoch()
+        && MetadataHistory.of(other).divergesFrom(MetadataHistory.of(chosen));
   }
 
   private static ClusterImage withoutTopicsAndRuns(ClusterImage base) {

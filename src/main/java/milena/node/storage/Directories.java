@@ -266,18 +266,17 @@ public final class Directories implements Closeable {
   }
 
   /**
-   * Refuses to start a new metadata log beside existing partitions, which it would delete as
-   * unknown.
+   * Rejects a new metadata log beside existing partitions, which it would not know.
    *
-   * @param metadataLog the path of the metadata log, which may not exist
+   * @param metadataDirectory where the old log should have been
    */
-  public void requireMetadataLog(Path metadataLog) {
-    if (Files.notExists(metadataLog) && holdPartitions()) {
+  public void requireNoPartitions(Path metadataDirectory) {
+    if (holdPartitions()) {
       throw new StartFailure(
           "The log directories "
               + owned.stream().map(entry -> entry.directory.path()).toList()
               + " hold partitions, but the metadata log that knows them is not in "
-              + metadataLog.getParent()
+              + metadataDirectory
               + ": set metadata.log.dir and log.dirs as they were. If it is lost, run 'milena recover'.");
     }
   }

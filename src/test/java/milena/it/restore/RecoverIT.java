@@ -163,12 +163,27 @@ public class RecoverIT extends JUnitSuite {
 
     recover(1, "--yes").printed("secret (shop)", "Recovered 3 topics");
     start(1);
+    Await.until(
+        "health reports the files of the topic whose deletion was lost",
+        () -> node().run("cluster", "health").output().contains("-stray"));
+    Utils.delete(find("1", "deleted-0").get(0).toFile());
     acceptRollback(1);
 
     assertEquals(VALUES, node().read("secret"));
     assertEquals(VALUES, node().read("tiered"));
     assertEquals(Set.copyOf(VALUES), Set.copyOf(node().read("latest")));
     assertEquals("shop", setting("secret", "milena.encryption.key"));
+  }
+
+  @Test
+  public void aSingleNodeDoesNotServeWithAnEmptiedLog() throws Exception {
+    SingleNode.config(path(""), "1");
+    start(1);
+    create("orders", List.of(1));
+    killAll();
+    Files.delete(find("1/" + LOG, "log_inprogress").get(0));
+    startFails();
+    recover(1, "--yes").printed("No metadata was found", "Recovered 1 topics");
   }
 
   @Test

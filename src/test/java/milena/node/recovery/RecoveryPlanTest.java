@@ -18,6 +18,7 @@ import milena.common.config.LogConfig;
 import milena.metadata.AnnouncedKeys;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
+import milena.metadata.MetadataHistory;
 import milena.metadata.PartitionImage;
 import milena.metadata.Rollback;
 import milena.metadata.TopicEvent;
@@ -114,6 +115,16 @@ public class RecoveryPlanTest extends JUnitSuite {
     ClusterImage image = recover(node(1, List.of(KNOWN), replica(OLD, 0, 1, "missing-1")));
     assertEquals("missing-1", image.config(ORDERS).get(LogConfig.ENCRYPTION_KEY));
     assertTrue(AnnouncedKeys.isInUse(image));
+  }
+
+  @Test
+  public void aShorterLogWithOtherChangesIsReported() {
+    ClusterImage longer = KNOWN.apply(MetadataHistory.of(KNOWN).nextTerm(1));
+    recover(node(1, List.of(longer)), node(2, List.of(KNOWN)));
+    assertFalse(report, report.contains("have changes that"));
+    ClusterImage other = NAMED.apply(MetadataHistory.of(NAMED).nextTerm(2));
+    recover(node(1, List.of(longer)), node(2, List.of(other)));
+    assertTrue(report, report.contains("have changes that"));
   }
 
   @Test

@@ -107,13 +107,11 @@ public class DirectoriesTest extends JUnitSuite {
 
   @Test
   public void partitionsWithoutTheirMetadataLogAreRefused() throws Exception {
-    Path metadataLog = folder.getRoot().toPath().resolve("a/metadata");
+    Path metadata = folder.getRoot().toPath().resolve("a");
     try (Directories directories = Directories.open(1, paths("a"), null)) {
-      directories.requireMetadataLog(metadataLog);
+      directories.requireNoPartitions(metadata);
       Files.createDirectories(folder.getRoot().toPath().resolve("a/orders-0"));
-      refuses(() -> directories.requireMetadataLog(metadataLog), "hold partitions");
-      Files.createDirectories(metadataLog);
-      directories.requireMetadataLog(metadataLog);
+      refuses(() -> directories.requireNoPartitions(metadata), "hold partitions");
     }
   }
 

@@ -106,7 +106,8 @@ public record TierAlerts(TieredPartition partition, int nodeId, String store, Bo
 
   private void lost(String text) {
     LOG.error("{}", text); // the health report shows only the first partition
-    boards.losses.reportUntil(partition, text + " This error clears after an hour.", IN_AN_HOUR);
+    boards.losses.reportUntil(
+        partition, text + " This error clears after an hour or a restart.", IN_AN_HOUR);
   }
 
   /**
