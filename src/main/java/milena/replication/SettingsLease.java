@@ -102,15 +102,18 @@ public final class SettingsLease {
     return renewed != NEVER && nowMs - renewed > durationMs;
   }
 
+  /** Whether this broker has the controller's settings, even if the lease is suspended. */
+  public boolean isCurrent(long nowMs) {
+    long confirmed = confirmedMs;
+    return confirmed != NEVER && Math.abs(nowMs - confirmed) <= durationMs;
+  }
+
   /**
    * The time as of which records may expire: when the settings were last known to be current. It is
    * negative while the lease is not held.
    */
   public long confirmedMs(long nowMs) {
-    long confirmed = confirmedMs;
-    return isSuspended || Math.abs(nowMs - confirmed) > durationMs
-        ? NEVER
-        : Math.min(confirmed, nowMs) - clockJumpMs;
+    return isSuspended || !isCurrent(nowMs) ? NEVER : Math.min(confirmedMs, nowMs) - clockJumpMs;
   }
 
   /** Makes {@link #confirmedMs} ignore a forward jump of the clock; 0 for none. Any thread. */

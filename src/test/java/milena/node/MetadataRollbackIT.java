@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +31,7 @@ import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -234,6 +236,14 @@ public class MetadataRollbackIT extends JUnitSuite {
     assertEquals(10, records());
     run("cluster", "accept-rollback", "--dry-run").printed("Without tiering, up to 10 records");
     run("configs", "set", "topic", TOPIC, "remote.storage.enable=true").succeeded();
+    brokers = List.of(2, 3);
+    start(3);
+    try (Admin admin = admin()) {
+      var both = Optional.of(new NewPartitionReassignment(brokers));
+      admin.alterPartitionReassignments(Map.of(PARTITION, both)).all().get();
+    }
+    Await.until(
+        "a new follower catches up", () -> image(2).topic(TOPIC).partition(0).isr().contains(3));
     run("cluster", "accept-rollback", "--yes").succeeded();
     assertEquals(10, run("consume", TOPIC).lines().size());
     awaitHealth("All is well");

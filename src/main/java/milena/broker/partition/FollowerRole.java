@@ -360,7 +360,7 @@ final class FollowerRole extends ReplicaRole {
     handle.counter().one(ReplicaCount.BEHIND_TIER);
     try {
       // With older settings than the leader's, this log would assume that tiering is off.
-      boolean isCurrent = host.settings().confirmedMs(host.nowMs()) >= 0;
+      boolean isCurrent = host.settings().isCurrent(host.nowMs());
       if (isCurrent && open.config().tiering().enabled() && history.localStart() >= end) {
         if (hasGapToFill() || listedEnd < end) {
           log.recovery().setAside(open.localStartOffset()); // remote storage may lack it

@@ -43,6 +43,11 @@ public final class NewestSettings {
     this.lease = lease;
   }
 
+  /** As {@link SettingsLease#isCurrent}. */
+  boolean isCurrent(long nowMs) {
+    return lease == null || lease.isCurrent(nowMs);
+  }
+
   /** As {@link SettingsLease#confirmedMs}. Call it before {@link #current}. */
   long confirmedMs(long nowMs) {
     return lease == null ? nowMs : lease.confirmedMs(nowMs);

@@ -73,7 +73,7 @@ record FoundTopic(
             .merge(each.broker(), replica, BinaryOperator.maxBy(BY_END));
       } else if (replica.end().offset() > 0) {
         report.add(
-            "Warning: Not recovered, because their name or topic id is taken or incomplete. They are kept as stray directories",
+            "Warning: Not recovered, because their name or topic id is taken or incomplete. To recover one, move the other topic's directories away on all brokers, and start again. They are kept as stray directories",
             place);
       }
     }
