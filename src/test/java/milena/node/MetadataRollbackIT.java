@@ -234,7 +234,9 @@ public class MetadataRollbackIT extends JUnitSuite {
 
     awaitRollbackOf(lost);
     assertEquals(10, records());
-    run("cluster", "accept-rollback", "--dry-run").printed("Without tiering, up to 10 records");
+    StockTool rejected = run("cluster", "accept-rollback", "--yes");
+    assertEquals(1, rejected.exitCode());
+    assertTrue(rejected.errors(), rejected.errors().contains("10 records of orders"));
     run("configs", "set", "topic", TOPIC, "remote.storage.enable=true").succeeded();
     brokers = List.of(2, 3);
     start(3);

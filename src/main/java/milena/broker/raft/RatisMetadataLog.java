@@ -152,6 +152,17 @@ public final class RatisMetadataLog implements MetadataLog {
     return Files.exists(metadataDirectory.resolve(RaftSettings.DIRECTORY));
   }
 
+  /** Whether this directory's log must come from other voters. */
+  public static boolean mustJoin(Path metadataDirectory) {
+    Path log = metadataDirectory.resolve(RaftSettings.DIRECTORY);
+    return ForkedLog.isMarked(log) || VoterGate.isJoining(log);
+  }
+
+  /** Makes {@link #mustJoin} true until the voter has caught up. */
+  public static void markJoining(Path metadataDirectory) throws IOException {
+    VoterGate.markJoining(metadataDirectory.resolve(RaftSettings.DIRECTORY));
+  }
+
   static RaftPeerId peerId(int nodeId) {
     return RaftPeerId.valueOf(Integer.toString(nodeId));
   }

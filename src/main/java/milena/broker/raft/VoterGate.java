@@ -64,12 +64,22 @@ final class VoterGate {
    */
   static VoterGate of(Path directory, boolean isNew, int voters, Duration held) throws IOException {
     Path mark = directory.resolve(MARK);
-    boolean shut = (voters == 0 || voters > 2) && (isNew || Files.exists(mark));
-    if (shut && !Files.exists(mark)) {
-      Files.createFile(mark);
-      DurableFiles.forceDirectory(directory);
+    boolean shut = (voters == 0 || voters > 2) && (isNew || isJoining(directory));
+    if (shut) {
+      markJoining(directory);
     }
     return new VoterGate(mark, held, shut ? Stage.SHUT : Stage.VOTING);
+  }
+
+  static void markJoining(Path directory) throws IOException {
+    if (!isJoining(directory)) {
+      Files.createFile(directory.resolve(MARK));
+      DurableFiles.forceDirectory(directory);
+    }
+  }
+
+  static boolean isJoining(Path directory) {
+    return Files.exists(directory.resolve(MARK));
   }
 
   /** Called at startup. The voter's own mark shuts the next run again, until it has caught up. */

@@ -18,6 +18,7 @@ import milena.broker.raft.MetadataLog;
 import milena.broker.raft.RaftRpc;
 import milena.broker.raft.RaftSettings;
 import milena.broker.raft.RatisMetadataLog;
+import milena.broker.raft.disk.ForkedLog;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.node.network.QuorumPeers;
@@ -60,6 +61,11 @@ public final class MetadataLogFactory {
         && !peers.otherBootstrapServers().isEmpty()
         && !RatisMetadataLog.exists(config.directories().metadata())) {
       requireNoCluster(await(system));
+    }
+    if (peers.ids().size() == 1
+        && ForkedLog.isMarked(config.directories().metadata().resolve(RaftSettings.DIRECTORY))) {
+      throw new StartFailure(
+          "The cluster has continued without this controller's metadata, but the settings name no other controller to join. List all controllers in controller.quorum.voters or controller.quorum.bootstrap.servers.");
     }
     RaftSettings settings =
         new RaftSettings(

@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import milena.common.TopicIdPartition;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.InternalTopics;
@@ -16,6 +18,7 @@ import milena.metadata.MetadataEvent;
 import milena.metadata.NewTopic;
 import milena.metadata.PartitionImage;
 import milena.metadata.RecoveryNote;
+import milena.metadata.Rollback;
 import milena.metadata.TopicEvent;
 import milena.node.recovery.Inventory.Replica;
 import org.apache.kafka.common.TopicPartition;
@@ -34,8 +37,7 @@ record RecoveredPartitions(Set<Integer> survivors, BrokerConfig node, RecoveryRe
     List<MetadataEvent> events = new ArrayList<>();
     for (int index = 0, count = count(topic); index < count; index++) {
       TopicIdPartition id = new TopicIdPartition(topic.id(), index);
-      SortedMap<Integer, Replica> found =
-          topic.directories().getOrDefault(index, Collections.emptySortedMap());
+      SortedMap<Integer, Replica> found = usableDirectories(topic, index);
       PartitionImage assigned = assign(topic, index, found);
       Optional<Integer> leader = leader(new TopicPartition(topic.name(), index), assigned, found);
       partitions.add(
@@ -65,6 +67,32 @@ record RecoveredPartitions(Set<Integer> survivors, BrokerConfig node, RecoveryRe
         isIncomplete
             ? InternalTopics.find(topic.name(), node).map(NewTopic::partitions).orElse(0)
             : topic.known().size());
+  }
+
+  /**
+   * Omits the targets of a reassignment that a rollback has lost, if the partition has been written
+   * since. As replicas, they would truncate the records whose offsets were used again.
+   */
+  private SortedMap<Integer, Replica> usableDirectories(FoundTopic topic, int index) {
+    SortedMap<Integer, Replica> found =
+        topic.directories().getOrDefault(index, Collections.emptySortedMap());
+    int rollbackEpoch = Rollback.of(topic.source()).epoch();
+    Predicate<Replica> isEarlier = each -> each.end().leaderEpoch() < rollbackEpoch;
+    if (index >= topic.known().size() || found.values().stream().allMatch(isEarlier)) {
+      return found;
+    }
+    SortedMap<Integer, Replica> usable = new TreeMap<>();
+    found.forEach(
+        (broker, replica) -> {
+          if (topic.known().get(index).replicas().contains(broker) || !isEarlier.test(replica)) {
+            usable.put(broker, replica);
+          } else if (replica.end().offset() > 0) {
+            report.add(
+                "Warning: Not recovered, because their partitions have continued without them. They are kept as stray directories, which 'milena log show' reads",
+                replica.path() + " on node " + broker);
+          }
+        });
+    return usable;
   }
 
   private static PartitionImage assign(

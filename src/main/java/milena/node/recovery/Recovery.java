@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import milena.broker.raft.FoundingLog;
 import milena.broker.raft.RaftSettings;
+import milena.broker.raft.RatisMetadataLog;
 import milena.broker.raft.StoredMetadata;
 import milena.common.FileErrors;
 import milena.common.StartFailure;
@@ -28,6 +29,7 @@ import milena.metadata.MetadataEvent;
 import milena.metadata.format.LaterReleaseException;
 import milena.node.logging.LogbackLevels;
 import milena.node.recovery.Inventory.Replica;
+import milena.node.settings.InitialVoters;
 import milena.node.settings.NodeConfig;
 import milena.node.settings.Settings;
 import milena.node.storage.Directories;
@@ -83,9 +85,9 @@ public final class Recovery {
     if (Files.isDirectory(inventoryFile)) {
       throw new StartFailure(inventoryFile + " is a directory. Name a file for the inventory.");
     }
-    if (node.isController() && config.voters().size() == 1) {
+    if (node.isController() && config.voters().size() == 1 && !InitialVoters.canJoin(node)) {
       throw new StartFailure(
-          "This node is configured as the only initial voter, so it would start a new cluster. Recover the cluster on this node, or list all controllers in controller.quorum.voters.");
+          "This node is configured as the only initial voter, so it would start a new cluster. Recover the cluster on this node, or list all controllers in controller.quorum.voters or controller.quorum.bootstrap.servers.");
     }
     try (Directories directories = Directories.of(node)) {
       requireStopped(configuredControllers());
@@ -106,6 +108,9 @@ public final class Recovery {
         if (node.isController()) {
           beginLog();
           PrivateDirectory.create(unfinished.resolve(RaftSettings.DIRECTORY));
+          if (config.voters().size() <= 1) {
+            RatisMetadataLog.markJoining(unfinished);
+          }
           replaceLog();
         }
         DurableFiles.move(written, inventoryFile);

@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import milena.broker.raft.RatisMetadataLog;
@@ -14,11 +15,12 @@ import milena.common.config.ListenersConfig.Listener;
 import milena.common.config.QuorumConfig.Address;
 import milena.common.config.QuorumConfig.Voter;
 import milena.node.storage.FormattedDirectory;
+import milena.node.storage.HistoryMark;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Finds the voters that a node knows before it has any metadata. */
-final class InitialVoters {
+public final class InitialVoters {
   private static final Logger LOG = LoggerFactory.getLogger(InitialVoters.class);
 
   private InitialVoters() {}
@@ -39,7 +41,10 @@ final class InitialVoters {
     List<Voter> named = formatted.map(FormattedDirectory::voters).orElse(List.of());
     List<Address> bootstrap = config.quorum().bootstrap();
     if (named.stream().anyMatch(voter -> voter.id() == config.nodeId())) {
-      return named.size() > 1 ? named : alone(config, ownAddress(config));
+      if (named.size() > 1) {
+        return named;
+      }
+      return hasLostLog(config) && canJoin(config) ? List.of() : alone(config, ownAddress(config));
     }
     boolean isNew = !RatisMetadataLog.exists(config.directories().metadata());
     if (named.isEmpty()
@@ -62,6 +67,19 @@ final class InitialVoters {
               + " controllers in controller.quorum.voters as id@host:port.");
     }
     return List.of();
+  }
+
+  /** The founder of a cluster would create a second one on an empty log. */
+  private static boolean hasLostLog(BrokerConfig config) {
+    Path directory = config.directories().metadata();
+    return RatisMetadataLog.mustJoin(directory)
+        || !RatisMetadataLog.exists(directory) && HistoryMark.read(List.of(directory)).isPresent();
+  }
+
+  /** Whether a controller of a dynamic quorum knows another one. */
+  public static boolean canJoin(BrokerConfig config) {
+    return config.quorum().voters().isEmpty()
+        && config.quorum().bootstrap().stream().anyMatch(each -> !isOwn(config, each, false));
   }
 
   private static List<Voter> alone(BrokerConfig config, Address address) {

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import milena.it.fixture.Await;
 import milena.it.fixture.LocalNodes;
 import milena.it.fixture.StockTool;
+import milena.it.fixture.ToolProcess;
 import milena.node.Warnings;
 import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
@@ -205,5 +206,56 @@ public class FormattedQuorumIT extends JUnitSuite {
 
     String error = Assert.assertThrows(ExecutionException.class, () -> nodes.start(2)).getMessage();
     assertTrue(error, error.contains("--no-initial-controllers"));
+  }
+
+  @Test
+  public void aFounderWithoutItsLogJoinsTheClusterInsteadOfCreatingAnother() throws Exception {
+    Map<String, String> settings =
+        Map.of(
+            BOOTSTRAP,
+            nodes.controller(1) + "," + nodes.controller(2),
+            "controller.quorum.auto.join.enable",
+            "true");
+    Path first = nodes.configure(1, BOTH, settings);
+    Path second = nodes.configure(2, BOTH, settings);
+    format(first, "--standalone");
+    format(second, "--no-initial-controllers");
+    startAndAwaitVoters(1, 2);
+    create(2, "orders");
+    nodes.kill(1, 2);
+
+    recover(second);
+    nodes.start(2);
+    create(2, "later");
+    startAndAwaitVoters(1);
+    assertEquals(Set.of("orders", "later"), topics(1));
+    nodes.kill(1, 2);
+
+    String inventory = first.resolveSibling("inventory").toString();
+    recover(first, "--prepare", inventory);
+    recover(first, "--prepare", inventory);
+    recover(second, inventory);
+    startAndAwaitVoters(1, 2);
+    assertEquals(Set.of("orders", "later"), topics(1));
+  }
+
+  private void startAndAwaitVoters(int... ids) throws Exception {
+    nodes.start(ids);
+    Await.until(
+        "both controllers vote",
+        () -> voters(1).equals(Set.of(1, 2)) && voters(2).equals(Set.of(1, 2)));
+  }
+
+  private static void recover(Path file, String... flags) {
+    List<String> arguments =
+        new ArrayList<>(List.of("recover", "--yes", "--config", file.toString()));
+    arguments.addAll(List.of(flags));
+    ToolProcess.milena("", arguments.toArray(String[]::new)).succeeded();
+  }
+
+  private Set<String> topics(int id) throws Exception {
+    try (Admin admin = admin(id)) {
+      return admin.listTopics().names().get();
+    }
   }
 }

@@ -128,6 +128,19 @@ public class RecoveryPlanTest extends JUnitSuite {
   }
 
   @Test
+  public void aStrayIsNotMergedWithAPartitionThatHasContinuedWithoutIt() {
+    ClusterImage rolledBack = KNOWN.applyAll(Rollback.declare(KNOWN, 0, 0, "test"));
+    Inventory reassigned = node(4, List.of(rolledBack), replica(OLD, 0, 9, null));
+    assertTrue(recover(reassigned).topic(OLD).partition(0).replicas().contains(4));
+
+    var laterEnd = new OffsetAndEpoch(5, Rollback.of(rolledBack).epoch());
+    Inventory continued = node(1, List.of(), replica(OLD, 0, laterEnd, null));
+    assertEquals(
+        List.of(1, 2, 3), recover(continued, reassigned).topic(OLD).partition(0).replicas());
+    assertTrue(report, report.contains("orders-0 on node 4"));
+  }
+
+  @Test
   public void noneOrTwoClustersAreRejected() {
     ClusterImage other = ClusterImage.EMPTY.apply(new ClusterEvent.ClusterNamed("other"));
     Assert.assertThrows(StartFailure.class, () -> recover(node(1, List.of(other))));
@@ -185,6 +198,10 @@ public class RecoveryPlanTest extends JUnitSuite {
   }
 
   private static Replica replica(Uuid topicId, int partition, long end, String key) {
+    return replica(topicId, partition, new OffsetAndEpoch(end, 0), key);
+  }
+
+  private static Replica replica(Uuid topicId, int partition, OffsetAndEpoch end, String key) {
     return new Replica(
         "orders-" + partition,
         Uuid.ZERO_UUID.toString(),
@@ -192,7 +209,7 @@ public class RecoveryPlanTest extends JUnitSuite {
         partition,
         topicId.toString(),
         topicId.getLeastSignificantBits(),
-        new OffsetAndEpoch(end, 0),
+        end,
         0,
         key,
         false,

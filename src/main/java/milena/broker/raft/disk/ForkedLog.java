@@ -26,6 +26,10 @@ public final class ForkedLog {
     Files.writeString(directory.resolve(MARK), "");
   }
 
+  public static boolean isMarked(Path directory) {
+    return Files.exists(directory.resolve(MARK));
+  }
+
   /** Renames the log if it is marked. Call it before the log is opened. */
   public static void setAside(Path directory, long nowMs) throws IOException {
     if (Files.deleteIfExists(directory.resolve(MARK))) {

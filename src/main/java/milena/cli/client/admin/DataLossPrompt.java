@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import milena.cli.client.CommandFailure;
 import milena.cli.client.Configs;
 import milena.cli.client.Confirmation;
 import milena.cli.client.OffsetQueries;
@@ -15,6 +16,7 @@ import milena.cli.client.StartingPoint;
 import milena.cli.client.Terminal;
 import milena.cli.client.Topics;
 import milena.cli.client.admin.CleanupChange.Cleanup;
+import milena.common.config.TierConfig;
 import milena.lag.OffsetResetPlan.Range;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
@@ -77,18 +79,48 @@ record DataLossPrompt(Admin admin, Confirmation confirmation) {
     }
   }
 
-  /** Describes what the topics' present settings delete, if their cleanup has been paused. */
+  /**
+   * Describes what the topics' present settings delete, if their cleanup has been paused.
+   *
+   * @throws CommandFailure if a topic may have lost its tiering, and with it its remote records
+   */
   List<String> pausedDeletions() {
-    Cleanup keepsAll = new Cleanup(Long.MAX_VALUE, Long.MAX_VALUE, false, true);
+    boolean mayBeTiered = mayHaveRemoteStorage();
     List<String> effects = new ArrayList<>();
-    settingsOf(allTopics())
+    settingsOf(allTopics().stream().filter(each -> !Topic.isInternal(each.name())).toList())
         .forEach(
             (topic, settings) -> {
-              if (!Topic.isInternal(topic)) {
-                effects.addAll(effects(topic, keepsAll, CleanupChange.before(settings)));
+              Cleanup present = CleanupChange.before(settings);
+              if (mayBeTiered && !present.isTiered()) {
+                requireAllRecordsLocal(topic);
               }
+              var keepsAll = new Cleanup(Long.MAX_VALUE, Long.MAX_VALUE, false, present.isTiered());
+              effects.addAll(effects(topic, keepsAll, present));
             });
     return effects;
+  }
+
+  private boolean mayHaveRemoteStorage() {
+    String broker = await(admin.describeCluster().nodes()).iterator().next().idString();
+    Config settings =
+        settingsOf(List.of(new ConfigResource(ConfigResource.Type.BROKER, broker))).get(broker);
+    return settings == null || Boolean.parseBoolean(settings.get(TierConfig.ENABLE).value());
+  }
+
+  private void requireAllRecordsLocal(String topic) {
+    long remoteOnly;
+    try {
+      remoteOnly = remoteOnly(Topics.describe(admin, List.of(topic)).iterator().next());
+    } catch (KafkaException e) {
+      throw new CommandFailure(
+          "Can't check whether %s has lost remote.storage.enable and needs remote storage: %s. Bring its partitions online, or delete the topic."
+              .formatted(topic, e.getMessage()));
+    }
+    if (remoteOnly > 0) {
+      throw new CommandFailure(
+          "Only remote storage has %d records of %s, but the rollback has disabled its tiering. First run: milena configs set topic %2$s remote.storage.enable=true"
+              .formatted(remoteOnly, topic));
+    }
   }
 
   private List<ConfigResource> allTopics() {
