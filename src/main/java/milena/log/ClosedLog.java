@@ -30,9 +30,13 @@ public final class ClosedLog {
 
   /** The newest leader epoch in the log's checkpoint; -1 if there is none. */
   public static int latestEpoch(Path directory) throws IOException {
+    return epochs(directory).latest();
+  }
+
+  private static LeaderEpochs epochs(Path directory) throws IOException {
     Path file = directory.resolve(LogFiles.LEADER_EPOCHS);
     LeaderEpochs epochs = Files.exists(file) ? LeaderEpochs.read(file) : null;
-    return epochs == null ? -1 : epochs.latest();
+    return epochs == null ? LeaderEpochs.EMPTY : epochs;
   }
 
   /** Compares two copies of a partition by their last batches; the later one is greater. */
@@ -66,7 +70,7 @@ public final class ClosedLog {
     return Optional.empty();
   }
 
-  /** The offset after the last batch, and that batch's leader epoch. */
+  /** The offset after the last batch, which may be in remote storage, and its leader epoch. */
   public static OffsetAndEpoch end(Path directory) throws IOException {
     OffsetAndEpoch end = new OffsetAndEpoch(0, -1);
     Optional<Path> last = lastSegment(directory);
@@ -80,6 +84,12 @@ public final class ClosedLog {
                   headers.header().nextOffset(), headers.header().partitionLeaderEpoch());
         }
       }
+    } else if (Files.exists(directory.resolve(LogFiles.TIER_MARK))) {
+      long base =
+          LogFiles.namesIn(directory).stream()
+              .mapToLong(name -> LogFiles.offsetOf(name, LogFiles.LOG))
+              .reduce(0, Math::max);
+      end = new OffsetAndEpoch(base, epochs(directory).epochOf(base - 1));
     }
     return end;
   }

@@ -18,7 +18,7 @@ import milena.metadata.TopicEvent.PartitionChanged;
  */
 public record Rollback(int epoch, long declaredMs, String cause, boolean isAccepted) {
   /** How many elections of one partition may be lost, in addition to one for each second. */
-  private static final int EPOCHS_SKIPPED = 10_000;
+  public static final int EPOCHS_SKIPPED = 10_000;
 
   private static final long IDS_PER_EPOCH = 10_000_000;
   private static final long START_OF_2026_MS = 1_767_225_600_000L;

@@ -173,6 +173,9 @@ final class RunningNode implements NodeGuardian.EndListener {
     Recovery.requireFinished(settings.directories().metadata());
     if (settings.isController() && wouldVoteWithoutLog(settings.directories().metadata())) {
       directories.requireNoPartitions(settings.directories().metadata());
+      if (config.voters().size() == 1) {
+        directories.requireNoHistory(settings.directories().metadata());
+      }
     }
     NodeGuardian.Features opened = features.open(config, this::image, this::controller, streams);
     CompletableFuture<MetadataLog> openLog = new CompletableFuture<>();

@@ -23,6 +23,7 @@ import milena.common.Problems;
 import milena.it.fixture.Await;
 import milena.it.fixture.StockTool;
 import milena.it.fixture.ToolProcess;
+import milena.log.ClosedLog;
 import milena.metadata.ClusterImage;
 import milena.metadata.Rollback;
 import milena.testing.FileTrees;
@@ -184,6 +185,9 @@ public class MetadataRollbackIT extends JUnitSuite {
   public void aSingleNodeNoticesAMissingSegment() throws Exception {
     controllers = List.of(1);
     brokers = List.of(1);
+    settings.put(
+        "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
+    settings.put("allow.everyone.if.no.acl.found", "true");
     start(1);
     create(TOPIC, 1);
     nodes.remove(1).join().stop();
@@ -201,6 +205,12 @@ public class MetadataRollbackIT extends JUnitSuite {
 
     awaitRollbackOf(lost);
     assertEquals(10, records());
+
+    run("acls", "allow", "ann", "read", "--topic", TOPIC).succeeded();
+    Await.until("the topic is hidden", () -> !run("topics", "list").output().contains(TOPIC));
+    StockTool blind = run("cluster", "accept-rollback", "--yes");
+    assertTrue(blind.toString(), blind.errors().contains("DESCRIBE_CONFIGS on all topics"));
+    assertTrue(Rollback.isPending(image(1)));
   }
 
   @Test
@@ -227,6 +237,7 @@ public class MetadataRollbackIT extends JUnitSuite {
       Await.until(
           "only remote storage has records", () -> offset(admin, OffsetSpec.earliestLocal()) == 10);
     }
+    assertEquals(10, ClosedLog.end(data(2).resolve(PARTITION.toString())).offset());
     ClusterImage lost = image(2);
     kill(1);
     restoreBlocks(1);

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import milena.common.TopicIdPartition;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.InternalTopics;
@@ -76,15 +75,16 @@ record RecoveredPartitions(Set<Integer> survivors, BrokerConfig node, RecoveryRe
   private SortedMap<Integer, Replica> usableDirectories(FoundTopic topic, int index) {
     SortedMap<Integer, Replica> found =
         topic.directories().getOrDefault(index, Collections.emptySortedMap());
-    int rollbackEpoch = Rollback.of(topic.source()).epoch();
-    Predicate<Replica> isEarlier = each -> each.end().leaderEpoch() < rollbackEpoch;
-    if (index >= topic.known().size() || found.values().stream().allMatch(isEarlier)) {
+    if (index >= topic.known().size()) {
       return found;
     }
+    int lastEpoch =
+        found.values().stream().mapToInt(each -> each.end().leaderEpoch()).max().orElse(-1);
     SortedMap<Integer, Replica> usable = new TreeMap<>();
     found.forEach(
         (broker, replica) -> {
-          if (topic.known().get(index).replicas().contains(broker) || !isEarlier.test(replica)) {
+          if (topic.known().get(index).replicas().contains(broker)
+              || lastEpoch - replica.end().leaderEpoch() < Rollback.EPOCHS_SKIPPED) {
             usable.put(broker, replica);
           } else if (replica.end().offset() > 0) {
             report.add(

@@ -35,6 +35,8 @@ import org.slf4j.LoggerFactory;
  * <p>A broker skips unreadable directories, as long as one is readable.
  */
 public final class Directories implements Closeable {
+  private static final String LOST_LOG_ADVICE =
+      "If it is lost and other controllers have a quorum, list them all in controller.quorum.voters or controller.quorum.bootstrap.servers. Otherwise run 'milena recover'.";
   private static final Logger LOG = LoggerFactory.getLogger(Directories.class);
 
   private final int nodeId;
@@ -277,7 +279,21 @@ public final class Directories implements Closeable {
               + owned.stream().map(entry -> entry.directory.path()).toList()
               + " hold partitions, but the metadata log that knows them is not in "
               + metadataDirectory
-              + ": set metadata.log.dir and log.dirs as they were. If it is lost, run 'milena recover'.");
+              + ": set metadata.log.dir and log.dirs as they were. "
+              + LOST_LOG_ADVICE);
+    }
+  }
+
+  /**
+   * Fails if this controller has had metadata: as the only voter, it would create a second cluster.
+   */
+  public void requireNoHistory(Path metadataDirectory) {
+    if (HistoryMark.read(paths()).isPresent()) {
+      throw new StartFailure(
+          "This controller has belonged to a cluster, but its metadata log is not in "
+              + metadataDirectory
+              + ". "
+              + LOST_LOG_ADVICE);
     }
   }
 

@@ -26,6 +26,7 @@ import milena.it.fixture.StockTool;
 import milena.log.disk.LogFiles;
 import milena.node.CannotStart;
 import milena.node.FreePorts;
+import milena.node.storage.HistoryMark;
 import milena.testing.Slow;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -184,6 +185,16 @@ public class RecoverIT extends JUnitSuite {
     Files.delete(find("1/" + LOG, "log_inprogress").get(0));
     startFails();
     recover(1, "--yes").printed("No metadata was found", "Recovered 1 topics");
+  }
+
+  @Test
+  public void aControllerWithoutPartitionsDoesNotCreateItsClusterAgain() throws Exception {
+    SingleNode.config(path(""), "1");
+    start(1);
+    Await.until("it has a history", () -> HistoryMark.read(List.of(path("1"))).isPresent());
+    killAll();
+    Files.move(path("1/" + LOG), path("moved"));
+    startFails();
   }
 
   @Test

@@ -138,6 +138,9 @@ public class RecoveryPlanTest extends JUnitSuite {
     assertEquals(
         List.of(1, 2, 3), recover(continued, reassigned).topic(OLD).partition(0).replicas());
     assertTrue(report, report.contains("orders-0 on node 4"));
+
+    Inventory again = node(4, List.of(recover(continued, reassigned)), replica(OLD, 0, 9, null));
+    assertEquals(List.of(1, 2, 3), recover(continued, again).topic(OLD).partition(0).replicas());
   }
 
   @Test

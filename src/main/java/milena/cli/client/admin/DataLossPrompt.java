@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import milena.cli.client.CommandFailure;
@@ -86,17 +87,23 @@ record DataLossPrompt(Admin admin, Confirmation confirmation) {
    */
   List<String> pausedDeletions() {
     boolean mayBeTiered = mayHaveRemoteStorage();
+    List<String> obstacles = new ArrayList<>();
     List<String> effects = new ArrayList<>();
     settingsOf(allTopics().stream().filter(each -> !Topic.isInternal(each.name())).toList())
         .forEach(
             (topic, settings) -> {
               Cleanup present = CleanupChange.before(settings);
               if (mayBeTiered && !present.isTiered()) {
-                requireAllRecordsLocal(topic);
+                lostTiering(topic).ifPresent(obstacles::add);
               }
               var keepsAll = new Cleanup(Long.MAX_VALUE, Long.MAX_VALUE, false, present.isTiered());
-              effects.addAll(effects(topic, keepsAll, present));
+              if (obstacles.isEmpty()) {
+                effects.addAll(effects(topic, keepsAll, present));
+              }
             });
+    if (!obstacles.isEmpty()) {
+      throw new CommandFailure(String.join(" ", obstacles));
+    }
     return effects;
   }
 
@@ -107,19 +114,18 @@ record DataLossPrompt(Admin admin, Confirmation confirmation) {
     return settings == null || Boolean.parseBoolean(settings.get(TierConfig.ENABLE).value());
   }
 
-  private void requireAllRecordsLocal(String topic) {
-    long remoteOnly;
+  private Optional<String> lostTiering(String topic) {
     try {
-      remoteOnly = remoteOnly(Topics.describe(admin, List.of(topic)).iterator().next());
+      long remoteOnly = remoteOnly(Topics.describe(admin, List.of(topic)).iterator().next());
+      return remoteOnly == 0
+          ? Optional.empty()
+          : Optional.of(
+              "Only remote storage has %d records of %s, but the rollback has disabled its tiering. First run 'milena configs set topic %2$s remote.storage.enable=true'."
+                  .formatted(remoteOnly, topic));
     } catch (KafkaException e) {
-      throw new CommandFailure(
-          "Can't check whether %s has lost remote.storage.enable and needs remote storage: %s. Bring its partitions online, or delete the topic."
+      return Optional.of(
+          "Can't check whether %s has records in remote storage: %s. Bring its partitions online, or delete the topic."
               .formatted(topic, e.getMessage()));
-    }
-    if (remoteOnly > 0) {
-      throw new CommandFailure(
-          "Only remote storage has %d records of %s, but the rollback has disabled its tiering. First run: milena configs set topic %2$s remote.storage.enable=true"
-              .formatted(remoteOnly, topic));
     }
   }
 
