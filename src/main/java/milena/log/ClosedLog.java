@@ -41,7 +41,7 @@ public final class ClosedLog {
 
   /** Compares two copies of a partition by their last batches; the later one is greater. */
   public static int compare(Path one, Path other) throws IOException {
-    return PROGRESS.compare(end(one), end(other));
+    return PROGRESS.compare(lastBatchEnd(one), lastBatchEnd(other));
   }
 
   /** The key of the newest records; empty if they are in plaintext, or if there are none. */
@@ -70,8 +70,22 @@ public final class ClosedLog {
     return Optional.empty();
   }
 
-  /** The offset after the last batch, which may be in remote storage, and its leader epoch. */
+  /**
+   * The offset after the last record, and its leader epoch. That record may be remote or deleted.
+   */
   public static OffsetAndEpoch end(Path directory) throws IOException {
+    long base =
+        LogFiles.namesIn(directory).stream()
+            .mapToLong(name -> LogFiles.offsetOf(name, LogFiles.LOG))
+            .reduce(0, Math::max);
+    if (base == 0 || hasRecords(directory)) {
+      return lastBatchEnd(directory);
+    }
+    int epoch = epochs(directory).epochOf(base - 1);
+    return new OffsetAndEpoch(base, epoch >= 0 ? epoch : latestEpoch(directory));
+  }
+
+  private static OffsetAndEpoch lastBatchEnd(Path directory) throws IOException {
     OffsetAndEpoch end = new OffsetAndEpoch(0, -1);
     Optional<Path> last = lastSegment(directory);
     if (last.isPresent()) {
@@ -84,12 +98,6 @@ public final class ClosedLog {
                   headers.header().nextOffset(), headers.header().partitionLeaderEpoch());
         }
       }
-    } else if (Files.exists(directory.resolve(LogFiles.TIER_MARK))) {
-      long base =
-          LogFiles.namesIn(directory).stream()
-              .mapToLong(name -> LogFiles.offsetOf(name, LogFiles.LOG))
-              .reduce(0, Math::max);
-      end = new OffsetAndEpoch(base, epochs(directory).epochOf(base - 1));
     }
     return end;
   }

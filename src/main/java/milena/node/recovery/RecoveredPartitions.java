@@ -88,7 +88,7 @@ record RecoveredPartitions(Set<Integer> survivors, BrokerConfig node, RecoveryRe
             usable.put(broker, replica);
           } else if (replica.end().offset() > 0) {
             report.add(
-                "Warning: Not recovered, because their partitions have continued without them. They are kept as stray directories, which 'milena log show' reads",
+                "Warning: Not recovered, because their partitions have continued without them. To recover one, move its partition's other directories away, and start again. They are kept as stray directories",
                 replica.path() + " on node " + broker);
           }
         });

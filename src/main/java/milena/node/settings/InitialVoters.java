@@ -1,5 +1,6 @@
 package milena.node.settings;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
@@ -9,6 +10,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import milena.broker.raft.RatisMetadataLog;
+import milena.broker.raft.StoredMetadata;
+import milena.common.FileErrors;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.common.config.ListenersConfig.Listener;
@@ -72,8 +75,12 @@ public final class InitialVoters {
   /** The founder of a cluster would create a second one on an empty log. */
   private static boolean hasLostLog(BrokerConfig config) {
     Path directory = config.directories().metadata();
-    return RatisMetadataLog.mustJoin(directory)
-        || !RatisMetadataLog.exists(directory) && HistoryMark.read(List.of(directory)).isPresent();
+    try {
+      return RatisMetadataLog.mustJoin(directory)
+          || !StoredMetadata.exists(directory) && HistoryMark.read(List.of(directory)).isPresent();
+    } catch (IOException e) {
+      throw new StartFailure("Can't read the metadata log: " + FileErrors.describe(e) + ".", e);
+    }
   }
 
   /** Whether a controller of a dynamic quorum knows another one. */

@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import milena.common.config.LogConfig;
 import milena.metadata.ClusterImage;
 import milena.metadata.Rollback;
+import milena.metadata.TieredTopics;
 import milena.metadata.TopicImage;
 import milena.metadata.decision.DeletedTopic;
 import milena.store.ObjectStore;
@@ -161,8 +162,11 @@ record MetadataUploads(
   }
 
   private static boolean isUnknown(ClusterImage image, TieredPartition folder) {
+    if (image.topic(folder.topicId()) != null) {
+      // Nobody has disabled its tiering, so a rollback has lost that setting.
+      return Rollback.of(image).epoch() > 0 && TieredTopics.tierEpoch(image, folder.topicId()) == 0;
+    }
     return !Topic.isInternal(folder.topic())
-        && image.topic(folder.topicId()) == null
         && !image.removals().hasTopic(folder.topicId())
         && DeletedTopic.find(image, folder.topicId()).isEmpty();
   }

@@ -278,7 +278,8 @@ public final class TierUpkeep extends AbstractBehavior<TierUpkeep.Command> {
     }
     String text =
         ("Remote storage %s has objects of %d topics that the cluster neither has nor has deleted,"
-                + " such as %s.%s. They are kept. To read them, run 'milena restore' on a copy of"
+                + " or whose tiering a rollback has lost, such as %s.%s. They are kept. To read them, run"
+                + " 'milena recover' if brokers have their directories, or 'milena restore' on a copy of"
                 + " the storage; if they are not needed, delete their directories there.")
             .formatted(
                 setup.objects(), topics.size(), topics.get(0).topic(), topics.get(0).topicId());
