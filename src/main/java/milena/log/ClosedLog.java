@@ -81,8 +81,7 @@ public final class ClosedLog {
     if (base == 0 || hasRecords(directory)) {
       return lastBatchEnd(directory);
     }
-    int epoch = epochs(directory).epochOf(base - 1);
-    return new OffsetAndEpoch(base, epoch >= 0 ? epoch : latestEpoch(directory));
+    return new OffsetAndEpoch(base, epochs(directory).epochOf(base - 1));
   }
 
   private static OffsetAndEpoch lastBatchEnd(Path directory) throws IOException {

@@ -112,6 +112,8 @@ public class MetadataRollbackIT extends JUnitSuite {
 
     run("cluster", "accept-rollback", "--yes").printed("Accepted the rollback");
     Await.until("retention resumes", () -> records() == 0);
+    Path emptied = data(image(2).topic(TOPIC).partition(0).leader()).resolve(PARTITION.toString());
+    assertEquals(30, ClosedLog.end(emptied).offset());
     awaitHealth("All is well");
     run("cluster", "accept-rollback").printed("No rollback");
   }

@@ -40,6 +40,11 @@ public interface PartitionHandle {
     return false;
   }
 
+  /** Whether another replica may yet restore offsets past this leader's log end. */
+  default boolean awaitsVerification() {
+    return false;
+  }
+
   /** Whether the topic's settings ask for compaction. */
   default boolean isCompacted() {
     return false;

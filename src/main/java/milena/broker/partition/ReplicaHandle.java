@@ -13,6 +13,7 @@ import milena.common.TopicIdPartition;
 import milena.log.LogView;
 import milena.log.PartitionLog;
 import milena.metadata.PartitionImage;
+import milena.metadata.RecoveryNote;
 import milena.metrics.ReplicaCounter;
 import milena.tier.ListingWaits;
 import milena.tier.SegmentChain;
@@ -166,6 +167,11 @@ final class ReplicaHandle implements PartitionHandle {
   @Override
   public boolean mayHaveSuccessor() {
     return view.leading() && host.settings().hasLapsed(host.nowMs());
+  }
+
+  @Override
+  public boolean awaitsVerification() {
+    return RecoveryNote.awaitsVerification(host.replication().cluster(), id(), view.leaderEpoch());
   }
 
   @Override

@@ -350,8 +350,9 @@ public final class RatisMetadataLog implements MetadataLog {
                 matched[i] < 0 ? -1 : follower.getLastRpcElapsedTimeMs(),
                 -1));
       }
+      RaftPeerId leader = info.getLeaderId(); // an election may clear it between two reads
       return new QuorumState(
-          info.getLeaderId() == null || ownProgress.mustYield() ? -1 : idOf(info.getLeaderId()),
+          leader == null || ownProgress.mustYield() ? -1 : idOf(leader),
           info.getCurrentTerm(),
           committed,
           progress,

@@ -109,7 +109,9 @@ public record PartitionReader(
    */
   public Errors outOfRange(long offset) {
     boolean isAhead = offset > view.log().logEndOffset();
-    return isAhead && isolation != FetchIsolation.FOLLOWER && replica.mayHaveSuccessor()
+    return isAhead
+            && isolation != FetchIsolation.FOLLOWER
+            && (replica.mayHaveSuccessor() || replica.awaitsVerification())
         ? Errors.NOT_LEADER_OR_FOLLOWER
         : Errors.OFFSET_OUT_OF_RANGE;
   }

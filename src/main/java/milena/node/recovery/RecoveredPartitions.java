@@ -78,8 +78,15 @@ record RecoveredPartitions(Set<Integer> survivors, BrokerConfig node, RecoveryRe
     if (index >= topic.known().size()) {
       return found;
     }
+    // A log that retention has emptied no longer knows when it was written.
+    int rollbackEpoch = Rollback.of(topic.source()).epoch();
     int lastEpoch =
-        found.values().stream().mapToInt(each -> each.end().leaderEpoch()).max().orElse(-1);
+        found.values().stream()
+            .map(Replica::end)
+            .filter(end -> end.offset() > 0)
+            .mapToInt(end -> end.leaderEpoch() < 0 ? rollbackEpoch : end.leaderEpoch())
+            .max()
+            .orElse(-1);
     SortedMap<Integer, Replica> usable = new TreeMap<>();
     found.forEach(
         (broker, replica) -> {

@@ -139,6 +139,9 @@ public class RecoveryPlanTest extends JUnitSuite {
         List.of(1, 2, 3), recover(continued, reassigned).topic(OLD).partition(0).replicas());
     assertTrue(report, report.contains("orders-0 on node 4"));
 
+    Inventory emptied = node(1, List.of(), replica(OLD, 0, new OffsetAndEpoch(20, -1), null));
+    assertEquals(List.of(1, 2, 3), recover(emptied, reassigned).topic(OLD).partition(0).replicas());
+
     Inventory again = node(4, List.of(recover(continued, reassigned)), replica(OLD, 0, 9, null));
     assertEquals(List.of(1, 2, 3), recover(continued, again).topic(OLD).partition(0).replicas());
   }

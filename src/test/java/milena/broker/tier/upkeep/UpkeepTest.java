@@ -29,6 +29,7 @@ import milena.metadata.ClusterEvent.ConfigsReplaced;
 import milena.metadata.ClusterImage;
 import milena.metadata.DelegationToken;
 import milena.metadata.MetadataEvent;
+import milena.metadata.Rollback;
 import milena.metadata.ScramKeys;
 import milena.metadata.SecurityEvent;
 import milena.metadata.TieredTopics;
@@ -188,6 +189,16 @@ public class UpkeepTest extends JUnitSuite {
     round();
     assertEquals(List.of(SEGMENT), store.list(cluster.of(forgotten)));
     assertEquals(List.of(forgotten), unknown);
+  }
+
+  @Test
+  public void aTopicWhoseTieringARollbackHasLostKeepsItsObjects() throws IOException {
+    apply(tiering(false), new Rollback(10_000, 0, "test", false).accepted());
+    round();
+    nowMs += DAY_MS;
+    round();
+    assertEquals(2, store.list(cluster.of(ORDERS)).size());
+    assertEquals(List.of("orders"), unknown.stream().map(TieredPartition::topic).toList());
   }
 
   @Test
