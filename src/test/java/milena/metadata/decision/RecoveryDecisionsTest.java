@@ -104,6 +104,18 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   }
 
   @Test
+  public void consumersPastAnUnverifiedLogWaitOnlyWhileAFollowerCanRestoreIt() {
+    stop(3, 2);
+    unfence(2);
+    assertFalse(RecoveryNote.awaitsVerification(image, ID, partition().leaderEpoch()));
+    stop(2, 1);
+    unfence(1);
+    assertFalse(RecoveryNote.awaitsVerification(image, ID, partition().leaderEpoch()));
+    unfence(2);
+    assertTrue(RecoveryNote.awaitsVerification(image, ID, partition().leaderEpoch()));
+  }
+
+  @Test
   public void aPlainFailoverTruncatesUncommittedRecordsWithoutTheController() {
     stop(1);
     assertEquals(Verdict.DELETE, evidence(1).judge(new Cut(0, 7, 0, 7, 7)));
