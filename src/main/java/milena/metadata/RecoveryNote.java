@@ -151,23 +151,6 @@ public record RecoveryNote(Map<String, String> settings) {
     return with(BASELINE, broker < 0 ? List.of() : List.of(broker));
   }
 
-  /**
-   * Whether the leader of this epoch came from outside the ISR, and a replica that has yet to
-   * compare its log may restore records that the leader has lost.
-   */
-  public static boolean awaitsVerification(
-      ClusterImage image, TopicIdPartition id, int leaderEpoch) {
-    PartitionImage partition = image.partition(id);
-    return partition != null
-        && of(image, id).get(Epoch.UNVERIFIED) >= leaderEpoch
-        && partition.isr().size() <= 1
-        && (!partition.elr().isEmpty()
-            || partition.replicas().stream()
-                .filter(each -> each != partition.leader())
-                .map(image.brokers()::get)
-                .anyMatch(broker -> broker != null && !broker.fenced()));
-  }
-
   public Optional<Dispute> dispute() {
     return numbers(DISPUTE).map(n -> new Dispute((int) n[0], n[1] != 0, (int) n[2], n[3]));
   }

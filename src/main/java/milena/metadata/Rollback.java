@@ -1,11 +1,15 @@
 package milena.metadata;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterEvent.ProducerIdsAllocated;
 import milena.metadata.TopicEvent.PartitionChanged;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 
 /**
  * Records the last time that the cluster lost committed metadata. The lost changes may have
@@ -70,11 +74,22 @@ public record Rollback(int epoch, long declaredMs, String cause, boolean isAccep
         TopicIdPartition id = new TopicIdPartition(topic.id(), i);
         events.add(new PartitionChanged(id, topic.partition(i).withLeaderEpoch(epoch)));
       }
+      stopRemoteDeletion(image, topic).ifPresent(events::add);
     }
     long skipped = image.nextProducerId() + EPOCHS_SKIPPED * IDS_PER_EPOCH;
     events.add(new ProducerIdsAllocated(Math.max(skipped, epoch * IDS_PER_EPOCH)));
     events.add(new Rollback(epoch, nowMs, cause, false).stored());
     return events;
+  }
+
+  /** The lost changes may have enabled a topic's tiering again, and uploaded further segments. */
+  private static Optional<MetadataEvent> stopRemoteDeletion(ClusterImage image, TopicImage topic) {
+    ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
+    Map<String, String> configs = new HashMap<>(image.config(resource));
+    return !TieredTopics.isTiered(resource, configs)
+            && configs.remove(TopicConfig.REMOTE_LOG_DELETE_ON_DISABLE_CONFIG) != null
+        ? Optional.of(new ClusterEvent.ConfigsReplaced(resource, configs))
+        : Optional.empty();
   }
 
   /** A clock that is far ahead must not use up the epochs. */

@@ -117,6 +117,7 @@ final class LeaderRole extends ReplicaRole {
     open.beginEpoch(epoch);
     long end = open.logEndOffset();
 
+    handle.electedNanos = handle.replica().nanoTime();
     this.safeEnd = log.needsFlush() ? open.recoveryPoint() : end;
     this.state =
         new LeaderState(

@@ -3,6 +3,7 @@ package milena.broker.partition;
 import java.util.Optional;
 import milena.broker.tier.cache.TierCache;
 import milena.common.TopicIdPartition;
+import milena.metadata.decision.LeaderVerification;
 import milena.metrics.ReplicaCounter;
 
 /**
@@ -41,8 +42,8 @@ public interface PartitionHandle {
   }
 
   /** Whether another replica may yet restore offsets past this leader's log end. */
-  default boolean awaitsVerification() {
-    return false;
+  default LeaderVerification verification() {
+    return LeaderVerification.NONE;
   }
 
   /** Whether the topic's settings ask for compaction. */

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import milena.broker.partition.PartitionReplica.BecomeReplica;
 import milena.broker.tier.cache.TierCache;
@@ -13,7 +14,7 @@ import milena.common.TopicIdPartition;
 import milena.log.LogView;
 import milena.log.PartitionLog;
 import milena.metadata.PartitionImage;
-import milena.metadata.RecoveryNote;
+import milena.metadata.decision.LeaderVerification;
 import milena.metrics.ReplicaCounter;
 import milena.tier.ListingWaits;
 import milena.tier.SegmentChain;
@@ -27,6 +28,7 @@ import org.slf4j.LoggerFactory;
 /** Publishes a replica's state. Only the replica's actor writes it, and any thread reads it. */
 final class ReplicaHandle implements PartitionHandle {
   private static final long READ_ERROR_LOG_NANOS = 60_000_000_000L;
+  private static final long VERIFICATION_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final AtomicLong nextReadErrorNanos;
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaHandle.class);
@@ -41,6 +43,9 @@ final class ReplicaHandle implements PartitionHandle {
   private volatile ReplicaDirectory directory;
   private final Set<Watcher> watchers = ConcurrentHashMap.newKeySet(1);
   private volatile PartitionView view;
+
+  /** When this replica last became the leader. */
+  volatile long electedNanos;
 
   /** Records below this offset are on disk. */
   volatile long recoveryPoint;
@@ -170,8 +175,12 @@ final class ReplicaHandle implements PartitionHandle {
   }
 
   @Override
-  public boolean awaitsVerification() {
-    return RecoveryNote.awaitsVerification(host.replication().cluster(), id(), view.leaderEpoch());
+  public LeaderVerification verification() {
+    PartitionView now = view;
+    boolean hasCommitted = now.log().epochOfOffset(now.highWatermark() - 1) == now.leaderEpoch();
+    return hasCommitted || replica.nanoTime() - electedNanos > VERIFICATION_TIMEOUT_NANOS
+        ? LeaderVerification.NONE
+        : LeaderVerification.of(host.replication().cluster(), id(), now.leaderEpoch());
   }
 
   @Override

@@ -107,12 +107,15 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   public void consumersPastAnUnverifiedLogWaitOnlyWhileAFollowerCanRestoreIt() {
     stop(3, 2);
     unfence(2);
-    assertFalse(RecoveryNote.awaitsVerification(image, ID, partition().leaderEpoch()));
+    assertEquals(
+        LeaderVerification.NONE, LeaderVerification.of(image, ID, partition().leaderEpoch()));
     stop(2, 1);
     unfence(1);
-    assertFalse(RecoveryNote.awaitsVerification(image, ID, partition().leaderEpoch()));
+    assertEquals(
+        LeaderVerification.NONE, LeaderVerification.of(image, ID, partition().leaderEpoch()));
     unfence(2);
-    assertTrue(RecoveryNote.awaitsVerification(image, ID, partition().leaderEpoch()));
+    assertEquals(
+        LeaderVerification.IMMINENT, LeaderVerification.of(image, ID, partition().leaderEpoch()));
   }
 
   @Test

@@ -11,7 +11,6 @@ import java.util.function.Supplier;
 import milena.common.config.LogConfig;
 import milena.metadata.ClusterImage;
 import milena.metadata.Rollback;
-import milena.metadata.TieredTopics;
 import milena.metadata.TopicImage;
 import milena.metadata.decision.DeletedTopic;
 import milena.store.ObjectStore;
@@ -23,6 +22,7 @@ import milena.tier.upkeep.SnapshotObject;
 import milena.tier.upkeep.Sweep;
 import milena.tier.upkeep.UnusedMark;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.internals.Topic;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -163,8 +163,11 @@ record MetadataUploads(
 
   private static boolean isUnknown(ClusterImage image, TieredPartition folder) {
     if (image.topic(folder.topicId()) != null) {
-      // Nobody has disabled its tiering, so a rollback has lost that setting.
-      return Rollback.of(image).epoch() > 0 && TieredTopics.tierEpoch(image, folder.topicId()) == 0;
+      // Unless somebody has disabled its tiering since, the rollback has lost that setting.
+      return Rollback.of(image).epoch() > 0
+          && !image
+              .config(new ConfigResource(ConfigResource.Type.TOPIC, folder.topic()))
+              .containsKey(TopicConfig.REMOTE_LOG_DELETE_ON_DISABLE_CONFIG);
     }
     return !Topic.isInternal(folder.topic())
         && !image.removals().hasTopic(folder.topicId())

@@ -10,6 +10,7 @@ import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import milena.metadata.ClusterImage;
 import milena.metadata.TopicImage;
+import milena.metadata.decision.LeaderVerification;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
@@ -53,6 +54,11 @@ public record OffsetForLeaderEpochHandler(LocalPartitions partitions)
         && wanted.leaderEpoch() > view.leaderEpoch()
         && handle.mayHaveSuccessor()) {
       error = Errors.NOT_LEADER_OR_FOLLOWER; // an undefined end would make the consumer reset
+    }
+    if (error == Errors.NONE
+        && !isFollower
+        && handle.verification() == LeaderVerification.IMMINENT) {
+      error = Errors.NOT_LEADER_OR_FOLLOWER; // a lost tail would look like a truncation
     }
     if (error != Errors.NONE) {
       return answer.setErrorCode(error.code());

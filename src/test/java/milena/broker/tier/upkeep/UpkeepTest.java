@@ -193,7 +193,9 @@ public class UpkeepTest extends JUnitSuite {
 
   @Test
   public void aTopicWhoseTieringARollbackHasLostKeepsItsObjects() throws IOException {
-    apply(tiering(false), new Rollback(10_000, 0, "test", false).accepted());
+    apply(settings(Type.TOPIC, "orders", Map.of("remote.log.delete.on.disable", "true")));
+    image = image.applyAll(Rollback.declare(image, 0, 0, "test"));
+    apply(Rollback.of(image).accepted());
     round();
     nowMs += DAY_MS;
     round();
