@@ -46,6 +46,11 @@ public interface PartitionHandle {
     return LeaderVerification.NONE;
   }
 
+  /** Whether this leader believes that a follower lacks records or is out of sync. */
+  default boolean awaitsFollowers() {
+    return view().highWatermark() < view().log().logEndOffset();
+  }
+
   /** Whether the topic's settings ask for compaction. */
   default boolean isCompacted() {
     return false;

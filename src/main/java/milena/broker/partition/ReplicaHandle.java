@@ -184,6 +184,11 @@ final class ReplicaHandle implements PartitionHandle {
   }
 
   @Override
+  public boolean awaitsFollowers() {
+    return needsChecks;
+  }
+
+  @Override
   public boolean isCompacted() {
     return compacted;
   }

@@ -107,7 +107,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
         request.sessionEpoch() == FetchMetadata.INITIAL_EPOCH
             || request.sessionEpoch() == FetchMetadata.FINAL_EPOCH;
     CompletionStage<FetchResult> answer =
-        full ? full(params, request) : incremental(params, request);
+        full ? full(params, request) : incremental(params, request, brokerEpoch);
     if (replicaId >= 0) {
       // After the read: a follower that gets no error reports its position only once, and a replica
       // may begin to lead at any moment.
@@ -186,7 +186,8 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
     return call;
   }
 
-  private CompletionStage<FetchResult> incremental(FetchParams params, FetchRequestData request) {
+  private CompletionStage<FetchResult> incremental(
+      FetchParams params, FetchRequestData request, long brokerEpoch) {
     FetchSession session = sessions.find(request.sessionId());
     if (session == null) {
       return failed(Errors.FETCH_SESSION_ID_NOT_FOUND);
@@ -199,6 +200,9 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
     session.check(params.partitions().image().security().acls());
     if (session.bytes() > bytesBefore && sessions.removeIfTooLarge(session, System.nanoTime())) {
       return failed(Errors.FETCH_SESSION_ID_NOT_FOUND);
+    }
+    if (params.client().isFollower()) {
+      session.repeatProgress(params, idle -> reportProgress(params, idle, brokerEpoch));
     }
     if (session.size() == 0) {
       // An empty session needs no slot: the client creates another when it fetches again.

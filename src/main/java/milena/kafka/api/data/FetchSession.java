@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import milena.broker.partition.PartitionHandle;
 import milena.metadata.AclImage;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -31,6 +33,8 @@ import org.apache.kafka.common.requests.FetchMetadata;
  * SessionWatch}) or the client moves it. Idle partitions therefore cost a request nothing.
  */
 final class FetchSession {
+  private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   final int id;
   final boolean byTopicId;
   private final Map<FetchPosition.Key, FetchPosition> positions = new LinkedHashMap<>();
@@ -42,6 +46,7 @@ final class FetchSession {
   private AclImage accessRules = AclImage.EMPTY;
   private int epoch = 1; // of the next request
   private volatile long lastUsedNanos;
+  private long repeatedNanos;
   private volatile int size;
   private volatile long positionBytes;
 
@@ -51,6 +56,7 @@ final class FetchSession {
     this.client = client;
     this.byTopicId = byTopicId;
     this.lastUsedNanos = nowNanos;
+    this.repeatedNanos = nowNanos;
     first.forEach(this::add);
     this.active.addAll(positions.values());
     this.size = positions.size();
@@ -99,6 +105,24 @@ final class FetchSession {
       accessRules = rules;
       active.addAll(positions.values());
     }
+  }
+
+  /**
+   * Reports a follower's idle positions again, every few seconds, where the leader waits for them.
+   * A late fetch from a closed connection may have replaced them with older ones.
+   */
+  synchronized void repeatProgress(FetchParams params, Consumer<List<FetchPosition>> report) {
+    if (lastUsedNanos - repeatedNanos >= REPEAT_NANOS) {
+      repeatedNanos = lastUsedNanos;
+      report.accept(
+          positions.values().stream().filter(each -> isAwaited(each, params.find(each))).toList());
+    }
+  }
+
+  private static boolean isAwaited(FetchPosition position, PartitionHandle leader) {
+    return leader != null
+        && leader.awaitsFollowers()
+        && position.fetchOffset() == leader.view().log().logEndOffset();
   }
 
   private void add(FetchPosition position) {

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionReplica;
 import milena.broker.throttle.TestThrottles;
+import milena.it.fixture.Await;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
@@ -49,6 +50,25 @@ public class ReplicaFetchTest extends FetchFixture {
     PartitionData part = part(now(fetch(17, fromReplica(at(0, 1).setCurrentLeaderEpoch(0)))), 0);
     assertEquals(ONE_BATCH, part.records().sizeInBytes());
     first.inbox.expectMessage(new PartitionReplica.FollowerFetched(1, 9, 0, 1, -1));
+  }
+
+  /** A fetch from a closed connection may have overwritten it with an older one. */
+  @Test
+  public void anIdleFollowersPositionIsRepeatedWhileTheLeaderWaitsForIt() {
+    first.append("a").write("b", 0).publish(1, 1);
+    FetchRequestData request = fromReplica(at(0, 2).setCurrentLeaderEpoch(0)).setMaxWaitMs(0);
+    request.setSessionId(now(fetch(17, request.setSessionEpoch(0))).sessionId());
+    var report = new PartitionReplica.FollowerFetched(1, 9, 0, 2, -1);
+    first.inbox.expectMessage(report);
+
+    request.setTopics(List.of());
+    Await.until(
+        "the position is repeated",
+        () -> {
+          now(fetch(17, request.setSessionEpoch(request.sessionEpoch() + 1)));
+          return first.inbox.hasMessages();
+        });
+    first.inbox.expectMessage(report);
   }
 
   /** An idle follower reports its position once. If that is lost, it never comes in sync. */
