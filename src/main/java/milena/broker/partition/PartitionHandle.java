@@ -3,7 +3,6 @@ package milena.broker.partition;
 import java.util.Optional;
 import milena.broker.tier.cache.TierCache;
 import milena.common.TopicIdPartition;
-import milena.metadata.decision.LeaderVerification;
 import milena.metrics.ReplicaCounter;
 
 /**
@@ -42,8 +41,8 @@ public interface PartitionHandle {
   }
 
   /** Whether another replica may yet restore offsets past this leader's log end. */
-  default LeaderVerification verification() {
-    return LeaderVerification.NONE;
+  default boolean awaitsVerification() {
+    return false;
   }
 
   /** Whether this leader believes that a follower lacks records or is out of sync. */

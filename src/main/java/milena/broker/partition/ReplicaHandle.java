@@ -175,12 +175,14 @@ final class ReplicaHandle implements PartitionHandle {
   }
 
   @Override
-  public LeaderVerification verification() {
+  public boolean awaitsVerification() {
     PartitionView now = view;
     boolean hasCommitted = now.log().epochOfOffset(now.highWatermark() - 1) == now.leaderEpoch();
-    return hasCommitted || replica.nanoTime() - electedNanos > VERIFICATION_TIMEOUT_NANOS
-        ? LeaderVerification.NONE
-        : LeaderVerification.of(host.replication().cluster(), id(), now.leaderEpoch());
+    // After a clean shutdown, the checkpoints would have revealed a lost tail.
+    return !hasCommitted
+        && directory.cleanStopEpoch().isEmpty()
+        && replica.nanoTime() - electedNanos < VERIFICATION_TIMEOUT_NANOS
+        && LeaderVerification.isPending(host.replication().cluster(), id(), now.leaderEpoch());
   }
 
   @Override

@@ -18,7 +18,6 @@ import milena.log.segment.DamagedLogException;
 import milena.log.segment.LogClosedException;
 import milena.log.segment.MissingKeyException;
 import milena.log.segment.OffsetOutOfLogException;
-import milena.metadata.decision.LeaderVerification;
 import milena.record.RecordBatch;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -112,7 +111,7 @@ public record PartitionReader(
     boolean isAhead = offset > view.log().logEndOffset();
     return isAhead
             && isolation != FetchIsolation.FOLLOWER
-            && (replica.mayHaveSuccessor() || replica.verification() != LeaderVerification.NONE)
+            && (replica.mayHaveSuccessor() || replica.awaitsVerification())
         ? Errors.NOT_LEADER_OR_FOLLOWER
         : Errors.OFFSET_OUT_OF_RANGE;
   }

@@ -7,19 +7,16 @@ import milena.metadata.PartitionImage;
 import milena.metadata.RecoveryNote;
 
 /** Says whether a follower may yet restore records that a leader from outside the ISR has lost. */
-public enum LeaderVerification {
-  NONE,
-  /** A running follower is about to compare its log. */
-  IMMINENT,
-  /** The other complete replicas are down, and nothing is committed without them. */
-  DELAYED;
+public final class LeaderVerification {
+  private LeaderVerification() {}
 
-  public static LeaderVerification of(ClusterImage image, TopicIdPartition id, int leaderEpoch) {
+  /** True while a follower runs, or while nothing can be committed without the absent ones. */
+  public static boolean isPending(ClusterImage image, TopicIdPartition id, int leaderEpoch) {
     PartitionImage partition = image.partition(id);
     if (partition == null
         || partition.isr().size() > 1
         || RecoveryNote.of(image, id).get(RecoveryNote.Epoch.UNVERIFIED) < leaderEpoch) {
-      return NONE;
+      return false;
     }
     for (int replica : partition.replicas()) {
       BrokerImage broker = image.brokers().get(replica);
@@ -27,9 +24,9 @@ public enum LeaderVerification {
           && broker != null
           && !broker.fenced()
           && ElectionRules.isOnline(broker, partition.directoryOf(replica))) {
-        return IMMINENT;
+        return true;
       }
     }
-    return partition.elr().isEmpty() ? NONE : DELAYED;
+    return !partition.elr().isEmpty();
   }
 }

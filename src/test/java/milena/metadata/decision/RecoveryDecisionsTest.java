@@ -107,15 +107,20 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   public void consumersPastAnUnverifiedLogWaitOnlyWhileAFollowerCanRestoreIt() {
     stop(3, 2);
     unfence(2);
-    assertEquals(
-        LeaderVerification.NONE, LeaderVerification.of(image, ID, partition().leaderEpoch()));
+    assertFalse(LeaderVerification.isPending(image, ID, partition().leaderEpoch()));
     stop(2, 1);
     unfence(1);
-    assertEquals(
-        LeaderVerification.NONE, LeaderVerification.of(image, ID, partition().leaderEpoch()));
+    assertFalse(LeaderVerification.isPending(image, ID, partition().leaderEpoch()));
     unfence(2);
-    assertEquals(
-        LeaderVerification.IMMINENT, LeaderVerification.of(image, ID, partition().leaderEpoch()));
+    assertTrue(LeaderVerification.isPending(image, ID, partition().leaderEpoch()));
+  }
+
+  @Test
+  public void consumersAlsoWaitForAStoppedFollowerWithoutWhichNothingIsCommitted() {
+    rules = new ElectionRules(2, false);
+    stop(3, 2, 1);
+    unfence(1);
+    assertTrue(LeaderVerification.isPending(image, ID, partition().leaderEpoch()));
   }
 
   @Test

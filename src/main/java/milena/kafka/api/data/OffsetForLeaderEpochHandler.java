@@ -10,7 +10,6 @@ import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import milena.metadata.ClusterImage;
 import milena.metadata.TopicImage;
-import milena.metadata.decision.LeaderVerification;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
@@ -55,9 +54,7 @@ public record OffsetForLeaderEpochHandler(LocalPartitions partitions)
         && handle.mayHaveSuccessor()) {
       error = Errors.NOT_LEADER_OR_FOLLOWER; // an undefined end would make the consumer reset
     }
-    if (error == Errors.NONE
-        && !isFollower
-        && handle.verification() == LeaderVerification.IMMINENT) {
+    if (error == Errors.NONE && !isFollower && handle.awaitsVerification()) {
       error = Errors.NOT_LEADER_OR_FOLLOWER; // a lost tail would look like a truncation
     }
     if (error != Errors.NONE) {
