@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,6 +33,8 @@ import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DeleteTopicsOptions;
+import org.apache.kafka.clients.admin.DeleteTopicsResult;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -39,9 +42,12 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.After;
+import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
@@ -116,6 +122,24 @@ public class MetadataRollbackIT extends JUnitSuite {
     assertEquals(30, ClosedLog.end(emptied).offset());
     awaitHealth("All is well");
     run("cluster", "accept-rollback").printed("No rollback");
+  }
+
+  @Test
+  public void aBrokerWithoutItsControllerDoesNotClaimThatATopicIsDeleted() throws Exception {
+    controllers = List.of(1);
+    brokers = List.of(2);
+    start(1, 2);
+    try (Admin admin = admin()) {
+      assertEquals(
+          UnknownTopicOrPartitionException.class, failureOf(admin.deleteTopics(List.of(TOPIC))));
+      kill(1);
+      var brief = new DeleteTopicsOptions().timeoutMs(1_000);
+      assertEquals(TimeoutException.class, failureOf(admin.deleteTopics(List.of(TOPIC), brief)));
+    }
+  }
+
+  private static Class<?> failureOf(DeleteTopicsResult result) {
+    return Assert.assertThrows(ExecutionException.class, result.all()::get).getCause().getClass();
   }
 
   @Test

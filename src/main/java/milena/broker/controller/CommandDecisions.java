@@ -198,7 +198,7 @@ final class CommandDecisions {
           settings
               .deletionGrace()
               .begin(image, topics.delete(image, c.topicIds()), System.currentTimeMillis()),
-          TopicsDeleted::new);
+          outcomes -> new TopicsDeleted(outcomes, image.lastSequence()));
     } else if (command instanceof ClusterCommands.PurgeTopic c) {
       return reply(
           c, settings.deletionGrace().purge(image, c.topicId(), c.names()), GracePeriodsEnded::new);

@@ -181,12 +181,17 @@ public final class Controller {
 
     @Override
     public void refuse(Outcome outcome) {
-      replyTo.tell(new TopicsDeleted(topicIds.stream().map(id -> outcome).toList()));
+      replyTo.tell(new TopicsDeleted(topicIds.stream().map(id -> outcome).toList(), -1));
     }
   }
 
-  /** One result for each id, in order. */
-  public record TopicsDeleted(List<Outcome> outcomes) implements CborSerializable {
+  /**
+   * One result for each id, in order.
+   *
+   * @param sequence the controller's last event before the deletion; -1 if it has decided nothing,
+   *     and 0 before release 0.5
+   */
+  public record TopicsDeleted(List<Outcome> outcomes, long sequence) implements CborSerializable {
     public TopicsDeleted {
       outcomes = List.copyOf(outcomes);
     }

@@ -181,7 +181,7 @@ public class MessagesCrossNodesTest extends JUnitSuite {
                 CreatedTopic.failed("a", FAILED),
                 new CreatedTopic("b", ID, Outcome.SUCCESS, 3, (short) 1, Map.of("k", "v")))),
         new Controller.DeleteTopics(List.of(ID), ref(Controller.TopicsDeleted.class)),
-        new Controller.TopicsDeleted(List.of(FAILED)),
+        new Controller.TopicsDeleted(List.of(FAILED), 7),
         new Controller.CreatePartitions(
             List.of(
                 new NewPartitions("a", 4, Optional.empty()),

@@ -252,7 +252,7 @@ final class AdminFixture {
                       new TopicDecisions(defaults, rules, Policies.NONE)
                           .delete(images.current(), ask.topicIds()),
                       false);
-              ask.replyTo().tell(new Controller.TopicsDeleted(gone));
+              ask.replyTo().tell(new Controller.TopicsDeleted(gone, 0));
               return Behaviors.same();
             })
         .onMessage(

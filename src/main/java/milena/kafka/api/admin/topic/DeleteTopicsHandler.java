@@ -52,14 +52,15 @@ record DeleteTopicsHandler(
       long[] id = Arrays.copyOf(TaggedField.PURGE.getLongs(request), 2);
       return purge(new Uuid(id[0], id[1]), wanted, request.timeoutMs(), response);
     }
+    List<DeleteTopicState> missing = new ArrayList<>();
     Set<Object> repeated = Duplicates.in(wanted, DeleteTopicsHandler::key);
     for (DeleteTopicState topic : wanted) {
       Outcome outcome = check(context.apiVersion(), topic, repeated);
       TopicImage image = outcome.ok() ? find(images.current(), topic) : null;
-      if (image == null) {
-        Keyed.add(
-            response.responses(),
-            result(topic.name(), topic.topicId(), outcome.ok() ? unknown(topic) : outcome));
+      if (!outcome.ok()) {
+        Keyed.add(response.responses(), result(topic.name(), topic.topicId(), outcome));
+      } else if (image == null) {
+        missing.add(topic);
       } else if (doomed.put(image.id(), image.name()) != null) {
         doomed.remove(image.id());
         Keyed.add(
@@ -80,7 +81,37 @@ record DeleteTopicsHandler(
             id ->
                 Keyed.add(
                     response.responses(), result(doomed.get(id), id, MutationAdmission.REFUSED)))
+        .thenCompose(
+            admitted ->
+                confirmMissing(missing, request.timeoutMs(), response).thenApply(done -> admitted))
         .thenCompose(admitted -> delete(admitted, doomed, request.timeoutMs(), response));
+  }
+
+  /**
+   * A client takes an unknown topic for a deleted one, but this node's image may be outdated. If
+   * the topic exists after all, the client retries, and is then authorized for it.
+   */
+  private CompletionStage<Void> confirmMissing(
+      List<DeleteTopicState> missing, int timeoutMs, DeleteTopicsResponseData response) {
+    if (missing.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return controller
+        .<Controller.TopicsDeleted>ask(
+            timeoutMs, replyTo -> new Controller.DeleteTopics(List.of(), replyTo))
+        .thenCompose(
+            reply ->
+                reply.sequence() < 0
+                    ? CompletableFuture.completedFuture(null)
+                    : waits.until(image -> image.lastSequence() >= reply.sequence(), timeoutMs))
+        .thenAccept(
+            current -> {
+              for (DeleteTopicState topic : missing) {
+                boolean isConfirmed = current != null && find(current, topic) == null;
+                Outcome outcome = isConfirmed ? unknown(topic) : Outcome.of(Errors.NOT_CONTROLLER);
+                Keyed.add(response.responses(), result(topic.name(), topic.topicId(), outcome));
+              }
+            });
   }
 
   private CompletionStage<DeleteTopicsResponseData> purge(
