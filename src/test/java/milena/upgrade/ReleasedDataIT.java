@@ -177,8 +177,8 @@ public class ReleasedDataIT extends JUnitSuite {
   private static List<String> withoutCompacted(List<String> facts, String stored) {
     List<String> kept = new ArrayList<>(facts);
     Map<String, String> lastByKey = new HashMap<>();
-    for (String record : recordsOf(facts)) {
-      if (record.startsWith(StoredTiers.COMPACTED)) {
+    for (String record : facts) {
+      if (record.matches(StoredTiers.COMPACTED + "-\\d+ \\d+ .*")) {
         String superseded = lastByKey.put(record.split(" ")[4], record);
         if (superseded != null && !stored.contains(superseded)) {
           kept.remove(superseded);
