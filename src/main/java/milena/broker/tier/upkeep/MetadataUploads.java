@@ -164,10 +164,12 @@ record MetadataUploads(
   private static boolean isUnknown(ClusterImage image, TieredPartition folder) {
     if (image.topic(folder.topicId()) != null) {
       // Unless somebody has disabled its tiering since, the rollback has lost that setting.
-      return Rollback.of(image).epoch() > 0
-          && !image
+      String deletes =
+          image
               .config(new ConfigResource(ConfigResource.Type.TOPIC, folder.topic()))
-              .containsKey(TopicConfig.REMOTE_LOG_DELETE_ON_DISABLE_CONFIG);
+              .get(TopicConfig.REMOTE_LOG_DELETE_ON_DISABLE_CONFIG);
+      return Rollback.of(image).epoch() > 0
+          && (deletes == null || !Boolean.parseBoolean(deletes.trim()));
     }
     return !Topic.isInternal(folder.topic())
         && !image.removals().hasTopic(folder.topicId())

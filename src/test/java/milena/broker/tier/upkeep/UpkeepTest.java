@@ -201,6 +201,14 @@ public class UpkeepTest extends JUnitSuite {
     round();
     assertEquals(2, store.list(cluster.of(ORDERS)).size());
     assertEquals(List.of("orders"), unknown.stream().map(TieredPartition::topic).toList());
+
+    for (boolean deletes : List.of(false, true)) {
+      apply(settings(Type.TOPIC, "orders", Map.of("remote.log.delete.on.disable", "" + deletes)));
+      round();
+      nowMs += DAY_MS;
+      round();
+      assertEquals(deletes ? 0 : 2, store.list(cluster.of(ORDERS)).size());
+    }
   }
 
   @Test
