@@ -106,7 +106,8 @@ public final class MilenaCluster implements AutoCloseable {
   }
 
   /**
-   * Starts a stopped node with its old data and waits until it serves.
+   * Starts a stopped node with its old data and waits until it serves. Its replicas rejoin the ISR
+   * later.
    *
    * @throws RuntimeException when it can't start within the start timeout; it needs a majority of
    *     controllers

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import milena.it.fixture.Await;
 import milena.streams.ConsumerSettings;
 import milena.streams.ProducerSettings;
 import milena.streams.Subscriptions;
@@ -75,6 +76,7 @@ public class ClusterStreamsIT extends JUnitSuite {
       cluster.killNode(id);
       assertArrives("without node " + id);
       cluster.startNode(id);
+      Await.allInSync(cluster.bootstrapServers());
     }
   }
 

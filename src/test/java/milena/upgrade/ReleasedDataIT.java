@@ -26,7 +26,6 @@ import milena.node.MilenaNode;
 import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.requests.DescribeLogDirsRequest;
@@ -197,7 +196,7 @@ public class ReleasedDataIT extends JUnitSuite {
         MilenaCluster cluster = StoredCluster.plan(directory, nodes).start()) {
       String servers = cluster.bootstrapServers();
       assertEquals(facts, String.join("\n", withoutCompacted(StoredCluster.facts(servers), facts)));
-      awaitAllInSync(servers);
+      Await.allInSync(servers);
       StoredCluster.produce(servers, "none", "shortened", 10, 20);
       assertTrue(StoredCluster.facts(servers).contains("shortened-0 from 17 to 70"));
       if (Files.exists(directory.resolve(StoredFeatures.FACTS))) {
@@ -290,20 +289,5 @@ public class ReleasedDataIT extends JUnitSuite {
         }
       }
     }
-  }
-
-  private static void awaitAllInSync(String servers) throws Exception {
-    try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
-      List<String> names = List.copyOf(admin.listTopics().names().get());
-      Await.until(
-          "all replicas are in sync",
-          () ->
-              admin.describeTopics(names).allTopicNames().get().values().stream()
-                  .allMatch(ReleasedDataIT::isInSync));
-    }
-  }
-
-  private static boolean isInSync(TopicDescription topic) {
-    return topic.partitions().stream().allMatch(p -> p.isr().size() == p.replicas().size());
   }
 }
