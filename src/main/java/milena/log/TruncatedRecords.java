@@ -26,10 +26,16 @@ import org.apache.kafka.common.Uuid;
 public final class TruncatedRecords {
   private static final String SUFFIX = "-truncated";
   private static final Pattern NAME = Pattern.compile(".+-(\\d{1,9})\\.(\\d{1,18})" + SUFFIX);
+  private static final String ACKNOWLEDGED = "acknowledged";
   private static final int LOG_NAME_CHARS_MAX = 220;
 
   /** A directory of set-aside records. The topic id is ZERO_UUID if it is unknown. */
-  public record Kept(Path directory, TopicIdPartition id, long sinceMs) {}
+  public record Kept(Path directory, TopicIdPartition id, long sinceMs) {
+    /** Whether the records were {@linkplain #markAcknowledged acknowledged}. Blocks. */
+    public boolean wereAcknowledged() {
+      return Files.exists(directory.resolve(ACKNOWLEDGED));
+    }
+  }
 
   private TruncatedRecords() {}
 
@@ -71,6 +77,11 @@ public final class TruncatedRecords {
     DurableFiles.forceDirectory(to);
     DurableFiles.forceDirectory(to.getParent());
     return Optional.of(to);
+  }
+
+  /** Records that the partition has lost these records, so that the alert survives a restart. */
+  public static void markAcknowledged(Path directory) throws IOException {
+    Files.createFile(directory.resolve(ACKNOWLEDGED));
   }
 
   private static Path freePath(Path log, long nowMs) {

@@ -159,6 +159,7 @@ final class ProblemWatch {
     QuorumState quorum = core.log().quorum();
     Set<Integer> silent = silent(image);
     long stalledMs = core.log().stalledMs();
+    broker.ifPresent(parts -> parts.registration().lease().setMetadataStalled(stalledMs > 0));
     voters.check(
         quorum,
         stalledMs,

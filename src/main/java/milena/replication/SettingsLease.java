@@ -24,6 +24,7 @@ public final class SettingsLease {
   private volatile long confirmedMs = NEVER;
   private volatile long clockJumpMs;
   private volatile boolean isSuspended;
+  private volatile boolean isMetadataStalled;
 
   /** How far this broker's clock is ahead of the cluster's; 0 if little, -1 before a comparison. */
   private volatile long clockAheadMs = NEVER;
@@ -100,6 +101,18 @@ public final class SettingsLease {
   public boolean hasLapsed(long nowMs) {
     long renewed = renewedMs;
     return renewed != NEVER && nowMs - renewed > durationMs;
+  }
+
+  /**
+   * Whether this node's metadata log hangs, so that its leaders can't learn of their successors.
+   */
+  public boolean isMetadataStalled() {
+    return isMetadataStalled;
+  }
+
+  /** Any thread may call it. */
+  public void setMetadataStalled(boolean isStalled) {
+    isMetadataStalled = isStalled;
   }
 
   /** Whether this broker has the controller's settings, even if the lease is suspended. */

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
 import milena.chaos.process.Loopback;
 import milena.chaos.process.ProcessCluster;
 import milena.chaos.process.SlowDisk;
@@ -18,6 +19,10 @@ import milena.it.fixture.ToolProcess;
 import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.Assert;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
@@ -46,6 +51,14 @@ public class HungDiskIT extends JUnitSuite {
 
   private static void hang(ProcessCluster cluster, int id) throws Exception {
     String others = cluster.bootstrapServersBut(id);
+    String own = cluster.bootstrapServers().split(",")[id - 1];
+    String topic = "led-by-" + id + "-" + System.nanoTime();
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", own))) {
+      admin
+          .createTopics(List.of(new NewTopic(topic, Map.of(0, List.of(id, 1 + id % 3)))))
+          .all()
+          .get();
+    }
     cluster.node(id).disk().hang(SlowDisk.METADATA);
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", others))) {
       String whileIdle = health(others);
@@ -55,6 +68,7 @@ public class HungDiskIT extends JUnitSuite {
       assertNotEquals(id, leader(admin));
       assertTrue(ProcessCluster.await(60, () -> cluster.node(id).hasSaid("made no progress")));
     }
+    assertAcknowledgesNothing(own, topic);
     cluster.node(id).disk().repair();
     awaitHealth(others, "All is well");
   }
@@ -75,5 +89,16 @@ public class HungDiskIT extends JUnitSuite {
 
   private static String health(String servers) {
     return ToolProcess.milena("", "cluster", "health", "-b", servers).output();
+  }
+
+  /** The broker still takes itself for the leader, and would later truncate what it accepts. */
+  private static void assertAcknowledgesNothing(String server, String topic) {
+    Map<String, Object> properties =
+        Map.of("bootstrap.servers", server, "acks", "1", "retries", 0, "request.timeout.ms", 2_000);
+    try (KafkaProducer<String, String> producer =
+        new KafkaProducer<>(properties, new StringSerializer(), new StringSerializer())) {
+      Assert.assertThrows(
+          ExecutionException.class, () -> producer.send(new ProducerRecord<>(topic, "late")).get());
+    }
   }
 }

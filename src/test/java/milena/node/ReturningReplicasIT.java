@@ -317,6 +317,9 @@ public class ReturningReplicasIT extends JUnitSuite {
     awaitInSync(2, 3);
     assertEquals(numbers(1, 10), read(10));
     awaitProblem(2, Problem.Kind.DATA_LOSS, "set aside offsets 5 to 6");
+    cluster.stopNode(2);
+    cluster.startNode(2);
+    awaitProblem(2, Problem.Kind.DATA_AT_RISK, "may be the only copy");
     assertEquals(numbers(11, 12), setAside(2));
   }
 

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
 import milena.metadata.NewReplicas;
@@ -473,6 +474,7 @@ final class ReplicationWorld {
   }
 
   private void awaitRecovery(Runnable check) {
+    long deadlineMs = TOGETHER_BY_MS;
     while (true) {
       List<Long> settled =
           replicas.stream()
@@ -493,11 +495,27 @@ final class ReplicationWorld {
         ifTiered(tiered -> tiered.invariants.mustBeTidy());
         return;
       } catch (Violation apart) {
-        if (nowMs() >= TOGETHER_BY_MS) {
+        if (IntStream.range(0, partitions()).anyMatch(this::awaitsMissingRecords)) {
+          deadlineMs = TOGETHER_BY_MS + SimulatedController.BOOT_WAIT_MS;
+        }
+        if (nowMs() >= deadlineMs) {
           throw apart;
         }
       }
     }
+  }
+
+  /** Whether checkpoints prove that committed records can only be on a broker that is down. */
+  private boolean awaitsMissingRecords(int partition) {
+    if (decided(partition) == null || decided(partition).hasLeader()) {
+      return false;
+    }
+    RecoveryNote note = RecoveryNote.of(quorum.image(), name(partition));
+    List<RecoveryNote.End> ends =
+        brokers.stream().flatMap(each -> note.end(each.id).stream()).toList();
+    return brokers.stream().anyMatch(SimulatedBroker::isGone)
+        && ends.stream()
+            .anyMatch(proof -> ends.stream().allMatch(end -> end.offset() < proof.committedEnd()));
   }
 
   void ifTiered(Consumer<SimulatedTiering> what) {

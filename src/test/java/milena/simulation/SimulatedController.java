@@ -47,6 +47,9 @@ import org.apache.kafka.common.config.ConfigResource;
 final class SimulatedController {
   private static final long SESSION_MS = 700;
 
+  /** The documented wait for a broker that may have committed records. */
+  static final long BOOT_WAIT_MS = 100 * SESSION_MS;
+
   private final ReplicationWorld world;
   private final int voter;
   private final int term;
@@ -78,6 +81,7 @@ final class SimulatedController {
     this.elections = new ElectionDecisions(rules);
     this.sessions = new BrokerSessions(SESSION_MS, clock.nowMs(), -1);
     this.logEndWaits = new LogEndWaits(SESSION_MS, clock::nowMs);
+    logEndWaits.onImage(image);
     check();
   }
 

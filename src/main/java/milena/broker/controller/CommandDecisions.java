@@ -137,6 +137,7 @@ final class CommandDecisions {
    * @return the events to commit, and the action that sends the reply afterwards
    */
   Proposal<Runnable> decide(ClusterImage image, DecidingCommand<?> command) {
+    logEndWaits.onImage(image);
     return checkHistory(image, command)
         .map(rejection -> rejection.<Runnable>map(outcome -> () -> command.refuse(outcome)))
         .orElseGet(() -> onNodeCommand(image, command));

@@ -332,7 +332,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
             election.id().partition(),
             election.leader(),
             election.ofLastKnownLeader()
-                ? "its last known leader, since no complete replica is left"
+                ? "its last known leader or its longest log, since no complete replica is left"
                 : "which was not in sync (unclean election)",
             election.before().replicas(),
             election.before().isr(),

@@ -48,7 +48,9 @@ final class SetAsideCleanup {
     this.directory = directory;
   }
 
-  /** Returns the directories that have stayed for longer than the minimum age. */
+  /**
+   * Returns the directories that need an operator: old ones, and those with acknowledged records.
+   */
   List<Path> run(ClusterImage image, long nowMs) {
     List<Path> overdue = new ArrayList<>();
     try {
@@ -60,7 +62,7 @@ final class SetAsideCleanup {
           LOG.info(
               "Deleting {}: its records were fetched again, or have expired.", kept.directory());
           directory.erase(kept.directory());
-        } else if (isOld) {
+        } else if (isOld || kept.wereAcknowledged()) {
           overdue.add(kept.directory());
         }
       }

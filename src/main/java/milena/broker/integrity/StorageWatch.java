@@ -47,7 +47,7 @@ public final class StorageWatch {
     Map<String, Problem> now = new HashMap<>();
     scans.flaws().forEach((replica, flaw) -> now.put("damage " + replica, of(replica, flaw)));
     scans.strays().forEach((replica, files) -> now.put("cut " + replica, of(replica, files)));
-    if (++round % ROUNDS_PER_CLEANUP == 0) {
+    if (round++ % ROUNDS_PER_CLEANUP == 0) {
       overdue = cleanups.stream().flatMap(each -> each.run(image, nowMs).stream()).toList();
     }
     if (!overdue.isEmpty()) {
@@ -121,7 +121,7 @@ public final class StorageWatch {
 
   private Problem ofOverdue() {
     String text =
-        "Broker %d has kept set-aside records for over 7 days, because they may be the only copy: %s%s."
+        "Broker %d keeps set-aside records, because they may be the only copy: %s%s."
             + " Read them with 'milena log show DIRECTORY --records', and delete the directory.";
     String more = overdue.size() == 1 ? "" : " and " + (overdue.size() - 1) + " more *-truncated";
     return new Problem(Kind.DATA_AT_RISK, brokerId, text.formatted(brokerId, overdue.get(0), more));

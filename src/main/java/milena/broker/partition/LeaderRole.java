@@ -210,7 +210,9 @@ final class LeaderRole extends ReplicaRole {
 
   @Override
   void append(Append append) throws IOException {
-    stage(append, host.nowMs());
+    // Without new metadata, only the followers' fetches show that this replica still leads.
+    boolean needsFollowers = append.acks() > 0 && host.settings().isMetadataStalled();
+    stage(needsFollowers ? append.withAcksAll() : append, host.nowMs());
     if (stagedBytes >= WRITE_AT_BYTES) {
       write();
     } else if (unanswered.hasStaged()) {

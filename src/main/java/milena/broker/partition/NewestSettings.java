@@ -58,6 +58,11 @@ public final class NewestSettings {
     return lease != null && lease.hasLapsed(nowMs);
   }
 
+  /** As {@link SettingsLease#isMetadataStalled}. */
+  boolean isMetadataStalled() {
+    return lease != null && lease.isMetadataStalled();
+  }
+
   /** The same instance until a setting changes; it allocates nothing until then. */
   Version current() {
     if (images == null) {

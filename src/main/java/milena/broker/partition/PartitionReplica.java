@@ -94,6 +94,10 @@ public final class PartitionReplica {
       long deadlineNanos,
       AppendListener listener)
       implements LocalCommand {
+    Append withAcksAll() {
+      return new Append(records, (short) -1, origin, requiredLeaderEpoch, deadlineNanos, listener);
+    }
+
     /** Rejects the append without consulting a log. */
     public void refuse(Errors error) {
       refuse(AppendResult.refused(error, null, -1));

@@ -363,6 +363,9 @@ final class ReplicaRecovery {
             ? Optional.empty()
             : setAside(keptFrom);
     if (verdict == Verdict.SET_ASIDE_AS_LOST) {
+      if (kept.isPresent()) {
+        TruncatedRecords.markAcknowledged(kept.get());
+      }
       saveHighWatermark(cut.offset());
       lost(
           ("Acknowledged records of %s %s. Broker %d has set aside"

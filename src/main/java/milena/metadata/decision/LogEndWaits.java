@@ -2,8 +2,12 @@ package milena.metadata.decision;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import milena.common.TopicIdPartition;
+import milena.metadata.BrokerImage;
+import milena.metadata.ClusterImage;
 
 /**
  * Limits how long partitions wait for further replicas after a power loss. It is in memory only, so
@@ -22,9 +26,33 @@ public final class LogEndWaits {
   private final LongSupplier clockMs;
   private final Map<TopicIdPartition, Wait> waits = new HashMap<>();
 
+  /** The brokers that were unfenced when this controller took over; null before its first image. */
+  private Set<Integer> inherited;
+
+  private long takeoverMs;
+
   public LogEndWaits(long sessionMs, LongSupplier clockMs) {
     this.sessionMs = sessionMs;
     this.clockMs = clockMs;
+  }
+
+  /** Call it before each decision. */
+  public void onImage(ClusterImage image) {
+    if (inherited == null) {
+      takeoverMs = clockMs.getAsLong();
+      inherited =
+          image.brokers().values().stream()
+              .filter(broker -> !broker.fenced())
+              .map(BrokerImage::id)
+              .collect(Collectors.toSet());
+    }
+  }
+
+  /** Whether the broker may have failed together with the previous controller, and still boots. */
+  boolean mayBeBooting(int broker) {
+    return inherited != null
+        && inherited.contains(broker)
+        && clockMs.getAsLong() - takeoverMs < sessionMs * SESSIONS_FOR_RUNNING_BROKER;
   }
 
   /** The first call in a leader epoch starts the partition's wait. */

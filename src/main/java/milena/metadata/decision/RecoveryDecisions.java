@@ -253,9 +253,14 @@ public record RecoveryDecisions(ElectionRules rules) {
     Set<Integer> incomplete = note.get(Brokers.INCOMPLETE);
     Terms terms = terms(delta, id);
     int baseline = note.baseline(partition).orElse(NO_LEADER);
+    long reportedEnd = ends.values().stream().mapToLong(End::offset).max().orElseThrow();
+    boolean lacksCommitted =
+        ends.values().stream().anyMatch(each -> each.committedEnd() > reportedEnd);
     boolean awaitsRunningBroker =
         partition.replicas().stream()
-            .anyMatch(each -> !ends.containsKey(each) && terms.canLead().test(each));
+            .filter(each -> !ends.containsKey(each))
+            .anyMatch(
+                each -> terms.canLead().test(each) || lacksCommitted && waits.mayBeBooting(each));
     boolean hasWaited =
         ends.containsKey(baseline)
             && waits.isOver(id, partition.leaderEpoch(), awaitsRunningBroker);

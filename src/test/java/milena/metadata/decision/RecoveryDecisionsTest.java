@@ -277,6 +277,30 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   }
 
   @Test
+  public void aReplicaThatFailedWithTheControllerIsAwaitedIfCommittedRecordsAreMissing() {
+    waits.onImage(image);
+    losePowerAndRestart(1, 2);
+    report(1, Kind.END, 0, 5, 5);
+    nowMs += LogEndWaits.SESSIONS_FOR_STOPPED_BROKER * SESSION_MS;
+    report(2, Kind.END, 0, 5, 9);
+    assertFalse("broker 3 may have offsets 5 to 8", partition().hasLeader());
+
+    nowMs += LogEndWaits.SESSIONS_FOR_RUNNING_BROKER * SESSION_MS;
+    report(1, Kind.END, 0, 5, 5);
+    assertEquals(1, partition().leader());
+  }
+
+  @Test
+  public void aReplicaThatWasDownBeforeAPowerLossIsNotAwaited() {
+    losePowerAndRestart(1, 2);
+    waits.onImage(image);
+    report(1, Kind.END, 0, 5, 5);
+    nowMs += LogEndWaits.SESSIONS_FOR_STOPPED_BROKER * SESSION_MS;
+    report(2, Kind.END, 0, 5, 9);
+    assertEquals(1, partition().leader());
+  }
+
+  @Test
   public void afterAPowerLossALaterEpochWinsOnlyIfItContinuesTheLastLeadersLog() {
     losePowerAndRestart(1, 2);
     LogReport own = new LogReport(ID, partition().leaderEpoch(), Kind.END, 1, 12, 5);
