@@ -16,6 +16,7 @@ import milena.broker.fetcher.FetcherConnection;
 import milena.kafka.authentication.InterBrokerSecurity;
 import milena.kafka.server.EventLoops;
 import milena.metadata.BrokerImage.Endpoint;
+import milena.threads.ThreadFactories;
 import milena.threads.Threads;
 
 /** Opens a node's connections to other brokers, which have event loops of their own. */
@@ -61,7 +62,8 @@ public final class BrokerConnections implements FetcherConnection.Dialer, AutoCl
     this.receiveBufferBytes = receiveBufferBytes;
     // Each connection has one step at a time, which bounds those that wait.
     this.logins =
-        Threads.pool(LOGIN_THREADS, Integer.MAX_VALUE, Threads.numbered("milena-link-login"));
+        Threads.pool(
+            LOGIN_THREADS, Integer.MAX_VALUE, ThreadFactories.numbered("milena-link-login"));
   }
 
   private synchronized EventLoopGroup group() {

@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.ObjIntConsumer;
-import milena.log.LogView.AbortedTransaction;
 import milena.log.segment.BatchHeaders;
 import milena.log.segment.DamagedLogException;
 import milena.log.segment.LeaderEpochs;
 import milena.log.segment.Segment;
 import milena.log.segment.SegmentFile;
+import milena.record.AbortedTransaction;
 import milena.record.RecordBatch;
 
 /**

@@ -8,6 +8,7 @@ import milena.common.config.MirrorConfig;
 import milena.log.segment.LeaderEpochs;
 import milena.log.segment.LogCipher;
 import milena.log.segment.OffsetOutOfLogException;
+import milena.record.AbortedTransaction;
 import milena.record.VerificationGuard;
 
 /**
@@ -151,9 +152,6 @@ public interface LogView {
   List<ProducerStateView> activeProducers();
 
   record TimestampAndOffset(long timestampMs, long offset, int leaderEpoch) {}
-
-  /** An aborted transaction: consumers skip the producer's records from {@code firstOffset} on. */
-  record AbortedTransaction(long producerId, long firstOffset, long lastOffset) {}
 
   /** A producer's state (KIP-664); unknown values are -1. */
   record ProducerStateView(

@@ -2,7 +2,7 @@ package milena.mirror;
 
 import java.nio.ByteBuffer;
 import java.util.List;
-import milena.log.LogView.AbortedTransaction;
+import milena.record.AbortedTransaction;
 
 /**
  * Holds the result of a read_committed read of one partition.

@@ -1,6 +1,5 @@
 package milena.threads;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -22,16 +21,6 @@ public final class Threads {
     Thread thread = daemon(name, task);
     thread.start();
     return thread;
-  }
-
-  /** Returns a factory of daemon threads named {@code <name>-<pool number>-<thread number>}. */
-  public static ThreadFactory numbered(String name) {
-    return new DefaultThreadFactory(name, true);
-  }
-
-  /** Returns a factory like {@link #numbered}, whose threads have the lowest priority. */
-  public static ThreadFactory lowPriority(String name) {
-    return new DefaultThreadFactory(name, true, Thread.MIN_PRIORITY);
   }
 
   /**

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import milena.log.ClosedSegment;
-import milena.log.LogView.AbortedTransaction;
 import milena.log.segment.TransactionIndex;
+import milena.record.AbortedTransaction;
 import milena.record.RecordBatch;
 import milena.tier.SegmentTrailer.Mark;
 

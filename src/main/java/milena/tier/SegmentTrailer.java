@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import milena.log.ClosedSegment;
-import milena.log.LogView.AbortedTransaction;
 import milena.log.segment.LeaderEpochs;
+import milena.record.AbortedTransaction;
 
 /**
  * Holds the data that a reader needs about a remote segment besides its batches.

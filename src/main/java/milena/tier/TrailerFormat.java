@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
-import milena.log.LogView.AbortedTransaction;
 import milena.log.segment.LeaderEpochs;
+import milena.record.AbortedTransaction;
 import milena.tier.SegmentTrailer.Mark;
 
 /**

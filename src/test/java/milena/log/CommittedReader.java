@@ -7,7 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
-import milena.log.LogView.AbortedTransaction;
+import milena.record.AbortedTransaction;
 import milena.record.ControlRecord;
 import milena.record.RecordBatch;
 import milena.record.RecordBatches;

@@ -23,6 +23,7 @@ import milena.log.disk.LogFiles;
 import milena.log.producer.AppendOutcome;
 import milena.log.segment.BatchHeaders;
 import milena.log.segment.DamagedLogException;
+import milena.record.AbortedTransaction;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
 import milena.record.ControlRecord;
@@ -201,8 +202,7 @@ public class CompactionTest extends JUnitSuite {
       assertEquals(8, log.lastStableOffset(8));
       assertTrue(compact(log, NOW));
       assertEquals(List.of("1:b=by 8", "4:c=by 7", "6:end=1", "7:end=2"), contents(log));
-      assertEquals(
-          List.of(new LogView.AbortedTransaction(7, 0, 2)), log.view().abortedTransactions(0, 8));
+      assertEquals(List.of(new AbortedTransaction(7, 0, 2)), log.view().abortedTransactions(0, 8));
       put(log, "end", "3");
       assertTrue(compact(log, NOW));
       put(log, "end", "4");

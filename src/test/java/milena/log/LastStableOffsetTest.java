@@ -5,8 +5,8 @@ import static org.junit.Assert.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.util.List;
-import milena.log.LogView.AbortedTransaction;
 import milena.log.producer.AppendOutcome;
+import milena.record.AbortedTransaction;
 import milena.record.AppendOrigin;
 import milena.record.ControlRecord;
 import org.apache.kafka.common.TopicPartition;

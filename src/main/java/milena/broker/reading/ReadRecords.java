@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import milena.log.LogSlice;
-import milena.log.LogView.AbortedTransaction;
 import milena.log.segment.BatchHeaders;
+import milena.record.AbortedTransaction;
 
 /**
  * Holds the whole batches that a read has found, possibly none. They stay in their file until

@@ -28,6 +28,7 @@ import milena.schema.SchemaVersion;
 import milena.schema.Visibility;
 import milena.schema.format.InvalidSchema;
 import milena.schema.format.ParsedSchema;
+import milena.threads.ThreadFactories;
 import milena.threads.Threads;
 
 /**
@@ -48,7 +49,7 @@ public final class SchemaRegistry {
   private final RegistryContext context;
   private final SchemaCache cache = new SchemaCache();
   private final ThreadPoolExecutor parsers =
-      Threads.pool(PARSER_THREADS, Integer.MAX_VALUE, Threads.numbered("milena-schema"));
+      Threads.pool(PARSER_THREADS, Integer.MAX_VALUE, ThreadFactories.numbered("milena-schema"));
   private final ActorRef<SchemaFollower.Command> follower;
   private volatile SchemaImage image = SchemaImage.EMPTY;
 

@@ -22,6 +22,7 @@ import milena.http.HttpRequest;
 import milena.http.login.LoginQueue;
 import milena.http.login.PasswordLogin;
 import milena.http.login.Sessions;
+import milena.threads.ThreadFactories;
 import milena.threads.Threads;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -60,7 +61,7 @@ public final class Console implements HttpHandler {
   private final Sessions sessions;
   private final LoginQueue logins = new LoginQueue();
   private final Executor threads =
-      Threads.pool(THREADS, WAITING_MAX, Threads.lowPriority("milena-console"));
+      Threads.pool(THREADS, WAITING_MAX, ThreadFactories.lowPriority("milena-console"));
 
   /**
    * @param self this broker's id

@@ -8,6 +8,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import milena.quota.LoginFailures;
+import milena.threads.ThreadFactories;
 import milena.threads.Threads;
 
 /**
@@ -21,7 +22,7 @@ public final class LoginQueue {
   private final LoginFailures failures = new LoginFailures();
   private final Semaphore places = new Semaphore(WAITING_MAX);
   private final Executor thread =
-      Threads.pool(1, WAITING_MAX, Threads.lowPriority("milena-http-login"));
+      Threads.pool(1, WAITING_MAX, ThreadFactories.lowPriority("milena-http-login"));
 
   /**
    * Returns the check's result, or fails with a {@link RejectedExecutionException} when too many

@@ -15,6 +15,7 @@ import milena.http.HttpAnswer;
 import milena.http.HttpHandler;
 import milena.http.HttpRequest;
 import milena.metrics.Metrics;
+import milena.threads.ThreadFactories;
 import milena.threads.Threads;
 
 /**
@@ -35,7 +36,8 @@ public final class MetricsPage implements HttpHandler {
   private final Deque<PageWriter> sending = new ArrayDeque<>();
 
   /** Collects one scrape at a time, and exits when idle. */
-  private final Executor thread = Threads.pool(1, WAITING_MAX, Threads.numbered("milena-metrics"));
+  private final Executor thread =
+      Threads.pool(1, WAITING_MAX, ThreadFactories.numbered("milena-metrics"));
 
   public MetricsPage(Metrics metrics) {
     this.metrics = metrics;

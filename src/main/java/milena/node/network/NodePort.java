@@ -29,7 +29,7 @@ import milena.kafka.server.NodeConnections;
 import milena.kafka.server.ServerConfig;
 import milena.node.settings.NodeConfig;
 import milena.node.settings.Remoting;
-import milena.threads.Threads;
+import milena.threads.ThreadFactories;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
@@ -53,7 +53,7 @@ public final class NodePort implements NodeConnections, AutoCloseable {
 
   /** Each connection has one step at a time. */
   private final ExecutorService dialling =
-      Executors.newCachedThreadPool(Threads.numbered("milena-dial"));
+      Executors.newCachedThreadPool(ThreadFactories.numbered("milena-dial"));
 
   /**
    * Starts to bind the port on another thread.

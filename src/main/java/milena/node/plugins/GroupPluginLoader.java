@@ -15,6 +15,7 @@ import milena.common.config.BrokerConfig;
 import milena.group.modern.AssignorFailure;
 import milena.group.modern.Assignors;
 import milena.threads.GuardedCalls;
+import milena.threads.ThreadFactories;
 import milena.threads.Threads;
 import org.apache.kafka.common.utils.Utils;
 
@@ -94,7 +95,8 @@ record GroupPluginLoader(BrokerConfig config, String setting, List<Runnable> clo
 
   /** Gives a plugin its own threads, so that a slow plugin delays only its own callers. */
   GuardedCalls guard(Object plugin) {
-    ExecutorService threads = Threads.pool(THREADS, WAITING_MAX, Threads.numbered("milena-plugin"));
+    ExecutorService threads =
+        Threads.pool(THREADS, WAITING_MAX, ThreadFactories.numbered("milena-plugin"));
     closers.add(
         () -> {
           threads.shutdownNow();

@@ -17,7 +17,7 @@ import milena.metadata.PartitionImage;
 import milena.metadata.TieredTopics;
 import milena.metadata.TopicImage;
 import milena.store.StoreAction;
-import milena.threads.Threads;
+import milena.threads.ThreadFactories;
 import milena.tier.TieredPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +48,7 @@ final class PluginUpkeep implements AutoCloseable {
   }
 
   private static ScheduledExecutorService thread(String name) {
-    return Executors.newSingleThreadScheduledExecutor(Threads.numbered(name));
+    return Executors.newSingleThreadScheduledExecutor(ThreadFactories.numbered(name));
   }
 
   void start(Supplier<ClusterImage> images, Function<TieredPartition, Optional<LogView>> logs) {

@@ -1,7 +1,7 @@
 package milena.streams.core;
 
 import java.nio.ByteBuffer;
-import milena.log.LogView.AbortedTransaction;
+import milena.record.AbortedTransaction;
 import milena.record.RecordBatch;
 import milena.record.RecordBatches;
 import milena.record.RecordCursor;

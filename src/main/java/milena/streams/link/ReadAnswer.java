@@ -2,7 +2,7 @@ package milena.streams.link;
 
 import java.nio.ByteBuffer;
 import java.util.List;
-import milena.log.LogView.AbortedTransaction;
+import milena.record.AbortedTransaction;
 import org.apache.kafka.common.protocol.Errors;
 
 /**

@@ -28,6 +28,7 @@ import milena.log.segment.LeaderEpochs;
 import milena.log.segment.LogCipher;
 import milena.log.segment.OffsetOutOfLogException;
 import milena.metrics.ReplicaCounter;
+import milena.record.AbortedTransaction;
 import milena.record.BatchBuilder;
 import milena.record.RecordBatch;
 import milena.record.VerificationGuard;
@@ -57,7 +58,7 @@ public final class FilePartition implements PartitionHandle, AutoCloseable {
   private final Path path;
   private final FileChannel channel;
   private final List<Batch> batches = new ArrayList<>();
-  private final List<LogView.AbortedTransaction> aborted = new ArrayList<>();
+  private final List<AbortedTransaction> aborted = new ArrayList<>();
   private final List<LogView.ProducerStateView> producers = new ArrayList<>();
   private final TreeMap<Integer, Long> epochStarts = new TreeMap<>(Map.of(0, 0L));
   private volatile PartitionView view;
@@ -131,7 +132,7 @@ public final class FilePartition implements PartitionHandle, AutoCloseable {
   }
 
   public FilePartition abort(long producerId, long firstOffset, long lastOffset) {
-    aborted.add(new LogView.AbortedTransaction(producerId, firstOffset, lastOffset));
+    aborted.add(new AbortedTransaction(producerId, firstOffset, lastOffset));
     return this;
   }
 

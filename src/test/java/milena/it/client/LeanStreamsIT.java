@@ -73,7 +73,6 @@ public class LeanStreamsIT extends JUnitSuite {
               .filter(line -> line.startsWith("milena."))
               .filter(
                   line -> !line.matches("milena\\.(it|streams|common|record|threads|client)\\..*"))
-              .filter(line -> !line.startsWith("milena.log.LogView$AbortedTransaction"))
               .toList());
     }
   }

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import milena.log.LogView.AbortedTransaction;
+import milena.record.AbortedTransaction;
 import milena.record.BatchBuilder;
 import milena.streams.core.ReadPosition.Deliver;
 import milena.streams.core.ReadPosition.Fail;

@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
 import milena.common.TopicIdPartition;
-import milena.log.LogView.AbortedTransaction;
+import milena.record.AbortedTransaction;
 import milena.streams.link.StreamMessage.Answer;
 import milena.streams.link.StreamMessage.Ask;
 import milena.testing.SeedRule;

@@ -4,7 +4,7 @@ import static org.junit.Assert.assertEquals;
 
 import java.nio.ByteBuffer;
 import java.util.List;
-import milena.log.LogView.AbortedTransaction;
+import milena.record.AbortedTransaction;
 import milena.record.BatchBuilder;
 import milena.streams.link.ReadAnswer;
 import org.apache.kafka.common.compress.Compression;

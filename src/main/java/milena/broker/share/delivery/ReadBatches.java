@@ -6,7 +6,7 @@ import java.nio.channels.FileChannel;
 import java.util.ArrayList;
 import java.util.List;
 import milena.log.LogSlice;
-import milena.log.LogView.AbortedTransaction;
+import milena.record.AbortedTransaction;
 import milena.record.RecordBatch;
 import milena.share.delivery.LogBatch;
 

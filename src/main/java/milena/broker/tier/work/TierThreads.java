@@ -2,6 +2,7 @@ package milena.broker.tier.work;
 
 import java.util.List;
 import java.util.concurrent.ThreadPoolExecutor;
+import milena.threads.ThreadFactories;
 import milena.threads.Threads;
 
 /**
@@ -33,7 +34,8 @@ public record TierThreads(
 
   private static ThreadPoolExecutor pool(int nodeId, String job) {
     ThreadPoolExecutor pool =
-        Threads.pool(1, Integer.MAX_VALUE, Threads.numbered("milena-" + nodeId + "-tier-" + job));
+        Threads.pool(
+            1, Integer.MAX_VALUE, ThreadFactories.numbered("milena-" + nodeId + "-tier-" + job));
     pool.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // after the stop
     return pool;
   }

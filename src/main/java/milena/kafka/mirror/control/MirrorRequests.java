@@ -14,6 +14,7 @@ import milena.kafka.api.ImageWaits;
 import milena.kafka.api.mirror.MirrorMessages;
 import milena.kafka.api.mirror.MirrorQuery;
 import milena.metadata.mirror.MirrorSource;
+import milena.threads.ThreadFactories;
 import milena.threads.Threads;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -42,7 +43,7 @@ public final class MirrorRequests {
   }
 
   private static ExecutorService pool(String name) {
-    return Threads.pool(THREADS, WAITING_MAX, Threads.numbered("milena-mirror-" + name));
+    return Threads.pool(THREADS, WAITING_MAX, ThreadFactories.numbered("milena-mirror-" + name));
   }
 
   public CompletionStage<ApiMessage> query(ApiMessage request) {

@@ -18,7 +18,7 @@ import milena.metrics.Samples;
 import milena.mirror.MirrorHealth;
 import milena.mirror.MirrorMetrics;
 import milena.mirror.MirrorStatus;
-import milena.threads.Threads;
+import milena.threads.ThreadFactories;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,13 +60,15 @@ public final class RunningSource {
     sourceHealth = new MirrorHealth(name, context.problems());
     reconciler = new MirrorReconciler(context, client, sourceHealth);
     rounds =
-        Executors.newSingleThreadScheduledExecutor(Threads.numbered("milena-mirror-reconciler"));
+        Executors.newSingleThreadScheduledExecutor(
+            ThreadFactories.numbered("milena-mirror-reconciler"));
     rounds.scheduleWithFixedDelay(
         () -> round(isReconcilingBroker()), ROUND_MS, ROUND_MS, TimeUnit.MILLISECONDS);
     metrics = new MirrorMetrics(name);
     offsets = new OffsetRounds(name, context, client);
     offsetThread =
-        Executors.newSingleThreadScheduledExecutor(Threads.numbered("milena-mirror-offsets"));
+        Executors.newSingleThreadScheduledExecutor(
+            ThreadFactories.numbered("milena-mirror-offsets"));
     offsetThread.scheduleWithFixedDelay(
         () -> offsets.round(isReconcilingBroker()), 0, ROUND_MS, TimeUnit.MILLISECONDS);
   }

@@ -8,6 +8,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import milena.threads.ThreadFactories;
 import milena.threads.Threads;
 
 /**
@@ -45,7 +46,7 @@ public final class Logins {
   }
 
   private static Executor threads(int max, String name) {
-    ThreadPoolExecutor threads = Threads.pool(max, WAITING_MAX, Threads.numbered(name));
+    ThreadPoolExecutor threads = Threads.pool(max, WAITING_MAX, ThreadFactories.numbered(name));
     threads.setRejectedExecutionHandler(
         (task, full) -> {
           throw new RejectedExecutionException("too many clients are authenticating");

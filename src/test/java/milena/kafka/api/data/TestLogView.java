@@ -9,6 +9,7 @@ import milena.log.LogView;
 import milena.log.TieredHistory;
 import milena.log.segment.LeaderEpochs;
 import milena.log.segment.LogCipher;
+import milena.record.AbortedTransaction;
 import milena.record.VerificationGuard;
 
 /** A log that has a length and a size, and nothing to read. */
