@@ -255,7 +255,12 @@ final class FakeBroker implements BrokerLink {
   }
 
   private MetadataResponseData metadata(MetadataRequestData request) {
-    String name = request.topics().get(0).name();
+    MetadataResponseData response = new MetadataResponseData();
+    request.topics().forEach(each -> response.topics().add(describe(each.name())));
+    return response;
+  }
+
+  private MetadataResponseData.MetadataResponseTopic describe(String name) {
     var topic =
         new MetadataResponseData.MetadataResponseTopic()
             .setName(name)
@@ -268,9 +273,7 @@ final class FakeBroker implements BrokerLink {
                   .setPartitionIndex(i)
                   .setLeaderId(1));
     }
-    MetadataResponseData response = new MetadataResponseData();
-    response.topics().add(topic);
-    return response;
+    return topic;
   }
 
   /** Asks the coordinator's own logic. */

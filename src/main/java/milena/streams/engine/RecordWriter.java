@@ -188,7 +188,7 @@ final class RecordWriter<K, V> {
 
   private void find(String topic) {
     stage.onComplete(
-        directory.renew(topic), (found, failure) -> onTopicFound(topic, found, failure));
+        directory.renewOrCreate(topic), (found, failure) -> onTopicFound(topic, found, failure));
   }
 
   private void onTopicFound(String name, Topic topic, Throwable failure) {

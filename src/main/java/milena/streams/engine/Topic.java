@@ -1,6 +1,7 @@
 package milena.streams.engine;
 
 import java.util.List;
+import milena.client.PartitionLeader;
 import milena.common.TopicIdPartition;
 import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.Uuid;
@@ -8,10 +9,10 @@ import org.apache.kafka.common.Uuid;
 /**
  * Holds a topic's metadata.
  *
- * @param leaders the leading broker of each partition, -1 if there is none
+ * @param leaders by partition
  * @param cluster the brokers and this topic's partitions, in the form that Kafka's plugins take
  */
-public record Topic(String name, Uuid id, List<Integer> leaders, Cluster cluster) {
+public record Topic(String name, Uuid id, List<PartitionLeader> leaders, Cluster cluster) {
   public Topic {
     leaders = List.copyOf(leaders);
   }
@@ -22,7 +23,12 @@ public record Topic(String name, Uuid id, List<Integer> leaders, Cluster cluster
 
   /** The partition's leader; -1 if there is none or the partition doesn't exist. */
   public int leader(int partition) {
-    return partition < leaders.size() ? leaders.get(partition) : -1;
+    return partition < leaders.size() ? leaders.get(partition).broker() : -1;
+  }
+
+  /** The partition's leader epoch; -1 if it is unknown. */
+  int leaderEpoch(int partition) {
+    return partition < leaders.size() ? leaders.get(partition).epoch() : -1;
   }
 
   TopicIdPartition partition(int index) {

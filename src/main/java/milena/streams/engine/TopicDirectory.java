@@ -7,13 +7,13 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import milena.client.Calls;
+import java.util.stream.Stream;
 import milena.client.PartitionLeader;
 import milena.streams.link.BrokerLink;
 import org.apache.kafka.common.Cluster;
@@ -30,8 +30,8 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopi
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Caches topic metadata for one stream. It asks the brokers when a topic is missing or outdated,
- * with one request at a time for each topic. It is thread-safe.
+ * Caches topic metadata for one stream. It asks the brokers when a topic is missing or outdated. It
+ * is thread-safe.
  */
 public final class TopicDirectory {
   private static final short VERSION = 12;
@@ -40,7 +40,11 @@ public final class TopicDirectory {
   private final BrokerLink link;
   private final boolean mayCreate;
   private final Map<String, Topic> known = new ConcurrentHashMap<>();
-  private final Map<String, CompletableFuture<Topic>> asked = new ConcurrentHashMap<>();
+  private final MetadataBatches creating = new MetadataBatches(names -> update(names, true));
+  private final MetadataBatches existing = new MetadataBatches(names -> update(names, false));
+
+  /** If one of these topics is missing, somebody has deleted it on purpose. */
+  private final Set<String> seen = ConcurrentHashMap.newKeySet();
 
   /**
    * @param mayCreate whether lookups may create a missing topic, if the brokers allow it
@@ -54,72 +58,113 @@ public final class TopicDirectory {
     return known.get(topic);
   }
 
-  /** Requests new metadata; fails if the topic doesn't exist. */
+  /** The number of partitions of all cached topics. */
+  int cachedPartitions() {
+    return known.values().stream().mapToInt(Topic::partitions).sum();
+  }
+
+  void forget(String topic) {
+    known.remove(topic);
+    seen.remove(topic);
+  }
+
+  /** Requests new metadata; fails if the topic doesn't exist. It never recreates a topic. */
   public CompletionStage<Topic> renew(String topic) {
-    CompletableFuture<Topic> fresh = new CompletableFuture<>();
-    CompletableFuture<Topic> underWay = asked.putIfAbsent(topic, fresh);
-    if (underWay != null) {
-      return underWay;
-    }
-    fresh.whenComplete((found, failure) -> asked.remove(topic, fresh));
-    ask(List.of(new MetadataRequestTopic().setName(topic)))
-        .thenApply(response -> update(topic, response))
-        .whenComplete(
-            (found, failure) -> {
-              if (failure == null) {
-                fresh.complete(found);
-              } else {
-                fresh.completeExceptionally(Calls.unwrapped(failure));
-              }
-            });
-    return fresh;
+    return renew(topic, isCreatable(topic) ? creating : existing);
   }
 
-  private Topic update(String name, MetadataResponseData response) {
-    MetadataResponseTopic found =
-        response.topics().isEmpty() ? null : response.topics().iterator().next();
-    Errors error =
-        found == null ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.forCode(found.errorCode());
-    if (error != Errors.NONE) {
-      known.remove(name);
-      throw switch (error) {
-        case UNKNOWN_TOPIC_OR_PARTITION ->
-            new UnknownTopicOrPartitionException("There is no topic " + name);
-        case TOPIC_AUTHORIZATION_FAILED -> new TopicAuthorizationException(Set.of(name));
-        default -> error.exception();
-      };
-    }
-    Topic topic = topicOf(found, response);
-    known.put(name, topic);
-    return topic;
+  /** Like {@link #renew}, but also creates a topic that was deleted. */
+  CompletionStage<Topic> renewOrCreate(String topic) {
+    return renew(topic, mayCreate ? creating : existing);
   }
 
-  /** Requests the partitions of these topics. Missing topics are left out. */
-  CompletionStage<List<PartitionInfo>> partitions(Collection<String> names) {
-    List<CompletableFuture<List<PartitionInfo>>> lookups =
-        names.stream()
-            .map(name -> renew(name).handle(TopicDirectory::partitionsOf).toCompletableFuture())
-            .toList();
-    return CompletableFuture.allOf(lookups.toArray(CompletableFuture[]::new))
+  private boolean isCreatable(String topic) {
+    return mayCreate && !seen.contains(topic);
+  }
+
+  private CompletionStage<Topic> renew(String name, MetadataBatches batches) {
+    return batches
+        .request(List.of(name))
         .thenApply(
-            done ->
-                lookups.stream()
-                    .flatMap(each -> each.join().stream())
-                    .collect(Collectors.toList()));
+            response ->
+                find(name, response)
+                    .orElseThrow(
+                        () -> new UnknownTopicOrPartitionException("There is no topic " + name)));
   }
 
-  private static List<PartitionInfo> partitionsOf(Topic topic, Throwable failure) {
-    if (failure == null) {
-      return topic.cluster().partitionsForTopic(topic.name());
-    } else if (Calls.cause(failure) instanceof UnknownTopicOrPartitionException) {
-      return List.of();
+  private CompletionStage<MetadataResponseData> update(Set<String> names, boolean creates) {
+    return ask(
+            names.stream().map(name -> new MetadataRequestTopic().setName(name)).toList(), creates)
+        .thenApply(
+            response -> {
+              names.forEach(name -> cache(name, response));
+              return response;
+            });
+  }
+
+  private void cache(String name, MetadataResponseData response) {
+    if (errorOf(name, response) != Errors.NONE) {
+      known.remove(name);
+      return;
     }
-    throw Calls.cause(failure);
+    known.put(name, topicOf(response.topics().find(name), response));
+    if (mayCreate) {
+      seen.add(name);
+    }
+  }
+
+  private static Errors errorOf(String name, MetadataResponseData response) {
+    MetadataResponseTopic found = response.topics().find(name);
+    return found == null ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.forCode(found.errorCode());
+  }
+
+  private Optional<Topic> find(String name, MetadataResponseData response) {
+    Errors error = errorOf(name, response);
+    return switch (error) {
+      case NONE -> Optional.ofNullable(known.get(name));
+      case UNKNOWN_TOPIC_OR_PARTITION -> Optional.empty();
+      case TOPIC_AUTHORIZATION_FAILED -> throw new TopicAuthorizationException(Set.of(name));
+      default -> throw error.exception();
+    };
+  }
+
+  /** Creates those of the topics that were never seen, if that is allowed. */
+  CompletionStage<?> createMissing(Collection<String> names) {
+    return creating.request(names.stream().filter(this::isCreatable).toList());
+  }
+
+  /** Requests new metadata without creating a topic. Missing topics are left out. */
+  CompletionStage<List<Topic>> describe(Collection<String> names) {
+    return describe(names, existing);
+  }
+
+  private CompletionStage<List<Topic>> describe(Collection<String> names, MetadataBatches batches) {
+    return batches
+        .request(names)
+        .thenApply(
+            response -> names.stream().flatMap(name -> find(name, response).stream()).toList());
+  }
+
+  /** Requests the partitions of these topics. Missing topics are created or left out. */
+  CompletionStage<List<PartitionInfo>> partitions(Collection<String> names) {
+    Map<Boolean, List<String>> byCreatable =
+        names.stream().collect(Collectors.partitioningBy(this::isCreatable));
+    return describe(byCreatable.get(true), creating)
+        .thenCombine(
+            describe(byCreatable.get(false)),
+            (created, others) ->
+                partitionsOf(Stream.concat(created.stream(), others.stream()).toList()));
+  }
+
+  static List<PartitionInfo> partitionsOf(List<Topic> topics) {
+    return topics.stream()
+        .flatMap(topic -> topic.cluster().partitionsForTopic(topic.name()).stream())
+        .collect(Collectors.toList());
   }
 
   /** The names of all matching topics. */
   CompletionStage<Set<String>> matching(Pattern pattern, boolean includesInternal) {
-    return ask(null)
+    return ask(null, false)
         .thenApply(
             answer ->
                 answer.topics().stream()
@@ -131,7 +176,7 @@ public final class TopicDirectory {
 
   /** The partitions of all topics. */
   CompletionStage<Map<String, List<PartitionInfo>>> all() {
-    return ask(null)
+    return ask(null, false)
         .thenApply(
             answer ->
                 answer.topics().stream()
@@ -143,21 +188,19 @@ public final class TopicDirectory {
 
   /** Succeeds if any broker responds. */
   CompletionStage<MetadataResponseData> ping() {
-    return ask(List.of());
+    return ask(List.of(), false);
   }
 
-  private CompletionStage<MetadataResponseData> ask(List<MetadataRequestTopic> topics) {
+  private CompletionStage<MetadataResponseData> ask(
+      List<MetadataRequestTopic> topics, boolean creates) {
     MetadataRequestData request =
-        new MetadataRequestData()
-            .setTopics(topics)
-            .setAllowAutoTopicCreation(mayCreate && topics != null);
+        new MetadataRequestData().setTopics(topics).setAllowAutoTopicCreation(creates);
     return link.call(BrokerLink.ANY, request, VERSION, TIMEOUT)
         .thenApply(answer -> (MetadataResponseData) answer);
   }
 
   private static Topic topicOf(MetadataResponseTopic found, MetadataResponseData answer) {
-    List<Integer> leaders =
-        PartitionLeader.allOf(found).values().stream().map(PartitionLeader::broker).toList();
+    List<PartitionLeader> leaders = List.copyOf(PartitionLeader.allOf(found).values());
     return new Topic(found.name(), found.topicId(), leaders, clusterOf(found, answer));
   }
 

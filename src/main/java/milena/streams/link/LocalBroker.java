@@ -154,7 +154,7 @@ public record LocalBroker(
     }
     PartitionView view = handle.view();
     PartitionReader reader = new PartitionReader(handle, view, isolation(request));
-    Errors error = reader.checkLeader(request.offset());
+    Errors error = check(reader, request);
     if (error != Errors.NONE) {
       return done(ReadAnswer.empty(error, view.highWatermark()));
     }
@@ -168,6 +168,14 @@ public record LocalBroker(
     return new ParkedRead(handle, request).start();
   }
 
+  private static Errors check(PartitionReader reader, ReadRequest request) {
+    int epoch = reader.view().leaderEpoch();
+    if (request.leaderEpoch() < 0 || request.leaderEpoch() == epoch) {
+      return reader.checkLeader(request.offset());
+    }
+    return request.leaderEpoch() < epoch ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH;
+  }
+
   private static FetchIsolation isolation(ReadRequest request) {
     return FetchIsolation.ofConsumer(request.committedOnly());
   }
@@ -177,6 +185,10 @@ public record LocalBroker(
    */
   private CompletionStage<ReadAnswer> readBlocking(PartitionHandle handle, ReadRequest request) {
     PartitionReader reader = new PartitionReader(handle, handle.view(), isolation(request));
+    Errors error = check(reader, request);
+    if (error != Errors.NONE) {
+      return done(ReadAnswer.empty(error, reader.view().highWatermark()));
+    }
     int maxBytes = Math.max(0, Math.min(request.maxBytes(), maxReadBytes));
     return reader
         .readWhenLoaded(request.offset(), maxBytes, STORE_WAIT_MS, blocking)

@@ -22,7 +22,7 @@ import org.apache.kafka.common.utils.Utils;
  * <pre>
  *   call    0 | api (2) | version (2) | client id length (2) | it | Kafka's message
  *   read    1 | topic id (16) | partition (4) | offset (8) | max bytes (4) | max wait (4)
- *             | committed only (1)
+ *             | committed only (1) | leader epoch (4; since 0.5, ignored before)
  *   write   2 | topic id (16) | partition (4) | acks (2) | timeout (4) | the batch
  *   in a transaction
  *           3 | transactional id length (2) | it | as write from the topic id on
@@ -51,10 +51,10 @@ final class Payloads {
   }
 
   static ByteString of(ReadRequest read) {
-    ByteBuffer head = ByteBuffer.allocate(38).put(READ);
+    ByteBuffer head = ByteBuffer.allocate(42).put(READ);
     put(read.partition(), head);
     head.putLong(read.offset()).putInt(read.maxBytes()).putInt(read.maxWaitMs());
-    head.put((byte) (read.committedOnly() ? 1 : 0));
+    head.put((byte) (read.committedOnly() ? 1 : 0)).putInt(read.leaderEpoch());
     return ByteString.fromArrayUnsafe(head.array());
   }
 
@@ -85,7 +85,12 @@ final class Payloads {
         return new Call(client, version, request);
       case READ:
         return new ReadRequest(
-            partition(from), from.getLong(), from.getInt(), from.getInt(), from.get() != 0);
+            partition(from),
+            from.getLong(),
+            from.getInt(),
+            from.getInt(),
+            from.get() != 0,
+            from.hasRemaining() ? from.getInt() : -1);
       case WRITE:
         return write(null, from);
       case TRANSACTIONAL_WRITE:

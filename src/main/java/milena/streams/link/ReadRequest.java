@@ -10,6 +10,18 @@ import milena.common.TopicIdPartition;
  *     batch may be larger
  * @param maxWaitMs how long the leader may wait for records
  * @param committedOnly whether to leave out records of open transactions
+ * @param leaderEpoch a leader in another epoch rejects the request (KIP-320); -1 if it is unknown
  */
 public record ReadRequest(
-    TopicIdPartition partition, long offset, int maxBytes, int maxWaitMs, boolean committedOnly) {}
+    TopicIdPartition partition,
+    long offset,
+    int maxBytes,
+    int maxWaitMs,
+    boolean committedOnly,
+    int leaderEpoch) {
+  /** Reads in any leader epoch. */
+  public ReadRequest(
+      TopicIdPartition partition, long offset, int maxBytes, int maxWaitMs, boolean committedOnly) {
+    this(partition, offset, maxBytes, maxWaitMs, committedOnly, -1);
+  }
+}

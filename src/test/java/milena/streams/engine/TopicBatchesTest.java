@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import milena.client.PartitionLeader;
 import milena.common.ProducerIdAndEpoch;
 import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.TopicPartition;
@@ -28,7 +29,12 @@ public class TopicBatchesTest extends JUnitSuite {
   }
 
   private static Set<Integer> chosen(List<Integer> leaders) {
-    Topic topic = new Topic("t", Uuid.ONE_UUID, leaders, Cluster.empty());
+    Topic topic =
+        new Topic(
+            "t",
+            Uuid.ONE_UUID,
+            leaders.stream().map(id -> new PartitionLeader(id, 0)).toList(),
+            Cluster.empty());
     List<PartitionBatches> all = new ArrayList<>();
     for (int i = 0; i < leaders.size(); i++) {
       all.add(
