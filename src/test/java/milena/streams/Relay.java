@@ -10,12 +10,16 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.RequestUtils;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Forwards a loopback port to a broker without TLS, as a NAT does. It notes the requests, and can
@@ -25,6 +29,7 @@ final class Relay implements AutoCloseable {
   private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final Set<Socket> clients = ConcurrentHashMap.newKeySet();
   private final Set<ApiKeys> requested = ConcurrentHashMap.newKeySet();
+  private final Map<String, Consumer<FetchRequestData>> fetchHooks = new ConcurrentHashMap<>();
   private final int brokerPort;
   private volatile Map<ApiKeys, Integer> latestVersions = Map.of();
 
@@ -49,6 +54,11 @@ final class Relay implements AutoCloseable {
   /** Announces no later versions than these on new connections. */
   void announce(Map<ApiKeys, Integer> latest) {
     latestVersions = latest;
+  }
+
+  /** Shows a client's Fetch requests to a hook, which may change them. */
+  void onFetch(String clientId, Consumer<FetchRequestData> hook) {
+    fetchHooks.put(clientId, hook);
   }
 
   private interface Loop {
@@ -92,7 +102,7 @@ final class Relay implements AutoCloseable {
             if (header.apiKey() == ApiKeys.API_VERSIONS) {
               versionRequests.put(header.correlationId(), header.apiVersion());
             }
-            return request;
+            return header.apiKey() == ApiKeys.FETCH ? hooked(request) : request;
           });
     } finally {
       clients.remove(client);
@@ -112,6 +122,15 @@ final class Relay implements AutoCloseable {
         out.write(ByteBuffer.allocate(4 + frame.length).putInt(frame.length).put(frame).array());
       }
     }
+  }
+
+  private byte[] hooked(byte[] request) {
+    ByteBuffer bytes = ByteBuffer.wrap(request);
+    RequestHeader header = RequestHeader.parse(bytes);
+    var fetch = new FetchRequestData(new ByteBufferAccessor(bytes), header.apiVersion());
+    fetchHooks.getOrDefault(header.clientId(), unchanged -> {}).accept(fetch);
+    return Utils.toArray(
+        RequestUtils.serialize(header.data(), header.headerVersion(), fetch, header.apiVersion()));
   }
 
   private byte[] aged(byte[] response, Map<Integer, Short> versionRequests) {

@@ -8,9 +8,11 @@ import milena.broker.partition.FetcherCommand.Follow;
 import milena.broker.partition.FetcherCommand.Position;
 import milena.broker.partition.FetcherCommand.Rejected;
 import milena.broker.throttle.ReplicationThrottle;
+import milena.client.FetcherSession;
 import milena.common.Backoff;
 import milena.common.TopicIdPartition;
 import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchResponseData;
 
 /**
@@ -100,8 +102,18 @@ final class FetcherPartitions {
         }
       }
     }
-    session.fill(request, changed.values(), maxBytes);
+    session.fill(request, changed.keySet(), id -> message(changed.get(id).position(), maxBytes));
     changed.clear();
+  }
+
+  private static FetchPartition message(Position position, int maxBytes) {
+    return new FetchPartition()
+        .setPartition(position.id().partition())
+        .setCurrentLeaderEpoch(position.leaderEpoch())
+        .setFetchOffset(position.offset())
+        .setLastFetchedEpoch(position.lastEpoch())
+        .setLogStartOffset(position.logStart())
+        .setPartitionMaxBytes(maxBytes);
   }
 
   void answered(FetchResponseData response) {

@@ -95,6 +95,11 @@ public class BrokerLanes {
     lane(purpose).waiting().add(call);
   }
 
+  /** Sends a call on the shared connection, which a closing client waits for. */
+  protected void callBeforeClose(NetworkCall call) {
+    lane(GENERAL).waiting().add(call);
+  }
+
   private CallLane lane(String purpose) {
     return callLanes.computeIfAbsent(
         purpose, same -> add(new CallLane(newConnection(purpose), new CallQueue())));

@@ -35,6 +35,14 @@ public abstract class NetworkLoop<R extends NetworkLoop.Routes> {
     /** Sends what can be sent now. */
     void send(long nowMs);
 
+    /** When {@link #send} is due again, if the next tick would be too late. */
+    default long wakeMs() {
+      return Long.MAX_VALUE;
+    }
+
+    /** Queues the last calls; runs before each {@link #send} while the client closes. */
+    default void closing(long nowMs) {}
+
     /** Whether an unfinished call is worth waiting for when the client closes. */
     default boolean delaysClose() {
       return false;
@@ -166,11 +174,15 @@ public abstract class NetworkLoop<R extends NetworkLoop.Routes> {
       return !isLast;
     }
     long nowMs = System.currentTimeMillis();
+    if (isLast) {
+      routes.closing(nowMs);
+    }
     routes.send(nowMs);
     if (isLast && !routes.delaysClose()) {
       return false;
     }
-    network.client().poll(tasks.isEmpty() ? TICK_MS : 0, nowMs);
+    long waitMs = Math.max(0, Math.min(TICK_MS, routes.wakeMs() - nowMs));
+    network.client().poll(tasks.isEmpty() ? waitMs : 0, nowMs);
     return true;
   }
 

@@ -56,6 +56,9 @@ public final class PortConfig extends AbstractConfig {
     define("receive.buffer.bytes", Type.INT, -1, atLeast(-1));
     define("max.in.flight.requests.per.connection", Type.INT, 5, atLeast(1));
     define("max.request.size", Type.INT, 1024 * 1024, atLeast(0));
+    define("client.rack", Type.STRING, "", null);
+    define("metadata.max.age.ms", Type.LONG, 300_000, atLeast(0));
+    define("fetch.max.wait.ms", Type.INT, 500, atLeast(0));
     define("fetch.min.bytes", Type.INT, 1, atLeast(0));
     define("fetch.max.bytes", Type.INT, 50 * 1024 * 1024, atLeast(0));
   }

@@ -1,9 +1,8 @@
 package milena.streams.port;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import milena.client.network.Lane;
 import milena.client.network.NetworkCall;
 import milena.client.network.PortConfig;
@@ -12,14 +11,8 @@ import milena.common.TopicIdPartition;
 import milena.streams.link.ReadAnswer;
 import milena.streams.port.FetchSchedule.Fetch;
 import milena.streams.port.FetchSchedule.Read;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
-import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
-import org.apache.kafka.common.message.FetchResponseData.PartitionData;
-import org.apache.kafka.common.protocol.Errors;
 
 /** Turns the reads for one broker into Fetch requests, as its {@link FetchSchedule} says. */
 final class FetchLane implements Lane {
@@ -27,7 +20,9 @@ final class FetchLane implements Lane {
   private static final int SHORT_WAIT_MS = 10;
 
   private final List<PortConnection> connections;
+  private final List<ReadSession> sessions;
   private final KnownTopics topics;
+  private final ReadReplicas replicas;
   private final FetchSchedule schedule;
   private final int minBytes;
   private final int maxBytes;
@@ -36,14 +31,22 @@ final class FetchLane implements Lane {
   /** The network client throttles only the connection of the response; a quota covers both. */
   private long throttledUntilMs;
 
-  FetchLane(List<PortConnection> connections, KnownTopics topics, PortConfig config) {
+  FetchLane(
+      List<PortConnection> connections,
+      KnownTopics topics,
+      ReadReplicas replicas,
+      PortConfig config) {
     this.connections = connections;
+    this.sessions = connections.stream().map(each -> new ReadSession(topics)).toList();
     this.topics = topics;
+    this.replicas = replicas;
     this.minBytes = config.getInt("fetch.min.bytes");
     this.maxBytes = config.getInt("fetch.max.bytes");
     this.timeoutMs = config.getInt("request.timeout.ms");
+    int maxWaitMs = config.getInt("fetch.max.wait.ms");
     // An application that sets a minimum size prefers few fetches to low latency.
-    this.schedule = new FetchSchedule(minBytes > 1 ? Integer.MAX_VALUE : SHORT_WAIT_MS);
+    this.schedule =
+        new FetchSchedule(minBytes > 1 ? maxWaitMs : Math.min(maxWaitMs, SHORT_WAIT_MS), maxWaitMs);
   }
 
   void add(Read read) {
@@ -52,23 +55,34 @@ final class FetchLane implements Lane {
 
   @Override
   public boolean send(long nowMs) {
-    int due = nowMs < throttledUntilMs ? FetchSchedule.NONE : schedule.due();
-    if (due == FetchSchedule.NONE) {
+    int due = schedule.due(nowMs);
+    if (due == FetchSchedule.NONE || nowMs < throttledUntilMs) {
       return true;
     }
     if (!connections.get(due).isReady(nowMs)) {
       return false;
     }
     Fetch fetch = schedule.take(due);
+    ReadSession session = sessions.get(due);
+    FetchRequestData message =
+        session
+            .request(fetch.reads())
+            .setMaxWaitMs(fetch.waitMs())
+            .setMinBytes(minBytes)
+            .setMaxBytes(maxBytes)
+            .setIsolationLevel((byte) (fetch.committedOnly() ? 1 : 0))
+            .setRackId(replicas.rack(nowMs));
     NetworkCall request =
-        NetworkCall.of(message(fetch), LATEST_VERSION, nowMs + fetch.waitMs() + timeoutMs);
+        NetworkCall.of(message, LATEST_VERSION, nowMs + fetch.waitMs() + timeoutMs);
     request
         .responseData()
-        .thenApply(response -> answer(fetch, (FetchResponseData) response))
+        .thenApply(response -> complete(fetch, session, (FetchResponseData) response))
         .whenComplete(
-            (hadRecords, failure) -> {
-              schedule.finished(due, fetch, failure != null || hadRecords);
+            (withRecords, failure) -> {
+              schedule.finished(
+                  due, fetch, failure == null ? withRecords : Set.of(), System.currentTimeMillis());
               if (failure != null) {
+                session.failed();
                 fetch
                     .reads()
                     .values()
@@ -79,53 +93,44 @@ final class FetchLane implements Lane {
     return true;
   }
 
-  private FetchRequestData message(Fetch fetch) {
-    Map<Uuid, FetchTopic> byTopic = new LinkedHashMap<>();
-    fetch
-        .reads()
-        .forEach(
-            (partition, read) ->
-                byTopic
-                    .computeIfAbsent(
-                        partition.topicId(),
-                        id -> new FetchTopic().setTopicId(id).setTopic(topics.name(id)))
-                    .partitions()
-                    .add(
-                        new FetchPartition()
-                            .setPartition(partition.partition())
-                            .setCurrentLeaderEpoch(topics.leaderEpoch(partition))
-                            .setFetchOffset(read.request().offset())
-                            .setPartitionMaxBytes(read.request().maxBytes())));
-    return new FetchRequestData()
-        .setMaxWaitMs(fetch.waitMs())
-        .setMinBytes(minBytes)
-        .setMaxBytes(maxBytes)
-        .setIsolationLevel((byte) (fetch.committedOnly() ? 1 : 0))
-        .setTopics(new ArrayList<>(byTopic.values()));
+  /** When {@link #send} has more to do without another event. */
+  long wakeMs() {
+    return schedule.wakeMs();
   }
 
-  /** Completes all reads of the fetch, and returns whether any of them got records. */
-  private boolean answer(Fetch fetch, FetchResponseData response) {
+  /** Completes all reads of the fetch, and returns the partitions that got records. */
+  private Set<TopicIdPartition> complete(
+      Fetch fetch, ReadSession session, FetchResponseData response) {
+    long nowMs = System.currentTimeMillis();
     if (response.throttleTimeMs() > 0) {
-      throttledUntilMs = System.currentTimeMillis() + response.throttleTimeMs();
+      throttledUntilMs = nowMs + response.throttleTimeMs();
     }
-    boolean hadRecords = false;
-    for (FetchableTopicResponse topic : response.responses()) {
-      Uuid id = topics.id(topic.topicId(), topic.topic());
-      for (PartitionData data : topic.partitions()) {
-        Read read = fetch.reads().get(new TopicIdPartition(id, data.partitionIndex()));
-        if (read == null) {
-          continue;
-        }
-        ReadAnswer answer = FetchResults.answer(data);
-        hadRecords |= answer.records().hasRemaining();
-        read.answer().complete(answer);
-      }
-    }
-    // A throttled or failed fetch names no partitions.
-    ReadAnswer nothing = ReadAnswer.empty(Errors.forCode(response.errorCode()), -1);
-    fetch.reads().values().forEach(read -> read.answer().complete(nothing));
-    return hadRecords;
+    Set<TopicIdPartition> withRecords = new HashSet<>();
+    session
+        .received(response)
+        .forEach(
+            (partition, data) -> {
+              if (data.preferredReadReplica() >= 0) {
+                replicas.prefer(
+                    partition, data.preferredReadReplica(), topics.leaderEpoch(partition), nowMs);
+              }
+              ReadAnswer answer = FetchResults.answer(data);
+              if (answer.records().hasRemaining()) {
+                withRecords.add(partition);
+              }
+              fetch.reads().get(partition).answer().complete(answer);
+            });
+    fetch.reads().forEach((partition, read) -> read.answer().complete(session.unlisted(partition)));
+    return withRecords;
+  }
+
+  /** Stops fetching, and returns the calls that close the fetch sessions. */
+  List<NetworkCall> close(long nowMs) {
+    throttledUntilMs = Long.MAX_VALUE;
+    return sessions.stream()
+        .flatMap(session -> session.close().stream())
+        .map(message -> NetworkCall.of(message, LATEST_VERSION, nowMs + timeoutMs))
+        .toList();
   }
 
   @Override

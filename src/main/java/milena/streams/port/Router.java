@@ -15,6 +15,7 @@ import milena.client.network.CallQueue;
 import milena.client.network.Network;
 import milena.client.network.NetworkCall;
 import milena.client.network.NetworkLoop;
+import milena.common.TopicIdPartition;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.ReadAnswer;
 import milena.streams.link.ReadRequest;
@@ -48,6 +49,7 @@ final class Router implements NetworkLoop.Routes {
   private final Network network;
   private final ClusterCheck clusterCheck;
   private final KnownTopics topics = new KnownTopics();
+  private final ReadReplicas replicas;
   private final CallQueue anyCalls = new CallQueue();
 
   /** By id; bootstrap servers have negative ids. */
@@ -61,6 +63,10 @@ final class Router implements NetworkLoop.Routes {
 
   Router(Network network) {
     this.network = network;
+    this.replicas =
+        new ReadReplicas(
+            network.config().getString("client.rack"),
+            network.config().getLong("metadata.max.age.ms"));
     this.clusterCheck = new ClusterCheck(network.config().checksCluster());
     network.config().bootstrapNodes().forEach(each -> locate(each.id(), each.host(), each.port()));
   }
@@ -77,10 +83,40 @@ final class Router implements NetworkLoop.Routes {
     return call.responseData().thenApply(this::learn);
   }
 
-  CompletionStage<ReadAnswer> read(int broker, ReadRequest request) {
-    if (!brokers.containsKey(broker) || !topics.isLedBy(request.partition(), broker)) {
-      return CompletableFuture.completedFuture(ReadAnswer.empty(Errors.NOT_LEADER_OR_FOLLOWER, -1));
+  CompletionStage<ReadAnswer> read(int leader, ReadRequest request) {
+    TopicIdPartition partition = request.partition();
+    if (!brokers.containsKey(leader) || !topics.isLedBy(partition, leader)) {
+      return CompletableFuture.completedFuture(wrongBroker());
     }
+    int replica =
+        replicas.select(
+            partition, leader, topics.leaderEpoch(partition), System.currentTimeMillis());
+    if (replica == leader) {
+      return fetch(leader, request);
+    }
+    if (!brokers.containsKey(replica) || !inService.contains(replica)) {
+      return CompletableFuture.completedFuture(followerFailed(partition));
+    }
+    return fetch(replica, request)
+        .handle(
+            (answer, failure) ->
+                failure == null && answer.error() == Errors.NONE
+                    ? answer
+                    : followerFailed(partition));
+  }
+
+  /** Hides the follower's error: only the leader can tell that an offset is out of range. */
+  private ReadAnswer followerFailed(TopicIdPartition partition) {
+    replicas.failed(partition, System.currentTimeMillis());
+    return wrongBroker();
+  }
+
+  /** Makes the stream refresh its metadata, and retry after a backoff. */
+  private static ReadAnswer wrongBroker() {
+    return ReadAnswer.empty(Errors.NOT_LEADER_OR_FOLLOWER, -1);
+  }
+
+  private CompletionStage<ReadAnswer> fetch(int broker, ReadRequest request) {
     var read = new FetchSchedule.Read(request, new CompletableFuture<>());
     brokers.get(broker).fetches.add(read);
     return read.answer();
@@ -120,7 +156,7 @@ final class Router implements NetworkLoop.Routes {
     if (node.isEmpty() || known != null && known.node().equals(node)) {
       return;
     }
-    brokers.put(id, new StreamLanes(network, node, topics, clusterCheck));
+    brokers.put(id, new StreamLanes(network, node, topics, replicas, clusterCheck));
     if (known != null) {
       chosen = null;
       known.disconnect(new DisconnectException("Broker " + id + " has a new address"));
@@ -140,6 +176,20 @@ final class Router implements NetworkLoop.Routes {
     if (!anyCalls.isEmpty()) {
       anyBroker(nowMs).serve(anyCalls, nowMs);
     }
+  }
+
+  @Override
+  public long wakeMs() {
+    long wakeMs = Long.MAX_VALUE;
+    for (StreamLanes broker : brokers.values()) {
+      wakeMs = Math.min(wakeMs, broker.fetches.wakeMs());
+    }
+    return wakeMs;
+  }
+
+  @Override
+  public void closing(long nowMs) {
+    brokers.values().forEach(broker -> broker.closeFetchSessions(nowMs));
   }
 
   private BrokerLanes anyBroker(long nowMs) {

@@ -13,15 +13,20 @@ final class StreamLanes extends BrokerLanes {
   final FetchLane fetches;
   final ProduceLane writes;
 
-  StreamLanes(Network network, Node node, KnownTopics topics, ClusterCheck cluster) {
+  StreamLanes(
+      Network network, Node node, KnownTopics topics, ReadReplicas replicas, ClusterCheck cluster) {
     super(
         network,
         node,
         node.host() + ":" + node.port(),
         metadata -> cluster.verify(node, metadata.clusterId()));
     var forFetches = List.of(newConnection("fetch"), newConnection("fetch"));
-    this.fetches = add(new FetchLane(forFetches, topics, network.config()));
+    this.fetches = add(new FetchLane(forFetches, topics, replicas, network.config()));
     this.writes = add(new ProduceLane(newConnection("produce"), topics, network.config()));
+  }
+
+  void closeFetchSessions(long nowMs) {
+    fetches.close(nowMs).forEach(this::callBeforeClose);
   }
 
   @Override

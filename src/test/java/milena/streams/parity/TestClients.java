@@ -57,6 +57,18 @@ public final class TestClients implements AutoCloseable {
         .createTopics(List.of(new NewTopic(topic, partitions, (short) 1).configs(configs)))
         .all()
         .get();
+    awaitLeaders(topic, partitions);
+  }
+
+  /** The same, with these replicas for each partition. */
+  public void createTopic(String topic, int partitions, List<Integer> replicas) throws Exception {
+    Map<Integer, List<Integer>> assignment = new HashMap<>();
+    IntStream.range(0, partitions).forEach(partition -> assignment.put(partition, replicas));
+    admin.createTopics(List.of(new NewTopic(topic, assignment))).all().get();
+    awaitLeaders(topic, partitions);
+  }
+
+  private void awaitLeaders(String topic, int partitions) {
     Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
     IntStream.range(0, partitions)
         .forEach(partition -> ends.put(new TopicPartition(topic, partition), OffsetSpec.latest()));
@@ -73,6 +85,19 @@ public final class TestClients implements AutoCloseable {
   }
 
   public void write(List<ProducerRecord<String, String>> records) throws Exception {
+    write(producer, records);
+  }
+
+  /** A new producer has no sequence numbers from before a topic was recreated or truncated. */
+  public void writeWithNewProducer(List<ProducerRecord<String, String>> records) throws Exception {
+    try (var fresh = producer(Map.of("max.in.flight.requests.per.connection", "1"))) {
+      write(fresh, records);
+    }
+  }
+
+  private static void write(
+      KafkaProducer<String, String> producer, List<ProducerRecord<String, String>> records)
+      throws Exception {
     for (Future<RecordMetadata> sent : records.stream().map(producer::send).toList()) {
       sent.get();
     }

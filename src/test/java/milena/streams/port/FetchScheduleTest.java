@@ -3,6 +3,7 @@ package milena.streams.port;
 import static org.junit.Assert.assertEquals;
 
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import milena.common.TopicIdPartition;
 import milena.streams.link.ReadRequest;
@@ -15,8 +16,11 @@ import org.scalatestplus.junit.JUnitSuite;
 public class FetchScheduleTest extends JUnitSuite {
   private static final int SHORT_MS = 10;
   private static final int LONG_MS = 500;
+  private static final Set<TopicIdPartition> FIRST =
+      Set.of(new TopicIdPartition(new Uuid(1, 1), 0));
 
-  private final FetchSchedule schedule = new FetchSchedule(SHORT_MS);
+  private final FetchSchedule schedule = new FetchSchedule(SHORT_MS, LONG_MS);
+  private long nowMs;
 
   @Test
   public void idlePartitionsShareOneLongPoll() {
@@ -27,7 +31,7 @@ public class FetchScheduleTest extends JUnitSuite {
   public void aPartitionThatComesBackPassesTheLongPoll() {
     longPoll(0, 1);
     read(2);
-    schedule.finished(1, expect(1, SHORT_MS, 2), false);
+    schedule.finished(1, expect(1, SHORT_MS, 2), Set.of(), nowMs);
     read(2);
     expect(1, SHORT_MS, 2);
   }
@@ -37,17 +41,38 @@ public class FetchScheduleTest extends JUnitSuite {
     Fetch idle = longPoll(0, 1);
     read(2);
     Fetch beside = expect(1, SHORT_MS, 2);
-    schedule.finished(0, idle, false);
+    schedule.finished(0, idle, Set.of(), nowMs);
     read(0, 1);
-    assertEquals(FetchSchedule.NONE, schedule.due());
-    schedule.finished(1, beside, false);
+    assertEquals(FetchSchedule.NONE, schedule.due(nowMs));
+    schedule.finished(1, beside, Set.of(), nowMs);
     read(2);
     expect(0, LONG_MS, 0, 1, 2);
   }
 
   @Test
-  public void noLongPollFollowsAFetchWithRecords() {
-    schedule.finished(0, longPoll(0, 1), true);
+  public void aStreamThatKeepsUpNeedsOneLongPollForEachResponse() {
+    schedule.finished(0, longPoll(0, 1), FIRST, nowMs);
+    read(1);
+    assertEquals(FetchSchedule.NONE, schedule.due(nowMs));
+    read(0);
+    expect(0, LONG_MS, 1, 0);
+  }
+
+  @Test
+  public void idlePartitionsWaitOnlyBrieflyForASlowStream() {
+    schedule.finished(0, longPoll(0, 1), FIRST, nowMs);
+    read(1);
+    nowMs = schedule.wakeMs();
+    assertEquals(FetchSchedule.LINGER_MS, nowMs);
+    expect(0, LONG_MS, 1);
+    read(0);
+    expect(1, SHORT_MS, 0);
+  }
+
+  @Test
+  public void aPartitionWithRecordsDoesNotWaitForAnother() {
+    Fetch both = longPoll(0, 1);
+    schedule.finished(0, both, both.reads().keySet(), nowMs);
     read(1);
     expect(0, SHORT_MS, 1);
   }
@@ -59,8 +84,8 @@ public class FetchScheduleTest extends JUnitSuite {
     read(1);
     expect(1, SHORT_MS, 1);
     read(2, 3);
-    assertEquals(FetchSchedule.NONE, schedule.due());
-    schedule.finished(0, first, true);
+    assertEquals(FetchSchedule.NONE, schedule.due(nowMs));
+    schedule.finished(0, first, FIRST, nowMs);
     expect(0, SHORT_MS, 2, 3);
   }
 
@@ -73,7 +98,7 @@ public class FetchScheduleTest extends JUnitSuite {
 
   private Fetch longPoll(Integer... partitions) {
     read(partitions);
-    schedule.finished(0, expect(0, SHORT_MS, partitions), false);
+    schedule.finished(0, expect(0, SHORT_MS, partitions), Set.of(), nowMs);
     read(partitions);
     return expect(0, LONG_MS, partitions);
   }
@@ -87,7 +112,7 @@ public class FetchScheduleTest extends JUnitSuite {
   }
 
   private Fetch expect(int connection, int waitMs, Integer... partitions) {
-    assertEquals(connection, schedule.due());
+    assertEquals(connection, schedule.due(nowMs));
     Fetch fetch = schedule.take(connection);
     assertEquals(waitMs, fetch.waitMs());
     assertEquals(

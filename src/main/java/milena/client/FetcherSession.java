@@ -1,10 +1,12 @@
-package milena.broker.fetcher;
+package milena.client;
 
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import milena.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -15,25 +17,25 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.requests.FetchMetadata;
 
 /**
- * Implements the follower's side of an incremental fetch session (KIP-227). A request lists only
+ * Implements the client's side of an incremental fetch session (KIP-227). A request lists only
  * partitions whose fetch position has changed, so idle partitions cost nothing.
  */
-final class FetcherSession {
+public final class FetcherSession {
   private int id = FetchMetadata.INVALID_SESSION_ID;
   private int epoch = FetchMetadata.INITIAL_EPOCH;
 
-  /** The partitions that the leader has in its session. */
+  /** The partitions that the broker has in its session. */
   private final Set<TopicIdPartition> known = new HashSet<>();
 
   private final Set<TopicIdPartition> removed = new HashSet<>();
 
   /** Whether the next request starts a session and names all partitions. */
-  boolean isNew() {
-    return id == FetchMetadata.INVALID_SESSION_ID;
+  public boolean isNew() {
+    return epoch == FetchMetadata.INITIAL_EPOCH;
   }
 
   /** Removes a partition from the session. */
-  void remove(TopicIdPartition partition) {
+  public void remove(TopicIdPartition partition) {
     if (known.remove(partition)) {
       removed.add(partition);
     }
@@ -42,29 +44,25 @@ final class FetcherSession {
   /**
    * Adds the changed partitions to the request; for a new session, {@code changed} has all of them.
    */
-  void fill(FetchRequestData request, Collection<FetcherPartition> changed, int maxBytes) {
+  public void fill(
+      FetchRequestData request,
+      Collection<TopicIdPartition> changed,
+      Function<TopicIdPartition, FetchPartition> positions) {
     request.setSessionId(id).setSessionEpoch(epoch);
     Map<Uuid, FetchTopic> topics = new HashMap<>();
-    for (FetcherPartition partition : changed) {
-      known.add(partition.id());
-      removed.remove(partition.id());
+    for (TopicIdPartition partition : changed) {
+      known.add(partition);
+      removed.remove(partition);
       topics
           .computeIfAbsent(
-              partition.id().topicId(),
+              partition.topicId(),
               topicId -> {
                 FetchTopic topic = new FetchTopic().setTopicId(topicId);
                 request.topics().add(topic);
                 return topic;
               })
           .partitions()
-          .add(
-              new FetchPartition()
-                  .setPartition(partition.id().partition())
-                  .setCurrentLeaderEpoch(partition.position().leaderEpoch())
-                  .setFetchOffset(partition.position().offset())
-                  .setLastFetchedEpoch(partition.position().lastEpoch())
-                  .setLogStartOffset(partition.position().logStart())
-                  .setPartitionMaxBytes(maxBytes));
+          .add(positions.apply(partition));
     }
     Map<Uuid, ForgottenTopic> forgotten = new HashMap<>();
     for (TopicIdPartition partition : removed) {
@@ -82,24 +80,40 @@ final class FetcherSession {
     removed.clear();
   }
 
-  /** Continues the session as the leader's response says. */
-  void answered(FetchResponseData response) {
+  /** Continues the session as the broker's response says. */
+  public void answered(FetchResponseData response) {
     if (isNew()) {
       id = response.sessionId();
-      epoch = FetchMetadata.INITIAL_EPOCH;
     }
-    if (!isNew()) {
+    if (id == FetchMetadata.INVALID_SESSION_ID) {
+      restart(); // the broker has no free cache slot
+    } else {
       epoch = FetchMetadata.nextEpoch(epoch);
     }
   }
 
   /**
-   * Starts a new session, because the leader doesn't know this one or may have lost track of it.
+   * Starts a new session, because the broker doesn't know this one or may have lost track of it.
    */
-  void reset() {
+  public void reset() {
     id = FetchMetadata.INVALID_SESSION_ID;
+    restart();
+  }
+
+  /** Starts a new session with a request that also closes this one. */
+  public void restart() {
     epoch = FetchMetadata.INITIAL_EPOCH;
     known.clear();
     removed.clear();
+  }
+
+  /** Returns the request that closes the session, if there is a session. */
+  public Optional<FetchRequestData> close() {
+    int closed = id;
+    reset();
+    return closed == FetchMetadata.INVALID_SESSION_ID
+        ? Optional.empty()
+        : Optional.of(
+            new FetchRequestData().setSessionId(closed).setSessionEpoch(FetchMetadata.FINAL_EPOCH));
   }
 }
