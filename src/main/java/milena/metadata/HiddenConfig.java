@@ -39,7 +39,7 @@ public record HiddenConfig(String name) {
   public static final HiddenConfig HISTORY = new HiddenConfig("history");
 
   /** The last {@link Rollback}. */
-  static final HiddenConfig ROLLBACK = new HiddenConfig("rollback");
+  public static final HiddenConfig ROLLBACK = new HiddenConfig("rollback");
 
   /** How often tiering was turned off, by topic id. */
   static final HiddenConfig TIER_EPOCHS = new HiddenConfig("tier-epochs");

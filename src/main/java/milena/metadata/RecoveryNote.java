@@ -62,6 +62,9 @@ public record RecoveryNote(Map<String, String> settings) {
     WITNESSES,
     /** Replicas of an undeleted topic that had all committed records at its deletion. */
     KEPT,
+    /** Stopped replicas that may have committed records which a power loss took from the others. */
+    AWAITED,
+
     /** Replicas that have reported damaged batches, and wait for their repair. */
     DAMAGED
   }
@@ -172,7 +175,8 @@ public record RecoveryNote(Map<String, String> settings) {
                 BASELINE,
                 Brokers.INCOMPLETE.name(),
                 Brokers.WITNESSES.name(),
-                Brokers.KEPT.name()));
+                Brokers.KEPT.name(),
+                Brokers.AWAITED.name()));
     return new RecoveryNote(kept);
   }
 

@@ -409,6 +409,14 @@ final class ReplicaRecovery {
               image.replicas(),
               command);
     }
+    List<Integer> awaited =
+        note.get(RecoveryNote.Brokers.AWAITED).stream()
+            .filter(broker -> note.end(broker).isEmpty())
+            .toList();
+    if (!awaited.isEmpty()) {
+      return "%s is offline after a power loss, which took acknowledged records. Start brokers %s, which may have them. The partition waits for 100 session timeouts (5 minutes by default)."
+          .formatted(handle, awaited);
+    }
     OptionalInt baseline = note.baseline(image);
     if (baseline.isPresent()) {
       return "%s is offline after a power loss. It resumes by itself when broker %d runs, and the other replicas have had time to return."

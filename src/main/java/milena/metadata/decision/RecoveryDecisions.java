@@ -3,6 +3,7 @@ package milena.metadata.decision;
 import static milena.metadata.PartitionImage.NO_LEADER;
 
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -253,14 +254,19 @@ public record RecoveryDecisions(ElectionRules rules) {
     Set<Integer> incomplete = note.get(Brokers.INCOMPLETE);
     Terms terms = terms(delta, id);
     int baseline = note.baseline(partition).orElse(NO_LEADER);
+    List<Integer> silent =
+        partition.replicas().stream().filter(each -> !ends.containsKey(each)).toList();
     long reportedEnd = ends.values().stream().mapToLong(End::offset).max().orElseThrow();
-    boolean lacksCommitted =
-        ends.values().stream().anyMatch(each -> each.committedEnd() > reportedEnd);
+    RecoveryNote awaiting = note.without(Brokers.AWAITED);
+    if (baseline != NO_LEADER
+        && ends.values().stream().anyMatch(each -> each.committedEnd() > reportedEnd)) {
+      // The next controller can't tell when these brokers have failed.
+      awaiting = note.plus(Brokers.AWAITED, silent.stream().filter(waits::mayBeBooting).toList());
+      RecoveryNotes.put(delta, id, awaiting);
+    }
     boolean awaitsRunningBroker =
-        partition.replicas().stream()
-            .filter(each -> !ends.containsKey(each))
-            .anyMatch(
-                each -> terms.canLead().test(each) || lacksCommitted && waits.mayBeBooting(each));
+        silent.stream().anyMatch(terms.canLead()::test)
+            || !Collections.disjoint(silent, awaiting.get(Brokers.AWAITED));
     boolean hasWaited =
         ends.containsKey(baseline)
             && waits.isOver(id, partition.leaderEpoch(), awaitsRunningBroker);

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -56,12 +57,30 @@ final class RecoveryPlan {
    */
   private static final String PLACEHOLDER = "Recovery:closed";
 
-  private static final Comparator<Source> BY_AGE =
-      Comparator.comparingInt((Source each) -> Rollback.of(each.image()).epoch())
-          .thenComparingLong(each -> each.image().lastSequence() - each.lostEntries())
-          .thenComparingLong(each -> -each.lostEntries());
+  /** The field of the rollback's record that holds the age of the recovery's source. */
+  private static final String BASE_AGE = "base.age";
 
-  private record Source(String place, ClusterImage image, long lostEntries) {}
+  private static final Comparator<Source> BY_AGE =
+      Comparator.comparingInt((Source each) -> each.age().epoch())
+          .thenComparingLong(each -> each.age().sequence())
+          .thenComparingLong(each -> -each.lostEntries())
+          .thenComparingInt(each -> Rollback.of(each.image()).epoch());
+
+  private record Source(String place, ClusterImage image, long lostEntries) {
+    /**
+     * The result of an earlier recovery is no newer than its own source, until a node has used it.
+     */
+    Age age() {
+      String base = HiddenConfig.ROLLBACK.in(image).get(BASE_AGE);
+      if (base == null || !image.membership().nodes().isEmpty()) {
+        return new Age(Rollback.of(image).epoch(), image.lastSequence() - lostEntries);
+      }
+      String[] numbers = base.split(" ");
+      return new Age(Integer.parseInt(numbers[0]), Long.parseLong(numbers[1]));
+    }
+  }
+
+  private record Age(int epoch, long sequence) {}
 
   private final NodeConfig config;
   private final List<Inventory> nodes;
@@ -158,6 +177,11 @@ final class RecoveryPlan {
             usedEpoch,
             nowMs,
             "'milena recover' rebuilt it on node " + config.broker().nodeId()));
+    Map<String, String> rollback =
+        new HashMap<>(HiddenConfig.ROLLBACK.in(ClusterImage.EMPTY.applyAll(events)));
+    Age age = hasUsers ? sources.get(0).age() : new Age(0, 0);
+    rollback.put(BASE_AGE, age.epoch() + " " + age.sequence());
+    events.add(HiddenConfig.ROLLBACK.replacedBy(rollback));
     return events;
   }
 

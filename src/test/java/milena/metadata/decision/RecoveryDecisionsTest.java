@@ -37,7 +37,7 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   private static final long SESSION_MS = 3_000;
 
   private long nowMs;
-  private final LogEndWaits waits = new LogEndWaits(SESSION_MS, () -> nowMs);
+  private LogEndWaits waits = new LogEndWaits(SESSION_MS, () -> nowMs);
   private ElectionRules rules = new ElectionRules(1, false);
   private ClusterImage image = Images.withTopic(Images.brokers(3), "t", Images.partition(1, 2, 3));
 
@@ -284,6 +284,13 @@ public class RecoveryDecisionsTest extends JUnitSuite {
     nowMs += LogEndWaits.SESSIONS_FOR_STOPPED_BROKER * SESSION_MS;
     report(2, Kind.END, 0, 5, 9);
     assertFalse("broker 3 may have offsets 5 to 8", partition().hasLeader());
+
+    waits = new LogEndWaits(SESSION_MS, () -> nowMs);
+    waits.onImage(image);
+    report(1, Kind.END, 0, 5, 5);
+    nowMs += LogEndWaits.SESSIONS_FOR_STOPPED_BROKER * SESSION_MS;
+    report(1, Kind.END, 0, 5, 5);
+    assertFalse("the next controller waits too", partition().hasLeader());
 
     nowMs += LogEndWaits.SESSIONS_FOR_RUNNING_BROKER * SESSION_MS;
     report(1, Kind.END, 0, 5, 5);

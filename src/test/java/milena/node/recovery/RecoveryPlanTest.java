@@ -147,6 +147,18 @@ public class RecoveryPlanTest extends JUnitSuite {
   }
 
   @Test
+  public void aRepeatedRecoveryUsesAnInventoryThatTheFirstOneLacked() {
+    Replica replica = replica(OLD, 0, 1, null);
+    ClusterImage fromDirectories = recover(node(1, List.of(), replica));
+    ClusterImage corrected =
+        recover(node(1, List.of(fromDirectories), replica), node(2, List.of(KNOWN)));
+    assertEquals("7", corrected.config(ORDERS).get("segment.ms"));
+
+    ClusterImage withoutIt = recover(node(1, List.of(NAMED, corrected), replica));
+    assertEquals("5", withoutIt.config(ORDERS).get("retention.ms"));
+  }
+
+  @Test
   public void noneOrTwoClustersAreRejected() {
     ClusterImage other = ClusterImage.EMPTY.apply(new ClusterEvent.ClusterNamed("other"));
     Assert.assertThrows(StartFailure.class, () -> recover(node(1, List.of(other))));
