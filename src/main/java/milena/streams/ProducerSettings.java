@@ -195,7 +195,7 @@ public final class ProducerSettings<K, V> {
     return with("close-on-producer-stop", closes);
   }
 
-  /** Runs the sink on this dispatcher, for serializers or interceptors that block. */
+  /** Runs the sink's stage and actor on this dispatcher, for plugins that block. */
   public ProducerSettings<K, V> withDispatcher(String dispatcher) {
     return with("use-dispatcher", dispatcher);
   }

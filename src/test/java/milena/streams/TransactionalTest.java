@@ -319,6 +319,32 @@ public class TransactionalTest extends JUnitSuite {
     rebalanceOften("org.apache.kafka.clients.consumer.CooperativeStickyAssignor");
   }
 
+  @Test
+  public void aRebalanceCommitsTheTransactionWhileAStepBlocks() throws Exception {
+    FakeBroker broker = new FakeBroker(1, 5);
+    CountingLink link = new CountingLink(new Brokers(broker), false);
+    ProducerSettings<String, String> settings =
+        producing(broker).withBrokers(link.brokers()).withEosCommitInterval(Duration.ofHours(1));
+    CompletableFuture<Void> unblocked = new CompletableFuture<>();
+    source(broker)
+        .map(
+            message -> {
+              if (message.record().offset() == 1) {
+                unblocked.join();
+              }
+              return copy(message);
+            })
+        .runWith(Transactional.sink(settings, "tx"), system);
+    try {
+      until("the transaction is open", () -> link.writes.get() > 0);
+      broker.rebalance();
+      until("the group is stable", broker::isStable);
+      assertEquals(List.of("0:0"), broker.committed());
+    } finally {
+      unblocked.complete(null);
+    }
+  }
+
   private void rebalanceOften(String assignor) throws Exception {
     FakeBroker broker = new FakeBroker(3, 100_000, seeds.random(), 0.02);
     DrainingControl<Done> running =

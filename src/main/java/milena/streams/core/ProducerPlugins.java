@@ -12,6 +12,7 @@ import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.Serializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Calls a running sink's serializers, partitioner and interceptors as Kafka's producer does.
  * Serializer instances from the settings may be shared with other streams, so they are neither
- * configured nor closed.
+ * configured nor closed. The stream calls {@link #onSend} and the serializers, and the sink's actor
+ * calls the partitioner and {@link #onAcknowledgement}.
  */
 public final class ProducerPlugins<K, V> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerPlugins.class);
@@ -98,11 +100,19 @@ public final class ProducerPlugins<K, V> implements AutoCloseable {
   }
 
   public byte[] key(ProducerRecord<K, V> record) {
-    return keySerializer.serialize(record.topic(), record.headers(), record.key());
+    return serialize(keySerializer, record, record.key());
   }
 
   public byte[] value(ProducerRecord<K, V> record) {
-    return valueSerializer.serialize(record.topic(), record.headers(), record.value());
+    return serialize(valueSerializer, record, record.value());
+  }
+
+  /** The bytes are read later, but with Kafka's producer a serializer may reuse its array. */
+  private <T> byte[] serialize(Serializer<T> serializer, ProducerRecord<K, V> record, T data) {
+    byte[] bytes = serializer.serialize(record.topic(), record.headers(), data);
+    return bytes == null || StringSerializer.class.equals(serializer.getClass())
+        ? bytes
+        : bytes.clone();
   }
 
   /** The record's own partition, or the partitioner's choice; null if there is neither. */

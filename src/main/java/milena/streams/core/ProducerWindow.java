@@ -81,6 +81,7 @@ public final class ProducerWindow<B> {
   }
 
   private final int inFlightMax;
+  private final boolean hasProducerId;
   private boolean isFirstAlone;
   private final Deque<Entry<B>> waiting = new ArrayDeque<>();
   private final Deque<Entry<B>> inFlight = new ArrayDeque<>();
@@ -95,7 +96,13 @@ public final class ProducerWindow<B> {
    */
   public ProducerWindow(int inFlightMax, boolean hasProducerId) {
     this.inFlightMax = Math.min(inFlightMax, IN_FLIGHT_MAX);
-    this.isFirstAlone = hasProducerId;
+    this.hasProducerId = hasProducerId;
+    sendNextAlone();
+  }
+
+  /** Treats the next batch as the first, for a partition that doesn't know the producer. */
+  public void sendNextAlone() {
+    isFirstAlone = hasProducerId;
   }
 
   /** Adds a batch at the end. */

@@ -3,7 +3,9 @@ package milena.streams.core;
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 import static org.apache.kafka.common.config.ConfigDef.ValidString.in;
 
+import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
@@ -11,6 +13,8 @@ import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigDef.Validator;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.metrics.JmxReporter;
 import org.apache.kafka.common.record.internal.CompressionType;
 
 /**
@@ -41,6 +45,10 @@ public final class SinkConfig extends AbstractConfig {
     define("max.in.flight.requests.per.connection", Type.INT, 5, atLeast(1));
     define("retry.backoff.ms", Type.LONG, 100L, atLeast(0));
     define("metadata.max.age.ms", Type.LONG, 300_000L, atLeast(0));
+    define("metadata.max.idle.ms", Type.LONG, 300_000L, atLeast(0));
+    define("metric.reporters", Type.LIST, JmxReporter.class.getName(), null);
+    define("metrics.num.samples", Type.INT, 2, atLeast(1));
+    define("metrics.sample.window.ms", Type.LONG, 30_000L, atLeast(0));
     define("transaction.timeout.ms", Type.INT, 60_000, null);
     define("key.serializer", Type.CLASS, null, null);
     define("value.serializer", Type.CLASS, null, null);
@@ -105,6 +113,16 @@ public final class SinkConfig extends AbstractConfig {
   /** Whether the leader detects duplicates by sequence numbers. */
   public boolean isIdempotent() {
     return getBoolean("enable.idempotence") && acks() == -1 && getInt("retries") > 0;
+  }
+
+  public Duration retryBackoff() {
+    return Duration.ofMillis(getLong("retry.backoff.ms"));
+  }
+
+  /** Whether to repeat a request for metadata or a producer id, within {@code max.block.ms}. */
+  public boolean mayRetry(RuntimeException cause, long waitedNanos) {
+    return cause instanceof RetriableException
+        && TimeUnit.NANOSECONDS.toMillis(waitedNanos) < getLong("max.block.ms");
   }
 
   public Compression compression() {

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Holds a sink's open batch and closed batches for one partition. A batch is closed when it is
- * full, or when it is old enough and no other is in flight. It is owned by its stage.
+ * full, or when it is old enough and no other is in flight. It is owned by the sink's actor.
  */
 final class PartitionBatches {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionBatches.class);
@@ -58,12 +58,8 @@ final class PartitionBatches {
     return closedBatches;
   }
 
-  /**
-   * Adds a record to the open batch.
-   *
-   * @return its size in bytes
-   */
-  int append(
+  /** Adds a record to the open batch. */
+  void append(
       long timestampMs,
       byte[] key,
       byte[] value,
@@ -77,9 +73,7 @@ final class PartitionBatches {
     if (open == null) {
       open = new ProducerBatch(compression, Math.max(batchBytes, about + 64), System.nanoTime());
     }
-    int before = open.recordCount() == 0 ? 0 : open.plainBytes();
     open.append(timestampMs, key, value, headers, pending, index);
-    return open.plainBytes() - before;
   }
 
   /**
@@ -137,9 +131,8 @@ final class PartitionBatches {
    * batches behind it get new sequence numbers, since the leader accepts no gap.
    *
    * @param expiry the failure of a batch that is out of time or retries; null for others
-   * @return by how many bytes the unacknowledged batches have shrunk
    */
-  int resume(Function<ProducerBatch, RuntimeException> expiry) {
+  void resume(Function<ProducerBatch, RuntimeException> expiry) {
     boolean isOvertaken = window.isOvertaken();
     window.rested();
     ProducerBatch oldest = window.oldest();
@@ -147,11 +140,11 @@ final class PartitionBatches {
       LOG.warn("The leader of {} has lost acknowledged records; starting a new epoch", partition);
       restartNumbers(oldest, true);
       window.takeWaiting().forEach(this::renumber);
-      return 0;
+      return;
     }
     RuntimeException cause = oldest.isRejected() ? oldest.lastError() : expiry.apply(oldest);
     if (cause == null) {
-      return 0;
+      return;
     }
     Deque<Entry<ProducerBatch>> behind = window.takeWaiting();
     ByteBuffer bytes = behind.remove().bytes();
@@ -160,12 +153,10 @@ final class PartitionBatches {
         oldest.failedAttempts() > 0
             || behind.stream().anyMatch(each -> each.batch().failedAttempts() > 0);
     restartNumbers(oldest, !isContent || isOvertaken || isAnyInDoubt);
-    int freedBytes = oldest.plainBytes();
     if (isContent && oldest.recordCount() > 1) {
       for (ProducerBatch half : oldest.halves(bytes)) {
         number(half);
         window.add(half, half.close(isTransactional));
-        freedBytes -= half.plainBytes();
       }
     } else {
       oldest.failed(partition, cause);
@@ -175,12 +166,10 @@ final class PartitionBatches {
       // With a new number, a batch that the leader may have already would be a duplicate.
       if (!isContent && (batch.failedAttempts() > 0 || expiry.apply(batch) != null)) {
         batch.failed(partition, cause);
-        freedBytes += batch.plainBytes();
       } else {
         renumber(each);
       }
     }
-    return freedBytes;
   }
 
   private void renumber(Entry<ProducerBatch> taken) {

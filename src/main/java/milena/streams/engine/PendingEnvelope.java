@@ -17,56 +17,90 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** Tracks an envelope until each of its records is acknowledged or has failed. */
+/**
+ * Tracks an envelope until its result can be emitted. The stage creates it, and the sink's actor
+ * owns it until it has an {@link Outcome}.
+ */
 final class PendingEnvelope<K, V, P> {
-  /** The stage that has taken the envelope. */
+  /** The actor that writes the envelope. */
   interface Listener<K, V, P> {
     /** One of the envelope's records can't be written. */
-    void recordFailed(PendingEnvelope<K, V, P> pending, RuntimeException cause);
+    void recordFailed(PendingEnvelope<K, V, P> pending, String topic, RuntimeException cause);
 
     /** The envelope's last record is acknowledged or has failed. */
-    default void done(PendingEnvelope<K, V, P> pending) {}
+    void done(PendingEnvelope<K, V, P> pending);
+  }
+
+  /** What the stage does when the envelope is its oldest. */
+  enum Outcome {
+    EMIT,
+    SKIP,
+    FAIL
   }
 
   private final Envelope<K, V, P> envelope;
   private final ProducerPlugins<K, V> plugins;
-  private final Listener<K, V, P> listener;
 
   /** The records to write, as the interceptors have returned them. */
   private final List<ProducerRecord<K, V>> records;
 
+  private final OutgoingRecord[] serialized;
   private final RecordMetadata[] places;
-  private int written;
+  private long sizeBytes;
+  private boolean isSerializable = true;
+  private Listener<K, V, P> listener;
   private int missing;
   private RuntimeException failure;
+  private volatile Outcome outcome;
 
-  PendingEnvelope(
-      Envelope<K, V, P> envelope, ProducerPlugins<K, V> plugins, Listener<K, V, P> listener) {
+  /** Passes the records through the interceptors and serializers. */
+  PendingEnvelope(Envelope<K, V, P> envelope, ProducerPlugins<K, V> plugins) {
     this.envelope = envelope;
     this.plugins = plugins;
-    this.listener = listener;
     List<ProducerRecord<K, V>> given = ProducerMessage.recordsOf(envelope);
     this.records = plugins.hasInterceptors() ? given.stream().map(plugins::onSend).toList() : given;
+    this.serialized = new OutgoingRecord[records.size()];
     this.places = new RecordMetadata[records.size()];
     this.missing = records.size();
+    for (int i = 0; i < serialized.length; i++) {
+      serialized[i] = OutgoingRecord.of(records.get(i), plugins);
+      sizeBytes += serialized[i].sizeBytes();
+      isSerializable &= serialized[i].failure() == null;
+    }
   }
 
   P passThrough() {
     return envelope.passThrough();
   }
 
-  /** Whether some records are not in a batch yet. */
-  boolean hasNext() {
-    return written < places.length;
+  int recordCount() {
+    return places.length;
   }
 
-  ProducerRecord<K, V> nextRecord() {
-    return records.get(written);
+  long sizeBytes() {
+    return sizeBytes;
   }
 
-  /** Takes the next record, and returns its index. */
-  int advance() {
-    return written++;
+  boolean isSerializable() {
+    return isSerializable;
+  }
+
+  ProducerRecord<K, V> record(int index) {
+    return records.get(index);
+  }
+
+  /** Removes a record's bytes, so that they don't stay on the heap next to their batch. */
+  OutgoingRecord takeSerialized(int index) {
+    OutgoingRecord taken = serialized[index];
+    serialized[index] = null;
+    return taken;
+  }
+
+  void reportTo(Listener<K, V, P> writer) {
+    listener = writer;
+    if (missing == 0) {
+      listener.done(this);
+    }
   }
 
   void acknowledged(int index, RecordMetadata place) {
@@ -75,12 +109,12 @@ final class PendingEnvelope<K, V, P> {
     countDown();
   }
 
-  /** The next record can't be put into a batch. */
-  void failNext(RuntimeException cause) {
-    ProducerRecord<K, V> record = nextRecord();
+  /** A record can't be put into a batch. */
+  void failed(int index, RuntimeException cause) {
+    ProducerRecord<K, V> record = record(index);
     int partition =
         record.partition() == null ? RecordMetadata.UNKNOWN_PARTITION : record.partition();
-    failed(advance(), new TopicPartition(record.topic(), partition), cause);
+    failed(index, new TopicPartition(record.topic(), partition), cause);
   }
 
   void failed(int index, TopicPartition partition, RuntimeException cause) {
@@ -89,7 +123,7 @@ final class PendingEnvelope<K, V, P> {
         new RecordMetadata(partition, -1, 0, RecordBatch.NO_TIMESTAMP, -1, -1),
         cause,
         records.get(index).headers());
-    listener.recordFailed(this, cause);
+    listener.recordFailed(this, partition.topic(), cause);
     countDown();
   }
 
@@ -99,8 +133,14 @@ final class PendingEnvelope<K, V, P> {
     }
   }
 
-  boolean isDone() {
-    return missing == 0;
+  /** Returns the envelope to the stage. */
+  void release(Outcome with) {
+    outcome = with;
+  }
+
+  /** Null until the envelope is released. Thread-safe. */
+  Outcome outcome() {
+    return outcome;
   }
 
   /** The first failure of a record, or null. */

@@ -12,6 +12,7 @@ import milena.client.Calls;
 import milena.common.ProducerIdAndEpoch;
 import milena.streams.core.ProducerWindow.Entry;
 import milena.streams.core.SinkConfig;
+import milena.streams.engine.ProducerSession.Parts;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.WriteAnswer;
 import milena.streams.link.WriteRequest;
@@ -23,7 +24,7 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Accumulates a sink's records in batches by partition. A batch is sent when it is full. It is also
  * sent when its partition has no batch in flight, and it is {@code linger.ms} old or no more
- * records can arrive. It is owned by its stage.
+ * records can arrive. It is owned by the sink's actor.
  */
 final class RecordAccumulator {
   /** No batch waits for its linger time. */
@@ -53,6 +54,7 @@ final class RecordAccumulator {
   }
 
   private final BrokerLink link;
+  private final SinkMetrics metrics;
   private final String transactionalId;
   private final short acks;
   private final int requestTimeoutMs;
@@ -69,9 +71,10 @@ final class RecordAccumulator {
    * @param transactionalId null without transactions
    * @param onAnswer called on any thread
    */
-  RecordAccumulator(
-      BrokerLink link, SinkConfig config, String transactionalId, Consumer<Answered> onAnswer) {
-    this.link = link;
+  RecordAccumulator(Parts<?, ?, ?> parts, String transactionalId, Consumer<Answered> onAnswer) {
+    SinkConfig config = parts.config();
+    this.link = parts.link();
+    this.metrics = parts.metrics();
     this.transactionalId = transactionalId;
     this.acks = config.acks();
     this.requestTimeoutMs = config.getInt("request.timeout.ms");
@@ -90,11 +93,6 @@ final class RecordAccumulator {
     producer = with;
     filled.clear();
     topics.replaceAll((name, batches) -> batchesOf(batches.topic()));
-  }
-
-  /** The names of all known topics. */
-  Set<String> topics() {
-    return topics.keySet();
   }
 
   /** The partitions of a topic; null if it is unknown. */
@@ -125,7 +123,7 @@ final class RecordAccumulator {
                 transactionalId != null));
   }
 
-  /** Drops open batches when the stage ends. */
+  /** Drops open batches when the sink ends. */
   void abandon() {
     topics.values().forEach(TopicBatches::abandon);
   }
@@ -187,7 +185,10 @@ final class RecordAccumulator {
             requestTimeoutMs,
             transactionalId,
             entry.batch().numbered(entry.bytes()));
+    long sentNanos = System.nanoTime();
+    metrics.sent(topic.name(), entry.batch(), request.batch().remaining(), sentNanos);
     link.write(leader, request)
+        .whenComplete((answer, failure) -> metrics.responded(sentNanos))
         .whenComplete(
             (answer, failure) ->
                 onAnswer.accept(

@@ -9,8 +9,8 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Holds a sink's batches for one topic, and chooses each record's partition. It is owned by its
- * stage.
+ * Holds a sink's batches for one topic, and chooses each record's partition. It is owned by the
+ * sink's actor.
  */
 final class TopicBatches {
   private final List<PartitionBatches> partitions = new ArrayList<>();
@@ -22,18 +22,24 @@ final class TopicBatches {
   TopicBatches(Topic topic, IntFunction<PartitionBatches> opening) {
     this.opening = opening;
     renewed(topic);
-    stick();
   }
 
   Topic topic() {
     return topic;
   }
 
-  /** Updates the partitions and leaders. */
+  /** Updates the partitions and leaders. A recreated topic may have fewer partitions. */
   void renewed(Topic now) {
+    boolean isNew = topic == null || !topic.id().equals(now.id());
     topic = now;
     while (partitions.size() < now.partitions()) {
       partitions.add(opening.apply(partitions.size()));
+    }
+    if (isNew) {
+      partitions.forEach(each -> each.window().sendNextAlone());
+    }
+    if (isNew || stuckTo >= now.partitions()) {
+      stick();
     }
   }
 

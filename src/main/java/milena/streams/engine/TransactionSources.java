@@ -17,17 +17,13 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Tracks the sources of a transactional sink, and their offsets in the current transaction. It is
- * owned by the sink's stage.
+ * owned by the sink's actor.
  */
 final class TransactionSources {
-  /** The stage that owns this object. */
-  interface Stage extends SerialExecutor {
-
-    /** A source has granted its lease: admit the waiting element again. */
-    void granted();
-
-    /** A source's group rebalances: end the transaction. */
-    void recalled();
+  /** The actor that owns this object. It admits a waiting element again after each task. */
+  interface Owner extends SerialExecutor {
+    /** Commits the open transaction, since a source's group rebalances. */
+    void commit();
   }
 
   /** The decision on an element. */
@@ -35,15 +31,15 @@ final class TransactionSources {
     TAKE,
     /** Other members of the group process its records. */
     SKIP,
-    /** Wait until {@link Stage#granted}. */
+    /** Wait until the sources have granted their leases. */
     WAIT
   }
 
-  private final Stage stage;
+  private final Owner owner;
   private final Map<OffsetKeeper, Source> sources = new HashMap<>();
 
-  TransactionSources(Stage stage) {
-    this.stage = stage;
+  TransactionSources(Owner owner) {
+    this.owner = owner;
   }
 
   private final class Source implements SourceLeases.Holder {
@@ -59,11 +55,15 @@ final class TransactionSources {
 
     /** Whether the sink may take the source's records; otherwise requests the lease. */
     boolean isLeased() {
+      requestLease();
+      return isCurrent != null;
+    }
+
+    void requestLease() {
       if (!isRequested) {
         isRequested = true;
         session.lease(this);
       }
-      return isCurrent != null;
     }
 
     void giveBackIfRecalled() {
@@ -77,21 +77,18 @@ final class TransactionSources {
 
     @Override
     public void granted(Predicate<Position> isCurrentNow) {
-      stage.then(
-          () -> {
-            isCurrent = isCurrentNow;
-            stage.granted();
-          });
+      owner.then(() -> isCurrent = isCurrentNow);
     }
 
     @Override
     public void recalled() {
-      stage.then(
+      owner.then(
           () -> {
-            isRecalled = true;
+            // A repeated recall may arrive after the lease was returned.
+            isRecalled = isCurrent != null;
             giveBackIfRecalled();
             if (isRecalled) {
-              stage.recalled();
+              owner.commit();
             }
           });
     }
@@ -136,6 +133,13 @@ final class TransactionSources {
     return Admission.TAKE;
   }
 
+  /** Lets the sources of an element that has to wait know that a sink will commit its offsets. */
+  void requestLeases(Committable committable) {
+    for (OffsetKeeper keeper : ConsumerMessage.positions(committable).keySet()) {
+      sources.computeIfAbsent(keeper, this::sourceOf).requestLease();
+    }
+  }
+
   private Source sourceOf(OffsetKeeper keeper) {
     if (keeper instanceof SessionOffsets session) {
       return new Source(session);
@@ -169,7 +173,7 @@ final class TransactionSources {
     sources.values().forEach(Source::giveBackIfRecalled);
   }
 
-  /** Gives all leases back when the stage ends. */
+  /** Gives all leases back when the sink ends. */
   void close() {
     sources.values().forEach(each -> each.session.giveBack(each, true));
   }

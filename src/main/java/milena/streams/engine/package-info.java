@@ -8,8 +8,9 @@
  * the leader while the last one is delivered, and follows changes of the leader. The stage takes
  * chunks from the feeds when the stream requests records.
  *
- * <p>A sink is one stage ({@link milena.streams.engine.ProducerStage}). It collects records in
- * batches by partition and keeps a {@link milena.streams.core.ProducerWindow} for each.
+ * <p>A sink's stage serializes records and emits results. Its actor, a {@link
+ * milena.streams.engine.ProducerSession}, collects the records in batches by partition and keeps a
+ * {@link milena.streams.core.ProducerWindow} for each.
  *
  * <p>A committer or transactional sink holds a lease from its source. Before a rebalance, the
  * source recalls the lease, and the holder commits while the member still owns its partitions.

@@ -6,8 +6,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import milena.streams.ConsumerSettings;
 import milena.streams.engine.MetadataQueries;
@@ -20,6 +23,10 @@ public final class MetadataClient implements AutoCloseable {
   private final CompletionStage<MetadataQueries> queries;
   private final Duration limit;
   private final Executor executor;
+  private final AtomicBoolean isClosed = new AtomicBoolean();
+
+  /** The unfinished lookups, plus one until the client is closed. */
+  private final AtomicInteger references = new AtomicInteger(1);
 
   private MetadataClient(ConsumerSettings<?, ?> settings, Duration timeout, Executor executor) {
     Duration configured = settings.getMetadataRequestTimeout();
@@ -94,11 +101,28 @@ public final class MetadataClient implements AutoCloseable {
 
   /** The application's continuations must not run on a network thread. */
   private <T> CompletionStage<T> ask(Function<MetadataQueries, CompletionStage<T>> lookup) {
-    return queries.thenCompose(lookup).whenCompleteAsync((found, failure) -> {}, executor);
+    references.incrementAndGet();
+    CompletionStage<T> result =
+        isClosed.get()
+            ? CompletableFuture.failedFuture(
+                new IllegalStateException("The MetadataClient is closed"))
+            : queries.thenCompose(lookup);
+    return result
+        .whenComplete((found, failure) -> release())
+        .whenCompleteAsync((found, failure) -> {}, executor);
   }
 
+  private void release() {
+    if (references.decrementAndGet() == 0) {
+      queries.thenAccept(MetadataQueries::close);
+    }
+  }
+
+  /** Rejects further lookups. Earlier ones still finish, and then the connections are closed. */
   @Override
   public void close() {
-    queries.thenAccept(MetadataQueries::close);
+    if (!isClosed.getAndSet(true)) {
+      release();
+    }
   }
 }

@@ -131,7 +131,10 @@ public final class SendProducer<K, V> {
     Writing() {
       Pair<BoundedSourceQueue<Envelope<K, V, Object>>, CompletionStage<Done>> running =
           Source.<Envelope<K, V, Object>>queue(settings.parallelism())
-              .via(Producer.flexiFlow(settings))
+              .via(
+                  Producer.writing(
+                      settings,
+                      all -> new ProducerStage<K, V, Object>(all, system.classicSystem())))
               .toMat(Sink.ignore(), Keep.both())
               .run(system);
       queue = running.first();
