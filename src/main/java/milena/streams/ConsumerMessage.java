@@ -55,6 +55,11 @@ public final class ConsumerMessage {
       return true;
     }
 
+    /** Whether the application has stopped the source with its control. Thread-safe. */
+    default boolean isStopRequested() {
+      return false;
+    }
+
     /** Whether the source can no longer commit. Thread-safe. */
     default boolean isClosed() {
       return false;
@@ -87,6 +92,20 @@ public final class ConsumerMessage {
     List<CommittableOffset> all = new ArrayList<>();
     ((CommittableOffsetBatch) committable).offsets.values().forEach(of -> all.addAll(of.values()));
     return all;
+  }
+
+  /**
+   * For internal use: whether an offset follows another one of its partition that arrived earlier.
+   */
+  public static boolean isAfter(CommittableOffset offset, CommittableOffset earlier) {
+    return offset.keeper == earlier.keeper
+        ? offset.next.isAfter(earlier.next)
+        : offset.offset() > earlier.offset();
+  }
+
+  /** For internal use: see {@link OffsetKeeper#isCurrent}. */
+  public static boolean isCurrent(CommittableOffset offset) {
+    return offset.keeper.isCurrent(offset.next);
   }
 
   /** A partition with the consumer group that reads it. */

@@ -44,7 +44,7 @@ public final class ConsumerSettings<K, V> {
     Brokers brokers;
     Map<String, String> properties = Map.of();
     Map<ConsumerTiming, Duration> timings;
-    String dispatcher = "akka.actor.default-blocking-io-dispatcher";
+    String dispatcher;
     ConnectionCheckerSettings checker = ConnectionCheckerSettings.Disabled();
     boolean completesAtEndOffsets;
     Function<ConsumerSettings<K, V>, CompletionStage<ConsumerSettings<K, V>>> enrich =
@@ -225,7 +225,7 @@ public final class ConsumerSettings<K, V> {
     return with(copy -> copy.checker = checker);
   }
 
-  /** Sets the dispatcher that runs assignment handlers, which may block. */
+  /** Sets the dispatcher that runs assignment handlers and deserializers, which may then block. */
   public ConsumerSettings<K, V> withDispatcher(String dispatcher) {
     return with(copy -> copy.dispatcher = dispatcher);
   }
@@ -421,7 +421,12 @@ public final class ConsumerSettings<K, V> {
   }
 
   public String dispatcher() {
-    return values.dispatcher;
+    return namesDispatcher() ? values.dispatcher : "akka.actor.default-blocking-io-dispatcher";
+  }
+
+  /** Whether a dispatcher was set, so that the deserializers run on it too. */
+  public boolean namesDispatcher() {
+    return values.dispatcher != null;
   }
 
   public ConnectionCheckerSettings connectionCheckerSettings() {

@@ -1,6 +1,7 @@
 package milena.streams;
 
 import java.time.Duration;
+import java.util.Optional;
 import org.apache.kafka.common.config.ConfigException;
 
 /** Configures the limits of {@code Processor.parallelByKey}. Instances are immutable. */
@@ -9,9 +10,15 @@ public final class ParallelSettings {
   private final int maxWindow;
   private final long maxWaitingBytes;
   private final Duration failureTimeout;
+  private final Duration drainTimeout;
 
   private ParallelSettings(
-      int parallelism, int maxWindow, long maxWaitingBytes, Duration failureTimeout) {
+      int parallelism,
+      int maxWindow,
+      long maxWaitingBytes,
+      Duration failureTimeout,
+      Duration drainTimeout) {
+    this.drainTimeout = drainTimeout;
     this.parallelism = parallelism;
     this.maxWindow = maxWindow;
     this.maxWaitingBytes = maxWaitingBytes;
@@ -34,7 +41,7 @@ public final class ParallelSettings {
    * @param parallelism maximum number of records that are processed at the same time
    */
   public static ParallelSettings create(int parallelism) {
-    return new ParallelSettings(parallelism, 10_000, 64L << 20, Duration.ofSeconds(10));
+    return new ParallelSettings(parallelism, 10_000, 64L << 20, Duration.ofSeconds(10), null);
   }
 
   /**
@@ -42,7 +49,8 @@ public final class ParallelSettings {
    * summed over all partitions. At the limit the flow backpressures. The default is 10,000.
    */
   public ParallelSettings withMaxWindow(int records) {
-    return new ParallelSettings(parallelism, records, maxWaitingBytes, failureTimeout);
+    return new ParallelSettings(
+        parallelism, records, maxWaitingBytes, failureTimeout, drainTimeout);
   }
 
   /**
@@ -50,7 +58,7 @@ public final class ParallelSettings {
    * MiB.
    */
   public ParallelSettings withMaxWaitingBytes(long bytes) {
-    return new ParallelSettings(parallelism, maxWindow, bytes, failureTimeout);
+    return new ParallelSettings(parallelism, maxWindow, bytes, failureTimeout, drainTimeout);
   }
 
   /**
@@ -58,7 +66,23 @@ public final class ParallelSettings {
    * The default is 10 seconds.
    */
   public ParallelSettings withFailureTimeout(Duration timeout) {
-    return new ParallelSettings(parallelism, maxWindow, maxWaitingBytes, timeout);
+    return new ParallelSettings(parallelism, maxWindow, maxWaitingBytes, timeout, drainTimeout);
+  }
+
+  /**
+   * Sets for how long waiting records still start after the source's control has stopped it. The
+   * flow then completes when the running steps have finished, and the group reads the uncommitted
+   * records again. By default, the whole window is processed.
+   */
+  public ParallelSettings withDrainTimeout(Duration timeout) {
+    if (timeout.isNegative()) {
+      throw new ConfigException("drainTimeout", timeout, "It must not be negative");
+    }
+    return new ParallelSettings(parallelism, maxWindow, maxWaitingBytes, failureTimeout, timeout);
+  }
+
+  public Optional<Duration> drainTimeout() {
+    return Optional.ofNullable(drainTimeout);
   }
 
   public int parallelism() {

@@ -64,8 +64,7 @@ public class ConsumerSettingsTest extends JUnitSuite {
   @Test
   public void whatCannotBeHonouredIsRejectedByName() {
     Map.of(
-            "group.protocol", "consumer",
-            "group.remote.assignor", "uniform",
+            "group.protocol", "share",
             "auto.offset.reset", "by_duration:PT1H",
             "isolation.level", "serializable",
             "check.crcs", "yes",

@@ -15,4 +15,9 @@ public record Chunk(
     TopicPartition partition,
     long fromOffset,
     ByteBuffer records,
-    List<AbortedTransaction> aborted) {}
+    List<AbortedTransaction> aborted) {
+  /** The records from this offset on. */
+  public Chunk from(long offset) {
+    return new Chunk(partition, offset, records, aborted);
+  }
+}

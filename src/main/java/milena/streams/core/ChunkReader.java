@@ -20,7 +20,6 @@ public final class ChunkReader implements AutoCloseable {
   private final RecordBatches batches = new RecordBatches().wrap(NOTHING);
   private final RecordCursor records = new RecordCursor();
   private Chunk chunk;
-  private long passedOffset;
   private boolean within;
 
   public ChunkReader(boolean checkCrcs) {
@@ -29,7 +28,6 @@ public final class ChunkReader implements AutoCloseable {
 
   public void start(Chunk next) {
     chunk = next;
-    passedOffset = -1;
     batches.wrap(next.records());
     within = false;
   }
@@ -39,16 +37,6 @@ public final class ChunkReader implements AutoCloseable {
     batches.wrap(NOTHING);
     chunk = null;
     within = false;
-  }
-
-  /**
-   * The chunk after the current record, or the whole chunk before the first record; null if there
-   * is none.
-   */
-  public Chunk rest() {
-    return chunk == null || passedOffset < 0
-        ? chunk
-        : new Chunk(chunk.partition(), passedOffset + 1, chunk.records(), chunk.aborted());
   }
 
   public Chunk chunk() {
@@ -67,7 +55,6 @@ public final class ChunkReader implements AutoCloseable {
         if (!records.next()) {
           within = false;
         } else if (records.offset() >= chunk.fromOffset()) {
-          passedOffset = records.offset();
           return true;
         }
       }

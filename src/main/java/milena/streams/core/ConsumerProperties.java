@@ -1,5 +1,6 @@
 package milena.streams.core;
 
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
@@ -40,6 +41,9 @@ public final class ConsumerProperties {
           "org.apache.kafka.clients.consumer.RangeAssignor,"
               + "org.apache.kafka.clients.consumer.CooperativeStickyAssignor");
 
+  private static final List<String> CLASSIC_ONLY =
+      List.of("partition.assignment.strategy", "heartbeat.interval.ms", "session.timeout.ms");
+
   private ConsumerProperties() {}
 
   /** Null if the property has no default. */
@@ -61,13 +65,29 @@ public final class ConsumerProperties {
     } else if (name.equals("isolation.level")) {
       ConfigDef.CaseInsensitiveValidString.in("read_committed", "read_uncommitted")
           .ensureValid(name, value.trim());
-    } else if (name.equals("group.protocol") && !value.trim().equalsIgnoreCase("classic")
-        || name.equals("group.remote.assignor")) {
-      throw new ConfigException(
-          name,
-          value,
-          "Streams use the classic group protocol. For incremental rebalances, use"
-              + " withPartitionAssignmentStrategyCooperativeStickyAssignor()");
+    } else if (name.equals("group.protocol")) {
+      ConfigDef.CaseInsensitiveValidString.in("classic", "consumer")
+          .ensureValid(name, value.trim());
+    }
+  }
+
+  /** Whether the properties select the consumer group protocol (KIP-848). */
+  public static boolean isConsumerProtocol(Map<String, String> properties) {
+    return properties.getOrDefault("group.protocol", "").trim().equalsIgnoreCase("consumer");
+  }
+
+  /**
+   * @throws ConfigException for a property of the other group protocol
+   */
+  public static void checkProtocol(Map<String, String> properties) {
+    boolean isConsumer = isConsumerProtocol(properties);
+    for (String name : isConsumer ? CLASSIC_ONLY : List.of("group.remote.assignor")) {
+      if (properties.containsKey(name)) {
+        throw new ConfigException(
+            name,
+            properties.get(name),
+            "It needs group.protocol=" + (isConsumer ? "classic" : "consumer"));
+      }
     }
   }
 }

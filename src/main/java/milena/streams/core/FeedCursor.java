@@ -6,12 +6,13 @@ import milena.streams.core.ReadPosition.Question;
 import milena.streams.core.ReadPosition.Verdict;
 
 /**
- * Tracks how far a partition has been fetched and emitted since one start offset. A seek replaces
- * the cursor, and so discards its chunks and responses. Only {@link #emitted} may be called without
- * the lock of the cursor's owner.
+ * Tracks how far a partition has been fetched and emitted in one run ({@link CommitRule}). The next
+ * run replaces the cursor, and so discards its chunks and responses. Only {@link #emitted} may be
+ * called without the lock of the cursor's owner.
  */
 public final class FeedCursor {
   private final ReadPosition fetching;
+  private final int run;
   private final long endOffset;
   private final AtomicLong emittedOffset = new AtomicLong(-1);
 
@@ -26,7 +27,8 @@ public final class FeedCursor {
   /**
    * @param endOffset the first offset that is not emitted
    */
-  public FeedCursor(ReadPosition fetching, long endOffset) {
+  public FeedCursor(ReadPosition fetching, int run, long endOffset) {
+    this.run = run;
     this.fetching = fetching;
     this.endOffset = endOffset;
     this.passedOffset = fetching.offset();
@@ -37,9 +39,34 @@ public final class FeedCursor {
     return fetching;
   }
 
-  /** The next request; null if one is in progress, a chunk waits, or all is fetched. */
+  public int run() {
+    return run;
+  }
+
+  /** The first offset that is not emitted. */
+  public long endOffset() {
+    return endOffset;
+  }
+
+  /** Whether a request is due: none is in progress, no chunk waits, and not all is fetched. */
+  public boolean mayAsk() {
+    return !isAsking && ahead == null && !isFetched();
+  }
+
+  private boolean isFetched() {
+    return fetching.isValid() && fetching.offset() >= endOffset;
+  }
+
+  /** Whether all fetched records are emitted, so that another run can start. */
+  public boolean isDrained() {
+    return unfinishedChunks == 0;
+  }
+
+  /**
+   * Starts the next request; null if none is due. One that may end the run waits for the chunks.
+   */
   public Question ask() {
-    if (isAsking || ahead != null || fetching.offset() >= endOffset) {
+    if (!mayAsk() || !fetching.isValid() && !isDrained()) {
       return null;
     }
     isAsking = true;
@@ -89,19 +116,19 @@ public final class FeedCursor {
   }
 
   private void catchUp() {
-    if (unfinishedChunks == 0) {
+    if (isDrained()) {
       passedOffset = Math.min(fetching.offset(), Math.max(endOffset, passedOffset));
     }
   }
 
   /** Whether all records below the end offset are emitted. */
   public boolean isAtEnd() {
-    return unfinishedChunks == 0 && fetching.offset() >= endOffset;
+    return isDrained() && isFetched();
   }
 
   /** The offset of the next record to emit; negative while it is looked up. */
   public long position() {
-    return unfinishedChunks == 0 ? passedOffset : Math.max(passedOffset, emittedOffset());
+    return isDrained() ? passedOffset : Math.max(passedOffset, emittedOffset());
   }
 
   /** The offset after the last emitted record; negative if there is none. */

@@ -33,7 +33,7 @@ import org.apache.kafka.common.protocol.Errors;
  * owns in two successive generations belonged to no other member in between, so they continue
  * without interruption under every assignor.
  */
-public final class GroupMember {
+public final class GroupMember implements Member {
   public static final short JOIN_VERSION = 9;
   public static final short SYNC_VERSION = 5;
   public static final short HEARTBEAT_VERSION = 4;
@@ -108,12 +108,12 @@ public final class GroupMember {
     this.cooperative = messages.isCooperative();
   }
 
-  /** The member's id; empty until the coordinator assigns one. */
+  @Override
   public String memberId() {
     return memberId;
   }
 
-  /** The present generation; -1 if there is none. */
+  @Override
   public int generation() {
     return generation;
   }

@@ -73,7 +73,7 @@ public final class KeyedWindow<A, R, O> {
       new PriorityQueue<>(Comparator.comparingLong(entry -> entry.sequence));
   private final ArrayDeque<O> released = new ArrayDeque<>();
   private long arrivals;
-  private long firstFailed = Long.MAX_VALUE;
+  private long startLimit = Long.MAX_VALUE;
   private int unreleased;
   private int running;
   private long waitingBytes;
@@ -133,7 +133,7 @@ public final class KeyedWindow<A, R, O> {
   }
 
   private boolean hasReady() {
-    return !ready.isEmpty() && ready.peek().sequence < firstFailed;
+    return !ready.isEmpty() && ready.peek().sequence < startLimit;
   }
 
   /** Ends a started record, so that the next one of its key can start. */
@@ -172,7 +172,12 @@ public final class KeyedWindow<A, R, O> {
    */
   public void fail(Entry entry) {
     running--;
-    firstFailed = Math.min(firstFailed, entry.sequence);
+    startLimit = Math.min(startLimit, entry.sequence);
+  }
+
+  /** Starts no further record. */
+  public void stop() {
+    startLimit = 0;
   }
 
   /**

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -43,14 +42,11 @@ public final class PendingCommits<A> {
   /**
    * Starts the next commit.
    *
-   * @param current whether the offset comes from the present assignment of its partition; others
-   *     are dropped, since another member may have continued there
-   * @return the offsets to commit; if there are none, end the commit at once
+   * @return the latest offset of each partition
    */
-  public Map<TopicPartition, Position> begin(Predicate<Position> current) {
+  public Map<TopicPartition, Position> begin() {
     underWay = gathering;
     underWayFor = gatheringFor;
-    underWay.values().removeIf(position -> !current.test(position));
     gathering = new HashMap<>();
     gatheringFor = new ArrayList<>();
     return underWay;

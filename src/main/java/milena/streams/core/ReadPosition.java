@@ -1,10 +1,13 @@
 package milena.streams.core;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import milena.record.RecordBatches;
 import milena.streams.link.ReadAnswer;
+import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.NoOffsetForPartitionException;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -21,6 +24,7 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
  *   LOST --next: look the offset up, by the reset policy--> KNOWN
  *   KNOWN --read: records--> KNOWN, behind them
  *         --read: out of range--> LOST
+ *         --next: another leader epoch--> UNVERIFIED --validated--> KNOWN, where the logs diverge
  * </pre>
  */
 public final class ReadPosition {
@@ -31,6 +35,19 @@ public final class ReadPosition {
   private long offset;
   private long lookupTimestamp;
 
+  /** The leader epoch of the record before the offset, or -1, and where it was first seen. */
+  private int lastEpoch = -1;
+
+  private long lastEpochOffset;
+
+  /** The leader epoch of the last request, and whether that leader's log may have diverged. */
+  private int leaderEpoch = -1;
+
+  private boolean needsValidation;
+
+  /** The offset that was out of range, while the next one is looked up. */
+  private long lostOffset = UNKNOWN;
+
   /** A request to the leader. */
   public sealed interface Question {}
 
@@ -40,6 +57,9 @@ public final class ReadPosition {
   /** Looks up the offset for a timestamp, or for one of Kafka's special values. */
   public record Lookup(long timestamp) implements Question {}
 
+  /** Looks up where this leader epoch ends, to detect a truncation (KIP-320). */
+  public record Validate(int epoch) implements Question {}
+
   /** The next step after a response. */
   public sealed interface Verdict {}
 
@@ -48,6 +68,16 @@ public final class ReadPosition {
 
   /** Send the next request. */
   public record FetchNext() implements Verdict {}
+
+  /** The position has jumped. Send the next request. */
+  public record Reset(Cause cause, long fromOffset) implements Verdict {}
+
+  /** The reason for a {@link Reset}. */
+  public enum Cause {
+    NO_OFFSET,
+    OUT_OF_RANGE,
+    TRUNCATION
+  }
 
   /** Look up the leader, and retry after a pause. */
   public record Retry(Errors error) implements Verdict {}
@@ -65,6 +95,29 @@ public final class ReadPosition {
   /** Starts at this offset. */
   public static ReadPosition at(TopicPartition partition, OffsetReset reset, long offset) {
     return new ReadPosition(partition, reset, offset, 0);
+  }
+
+  /** Starts at a committed offset, unless the log was truncated below it. */
+  public static ReadPosition at(
+      TopicPartition partition, OffsetReset reset, OffsetAndMetadata committed) {
+    ReadPosition position = at(partition, reset, committed.offset());
+    position.enterEpoch(committed.leaderEpoch().orElse(-1), committed.offset());
+    position.needsValidation = position.lastEpoch >= 0;
+    return position;
+  }
+
+  /**
+   * Starts a topic that has replaced this one. All its records are new, whatever the reset policy.
+   *
+   * @throws OffsetOutOfRangeException when there is no reset policy
+   */
+  public ReadPosition inRecreatedTopic() {
+    if (reset == OffsetReset.NONE) {
+      throw new OffsetOutOfRangeException(
+          "The topic of " + partition + " was recreated, and auto.offset.reset is none",
+          Map.of(partition, offset));
+    }
+    return atTime(partition, reset, ListOffsetsRequest.EARLIEST_TIMESTAMP);
   }
 
   /** Starts where the reset policy says. */
@@ -88,6 +141,27 @@ public final class ReadPosition {
     return offset;
   }
 
+  /** The leader epoch of the last record that was fetched; -1 if it is unknown. */
+  public int lastEpoch() {
+    return lastEpoch;
+  }
+
+  /** Whether the offset is known, and needs no comparison with the leader's log. */
+  public boolean isValid() {
+    return offset != UNKNOWN && !needsValidation;
+  }
+
+  /** The next requests go to the leader of this epoch, which is -1 if it is unknown. */
+  public void onLeaderEpoch(int epoch) {
+    needsValidation |= epoch != leaderEpoch && lastEpoch >= 0;
+    leaderEpoch = epoch;
+  }
+
+  private void enterEpoch(int epoch, long firstOffset) {
+    lastEpoch = epoch;
+    lastEpochOffset = firstOffset;
+  }
+
   /**
    * The next request.
    *
@@ -95,7 +169,7 @@ public final class ReadPosition {
    */
   public Question next() {
     if (offset != UNKNOWN) {
-      return new Read(offset);
+      return needsValidation ? new Validate(lastEpoch) : new Read(offset);
     }
     if (reset == OffsetReset.NONE && lookupTimestamp < 0) {
       throw new NoOffsetForPartitionException(partition);
@@ -114,10 +188,37 @@ public final class ReadPosition {
     }
     if (found < 0) {
       lookupTimestamp = ListOffsetsRequest.LATEST_TIMESTAMP;
-    } else {
-      offset = found;
+      return new FetchNext();
     }
-    return new FetchNext();
+    offset = found;
+    return new Reset(lostOffset == UNKNOWN ? Cause.NO_OFFSET : Cause.OUT_OF_RANGE, lostOffset);
+  }
+
+  /**
+   * Handles the response to a {@link Validate}.
+   *
+   * @param epoch the leader's latest epoch up to the requested one; -1 if it can't tell
+   */
+  public Verdict validated(Errors error, int epoch, long endOffset) {
+    if (error != Errors.NONE) {
+      return failure(error);
+    }
+    // A leader that lacks the epoch may have other records at all of that epoch's offsets.
+    long commonEnd = epoch < lastEpoch ? Math.min(endOffset, lastEpochOffset) : endOffset;
+    boolean diverges = epoch >= 0 && endOffset >= 0 && commonEnd < offset;
+    if (diverges && reset == OffsetReset.NONE) {
+      OffsetAndMetadata divergent = new OffsetAndMetadata(commonEnd, Optional.of(epoch), "");
+      return new Fail(
+          new LogTruncationException(Map.of(partition, offset), Map.of(partition, divergent)));
+    }
+    needsValidation = false;
+    if (!diverges) {
+      return new FetchNext();
+    }
+    Reset truncation = new Reset(Cause.TRUNCATION, offset);
+    offset = commonEnd;
+    enterEpoch(epoch, offset);
+    return truncation;
   }
 
   /** Handles the response to a {@link Read}. */
@@ -126,7 +227,9 @@ public final class ReadPosition {
       if (reset == OffsetReset.NONE) {
         return new Fail(new OffsetOutOfRangeException(Map.of(partition, offset)));
       }
+      lostOffset = offset;
       offset = UNKNOWN;
+      lastEpoch = -1;
       lookupTimestamp = timestampOf(reset);
       return new FetchNext();
     }
@@ -134,11 +237,17 @@ public final class ReadPosition {
       return failure(answer.error());
     }
     if (!answer.records().hasRemaining()) {
+      if (lastEpoch < 0) {
+        enterEpoch(leaderEpoch, offset);
+      }
       return new FetchNext();
     }
     long behind = UNKNOWN;
     RecordBatches batches = new RecordBatches().wrap(answer.records());
     while (batches.next()) {
+      if (batches.batch().partitionLeaderEpoch() != lastEpoch) {
+        enterEpoch(batches.batch().partitionLeaderEpoch(), Math.max(offset, behind));
+      }
       behind = batches.batch().nextOffset();
     }
     if (behind <= offset || batches.ending() != RecordBatches.Ending.CLEAN) {

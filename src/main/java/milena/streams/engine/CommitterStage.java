@@ -1,5 +1,6 @@
 package milena.streams.engine;
 
+import akka.actor.Cancellable;
 import akka.stream.ActorAttributes;
 import akka.stream.Attributes;
 import akka.stream.FlowShape;
@@ -11,6 +12,7 @@ import akka.stream.stage.GraphStage;
 import akka.stream.stage.GraphStageLogic;
 import akka.stream.stage.InHandler;
 import akka.stream.stage.OutHandler;
+import java.util.concurrent.TimeUnit;
 import milena.client.Calls;
 import milena.streams.CommitterSettings;
 import milena.streams.ConsumerMessage.Committable;
@@ -18,6 +20,7 @@ import milena.streams.ConsumerMessage.CommittableOffsetBatch;
 import milena.streams.engine.GatheredOffsets.Commit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import scala.concurrent.duration.FiniteDuration;
 
 /**
  * Commits offsets in batches and emits the committed batches in order. An upstream failure is
@@ -59,7 +62,7 @@ public final class CommitterStage<C extends Committable>
     private final GatheredOffsets offsets =
         new GatheredOffsets(settings, () -> then(this::progress));
     private final Attributes attributes;
-    private final Runnable commit = this::commit;
+    private Cancellable timer;
     private boolean hasFailed;
 
     Logic(Attributes attributes) {
@@ -70,21 +73,26 @@ public final class CommitterStage<C extends Committable>
 
     @Override
     public void preStart() {
-      later(settings.maxInterval(), commit);
+      startTimer();
       pull(in);
     }
 
     @Override
     public void onPush() {
       if (offsets.add(grab(in))) {
-        commit();
+        offsets.commit();
+        timer.cancel();
+        startTimer();
       }
       progress();
     }
 
-    private void commit() {
-      offsets.commit();
-      later(settings.maxInterval(), commit);
+    /** The timer runs outside the stream, which may be busy with a slow step. */
+    private void startTimer() {
+      FiniteDuration interval =
+          FiniteDuration.apply(
+              Math.max(1, settings.maxInterval().toMillis()), TimeUnit.MILLISECONDS);
+      timer = materializer().scheduleWithFixedDelay(interval, interval, offsets::commit);
     }
 
     @Override
@@ -134,6 +142,7 @@ public final class CommitterStage<C extends Committable>
     @Override
     public void onUpstreamFailure(Throwable cause) {
       hasFailed = true;
+      offsets.onStreamFailed();
       onComplete(offsets.commit(), (done, failure) -> failStage(cause));
     }
 
@@ -145,6 +154,7 @@ public final class CommitterStage<C extends Committable>
 
     @Override
     public void postStop() {
+      timer.cancel();
       offsets.close(hasFailed);
     }
   }

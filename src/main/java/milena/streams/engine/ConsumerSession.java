@@ -21,7 +21,7 @@ import milena.streams.AutoSubscription;
 import milena.streams.ConsumerSettings;
 import milena.streams.ManualSubscription;
 import milena.streams.Subscription;
-import milena.streams.core.GroupMember;
+import milena.streams.core.Member;
 import milena.streams.core.Position;
 import milena.streams.source.ExternalOffsets;
 import milena.streams.source.RebalanceCallbacks;
@@ -72,6 +72,9 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
   /** A producer whose input has ended still has offsets, until this stage completes. */
   record Producing(CompletionStage<?> until) implements Command {}
 
+  /** The stream of one partition has ended before its records were committed. */
+  record HandOver(PartitionFeed feed) implements Command {}
+
   /** The stage has ended. */
   record End(SourceEnd how) implements Command {}
 
@@ -98,18 +101,22 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
    *
    * @param member null if the subscription names partitions
    * @param external null if offsets are not stored outside Kafka
-   * @param closed completed when the session ends
    */
   record Parts(
       ConsumerSettings<?, ?> settings,
       Subscription subscription,
-      GroupMember member,
+      Member member,
       ExternalOffsets external,
       MetadataQueries queries,
       SourcePlugins<?, ?> plugins,
       PartitionFeeds.Assigned assigned,
       Listener listener,
-      CompletableFuture<Done> closed) {}
+      SessionControl control) {
+    /** Completed when the session ends. */
+    CompletableFuture<Done> closed() {
+      return control.closed();
+    }
+  }
 
   private enum Phase {
     OPEN,
@@ -125,7 +132,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
   private final SourceLeases leases;
   private final PartitionFeeds feeds;
   private final Rebalances rebalances;
-  private final GroupMembership membership;
+  private final Membership membership;
   private Phase phase = Phase.OPEN;
 
   /** Null while the stage runs. */
@@ -145,7 +152,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
     this.feeds = new PartitionFeeds(parts, this, onEnd);
     if (parts.subscription() instanceof AutoSubscription auto) {
       this.rebalances = new Rebalances(parts, feeds, leases, offsets, callbacks(auto), this);
-      this.membership = new GroupMembership(parts, rebalances, this, onEnd);
+      this.membership = Membership.of(parts, rebalances, this, onEnd);
     } else {
       this.rebalances = null;
       this.membership = null;
@@ -261,6 +268,10 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
     } else if (command instanceof Producing producing) {
       producers++;
       producing.until().thenRun(() -> then(() -> producers--));
+    } else if (command instanceof HandOver handOver) {
+      leases.flush();
+      new FeedHandover(handOver.feed(), parts.listener(), rebalances, () -> producers > 0, this)
+          .check();
     } else if (command instanceof End ended) {
       onEnd(ended.how());
     }
@@ -299,6 +310,9 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
       return;
     }
     end = how;
+    if (how == SourceEnd.FAILED) {
+      parts.control().markFailed();
+    }
     feeds.close();
     if (membership != null && how.isLeaving()) {
       membership.retire();

@@ -2,9 +2,7 @@ package milena.streams.engine;
 
 import java.util.function.Function;
 import milena.streams.ConsumerMessage.CommittableMessage;
-import milena.streams.ConsumerMessage.CommittableOffset;
 import milena.streams.ConsumerMessage.OffsetKeeper;
-import milena.streams.core.Position;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
@@ -14,10 +12,10 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
  */
 public interface Emission<K, V, M> {
   /**
-   * @param feed the record's partition
+   * @param reader has just returned the record
    * @param keeper commits the record's offset
    */
-  M of(ConsumerRecord<K, V> record, PartitionFeed feed, OffsetKeeper keeper);
+  M of(ConsumerRecord<K, V> record, FeedReader<K, V> reader, OffsetKeeper keeper);
 
   /** Whether the elements can be committed. */
   default boolean commits() {
@@ -28,7 +26,7 @@ public interface Emission<K, V, M> {
     return new Emission<>() {
       @Override
       public ConsumerRecord<K, V> of(
-          ConsumerRecord<K, V> record, PartitionFeed feed, OffsetKeeper keeper) {
+          ConsumerRecord<K, V> record, FeedReader<K, V> reader, OffsetKeeper keeper) {
         return record;
       }
 
@@ -46,15 +44,7 @@ public interface Emission<K, V, M> {
    */
   static <K, V> Emission<K, V, CommittableMessage<K, V>> committable(
       Function<ConsumerRecord<K, V>, String> metadata) {
-    return (record, feed, keeper) -> {
-      Position next =
-          new Position(
-              feed.partition(),
-              feed.reading(),
-              record.offset() + 1,
-              record.leaderEpoch().orElse(-1),
-              metadata.apply(record));
-      return new CommittableMessage<>(record, new CommittableOffset(feed.key(), next, keeper));
-    };
+    return (record, reader, keeper) ->
+        new CommittableMessage<>(record, reader.offsetOf(record, metadata.apply(record), keeper));
   }
 }

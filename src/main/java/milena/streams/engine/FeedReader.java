@@ -1,38 +1,41 @@
 package milena.streams.engine;
 
 import akka.Done;
+import akka.dispatch.Dispatchers;
+import akka.stream.Materializer;
 import akka.stream.stage.AsyncCallback;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import milena.streams.ConsumerMessage.CommittableOffset;
+import milena.streams.ConsumerMessage.OffsetKeeper;
 import milena.streams.ConsumerSettings;
-import milena.streams.core.ChunkReader;
+import milena.streams.core.Chunk;
 import milena.streams.core.FeedCursor;
+import milena.streams.core.Position;
 import milena.streams.engine.PartitionFeed.Fetched;
 import milena.streams.source.SourcePlugins;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RecordDeserializationException;
-import org.apache.kafka.common.errors.RecordDeserializationException.DeserializationExceptionOrigin;
-import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.Headers;
-import org.apache.kafka.common.header.internals.RecordHeaders;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads and deserializes the records of a stage's feeds, one chunk at a time from each in turn. */
-final class FeedReader<K, V> implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(FeedReader.class);
+public final class FeedReader<K, V> implements AutoCloseable {
+  /**
+   * A fused stream handles timers, responses and its control only after a thousand events, unless
+   * its source pauses. With a slow step, that would take minutes.
+   */
+  private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final SourcePlugins<K, V> plugins;
-  private final Predicate<Throwable> resumes;
-  private final ChunkReader reader;
+  private final ChunkDecoder<K, V> decoder;
+  private final Executor outside;
   private final AsyncCallback<Done> ready;
   private final AtomicBoolean isToldReady = new AtomicBoolean();
   private final List<PartitionFeed> feeds = new ArrayList<>();
@@ -42,9 +45,13 @@ final class FeedReader<K, V> implements AutoCloseable {
   /** The cursor of the current chunk; null between chunks. */
   private FeedCursor cursor;
 
+  private Chunk chunk;
+  private int run;
+  private long nextOffset;
   private int recordsOfChunk;
   private Iterator<ConsumerRecord<K, V>> intercepted = Collections.emptyIterator();
-  private Optional<Integer> leaderEpoch = Optional.empty();
+  private long turnStartNanos = System.nanoTime();
+  private boolean isYielding;
 
   /**
    * @param resumes whether to skip a record that has failed with this exception
@@ -55,31 +62,50 @@ final class FeedReader<K, V> implements AutoCloseable {
       ConsumerSettings<K, V> settings,
       SourcePlugins<K, V> plugins,
       Predicate<Throwable> resumes,
+      Materializer materializer,
       AsyncCallback<Done> ready) {
     this.plugins = plugins;
-    this.resumes = resumes;
     this.ready = ready;
-    this.reader = new ChunkReader(settings.isEnabled("check.crcs"));
+    this.outside = materializer.executionContext();
+    ChunkDecoder<K, V> direct =
+        new DirectDecoder<>(plugins, settings.isEnabled("check.crcs"), resumes);
+    Dispatchers dispatchers = materializer.system().dispatchers();
+    // A configuration that was written for Alpakka Kafka may name that library's own dispatcher.
+    this.decoder =
+        settings.namesDispatcher() && dispatchers.hasDispatcher(settings.dispatcher())
+            ? new DispatchedDecoder<>(direct, dispatchers.lookup(settings.dispatcher()), this::wake)
+            : direct;
   }
 
   void start(PartitionFeed added) {
     feeds.add(added);
-    added.start(
-        () -> {
-          if (isToldReady.compareAndSet(false, true)) {
-            ready.invoke(Done.getInstance());
-          }
-        });
+    added.start(this::wake);
+  }
+
+  private void wake() {
+    if (isToldReady.compareAndSet(false, true)) {
+      ready.invoke(Done.getInstance());
+    }
   }
 
   /** The stage has heard that a feed is ready. */
   void heard() {
     isToldReady.set(false);
+    isYielding = false;
+    turnStartNanos = System.nanoTime();
   }
 
-  /** The feed of the last record. */
-  PartitionFeed feed() {
-    return feed;
+  /** The offset of the record that {@link #next} has just returned. */
+  CommittableOffset offsetOf(ConsumerRecord<K, V> record, String metadata, OffsetKeeper keeper) {
+    Position next =
+        new Position(
+            feed.partition(),
+            feed.reading(),
+            run,
+            record.offset() + 1,
+            record.leaderEpoch().orElse(-1),
+            metadata);
+    return new CommittableOffset(feed.key(), next, keeper);
   }
 
   /** Forgets the closed feeds of these partitions. */
@@ -94,43 +120,51 @@ final class FeedReader<K, V> implements AutoCloseable {
    */
   ConsumerRecord<K, V> next() {
     while (!intercepted.hasNext()) {
-      if (!nextInFeeds()) {
+      ConsumerRecord<K, V> record = nextInFeeds();
+      if (record == null) {
         return null;
       }
-      ConsumerRecord<K, V> record = deserializedOrSkipped();
-      if (record != null && !plugins.hasInterceptors()) {
+      nextOffset = record.offset() + 1;
+      if (!plugins.hasInterceptors()) {
         return emitted(record);
       }
-      if (record != null) {
-        intercepted = plugins.onConsume(record).iterator();
-      }
+      intercepted = plugins.onConsume(record).iterator();
     }
     return emitted(intercepted.next());
   }
 
   private ConsumerRecord<K, V> emitted(ConsumerRecord<K, V> record) {
-    long nextOffset = reader.offset() + 1;
     cursor.emitted(nextOffset);
     recordsOfChunk++;
     plugins.metrics().recordConsumed();
-    if (nextOffset >= feed.endOffset() && !intercepted.hasNext()) {
+    if (nextOffset >= cursor.endOffset() && !intercepted.hasNext()) {
       // Finishing now lets the source complete without further demand.
       finishChunk();
     }
     return record;
   }
 
-  private boolean nextInFeeds() {
+  private ConsumerRecord<K, V> nextInFeeds() {
     if (cursor != null && !feed.isDelivering(cursor)) {
       returnUnread();
     }
-    while (cursor != null || nextChunk()) {
-      if (reader.next() && reader.offset() < feed.endOffset()) {
-        return true;
+    while ((cursor != null || nextChunk()) && decoder.isReady() && !yields()) {
+      ConsumerRecord<K, V> record = decoder.next();
+      if (record != null) {
+        return record;
       }
       finishChunk();
     }
-    return false;
+    return null;
+  }
+
+  private boolean yields() {
+    if (!isYielding && System.nanoTime() - turnStartNanos > TURN_NANOS) {
+      // From the stream's own thread, the call would bypass its mailbox.
+      outside.execute(this::wake);
+      isYielding = true;
+    }
+    return isYielding;
   }
 
   /** Takes partitions in turn, so that a busy one doesn't delay the others. */
@@ -141,7 +175,10 @@ final class FeedReader<K, V> implements AutoCloseable {
       if (next != null) {
         feed = feeds.get(turn);
         cursor = next.cursor();
-        reader.start(next.chunk());
+        chunk = next.chunk();
+        run = cursor.run();
+        nextOffset = chunk.fromOffset();
+        decoder.start(chunk, cursor.endOffset());
         return true;
       }
     }
@@ -156,7 +193,7 @@ final class FeedReader<K, V> implements AutoCloseable {
   /** Gives the rest of the chunk back to its feed, for later or for another reader. */
   void returnUnread() {
     if (cursor != null) {
-      feed.returnUnread(new Fetched(cursor, reader.rest()));
+      feed.returnUnread(new Fetched(cursor, chunk.from(nextOffset)));
       leaveChunk();
     }
   }
@@ -165,76 +202,12 @@ final class FeedReader<K, V> implements AutoCloseable {
     plugins.metrics().chunkConsumed(recordsOfChunk);
     recordsOfChunk = 0;
     cursor = null;
-    reader.drop();
-  }
-
-  private ConsumerRecord<K, V> deserializedOrSkipped() {
-    try {
-      return deserialized();
-    } catch (RecordDeserializationException e) {
-      if (!resumes.test(e)) {
-        throw e;
-      }
-      LOG.warn("{}, and is skipped: {}", e.getMessage(), e.getCause().getClass().getName());
-      return null;
-    }
-  }
-
-  private ConsumerRecord<K, V> deserialized() {
-    String topic = feed.partition().topic();
-    int epoch = reader.leaderEpoch();
-    if (leaderEpoch.orElse(-1) != epoch) {
-      leaderEpoch = MetadataQueries.epoch(epoch);
-    }
-    Header[] some = reader.headers();
-    Headers headers = some.length == 0 ? new RecordHeaders() : new RecordHeaders(some);
-    ByteBuffer key = reader.key();
-    ByteBuffer value = reader.value();
-    int keySize = key == null ? ConsumerRecord.NULL_SIZE : key.remaining();
-    int valueSize = value == null ? ConsumerRecord.NULL_SIZE : value.remaining();
-    DeserializationExceptionOrigin origin = DeserializationExceptionOrigin.KEY;
-    try {
-      K ofKey = key == null ? null : plugins.keys().deserialize(topic, headers, key);
-      origin = DeserializationExceptionOrigin.VALUE;
-      return new ConsumerRecord<>(
-          topic,
-          feed.partition().partition(),
-          reader.offset(),
-          reader.timestamp(),
-          reader.timestampType(),
-          keySize,
-          valueSize,
-          ofKey,
-          value == null ? null : plugins.values().deserialize(topic, headers, value),
-          headers,
-          leaderEpoch);
-    } catch (RuntimeException e) {
-      throw undeserializable(origin, e);
-    }
-  }
-
-  /** Reads the record again, since a deserializer may have consumed buffers or removed headers. */
-  private RecordDeserializationException undeserializable(
-      DeserializationExceptionOrigin origin, RuntimeException cause) {
-    return new RecordDeserializationException(
-        origin,
-        feed.partition(),
-        reader.offset(),
-        reader.timestamp(),
-        reader.timestampType(),
-        reader.key(),
-        reader.value(),
-        new RecordHeaders(reader.headers()),
-        "The record at offset "
-            + reader.offset()
-            + " of "
-            + feed.partition()
-            + " can't be deserialized",
-        cause);
+    chunk = null;
+    decoder.drop();
   }
 
   @Override
   public void close() {
-    reader.close();
+    decoder.close();
   }
 }

@@ -67,9 +67,12 @@ final class GatheredOffsets {
 
   private void defer(CommittableOffset offset) {
     CommittableOffset before = deferred.putIfAbsent(offset.key(), offset);
-    if (before != null && before.offset() < offset.offset()) {
+    if (before != null && ConsumerMessage.isAfter(offset, before)) {
       deferred.put(offset.key(), offset);
-      gather(before);
+      // After a restart, the earlier record may have had further elements that never came.
+      if (before.offset() < offset.offset()) {
+        gather(before);
+      }
     }
   }
 
@@ -77,7 +80,7 @@ final class GatheredOffsets {
     for (OffsetKeeper keeper : ConsumerMessage.positions(committable).keySet()) {
       if (keeper instanceof SessionOffsets source && !leases.containsKey(source)) {
         leases.values().removeIf(each -> each.source.isClosed());
-        Lease lease = new Lease(source);
+        Lease lease = new Lease(source, ConsumerMessage.positions(committable).get(source).get(0));
         leases.put(source, lease);
         source.lease(lease);
       }
@@ -127,6 +130,11 @@ final class GatheredOffsets {
     return oldest != null && oldest.result().isDone() ? oldest : null;
   }
 
+  /** Tells a partition's own source, since some stages cancel it without their failure. */
+  synchronized void onStreamFailed() {
+    leases.values().forEach(each -> each.source.onStreamFailed(each.first));
+  }
+
   synchronized void removeFinished() {
     commits.remove();
   }
@@ -137,6 +145,9 @@ final class GatheredOffsets {
    * @param hasFailed whether the stream has failed, so that its sources needn't wait for offsets
    */
   synchronized void close(boolean hasFailed) {
+    if (hasFailed) {
+      onStreamFailed();
+    }
     commit();
     isClosed = true;
     leases.values().forEach(each -> each.source.giveBack(each, hasFailed));
@@ -144,8 +155,10 @@ final class GatheredOffsets {
 
   private final class Lease implements SourceLeases.Holder {
     private final SessionOffsets source;
+    private final Position first;
 
-    Lease(SessionOffsets source) {
+    Lease(SessionOffsets source, Position first) {
+      this.first = first;
       this.source = source;
     }
 

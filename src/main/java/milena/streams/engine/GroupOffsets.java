@@ -2,39 +2,31 @@ package milena.streams.engine;
 
 import akka.Done;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import milena.client.Calls;
 import milena.client.CoordinatorLink;
-import milena.common.LibraryBridge;
 import milena.streams.ConsumerSettings;
 import milena.streams.core.AuthorizationErrors;
-import milena.streams.core.GroupMember;
+import milena.streams.core.ConsumerGroupMember;
+import milena.streams.core.FeedState;
 import milena.streams.core.PendingCommits;
 import milena.streams.core.Position;
+import milena.streams.engine.OffsetCommit.TopicKey;
 import milena.streams.source.SourcePlugins;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.message.OffsetCommitRequestData;
-import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
-import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
-import org.apache.kafka.common.message.OffsetCommitResponseData;
-import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
-import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
-import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
-import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,30 +38,26 @@ import org.slf4j.LoggerFactory;
  */
 final class GroupOffsets {
   private static final Logger LOG = LoggerFactory.getLogger(GroupOffsets.class);
-  private static final short COMMIT_VERSION = 8;
 
-  /** The first version with which the broker adds the group to the transaction. */
-  private static final short TRANSACTIONAL_VERSION = 5;
-
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  /** The time for all brokers to learn of a topic that one of them doesn't know yet. */
+  private static final Duration METADATA_DELAY = Duration.ofSeconds(1);
 
   /** A member that was removed from its group can't commit until it has joined again. */
   private static final long FLUSH_TIMEOUT_MS = 3_000;
 
   private final CoordinatorLink coordinator;
   private final ConsumerSettings<?, ?> settings;
-  private final GroupMember member;
+  private final ConsumerSession.Parts parts;
   private final PartitionFeeds.Assigned feeds;
   private final SourcePlugins<?, ?> plugins;
   private final SerialExecutor owner;
   private final Duration backoff;
-  private final Runnable commitNext = this::commitNext;
   private final PendingCommits<CompletableFuture<Done>> pending = new PendingCommits<>();
 
   GroupOffsets(ConsumerSession.Parts parts, SerialExecutor owner) {
     this.coordinator = parts.queries().coordinator();
     this.settings = parts.settings();
-    this.member = parts.member();
+    this.parts = parts;
     this.feeds = parts.assigned();
     this.plugins = parts.plugins();
     this.owner = owner;
@@ -85,7 +73,10 @@ final class GroupOffsets {
       repeat(
           settings.commitRefreshInterval(),
           () ->
-              feeds.all().stream().map(PartitionFeed::committed).filter(Objects::nonNull).toList());
+              feeds.all().stream()
+                  .map(feed -> feed.query(FeedState::committed))
+                  .filter(Objects::nonNull)
+                  .toList());
     }
   }
 
@@ -102,16 +93,9 @@ final class GroupOffsets {
   }
 
   private List<Position> autoCommits() {
-    List<Position> positions = new ArrayList<>();
-    if (settings.isEnabled("enable.auto.commit")) {
-      for (PartitionFeed feed : feeds.all()) {
-        long offset = feed.position();
-        if (offset >= 0) {
-          positions.add(new Position(feed.partition(), feed.reading(), offset, -1, ""));
-        }
-      }
-    }
-    return positions;
+    return settings.isEnabled("enable.auto.commit")
+        ? feeds.all().stream().map(PartitionFeed::nextToEmit).filter(Objects::nonNull).toList()
+        : List.of();
   }
 
   /**
@@ -147,64 +131,38 @@ final class GroupOffsets {
   }
 
   /** Starts the next commit, unless one is in progress. */
-  void commitNext() {
+  private void commitNext() {
     while (pending.isReady()) {
-      Map<TopicPartition, Position> now = pending.begin(feeds::isCurrent);
-      if (!now.isEmpty()) {
-        send(now);
+      OffsetCommit commit = OffsetCommit.of(pending.begin().values(), parts);
+      if (!commit.topics().isEmpty()) {
+        long startNanos = System.nanoTime();
+        owner.onComplete(
+            commit.send(coordinator),
+            (error, failure) -> onResponse(commit, startNanos, error, failure));
         return;
       }
       pending.end().forEach(done -> done.complete(Done.getInstance()));
     }
   }
 
-  private void send(Map<TopicPartition, Position> positions) {
-    Map<String, OffsetCommitRequestTopic> topics = new HashMap<>();
-    for (Position each : positions.values()) {
-      topics
-          .computeIfAbsent(
-              each.partition().topic(), name -> new OffsetCommitRequestTopic().setName(name))
-          .partitions()
-          .add(
-              new OffsetCommitRequestPartition()
-                  .setPartitionIndex(each.partition().partition())
-                  .setCommittedOffset(each.offset())
-                  .setCommittedLeaderEpoch(each.leaderEpoch())
-                  .setCommittedMetadata(each.metadata()));
-    }
-    OffsetCommitRequestData request =
-        new OffsetCommitRequestData()
-            .setGroupId(groupId())
-            .setMemberId(member == null ? "" : member.memberId())
-            .setGenerationIdOrMemberEpoch(member == null ? -1 : member.generation())
-            .setGroupInstanceId(settings.groupInstanceId().orElse(null))
-            .setTopics(new ArrayList<>(topics.values()));
-    long startNanos = System.nanoTime();
-    owner.onComplete(
-        coordinator.ask(request, COMMIT_VERSION, TIMEOUT),
-        (answer, failure) -> onAnswer(positions, startNanos, answer, failure));
-  }
-
-  private void onAnswer(
-      Map<TopicPartition, Position> positions,
-      long startNanos,
-      ApiMessage answer,
-      Throwable failure) {
-    Errors error =
-        failure == null ? lastError((OffsetCommitResponseData) answer) : Calls.error(failure);
+  private void onResponse(
+      OffsetCommit commit, long startNanos, Errors response, Throwable failure) {
+    Errors error = failure == null ? response : Calls.error(failure);
     if (error == Errors.NONE) {
-      onCommitted(positions, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+      onCommitted(commit, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
       pending.end().forEach(done -> done.complete(Done.getInstance()));
       commitNext();
     } else if (isRetriable(error)) {
-      if (failure != null
-          || error == Errors.NOT_COORDINATOR
-          || error == Errors.COORDINATOR_NOT_AVAILABLE) {
-        coordinator.forget();
-      }
-      pending.retry();
-      owner.later(backoff, commitNext);
+      retry(
+          commit,
+          error,
+          () -> {
+            pending.retry();
+            commitNext();
+          });
     } else {
+      Set<TopicPartition> partitions =
+          commit.positions().stream().map(Position::partition).collect(Collectors.toSet());
       RuntimeException cause =
           isNoMember(error)
               ? new CommitFailedException(
@@ -212,24 +170,55 @@ final class GroupOffsets {
                       + " commit for it")
               : failure != null
                   ? Calls.cause(failure)
-                  : AuthorizationErrors.exception(error, groupId(), positions.keySet());
+                  : AuthorizationErrors.exception(error, groupId(), partitions);
       pending.end().forEach(done -> done.completeExceptionally(cause));
       commitNext();
     }
   }
 
-  private void onCommitted(Map<TopicPartition, Position> positions, long tookMs) {
-    Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-    positions.forEach(
-        (partition, each) -> {
-          if (feeds.isCurrent(each)) {
-            feeds.get(partition).committed(each);
+  private void retry(OffsetCommit commit, Errors error, Runnable again) {
+    if (error == Errors.UNKNOWN_TOPIC_ID || error == Errors.UNKNOWN_TOPIC_OR_PARTITION) {
+      owner.later(METADATA_DELAY, () -> findDeletedTopics(commit, again));
+      return;
+    }
+    if (error.exception() instanceof RetriableException
+        && error != Errors.CONCURRENT_TRANSACTIONS) {
+      coordinator.forget();
+    }
+    owner.later(backoff, again);
+  }
+
+  private void findDeletedTopics(OffsetCommit commit, Runnable next) {
+    List<String> names = commit.topics().keySet().stream().map(TopicKey::name).distinct().toList();
+    owner.onComplete(
+        parts.queries().topics().describe(names),
+        (found, failure) -> {
+          for (TopicKey topic : commit.topics().keySet()) {
+            if (failure == null && found.stream().noneMatch(each -> each.id().equals(topic.id()))) {
+              LOG.warn(
+                  "Dropping the group {}'s offsets of the deleted topic {}",
+                  groupId(),
+                  topic.name());
+              feeds.all().stream()
+                  .filter(feed -> feed.partition().topic().equals(topic.name()))
+                  .forEach(feed -> feed.update(state -> state.onDeleted(topic.id())));
+            }
           }
-          offsets.put(
-              partition,
-              new OffsetAndMetadata(
-                  each.offset(), MetadataQueries.epoch(each.leaderEpoch()), each.metadata()));
+          next.run();
         });
+  }
+
+  private void onCommitted(OffsetCommit commit, long tookMs) {
+    Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+    for (Position each : commit.positions()) {
+      if (feeds.isCurrent(each)) {
+        feeds.get(each.partition()).update(state -> state.onCommitted(each));
+      }
+      offsets.put(
+          each.partition(),
+          new OffsetAndMetadata(
+              each.offset(), MetadataQueries.epoch(each.leaderEpoch()), each.metadata()));
+    }
     plugins.metrics().committed(tookMs);
     plugins.onCommit(offsets);
     if (tookMs > settings.commitTimeWarning().toMillis()) {
@@ -240,31 +229,15 @@ final class GroupOffsets {
   /** Whether a retry may succeed: a member rejoins its group by itself. */
   private boolean isRetriable(Errors error) {
     boolean isTheMembers = error == Errors.REBALANCE_IN_PROGRESS || isNoMember(error);
-    return member != null && isTheMembers || error.exception() instanceof RetriableException;
+    return parts.member() != null && isTheMembers
+        || error.exception() instanceof RetriableException;
   }
 
   private static boolean isNoMember(Errors error) {
-    return error == Errors.UNKNOWN_MEMBER_ID || error == Errors.ILLEGAL_GENERATION;
-  }
-
-  private static Errors lastError(OffsetCommitResponseData answer) {
-    return lastError(
-        answer.topics().stream()
-            .flatMap(topic -> topic.partitions().stream())
-            .map(each -> each.errorCode()));
-  }
-
-  private static Errors lastError(TxnOffsetCommitResponseData answer) {
-    return lastError(
-        answer.topics().stream()
-            .flatMap(topic -> topic.partitions().stream())
-            .map(each -> each.errorCode()));
-  }
-
-  private static Errors lastError(Stream<Short> codes) {
-    return codes
-        .map(Errors::forCode)
-        .reduce(Errors.NONE, (last, next) -> next == Errors.NONE ? last : next);
+    return error == Errors.UNKNOWN_MEMBER_ID
+        || error == Errors.ILLEGAL_GENERATION
+        || error == Errors.STALE_MEMBER_EPOCH
+        || error == Errors.GROUP_ID_NOT_FOUND;
   }
 
   /**
@@ -281,53 +254,29 @@ final class GroupOffsets {
       done.completeExceptionally(lostPartitions());
       return;
     }
-    coordinator
-        .ask(request(positions, to), TRANSACTIONAL_VERSION, TIMEOUT)
-        .handle(
-            (answer, failure) ->
-                failure == null
-                    ? lastError((TxnOffsetCommitResponseData) answer)
-                    : Calls.error(failure))
-        .thenAccept(
-            error -> owner.then(() -> onAdded(error, done, () -> add(positions, to, done))));
+    OffsetCommit commit = OffsetCommit.of(positions, parts);
+    owner.onComplete(
+        commit.addTo(to, coordinator),
+        (response, failure) -> {
+          Errors error = failure == null ? response : Calls.error(failure);
+          if (error == Errors.NONE) {
+            done.complete(Done.getInstance());
+          } else if (error == Errors.CONCURRENT_TRANSACTIONS
+              || error.exception() instanceof RetriableException
+              || isEpochBehind(error)) {
+            retry(commit, error, () -> add(positions, to, done));
+          } else if (failure != null) {
+            done.completeExceptionally(Calls.cause(failure));
+          } else {
+            done.completeExceptionally(isNoMember(error) ? lostPartitions() : error.exception());
+          }
+        });
   }
 
-  private void onAdded(Errors error, CompletableFuture<Done> done, Runnable again) {
-    if (error == Errors.NONE) {
-      done.complete(Done.getInstance());
-    } else if (error == Errors.CONCURRENT_TRANSACTIONS) {
-      owner.later(backoff, again);
-    } else if (error.exception() instanceof RetriableException) {
-      coordinator.forget();
-      owner.later(backoff, again);
-    } else {
-      done.completeExceptionally(isNoMember(error) ? lostPartitions() : error.exception());
-    }
-  }
-
-  private TxnOffsetCommitRequestData request(Collection<Position> positions, OpenTransaction to) {
-    Map<String, TxnOffsetCommitRequestTopic> topics = new HashMap<>();
-    for (Position each : positions) {
-      topics
-          .computeIfAbsent(
-              each.partition().topic(), name -> new TxnOffsetCommitRequestTopic().setName(name))
-          .partitions()
-          .add(
-              new TxnOffsetCommitRequestPartition()
-                  .setPartitionIndex(each.partition().partition())
-                  .setCommittedOffset(each.offset())
-                  .setCommittedLeaderEpoch(each.leaderEpoch())
-                  .setCommittedMetadata(each.metadata()));
-    }
-    return LibraryBridge.withGeneration(
-            new TxnOffsetCommitRequestData(), member == null ? -1 : member.generation())
-        .setTransactionalId(to.transactionalId())
-        .setProducerId(to.producer().producerId())
-        .setProducerEpoch(to.producer().producerEpoch())
-        .setGroupId(groupId())
-        .setMemberId(member == null ? "" : member.memberId())
-        .setGroupInstanceId(settings.groupInstanceId().orElse(null))
-        .setTopics(new ArrayList<>(topics.values()));
+  /** Under the consumer protocol, any heartbeat can advance the epoch of a member. */
+  private boolean isEpochBehind(Errors error) {
+    return parts.member() instanceof ConsumerGroupMember
+        && (error == Errors.STALE_MEMBER_EPOCH || error == Errors.ILLEGAL_GENERATION);
   }
 
   private static CommitFailedException lostPartitions() {

@@ -76,7 +76,7 @@ final class HandlerConsumer implements RestrictedConsumer {
           }
           int epoch = offset.leaderEpoch().orElse(-1);
           positions.add(
-              new Position(partition, feed.reading(), offset.offset(), epoch, offset.metadata()));
+              feed.query(state -> state.positionAt(offset.offset(), epoch, offset.metadata())));
         });
     CompletableFuture<Done> done = new CompletableFuture<>();
     session.then(() -> offsets.commit(positions, done));
@@ -94,19 +94,16 @@ final class HandlerConsumer implements RestrictedConsumer {
   @Override
   public long position(TopicPartition partition) {
     PartitionFeed feed = feedOf(partition);
-    long position = feed.position();
-    if (position < 0) {
-      position = startOffset(partition);
-      seek(partition, position);
+    if (feed.position() < 0) {
+      OffsetAndMetadata committed = committed(partition);
+      OffsetAndMetadata start =
+          committed == null ? new OffsetAndMetadata(resetOffset(partition)) : committed;
+      feed.seek(ReadPosition.at(partition, reset, start));
     }
-    return position;
+    return feed.position();
   }
 
-  private long startOffset(TopicPartition partition) {
-    OffsetAndMetadata committed = committed(partition);
-    if (committed != null) {
-      return committed.offset();
-    }
+  private long resetOffset(TopicPartition partition) {
     return switch (reset) {
       case EARLIEST -> beginningOffsets(Set.of(partition)).get(partition);
       case LATEST -> endOffsets(Set.of(partition)).get(partition);

@@ -1,39 +1,32 @@
 package milena.streams.engine;
 
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import milena.client.Calls;
 import milena.streams.ConsumerMessage.GroupTopicPartition;
 import milena.streams.core.Chunk;
 import milena.streams.core.FeedCursor;
+import milena.streams.core.FeedState;
 import milena.streams.core.Position;
 import milena.streams.core.ReadPosition;
 import milena.streams.core.ReadPosition.Deliver;
 import milena.streams.core.ReadPosition.Fail;
 import milena.streams.core.ReadPosition.FetchNext;
-import milena.streams.core.ReadPosition.Lookup;
 import milena.streams.core.ReadPosition.Question;
-import milena.streams.core.ReadPosition.Read;
+import milena.streams.core.ReadPosition.Reset;
 import milena.streams.core.ReadPosition.Retry;
 import milena.streams.core.ReadPosition.Verdict;
-import milena.streams.link.BrokerLink;
-import milena.streams.link.ReadRequest;
-import milena.streams.source.SourceMetrics;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Reads one partition: one request is in flight at a time, and one chunk is read ahead of the
- * stream. When the leader changes, it continues at the same offset with the new one. It is
- * thread-safe; its lock is held only briefly for each chunk.
+ * stream. When the leader changes, it continues where the new leader's log diverges, if it does. It
+ * is thread-safe; its lock is held only briefly for each chunk.
  */
 public final class PartitionFeed {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionFeed.class);
@@ -42,18 +35,15 @@ public final class PartitionFeed {
   /**
    * Settings for reading partitions.
    *
-   * @param maxBytes size of a chunk
+   * @param followsName whether a recreated topic takes the place of the deleted one
    * @param onFailure called on any thread
    * @param onEnd called on any thread when a feed has reached its end offset
    */
   record ReadSettings(
-      BrokerLink link,
+      FeedRequests requests,
       TopicDirectory topics,
-      int maxBytes,
-      int maxWaitMs,
       int backoffMs,
-      boolean committedOnly,
-      SourceMetrics metrics,
+      boolean followsName,
       Consumer<Throwable> onFailure,
       Runnable onEnd) {}
 
@@ -62,23 +52,23 @@ public final class PartitionFeed {
   private final TopicPartition partition;
   private final GroupTopicPartition key;
   private final long reading;
-  private final long endOffset;
+  private final FeedState state;
   private final ReadSettings readSettings;
 
   /** Null while the stream doesn't read the feed. */
   private Runnable onReady;
 
-  /** Null until the start is known. */
-  private FeedCursor cursor;
+  /** Kept while its requests succeed, since another broker's metadata may be older. May be null. */
+  private Topic route;
 
   /** The cursor, unless the feed is paused or closed. */
   private volatile FeedCursor delivering;
 
-  private volatile Position committed;
   private Throwable failure;
   private boolean isPaused;
   private boolean isClosed;
   private long highWatermark = -1;
+  private long emptyReads;
   private long workedNanos = System.nanoTime();
 
   /**
@@ -95,7 +85,7 @@ public final class PartitionFeed {
     this.partition = partition;
     this.key = new GroupTopicPartition(groupId, partition.topic(), partition.partition());
     this.reading = reading;
-    this.endOffset = endOffset;
+    this.state = new FeedState(partition, reading, endOffset);
     this.readSettings = readSettings;
   }
 
@@ -112,17 +102,28 @@ public final class PartitionFeed {
     return reading;
   }
 
-  long endOffset() {
-    return endOffset;
+  /** Reads the state under the lock. */
+  synchronized <T> T query(Function<FeedState, T> query) {
+    return query.apply(state);
+  }
+
+  /** Changes the state under the lock, in a way that makes no request due. */
+  synchronized void update(Consumer<FeedState> update) {
+    update.accept(state);
   }
 
   synchronized boolean hasStart() {
-    return cursor != null;
+    return state.cursor() != null;
   }
 
   /** Sets the start, unless a seek has. */
   void startAt(ReadPosition position) {
-    change(() -> cursor = cursor == null ? new FeedCursor(position, endOffset) : cursor);
+    change(
+        () -> {
+          if (!hasStart()) {
+            state.seek(position);
+          }
+        });
   }
 
   /**
@@ -130,7 +131,12 @@ public final class PartitionFeed {
    * completed stays at its end, since nobody would read it again.
    */
   void seek(ReadPosition position) {
-    change(() -> cursor = isClosed && isAtEnd() ? cursor : new FeedCursor(position, endOffset));
+    change(
+        () -> {
+          if (!isClosed || !isAtEnd()) {
+            state.seek(position);
+          }
+        });
   }
 
   /**
@@ -167,8 +173,8 @@ public final class PartitionFeed {
         () -> {
           failure = isClosed ? failure : cause;
           isClosed = true;
-          if (cursor != null) {
-            cursor.clear();
+          if (hasStart()) {
+            state.cursor().clear();
           }
         });
   }
@@ -177,10 +183,14 @@ public final class PartitionFeed {
   private void change(Runnable change) {
     synchronized (this) {
       change.run();
-      delivering = isPaused || isClosed ? null : cursor;
+      publish();
     }
     fetchNext();
     wakeReader();
+  }
+
+  private void publish() {
+    delivering = isPaused || isClosed ? null : state.cursor();
   }
 
   private void wakeReader() {
@@ -197,11 +207,11 @@ public final class PartitionFeed {
   Fetched poll() {
     Fetched next;
     synchronized (this) {
-      Chunk chunk = delivering == null ? null : cursor.take();
+      Chunk chunk = delivering == null ? null : delivering.take();
       if (chunk == null) {
         return null;
       }
-      next = new Fetched(cursor, chunk);
+      next = new Fetched(delivering, chunk);
     }
     fetchNext();
     return next;
@@ -223,26 +233,25 @@ public final class PartitionFeed {
   void finished(FeedCursor of) {
     synchronized (this) {
       of.finish();
-      if (!isAtEnd()) {
-        return;
-      }
     }
-    reachedEnd();
+    proceed();
   }
 
   /** Whether all records below the end offset are emitted. */
   synchronized boolean isAtEnd() {
-    return cursor != null && cursor.isAtEnd();
+    return hasStart() && state.cursor().isAtEnd();
   }
 
   /** The offset of the next record to emit; negative if it is not known yet. */
   synchronized long position() {
-    return cursor == null ? -1 : cursor.position();
+    return hasStart() ? state.cursor().position() : -1;
   }
 
-  /** The offset after the last emitted record; negative if there is none. */
-  synchronized long emittedOffset() {
-    return cursor == null ? -1 : cursor.emittedOffset();
+  /** The position of the next record to emit; null if it is not known yet. */
+  synchronized Position nextToEmit() {
+    return position() < 0
+        ? null
+        : state.positionAt(position(), state.cursor().fetching().lastEpoch(), "");
   }
 
   /** The distance to the high watermark of the last response; NaN before the first. */
@@ -250,20 +259,6 @@ public final class PartitionFeed {
     return highWatermark < 0 || position() < 0
         ? Double.NaN
         : Math.max(0, highWatermark - position());
-  }
-
-  /** The last successful commit, or null. */
-  Position committed() {
-    return committed;
-  }
-
-  void committed(Position position) {
-    committed = position;
-  }
-
-  /** Whether the records below this offset are committed. */
-  boolean isCommitted(long offset) {
-    return offset <= (committed == null ? 0 : committed.offset());
   }
 
   synchronized boolean isClosed() {
@@ -278,101 +273,122 @@ public final class PartitionFeed {
   private void fetchNext() {
     FeedCursor asking;
     Question question;
+    Topic topic;
+    long empty;
     synchronized (this) {
-      asking = cursor;
+      if (!hasStart() || onReady == null || isClosed || !state.cursor().mayAsk()) {
+        return;
+      }
       try {
-        question = asking == null || onReady == null || isClosed ? null : asking.ask();
+        route = route == null ? findRoute() : route;
+        asking = state.cursor();
+        if (route != null) {
+          asking.fetching().onLeaderEpoch(route.leaderEpoch(partition.partition()));
+        }
+        question = asking.ask();
       } catch (RuntimeException e) {
         failed(e);
         return;
       }
+      topic = route;
+      empty = emptyReads;
     }
     if (question == null) {
       return;
     }
+    if (topic == null) {
+      renewAndRest(asking);
+      return;
+    }
+    readSettings
+        .requests()
+        .send(topic, partition.partition(), question, empty)
+        .whenComplete(
+            (response, thrown) -> {
+              if (thrown == null) {
+                onResponse(asking, response);
+              } else if (Calls.isFatal(thrown)) {
+                failed(Calls.cause(thrown));
+              } else {
+                renewAndRest(asking);
+              }
+            });
+  }
+
+  /** The cached metadata, or null if it names no leader that this feed can read from now. */
+  private Topic findRoute() {
     Topic topic = readSettings.topics().cached(partition.topic());
     if (topic == null || topic.leader(partition.partition()) < 0) {
-      renewAndRest(asking);
-    } else if (question instanceof Read read) {
-      ask(asking, topic, read);
-    } else {
-      ask(asking, topic, (Lookup) question);
+      return null;
     }
+    state.identify(topic.id());
+    if (state.rule().isReplacedBy(topic.id())) {
+      if (!readSettings.followsName() || !state.cursor().isDrained()) {
+        state.onDeleted(state.rule().topicId());
+        return null;
+      }
+      state.onRecreated(topic.id());
+      publish();
+      LOG.warn("Resetting {} to its start: the topic was deleted and recreated", partition);
+    }
+    return topic;
   }
 
-  private void ask(FeedCursor asking, Topic topic, Read read) {
-    ReadRequest request =
-        new ReadRequest(
-            topic.partition(partition.partition()),
-            read.offset(),
-            readSettings.maxBytes(),
-            readSettings.maxWaitMs(),
-            readSettings.committedOnly());
-    await(
-        asking,
-        readSettings.link().read(topic.leader(partition.partition()), request),
-        answer -> {
-          highWatermark = answer.highWatermark() < 0 ? highWatermark : answer.highWatermark();
-          readSettings.metrics().fetched(answer.records().remaining());
-          return asking.fetching().read(answer);
-        });
-  }
-
-  private void ask(FeedCursor asking, Topic topic, Lookup lookup) {
-    await(
-        asking,
-        TimestampLookup.ask(
-                readSettings.link(),
-                topic.leader(partition.partition()),
-                Map.of(partition, lookup.timestamp()),
-                readSettings.committedOnly())
-            .thenApply(all -> all.get(partition)),
-        found -> asking.fetching().lookedUp(Errors.forCode(found.errorCode()), found.offset()));
-  }
-
-  private <A> void await(FeedCursor asking, CompletionStage<A> asked, Function<A, Verdict> judge) {
-    asked.whenComplete(
-        (answer, thrown) -> {
-          if (thrown == null) {
-            onAnswer(asking, () -> judge.apply(answer));
-          } else if (Calls.isFatal(thrown)) {
-            failed(Calls.cause(thrown));
-          } else {
-            renewAndRest(asking);
-          }
-        });
-  }
-
-  private void onAnswer(FeedCursor asking, Supplier<Verdict> judge) {
+  private void onResponse(FeedCursor asking, FeedRequests.Response response) {
     Verdict verdict;
-    boolean isAtEnd;
     synchronized (this) {
-      if (asking != cursor || isClosed) {
+      if (asking != state.cursor() || isClosed) {
         return;
       }
-      verdict = judge.get();
-      if (verdict instanceof Deliver || verdict instanceof FetchNext) {
-        asking.answered(verdict);
-        workedNanos = System.nanoTime();
+      verdict = response.judge().apply(asking.fetching());
+      if (!(verdict instanceof Retry || verdict instanceof Fail)) {
+        accept(verdict, response.highWatermark());
       }
-      isAtEnd = isAtEnd();
     }
     if (verdict instanceof Fail fail) {
       failed(fail.cause());
     } else if (verdict instanceof Retry) {
       renewAndRest(asking);
-    } else if (isAtEnd) {
-      reachedEnd();
-    } else if (verdict instanceof FetchNext) {
-      fetchNext();
-    } else {
+    } else if (verdict instanceof Deliver) {
       wakeReader();
+    } else {
+      proceed();
     }
   }
 
-  private void reachedEnd() {
-    wakeReader();
-    readSettings.onEnd().run();
+  private void accept(Verdict verdict, long fetchedHighWatermark) {
+    if (verdict instanceof Reset reset) {
+      log(reset, state.cursor().fetching().offset());
+    }
+    state.answered(verdict);
+    if (fetchedHighWatermark >= 0) {
+      highWatermark = fetchedHighWatermark;
+      state.onHighWatermark(highWatermark);
+    }
+    publish();
+    emptyReads = verdict instanceof FetchNext ? emptyReads + 1 : 0;
+    workedNanos = System.nanoTime();
+  }
+
+  private void log(Reset reset, long offset) {
+    String text = "Resetting {} from offset {} to {}: {}";
+    switch (reset.cause()) {
+      case NO_OFFSET ->
+          LOG.info("Resetting {} to offset {}: it has no position yet", partition, offset);
+      case OUT_OF_RANGE ->
+          LOG.warn(text, partition, reset.fromOffset(), offset, "the offset is out of range");
+      case TRUNCATION ->
+          LOG.warn(text, partition, reset.fromOffset(), offset, "the log was truncated");
+    }
+  }
+
+  private void proceed() {
+    if (isAtEnd()) {
+      wakeReader();
+      readSettings.onEnd().run();
+    } else {
+      fetchNext();
+    }
   }
 
   /** Failures of a closed feed are ignored: another member may read the partition now. */
@@ -404,6 +420,7 @@ public final class PartitionFeed {
     boolean isSilent;
     synchronized (this) {
       asking.answered(new FetchNext());
+      route = null;
       isSilent = !isClosed && System.nanoTime() - workedNanos > SILENCE_NANOS;
       if (isSilent) {
         workedNanos = System.nanoTime();

@@ -1,17 +1,18 @@
 package milena.streams.engine;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import milena.client.Calls;
 import milena.streams.ConsumerSettings;
 import milena.streams.ManualSubscription;
@@ -21,12 +22,15 @@ import milena.streams.Subscription.AssignmentOffsetsForTimes;
 import milena.streams.Subscription.AssignmentWithOffset;
 import milena.streams.Subscription.Observed;
 import milena.streams.Subscription.Topics;
+import milena.streams.core.ConsumerGroupMember;
+import milena.streams.core.FeedState;
 import milena.streams.core.OffsetReset;
 import milena.streams.core.Position;
 import milena.streams.core.ReadPosition;
 import milena.streams.source.SourceMetrics;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.RetriableException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,8 +75,9 @@ final class PartitionFeeds {
   private final SourceMetrics metrics;
   private final ConsumerSession.Listener listener;
   private final SerialExecutor owner;
-  private Function<TopicPartition, Long> endOffsets = partition -> Long.MAX_VALUE;
+  private Function<TopicPartition, Long> endOffsets = partition -> FeedState.NO_END;
   private long readings;
+  private boolean isPaused;
   private boolean isOver;
 
   /**
@@ -88,14 +93,18 @@ final class PartitionFeeds {
     this.reset = settings.offsetReset();
     this.readSettings =
         new PartitionFeed.ReadSettings(
-            queries.link(),
+            new FeedRequests(
+                queries.link(),
+                Math.min(
+                    settings.number("max.partition.fetch.bytes"),
+                    settings.number("fetch.max.bytes")),
+                settings.number("fetch.max.wait.ms"),
+                settings.isReadCommitted(),
+                metrics),
             queries.topics(),
-            Math.min(
-                settings.number("max.partition.fetch.bytes"), settings.number("fetch.max.bytes")),
-            settings.number("fetch.max.wait.ms"),
             settings.number("retry.backoff.ms"),
-            settings.isReadCommitted(),
-            metrics,
+            // Such a group assigns the new topic's partitions separately, perhaps to other members.
+            !(parts.member() instanceof ConsumerGroupMember),
             failure -> owner.then(() -> owner.failed(failure)),
             onEnd);
   }
@@ -147,35 +156,47 @@ final class PartitionFeeds {
       at.timestampsMs()
           .forEach((each, time) -> assigned.get(each).seek(ReadPosition.atTime(each, reset, time)));
     }
-    start(opened, subscription instanceof AssignmentWithOffset with ? with.offsets() : Map.of());
+    start(
+        opened,
+        subscription instanceof AssignmentWithOffset with ? with.offsets() : Map.of(),
+        OptionalLong.empty());
   }
 
   /** Creates feeds, which the stream gets with {@link #start}. */
   List<PartitionFeed> open(Set<TopicPartition> partitions) {
-    List<PartitionFeed> opened = new ArrayList<>();
-    for (TopicPartition each : partitions) {
-      PartitionFeed feed =
-          new PartitionFeed(
-              each,
-              settings.groupId().orElse(""),
-              ++readings,
-              endOffsets.apply(each),
-              readSettings);
-      if (isOver) {
-        feed.close();
-      }
-      assigned.feeds.put(each, feed);
-      metrics.assigned(each, feed::lag);
-      opened.add(feed);
+    List<PartitionFeed> opened =
+        partitions.stream().map(each -> open(each, Uuid.ZERO_UUID)).toList();
+    if (!readSettings.followsName()) {
+      opened.forEach(this::identify);
     }
     return opened;
+  }
+
+  private PartitionFeed open(TopicPartition partition, Uuid topicId) {
+    PartitionFeed feed =
+        new PartitionFeed(
+            partition,
+            settings.groupId().orElse(""),
+            ++readings,
+            endOffsets.apply(partition),
+            readSettings);
+    feed.update(state -> state.identify(topicId));
+    feed.pause(isPaused);
+    if (isOver) {
+      feed.close();
+    }
+    assigned.feeds.put(partition, feed);
+    metrics.assigned(partition, feed::lag);
+    return feed;
   }
 
   /**
    * Hands feeds to the stream. Each starts at the first that exists of: the given offset, an
    * earlier seek, the group's committed offset, and the offset of the reset policy.
+   *
+   * @param lowest replaces a committed offset that is missing or lower
    */
-  void start(List<PartitionFeed> opened, Map<TopicPartition, Long> given) {
+  void start(List<PartitionFeed> opened, Map<TopicPartition, Long> given, OptionalLong lowest) {
     Set<TopicPartition> unknown = new HashSet<>();
     for (PartitionFeed feed : opened) {
       Long offset = given.get(feed.partition());
@@ -186,20 +207,49 @@ final class PartitionFeeds {
       }
     }
     if (unknown.isEmpty() || settings.groupId().isEmpty()) {
-      startAt(opened, Map.of());
+      startAt(opened, Map.of(), lowest);
     } else {
-      lookUp(limit -> queries.committed(unknown, limit), committed -> startAt(opened, committed));
+      // The topic ids come first, or an offset of a deleted topic could be used in its successor.
+      Set<String> names = unknown.stream().map(TopicPartition::topic).collect(Collectors.toSet());
+      lookUp(
+          limit ->
+              queries
+                  .partitionsFor(names, limit)
+                  .thenRun(() -> opened.forEach(this::identify))
+                  .thenCompose(known -> queries.committed(unknown, limit)),
+          committed -> startAt(opened, committed, lowest));
     }
   }
 
+  private void identify(PartitionFeed feed) {
+    Topic topic = queries.topics().cached(feed.partition().topic());
+    if (topic != null) {
+      feed.update(state -> state.identify(topic.id()));
+    }
+  }
+
+  /** Replaces a feed as if its partition was reassigned. Returns nothing if it is revoked. */
+  List<PartitionFeed> reopen(PartitionFeed feed) {
+    if (isOver || assigned.get(feed.partition()) != feed) {
+      return List.of();
+    }
+    metrics.revoked(feed.partition());
+    return List.of(open(feed.partition(), feed.query(FeedState::rule).topicId()));
+  }
+
   private void startAt(
-      List<PartitionFeed> opened, Map<TopicPartition, OffsetAndMetadata> committed) {
+      List<PartitionFeed> opened,
+      Map<TopicPartition, OffsetAndMetadata> committed,
+      OptionalLong lowest) {
     for (PartitionFeed feed : opened) {
       OffsetAndMetadata offset = committed.get(feed.partition());
+      if (lowest.isPresent() && (offset == null || offset.offset() < lowest.getAsLong())) {
+        offset = new OffsetAndMetadata(lowest.getAsLong());
+      }
       feed.startAt(
           offset == null
               ? ReadPosition.unknown(feed.partition(), reset)
-              : ReadPosition.at(feed.partition(), reset, offset.offset()));
+              : ReadPosition.at(feed.partition(), reset, offset));
     }
     listener.added(opened.stream().filter(feed -> !feed.isClosed()).toList());
     readSettings.onEnd().run();
@@ -227,7 +277,8 @@ final class PartitionFeeds {
   }
 
   /** Stops or resumes the delivery of all feeds. */
-  void pause(boolean isPaused) {
+  void pause(boolean paused) {
+    isPaused = paused;
     assigned.all().forEach(feed -> feed.pause(isPaused));
   }
 
@@ -238,7 +289,7 @@ final class PartitionFeeds {
 
   /** Whether all emitted records are committed. */
   boolean areCommitted() {
-    return assigned.all().stream().allMatch(feed -> feed.isCommitted(feed.emittedOffset()));
+    return assigned.all().stream().allMatch(feed -> feed.query(FeedState::isAllCommitted));
   }
 
   /** Closes all feeds; read records can still be committed. */

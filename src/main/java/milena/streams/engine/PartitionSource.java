@@ -3,10 +3,11 @@ package milena.streams.engine;
 import akka.stream.Attributes;
 import akka.stream.Outlet;
 import akka.stream.SourceShape;
+import akka.stream.SubscriptionWithCancelException.NonFailureCancellation;
 import akka.stream.stage.GraphStage;
 import akka.stream.stage.GraphStageLogic;
 import akka.stream.stage.OutHandler;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import milena.streams.ConsumerMessage.OffsetKeeper;
 import milena.streams.ConsumerSettings;
@@ -15,15 +16,15 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
  * Emits the records of one partition. It completes when the partition is revoked or at its end
- * offset, and fails when the outer source fails. When it is cancelled, another source can read the
- * rest.
+ * offset, and fails when the outer source fails. When it is cancelled, another source continues.
  */
 final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
   /**
    * The state that all partitions of one outer source share.
    *
    * @param resumes the outer source's supervision strategy
-   * @param onCancelled called on any thread when a feed is free again
+   * @param onCancelled called on any thread when a feed is free again, with whether its stream has
+   *     failed
    */
   record Outer<K, V, M>(
       ConsumerSettings<K, V> settings,
@@ -31,7 +32,7 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
       OffsetKeeper keeper,
       Emission<K, V, M> emission,
       Predicate<Throwable> resumes,
-      Consumer<PartitionFeed> onCancelled) {}
+      BiConsumer<PartitionFeed, Boolean> onCancelled) {}
 
   private final Outer<K, V, M> outer;
   private final PartitionFeed feed;
@@ -54,19 +55,27 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
   }
 
   private final class Logic extends GraphStageLogic implements OutHandler {
-    private final FeedReader<K, V> reader;
-    private boolean isGivenBack;
+    private final Predicate<Throwable> resumes;
+    private FeedReader<K, V> reader;
+
+    /** Stays true if the stream is terminated abruptly. */
+    private boolean hasFailed = true;
 
     Logic(Predicate<Throwable> resumes) {
       super(shape);
-      reader =
-          new FeedReader<>(
-              outer.settings(), outer.plugins(), resumes, createAsyncCallback(now -> onReady()));
+      this.resumes = resumes;
       setHandler(out, this);
     }
 
     @Override
     public void preStart() {
+      reader =
+          new FeedReader<>(
+              outer.settings(),
+              outer.plugins(),
+              resumes,
+              materializer(),
+              createAsyncCallback(now -> onReady()));
       reader.start(feed);
     }
 
@@ -75,6 +84,7 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
       if (feed.failure() != null) {
         failStage(feed.failure());
       } else if (feed.isClosed() || feed.isAtEnd()) {
+        feed.close();
         completeStage();
       } else if (isAvailable(out)) {
         onPull();
@@ -86,30 +96,28 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
       try {
         ConsumerRecord<K, V> record = reader.next();
         if (record != null) {
-          push(out, outer.emission().of(record, feed, outer.keeper()));
+          push(out, outer.emission().of(record, reader, outer.keeper()));
         }
       } catch (RuntimeException e) {
         // Otherwise the member would keep a partition that nobody reads.
         feed.failed(e);
+        feed.close();
         failStage(e);
       }
     }
 
     @Override
     public void onDownstreamFinish(Throwable cause) {
-      isGivenBack = true;
-      reader.returnUnread();
-      feed.stop();
-      outer.onCancelled().accept(feed);
+      hasFailed = !(cause instanceof NonFailureCancellation);
       cancelStage(cause);
     }
 
     @Override
     public void postStop() {
+      reader.returnUnread();
       reader.close();
-      if (!isGivenBack) {
-        feed.close();
-      }
+      feed.stop();
+      outer.onCancelled().accept(feed, hasFailed);
     }
   }
 }

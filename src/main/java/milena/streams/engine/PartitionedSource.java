@@ -3,7 +3,6 @@ package milena.streams.engine;
 import akka.NotUsed;
 import akka.japi.Pair;
 import akka.stream.javadsl.Source;
-import akka.stream.stage.AsyncCallback;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
@@ -13,13 +12,15 @@ import java.util.function.Predicate;
 import milena.streams.ConsumerMessage.OffsetKeeper;
 import milena.streams.ConsumerSettings;
 import milena.streams.Subscription;
+import milena.streams.core.FeedState;
 import milena.streams.source.ExternalOffsets;
 import milena.streams.source.SourcePlugins;
 import org.apache.kafka.common.TopicPartition;
 
 /**
  * Emits a source for each partition that the group assigns. If such a source is cancelled while the
- * partition is still assigned, a new one continues where it ended.
+ * partition is still assigned, a new one continues where it ended. After a failure, the new one
+ * starts at the committed or stored offset instead, or its commits would skip the failed record.
  */
 public final class PartitionedSource<K, V, M>
     extends SourceStage<K, V, M, Pair<TopicPartition, Source<M, NotUsed>>> {
@@ -42,7 +43,6 @@ public final class PartitionedSource<K, V, M>
 
   private final class Logic extends SessionLogic {
     private final Queue<PartitionFeed> waiting = new ArrayDeque<>();
-    private final AsyncCallback<PartitionFeed> cancelled = createAsyncCallback(this::onCancelled);
     private final Predicate<Throwable> resumes;
     private PartitionSource.Outer<K, V, M> outer;
 
@@ -55,7 +55,12 @@ public final class PartitionedSource<K, V, M>
         ConsumerSettings<K, V> settings, SourcePlugins<K, V> plugins, OffsetKeeper keeper) {
       outer =
           new PartitionSource.Outer<>(
-              settings, plugins, keeper, emission, resumes, cancelled::invoke);
+              settings,
+              plugins,
+              keeper,
+              emission,
+              resumes,
+              (feed, hasFailed) -> tasks.invoke(() -> onCancelled(feed, hasFailed)));
     }
 
     @Override
@@ -76,10 +81,20 @@ public final class PartitionedSource<K, V, M>
       }
     }
 
-    private void onCancelled(PartitionFeed feed) {
-      if (feed.isAtEnd()) {
+    private void onCancelled(PartitionFeed feed, boolean hasFailed) {
+      if (feed.isClosed()) {
+        return;
+      }
+      if (hasFailed && keepsOffsets()) {
+        feed.update(FeedState::onStreamFailed);
+      }
+      if (keepsOffsets()
+          && (hasFailed || emission.commits())
+          && !feed.query(FeedState::isAllCommitted)) {
+        handOver(feed);
+      } else if (feed.isAtEnd()) {
         feed.close();
-      } else if (!feed.isClosed()) {
+      } else {
         onAdded(List.of(feed));
       }
     }

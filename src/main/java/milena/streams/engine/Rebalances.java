@@ -4,20 +4,27 @@ import akka.Done;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import milena.client.Calls;
+import milena.streams.core.FeedState;
 import milena.streams.core.GroupMember.Assigned;
 import milena.streams.source.RebalanceCallbacks;
 import org.apache.kafka.common.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies a group's decisions to a source, and calls the application in the order of Kafka's
- * consumer. Nothing is emitted during a call. It is owned by the session's actor.
+ * consumer. Nothing is emitted during a call, and the member waits for each stage. It is owned by
+ * the session's actor.
  */
-final class Rebalances implements GroupMembership.Source {
+final class Rebalances {
+  private static final Logger LOG = LoggerFactory.getLogger(Rebalances.class);
+
   private static final CompletionStage<Done> DONE = CompletableFuture.completedFuture(Done.done());
 
   private final ConsumerSession.Parts parts;
@@ -50,20 +57,27 @@ final class Rebalances implements GroupMembership.Source {
     this.owner = owner;
   }
 
-  @Override
-  public CompletionStage<?> revokeAll() {
+  /** An eager rebalance starts: no records are emitted until the next assignment. */
+  CompletionStage<?> revokeAll() {
     feeds.pause(true);
     running = after(leases.recall(), () -> revoke(announced));
     return running;
   }
 
-  @Override
-  public CompletionStage<?> endTransactions() {
+  /** Ends all transactions that have offsets of this member. */
+  CompletionStage<?> endTransactions() {
     return leases.recall();
   }
 
-  @Override
-  public CompletionStage<?> assigned(Assigned assignment) {
+  /** Applies an assignment of the consumer protocol, which comes without a rebalance before it. */
+  CompletionStage<?> reconcile(Assigned assignment) {
+    feeds.pause(true);
+    running =
+        after(assignment.gone().isEmpty() ? DONE : leases.recall(), () -> assigned(assignment));
+    return running;
+  }
+
+  CompletionStage<?> assigned(Assigned assignment) {
     feeds.pause(true);
     Set<TopicPartition> gone = assignment.gone();
     // After an eager rebalance, other members already read them: no commit may get in between.
@@ -75,14 +89,37 @@ final class Rebalances implements GroupMembership.Source {
     return running;
   }
 
-  @Override
-  public CompletionStage<?> lost(Set<TopicPartition> partitions) {
+  /**
+   * The group has removed the member.
+   *
+   * @param rejoins otherwise nobody may read the records in progress again, so their commits must
+   *     fail
+   */
+  CompletionStage<?> lost(Set<TopicPartition> partitions, boolean rejoins) {
     Set<TopicPartition> lost = withdraw(partitions);
-    feeds.remove(partitions);
-    offsets.commitNext();
+    if (rejoins) {
+      feeds.remove(partitions);
+    }
     running =
         after(lost.isEmpty() ? DONE : callbacks.lost(lost), () -> callbacks.released(partitions));
     return running;
+  }
+
+  /** Reads a partition whose own stream has failed again, from its committed or stored offset. */
+  void restart(PartitionFeed failed) {
+    failed.close();
+    owner.onComplete(offsets.flush(), (done, none) -> reopen(failed));
+  }
+
+  private void reopen(PartitionFeed failed) {
+    List<PartitionFeed> opened = feeds.reopen(failed);
+    if (!opened.isEmpty()) {
+      LOG.warn(
+          "The stream of {} has failed; emitting its uncommitted records again",
+          failed.partition());
+      opened.forEach(feed -> feed.update(FeedState::onStreamFailed));
+      start(opened, Set.of(failed.partition()), failed.query(FeedState::lowestOffset));
+    }
   }
 
   /** Makes the last calls of a closing source, after those of a rebalance that is in progress. */
@@ -109,7 +146,6 @@ final class Rebalances implements GroupMembership.Source {
 
   private CompletionStage<?> release(Set<TopicPartition> partitions) {
     feeds.remove(partitions);
-    offsets.commitNext();
     return callbacks.released(partitions);
   }
 
@@ -124,13 +160,14 @@ final class Rebalances implements GroupMembership.Source {
           parts.plugins().metrics().rebalanced();
           leases.resume();
           feeds.pause(false);
-          start(opened, assignment.added());
+          start(opened, assignment.added(), OptionalLong.empty());
           return DONE;
         });
   }
 
   /** The group doesn't wait for stored offsets; only their partitions do. */
-  private void start(List<PartitionFeed> opened, Set<TopicPartition> partitions) {
+  private void start(
+      List<PartitionFeed> opened, Set<TopicPartition> partitions, OptionalLong lowest) {
     if (opened.isEmpty()) {
       return;
     }
@@ -138,7 +175,7 @@ final class Rebalances implements GroupMembership.Source {
         callbacks.storedOffsets(partitions),
         (stored, failure) -> {
           if (failure == null) {
-            feeds.start(opened, stored);
+            feeds.start(opened, stored, lowest);
           } else {
             owner.failed(Calls.cause(failure));
           }

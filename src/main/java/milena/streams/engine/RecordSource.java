@@ -41,7 +41,7 @@ public final class RecordSource<K, V, M> extends SourceStage<K, V, M, M> {
     @Override
     void onBegun(
         ConsumerSettings<K, V> settings, SourcePlugins<K, V> plugins, OffsetKeeper offsets) {
-      reader = new FeedReader<>(settings, plugins, resumes, ready);
+      reader = new FeedReader<>(settings, plugins, resumes, materializer(), ready);
       keeper = offsets;
     }
 
@@ -56,7 +56,7 @@ public final class RecordSource<K, V, M> extends SourceStage<K, V, M, M> {
     public void onPull() {
       ConsumerRecord<K, V> record = reader == null ? null : reader.next();
       if (record != null) {
-        push(out, emission.of(record, reader.feed(), keeper));
+        push(out, emission.of(record, reader, keeper));
       }
     }
 

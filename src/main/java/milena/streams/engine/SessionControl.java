@@ -17,6 +17,8 @@ public final class SessionControl {
   private final CompletableFuture<Done> closed = new CompletableFuture<>();
   private final CompletableFuture<SourceMetrics> metrics = new CompletableFuture<>();
   private volatile Consumer<SourceEnd> session;
+  private volatile boolean isStopRequested;
+  private volatile boolean hasFailed;
 
   /**
    * @param stopStage completes the stage soon; does nothing after its end
@@ -55,6 +57,7 @@ public final class SessionControl {
 
   /** Completes the source, unless it has ended; the result completes with the source's stage. */
   public CompletionStage<Done> end(SourceEnd how) {
+    isStopRequested = true;
     stopStage.accept(how);
     stopped.thenRun(() -> tell(how));
     return stopped.copy();
@@ -67,5 +70,19 @@ public final class SessionControl {
 
   public CompletionStage<Map<MetricName, Metric>> metrics() {
     return metrics.thenApply(SourceMetrics::all);
+  }
+
+  /** Whether the application has stopped the source. */
+  boolean isStopRequested() {
+    return isStopRequested;
+  }
+
+  void markFailed() {
+    hasFailed = true;
+  }
+
+  /** Whether the source or its stream has failed. */
+  boolean hasFailed() {
+    return hasFailed;
   }
 }

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import milena.streams.CommitTimeoutException;
 import milena.streams.ConsumerMessage.OffsetKeeper;
+import milena.streams.core.FeedState;
 import milena.streams.core.Position;
 
 /**
@@ -23,6 +24,7 @@ final class SessionOffsets implements OffsetKeeper {
   private final CompletableFuture<Done> closed;
   private final PartitionFeeds.Assigned feeds;
   private final Duration timeout;
+  private final SessionControl control;
 
   /** The actions that complete pending requests if the session stops without responding. */
   private final Set<Runnable> unanswered = ConcurrentHashMap.newKeySet();
@@ -34,6 +36,7 @@ final class SessionOffsets implements OffsetKeeper {
     this.session = session;
     this.closed = parts.closed();
     this.feeds = parts.assigned();
+    this.control = parts.control();
     this.timeout = parts.settings().commitTimeout();
     closed.thenRun(() -> unanswered.forEach(Runnable::run));
     closed.thenRun(() -> holders.forEach(this::grantIfClosed));
@@ -62,7 +65,8 @@ final class SessionOffsets implements OffsetKeeper {
   }
 
   private boolean needsNoCommit(Position position) {
-    return !isCurrent(position) || feeds.get(position.partition()).isCommitted(position.offset());
+    return !isCurrent(position)
+        || feeds.get(position.partition()).query(state -> state.isCommitted(position));
   }
 
   /** Adds offsets to a transaction. */
@@ -72,7 +76,10 @@ final class SessionOffsets implements OffsetKeeper {
   }
 
   private static void fail(CompletableFuture<Done> done) {
-    done.completeExceptionally(new IllegalStateException("The source is closed"));
+    done.completeExceptionally(
+        new IllegalStateException(
+            "The source is closed, so its last records are not committed and will be read again."
+                + " Use drainAndShutdown, or raise the source's stop-timeout"));
   }
 
   private CompletableFuture<Done> ask(
@@ -92,7 +99,10 @@ final class SessionOffsets implements OffsetKeeper {
     return feeds.isCurrent(position);
   }
 
-  /** Requests a lease. When the session is over, it is granted, but no offset is current. */
+  /**
+   * Requests a lease, which is also granted when the session is over. The records of a failed
+   * source are then skipped, since its successor reads them again. Any others fail their commit.
+   */
   void lease(SourceLeases.Holder holder) {
     holders.add(holder);
     tell(new ConsumerSession.Lease(holder));
@@ -101,7 +111,7 @@ final class SessionOffsets implements OffsetKeeper {
 
   private void grantIfClosed(SourceLeases.Holder holder) {
     if (isClosed() && holders.remove(holder)) {
-      holder.granted(position -> false);
+      holder.granted(position -> !control.hasFailed() && isCurrent(position));
     }
   }
 
@@ -111,6 +121,14 @@ final class SessionOffsets implements OffsetKeeper {
   void giveBack(SourceLeases.Holder holder, boolean hasEnded) {
     holders.remove(holder);
     tell(new ConsumerSession.GiveBack(holder, hasEnded));
+  }
+
+  /** The stream that had this offset has failed. */
+  void onStreamFailed(Position position) {
+    PartitionFeed feed = feeds.get(position.partition());
+    if (feed != null && feed.reading() == position.reading()) {
+      feed.update(FeedState::onStreamFailed);
+    }
   }
 
   /** Keeps an ended source open for the offsets that a producer has, until the stage completes. */
@@ -128,5 +146,10 @@ final class SessionOffsets implements OffsetKeeper {
   @Override
   public boolean isClosed() {
     return closed.isDone();
+  }
+
+  @Override
+  public boolean isStopRequested() {
+    return control.isStopRequested();
   }
 }

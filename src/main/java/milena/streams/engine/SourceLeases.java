@@ -74,6 +74,13 @@ final class SourceLeases {
     return returned;
   }
 
+  /** Makes the sinks commit what they have, without holding their next leases back. */
+  void flush() {
+    if (returned == null) {
+      holders.forEach(Holder::recalled);
+    }
+  }
+
   boolean areReturned() {
     return holders.isEmpty();
   }

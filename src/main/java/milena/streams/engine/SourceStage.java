@@ -20,7 +20,8 @@ import milena.client.Calls;
 import milena.streams.ConsumerMessage.OffsetKeeper;
 import milena.streams.ConsumerSettings;
 import milena.streams.Subscription;
-import milena.streams.core.GroupMember;
+import milena.streams.core.ConsumerProperties;
+import milena.streams.core.Member;
 import milena.streams.source.ExternalOffsets;
 import milena.streams.source.SourceEnd;
 import milena.streams.source.SourcePlugins;
@@ -81,11 +82,13 @@ abstract class SourceStage<K, V, M, T>
   /** One run of the source: it starts the session, and ends it. */
   abstract class SessionLogic extends GraphStageLogic
       implements OutHandler, ConsumerSession.Listener {
-    private final AsyncCallback<Runnable> tasks = createAsyncCallback(Runnable::run);
+    final AsyncCallback<Runnable> tasks = createAsyncCallback(Runnable::run);
     private final SessionControl control = new SessionControl(this::complete);
 
     /** Remains FAILED if a deserializer or the stage itself throws. */
     private SourceEnd end = SourceEnd.FAILED;
+
+    private ActorRef<ConsumerSession.Command> session;
 
     SessionLogic() {
       super(shape);
@@ -130,7 +133,8 @@ abstract class SourceStage<K, V, M, T>
             true,
             "It needs a group, and a source without committable offsets");
       }
-      GroupMember member = GroupMembership.memberFor(settings, subscription);
+      ConsumerProperties.checkProtocol(settings.properties());
+      Member member = Membership.memberFor(settings, subscription);
       SourcePlugins<K, V> plugins = new SourcePlugins<>(settings);
       ConsumerSession.Parts parts;
       try {
@@ -140,16 +144,16 @@ abstract class SourceStage<K, V, M, T>
                 subscription,
                 member,
                 external,
-                new MetadataQueries(settings),
+                new MetadataQueries(withoutAccidentalTopics(settings)),
                 plugins,
                 new PartitionFeeds.Assigned(),
                 this,
-                control.closed());
+                control);
       } catch (RuntimeException e) {
         plugins.close();
         throw e;
       }
-      ActorRef<ConsumerSession.Command> session =
+      session =
           Adapter.toTyped(materializer().system())
               .systemActorOf(
                   ConsumerSession.create(parts),
@@ -157,6 +161,23 @@ abstract class SourceStage<K, V, M, T>
                   Props.empty());
       control.began(how -> session.tell(new ConsumerSession.End(how)), plugins.metrics());
       onBegun(settings, plugins, new SessionOffsets(session, parts));
+    }
+
+    /** A topic that has matched a pattern and is missing now was deleted. */
+    private ConsumerSettings<K, V> withoutAccidentalTopics(ConsumerSettings<K, V> settings) {
+      return subscription.matching().isPresent()
+          ? settings.withProperty("allow.auto.create.topics", "false")
+          : settings;
+    }
+
+    /** Whether the application commits or stores the offsets of processed records. */
+    boolean keepsOffsets() {
+      return emission.commits() || external != null;
+    }
+
+    /** The session adds this feed again, or one that replaces it. */
+    void handOver(PartitionFeed feed) {
+      session.tell(new ConsumerSession.HandOver(feed));
     }
 
     @Override

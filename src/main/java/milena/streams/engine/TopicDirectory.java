@@ -147,8 +147,14 @@ public final class TopicDirectory {
 
   /** Requests the partitions of these topics. Missing topics are created or left out. */
   CompletionStage<List<PartitionInfo>> partitions(Collection<String> names) {
+    return partitions(names, Set.copyOf(names));
+  }
+
+  /** The same, but only some of the topics may be created. */
+  CompletionStage<List<PartitionInfo>> partitions(Collection<String> names, Set<String> own) {
     Map<Boolean, List<String>> byCreatable =
-        names.stream().collect(Collectors.partitioningBy(this::isCreatable));
+        names.stream()
+            .collect(Collectors.partitioningBy(name -> own.contains(name) && isCreatable(name)));
     return describe(byCreatable.get(true), creating)
         .thenCombine(
             describe(byCreatable.get(false)),
@@ -156,7 +162,7 @@ public final class TopicDirectory {
                 partitionsOf(Stream.concat(created.stream(), others.stream()).toList()));
   }
 
-  static List<PartitionInfo> partitionsOf(List<Topic> topics) {
+  private static List<PartitionInfo> partitionsOf(List<Topic> topics) {
     return topics.stream()
         .flatMap(topic -> topic.cluster().partitionsForTopic(topic.name()).stream())
         .collect(Collectors.toList());

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import milena.streams.AutoSubscription;
+import milena.streams.ConsumerMessage;
 import milena.streams.ConsumerMessage.CommittableMessage;
 import milena.streams.ConsumerMessage.CommittableOffset;
 import milena.streams.ConsumerSettings;
@@ -64,9 +65,10 @@ public final class Consumer {
       ConsumerSettings<K, V> settings, Subscription subscription) {
     return committableSource(settings, subscription)
         .mapAsync(
-            1,
-            message ->
-                message.committableOffset().commitInternal().thenApply(done -> message.record()));
+            1, message -> message.committableOffset().commitInternal().thenApply(done -> message))
+        // The commit of a revoked partition does nothing, and the next owner emits the record.
+        .filter(message -> ConsumerMessage.isCurrent(message.committableOffset()))
+        .map(CommittableMessage::record);
   }
 
   /** Emits records with their offsets as the stream's context. */
@@ -105,7 +107,8 @@ public final class Consumer {
   /**
    * Emits a source for each partition that the group assigns, with offsets to commit. Such a source
    * completes when the partition is assigned to another member, and fails when the outer source
-   * fails. If it is cancelled, a new source continues with the rest of the partition.
+   * fails. If it is cancelled, a new source continues with the rest of the partition; after a
+   * failure, from the committed offset.
    */
   public static <K, V>
       Source<Pair<TopicPartition, Source<CommittableMessage<K, V>, NotUsed>>, Control>

@@ -23,6 +23,9 @@ public record MemberLink(
   /** Additional time for the network, beyond the broker's timeout. */
   private static final Duration NETWORK_TIME = Duration.ofSeconds(5);
 
+  /** However long a read may wait, the link soon checks whether its broker was fenced. */
+  private static final int READ_GRACE_MAX_MS = 500;
+
   private boolean isOwn(int broker) {
     return own != null && (broker == own.id() || broker == ANY);
   }
@@ -52,7 +55,7 @@ public record MemberLink(
         : send(
                 broker,
                 Payloads.of(request),
-                Duration.ofMillis(request.maxWaitMs()),
+                Duration.ofMillis(Math.min(request.maxWaitMs(), READ_GRACE_MAX_MS)),
                 NETWORK_TIME.plusMillis(request.maxWaitMs()))
             .thenApply(Payloads::readAnswer);
   }

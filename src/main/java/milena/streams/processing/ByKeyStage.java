@@ -20,6 +20,7 @@ import java.util.function.Consumer;
 import milena.client.Calls;
 import milena.streams.ConsumerMessage.CommittableMessage;
 import milena.streams.ConsumerMessage.CommittableOffset;
+import milena.streams.ConsumerMessage.OffsetKeeper;
 import milena.streams.ParallelSettings;
 import milena.streams.core.KeyedWindow;
 import milena.streams.engine.TaskLogic;
@@ -69,6 +70,11 @@ public class ByKeyStage<K, V>
     /** Whether a closed source has left records unprocessed, and no later source has followed. */
     private boolean isCutShort;
 
+    /** The source of the last record; null before the first. */
+    private OffsetKeeper source;
+
+    private boolean isDraining;
+
     Logic(Attributes inherited) {
       super(shape);
       this.supervision = inherited.getMandatoryAttribute(SupervisionStrategy.class);
@@ -95,7 +101,9 @@ public class ByKeyStage<K, V>
       CommittableOffset offset = message.committableOffset();
       int bytes =
           Math.max(0, record.serializedKeySize()) + Math.max(0, record.serializedValueSize());
-      window.add(SourceAssignment.of(offset), record.key(), record, bytes, offset);
+      SourceAssignment assignment = SourceAssignment.of(offset);
+      source = assignment.source();
+      window.add(assignment, record.key(), record, bytes, offset);
       isCutShort = false;
       advance();
     }
@@ -116,7 +124,20 @@ public class ByKeyStage<K, V>
       advance();
     }
 
+    private void limitDrain() {
+      if (!isDraining && source != null && source.isStopRequested()) {
+        isDraining = true;
+        settings.drainTimeout().ifPresent(timeout -> later(timeout, this::stopDraining));
+      }
+    }
+
+    private void stopDraining() {
+      window.stop();
+      cancel(in);
+    }
+
     private void advance() {
+      limitDrain();
       for (var entry = window.start(); entry != null; entry = window.start()) {
         new Job(entry).attempt();
       }

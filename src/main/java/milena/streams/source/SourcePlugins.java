@@ -15,6 +15,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.metrics.JmxReporter;
 import org.apache.kafka.common.metrics.MetricsReporter;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.utils.Utils;
@@ -33,7 +34,7 @@ public final class SourcePlugins<K, V> implements AutoCloseable {
   private static final ConfigDef LISTS =
       new ConfigDef()
           .define(INTERCEPTORS, Type.LIST, "", Importance.LOW, "")
-          .define(REPORTERS, Type.LIST, "", Importance.LOW, "");
+          .define(REPORTERS, Type.LIST, JmxReporter.class.getName(), Importance.LOW, "");
 
   private final List<AutoCloseable> created = new ArrayList<>();
   private final Deserializer<K> keys;

@@ -11,13 +11,16 @@ import java.util.List;
 import java.util.Map;
 import milena.record.AbortedTransaction;
 import milena.record.BatchBuilder;
+import milena.streams.core.ReadPosition.Cause;
 import milena.streams.core.ReadPosition.Deliver;
 import milena.streams.core.ReadPosition.Fail;
 import milena.streams.core.ReadPosition.FetchNext;
 import milena.streams.core.ReadPosition.Lookup;
 import milena.streams.core.ReadPosition.Read;
+import milena.streams.core.ReadPosition.Reset;
 import milena.streams.core.ReadPosition.Retry;
 import milena.streams.link.ReadAnswer;
+import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.NoOffsetForPartitionException;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
@@ -73,7 +76,7 @@ public class PositionsTest extends JUnitSuite {
     assertEquals(
         new Retry(Errors.NOT_LEADER_OR_FOLLOWER),
         position.lookedUp(Errors.NOT_LEADER_OR_FOLLOWER, -1));
-    assertEquals(new FetchNext(), position.lookedUp(Errors.NONE, 7));
+    assertEquals(new Reset(Cause.NO_OFFSET, -1), position.lookedUp(Errors.NONE, 7));
     assertEquals(new Read(7), position.next());
     assertEquals(new FetchNext(), position.read(ReadAnswer.empty(Errors.OFFSET_OUT_OF_RANGE, 3)));
     assertEquals(new Lookup(-2), position.next());
@@ -102,7 +105,7 @@ public class PositionsTest extends JUnitSuite {
 
   @Test
   public void aCursorFetchesOneChunkAheadAndStopsAtItsEndOffset() {
-    FeedCursor cursor = new FeedCursor(ReadPosition.at(PARTITION, OffsetReset.NONE, 10), 17);
+    FeedCursor cursor = new FeedCursor(ReadPosition.at(PARTITION, OffsetReset.NONE, 10), 0, 17);
     assertEquals(new Read(10), cursor.ask());
     assertNull("one request at a time", cursor.ask());
     cursor.answered(cursor.fetching().read(records(batch(10, 5))));
@@ -171,25 +174,35 @@ public class PositionsTest extends JUnitSuite {
   public void oneCommitIsInProgressWhileTheNextGathers() {
     PendingCommits<String> commits = new PendingCommits<>();
     commits.add(List.of(at(1, 10)), "a");
-    assertEquals(Map.of(PARTITION, at(1, 10)), commits.begin(any -> true));
+    assertEquals(Map.of(PARTITION, at(1, 10)), commits.begin());
     commits.add(List.of(at(1, 30)), "b");
     commits.add(List.of(at(1, 20)), "c");
     assertFalse("one at a time", commits.isReady());
     commits.retry();
-    assertEquals("the latest counts", Map.of(PARTITION, at(1, 30)), commits.begin(any -> true));
+    assertEquals("the latest counts", Map.of(PARTITION, at(1, 30)), commits.begin());
     assertEquals(List.of("a", "b", "c"), commits.end());
     assertTrue(commits.isEmpty());
   }
 
   @Test
-  public void positionsOfARevokedPartitionAreNotCommitted() {
-    PendingCommits<String> commits = new PendingCommits<>();
-    commits.add(List.of(at(1, 90)), "before");
-    commits.add(List.of(at(2, 50)), "after");
-    assertEquals(Map.of(PARTITION, at(2, 50)), commits.begin(position -> position.reading() == 2));
-    commits.end();
-    commits.add(List.of(at(1, 95)), "late");
-    assertEquals(Map.of(), commits.begin(position -> position.reading() == 2));
-    assertEquals(List.of("late"), commits.end());
+  public void aLeaderThatLacksTheLastEpochIsReadFromWhereThatEpochStarted() {
+    for (OffsetReset reset : OffsetReset.values()) {
+      ReadPosition position = ReadPosition.at(PARTITION, reset, 5);
+      position.onLeaderEpoch(2);
+      position.read(records(join(inEpoch(0, batch(5, 5)), inEpoch(2, batch(10, 5)))));
+      position.onLeaderEpoch(3);
+      assertEquals(new ReadPosition.Validate(2), position.next());
+      ReadPosition.Verdict verdict = position.validated(Errors.NONE, 0, 13);
+      if (reset == OffsetReset.NONE) {
+        assertEquals(LogTruncationException.class, ((Fail) verdict).cause().getClass());
+      } else {
+        assertEquals(new Reset(Cause.TRUNCATION, 15), verdict);
+        assertEquals(new Read(10), position.next());
+      }
+    }
+  }
+
+  private static ByteBuffer inEpoch(int leaderEpoch, ByteBuffer batch) {
+    return batch.putInt(Long.BYTES + Integer.BYTES, leaderEpoch);
   }
 }

@@ -11,17 +11,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import milena.client.Calls;
 import milena.client.CoordinatorLink;
-import milena.streams.AutoSubscription;
-import milena.streams.ConsumerSettings;
-import milena.streams.Subscription;
-import milena.streams.Subscription.Observed;
-import milena.streams.Subscription.Topics;
 import milena.streams.core.GroupMember;
 import milena.streams.core.GroupMember.Step;
 import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.PartitionInfo;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -31,33 +25,15 @@ import org.apache.kafka.common.protocol.Errors;
  * Carries out the steps of a {@link GroupMember}. It is owned by the session's actor, which also
  * runs all continuations.
  */
-final class GroupMembership {
-  private static final int TOPIC_CHECK_MS = 5_000;
-
-  /** The source's side of a rebalance. The member waits for each stage, and keeps its session. */
-  interface Source {
-    /** An eager rebalance starts: stop delivering records until the next assignment. */
-    CompletionStage<?> revokeAll();
-
-    /** Ends all transactions that have offsets of this member. */
-    CompletionStage<?> endTransactions();
-
-    CompletionStage<?> assigned(GroupMember.Assigned partitions);
-
-    /** The group has removed the member. */
-    CompletionStage<?> lost(Set<TopicPartition> partitions);
-  }
-
+final class ClassicMembership implements Membership {
   private final GroupMember member;
-  private final MetadataQueries queries;
   private final CoordinatorLink coordinator;
   private final TopicDirectory topics;
-  private final Subscription subscription;
-  private final Source source;
+  private final SubscribedTopics subscribed;
+  private final Rebalances source;
   private final SerialExecutor owner;
   private final Runnable onStable;
   private final Duration heartbeatInterval;
-  private final Duration topicCheckInterval;
   private final Runnable waited = this::waited;
   private final Runnable keepAlive = this::keepAlive;
 
@@ -65,6 +41,10 @@ final class GroupMembership {
   private Map<String, Integer> assignedBy = Map.of();
 
   private Set<String> described = Set.of();
+
+  /** This member creates only its own topics, not those of other members. */
+  private Set<String> named = Set.of();
+
   private long turn;
 
   /** Whether the member's steps are held up, so that it sends no heartbeats of its own. */
@@ -73,64 +53,35 @@ final class GroupMembership {
   private boolean isRetired;
   private boolean isOver;
 
-  /**
-   * @param onStable called after each assignment and heartbeat outside a rebalance
-   */
-  GroupMembership(
-      ConsumerSession.Parts parts, Source source, SerialExecutor owner, Runnable onStable) {
-    this.member = parts.member();
-    this.queries = parts.queries();
-    this.coordinator = queries.coordinator();
-    this.topics = queries.topics();
-    this.subscription = parts.subscription();
+  ClassicMembership(
+      ConsumerSession.Parts parts, Rebalances source, SerialExecutor owner, Runnable onStable) {
+    this.member = (GroupMember) parts.member();
+    this.coordinator = parts.queries().coordinator();
+    this.topics = parts.queries().topics();
+    this.subscribed = new SubscribedTopics(parts, owner, this::onTopics);
     this.source = source;
     this.owner = owner;
     this.onStable = onStable;
     this.heartbeatInterval = Duration.ofMillis(parts.settings().number("heartbeat.interval.ms"));
-    this.topicCheckInterval =
-        Duration.ofMillis(
-            Math.max(
-                parts.settings().number("retry.backoff.ms"),
-                Math.min(TOPIC_CHECK_MS, parts.settings().number("metadata.max.age.ms"))));
   }
 
-  /** The member for this subscription; null if it names partitions. */
-  static GroupMember memberFor(ConsumerSettings<?, ?> settings, Subscription subscription) {
-    if (!(subscription instanceof AutoSubscription auto)) {
-      return null;
-    }
-    return new GroupMember(
-        new GroupMember.Identity(
-            settings.groupId().orElseThrow(MetadataQueries::withoutGroup),
-            settings.groupInstanceId().orElse(null),
-            settings.number("session.timeout.ms"),
-            settings.number("heartbeat.interval.ms"),
-            settings.number("max.poll.interval.ms"),
-            settings.assignors()),
-        Observed.of(auto).topics() instanceof Topics named ? named.names() : Set.of());
+  @Override
+  public void begin() {
+    subscribed.check();
   }
 
-  void begin() {
-    if (subscription.matching().isEmpty()) {
-      carryOut(member.start());
-    }
-    checkTopics();
-  }
-
-  /**
-   * Joins no further rebalance. The group then waits for this member to {@link #leave}, and takes
-   * its commits until then; it can't give it partitions that it would not read.
-   */
-  void retire() {
+  @Override
+  public void retire() {
     isRetired = true;
+    subscribed.stop();
   }
 
   private void waited() {
     carryOut(member.waited());
   }
 
-  /** Runs the task if the coordinator confirms that no rebalance has started. */
-  void whenStable(Runnable task) {
+  @Override
+  public void whenStable(Runnable task) {
     if (isStable()) {
       int generation = member.generation();
       ask(member.heartbeat())
@@ -151,8 +102,8 @@ final class GroupMembership {
     return member.isStable() && !isHeld;
   }
 
-  /** Leaves the group, if the member has joined one. */
-  CompletionStage<?> leave() {
+  @Override
+  public CompletionStage<?> leave() {
     isOver = true;
     for (Step step : member.leave()) {
       if (step instanceof GroupMember.Ask goodbye) {
@@ -177,7 +128,9 @@ final class GroupMembership {
         return;
       } else if (step instanceof GroupMember.Assigned assigned) {
         await(
-            member.generation() < 0 ? source.lost(assigned.gone()) : source.assigned(assigned),
+            member.generation() < 0
+                ? source.lost(assigned.gone(), !isRetired)
+                : source.assigned(assigned),
             () -> carryOut(rest));
         return;
       } else if (step instanceof GroupMember.Ask ask && isJoin) {
@@ -262,7 +215,7 @@ final class GroupMembership {
   /** Requests topic metadata in the form that Kafka's assignors need. */
   private CompletionStage<Cluster> lookUp(Set<String> names) {
     return topics
-        .partitions(names)
+        .partitions(names, named)
         .thenApply(
             all -> {
               List<Node> leaders =
@@ -291,15 +244,12 @@ final class GroupMembership {
   }
 
   /** Reassigns the partitions if the topics have changed. */
-  private void checkTopics() {
-    if (isRetired) {
-      return;
-    }
-    owner.later(topicCheckInterval, this::checkTopics);
-    if (subscription.matching().isPresent()) {
-      findTopics();
-    }
-    if (member.isLeader()) {
+  private void onTopics(Set<String> names) {
+    named = names;
+    member.subscribe(names);
+    if (turn == 0) {
+      carryOut(member.start());
+    } else if (member.isLeader()) {
       owner.onComplete(
           lookUp(described),
           (cluster, failure) -> {
@@ -308,20 +258,5 @@ final class GroupMembership {
             }
           });
     }
-  }
-
-  private void findTopics() {
-    owner.onComplete(
-        queries.matching(subscription.matching().orElseThrow(), Duration.ofMillis(TOPIC_CHECK_MS)),
-        (names, failure) -> {
-          if (failure == null && !isOver) {
-            member.subscribe(names);
-            if (turn == 0) {
-              carryOut(member.start());
-            }
-          } else if (failure != null && Calls.isFatal(failure)) {
-            owner.failed(Calls.cause(failure));
-          }
-        });
   }
 }

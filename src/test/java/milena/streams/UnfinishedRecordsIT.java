@@ -1,0 +1,309 @@
+package milena.streams;
+
+import static milena.streams.StreamsRule.await;
+import static milena.streams.StreamsRule.until;
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertTrue;
+
+import akka.Done;
+import akka.stream.javadsl.Keep;
+import akka.stream.javadsl.Sink;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
+import milena.it.fixture.Await;
+import milena.streams.ConsumerMessage.CommittableMessage;
+import milena.streams.engine.PartitionFeed;
+import milena.streams.javadsl.Committer;
+import milena.streams.javadsl.Consumer;
+import milena.streams.javadsl.Consumer.Control;
+import milena.streams.javadsl.Consumer.DrainingControl;
+import milena.streams.javadsl.Processor;
+import milena.streams.javadsl.Transactional;
+import milena.testing.LogLines;
+import milena.testing.Slow;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.Deserializer;
+import org.junit.Assert;
+import org.junit.Before;
+import org.junit.ClassRule;
+import org.junit.Test;
+import org.junit.experimental.categories.Category;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** No failure, reset or recreated topic makes a group commit past an unfinished record. */
+@Category(Slow.class)
+public class UnfinishedRecordsIT extends JUnitSuite {
+  @ClassRule public static final StreamsRule STREAMS = new StreamsRule();
+
+  private static final CommitterSettings AT_THE_END =
+      CommitterSettings.create().withMaxInterval(Duration.ofHours(1));
+
+  private final List<String> seen = new CopyOnWriteArrayList<>();
+  private String topic;
+  private TopicPartition partition;
+  private ConsumerSettings<String, String> member;
+
+  @Before
+  public void writeRecords() throws Exception {
+    topic = STREAMS.topic(1);
+    partition = new TopicPartition(topic, 0);
+    member = STREAMS.consuming().withGroupId(topic + "-group");
+    await(STREAMS.write(topic, values("old", 100)));
+  }
+
+  private static List<String> values(String prefix, int count) {
+    return IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
+  }
+
+  private ConsumerMessage.CommittableOffset process(CommittableMessage<String, String> message) {
+    seen.add(message.record().value());
+    return message.committableOffset();
+  }
+
+  private DrainingControl<Done> run(ConsumerSettings<String, String> settings, Subscription from) {
+    return Consumer.committableSource(settings, from)
+        .map(this::process)
+        .toMat(Committer.sink(AT_THE_END), Consumer::createDrainingControl)
+        .run(STREAMS.system());
+  }
+
+  private static void drain(DrainingControl<Done> control) throws Exception {
+    await(control.drainAndShutdown(STREAMS.system().dispatcher()));
+  }
+
+  private void recreate() throws Exception {
+    try (Admin admin = STREAMS.admin()) {
+      admin.deleteTopics(List.of(topic)).all().get();
+      admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1))).all().get();
+    }
+  }
+
+  @Test
+  public void aFailedPartitionContinuesWithTheRecordThatFailed() throws Exception {
+    AtomicBoolean hasFailed = new AtomicBoolean();
+    DrainingControl<Done> control =
+        Consumer.committablePartitionedSource(member, Subscriptions.topics(topic))
+            .mapAsyncUnordered(
+                2,
+                pair ->
+                    pair.second()
+                        .map(
+                            message -> {
+                              if (message.record().offset() == 50 && !hasFailed.getAndSet(true)) {
+                                throw new IllegalStateException("out of stock");
+                              }
+                              return process(message);
+                            })
+                        .runWith(Committer.sink(AT_THE_END), STREAMS.system())
+                        .exceptionally(failure -> Done.done()))
+            .toMat(Sink.ignore(), Consumer::createDrainingControl)
+            .run(STREAMS.system());
+    until("the last record is processed", () -> seen.contains("old99"));
+    drain(control);
+    assertEquals(values("old", 100), seen.stream().distinct().toList());
+    assertEquals(Map.of(partition, 100L), STREAMS.committed(topic));
+  }
+
+  @Test
+  public void aRecreatedTopicIsReadFromItsStartAndGetsItsOwnOffsets() throws Exception {
+    for (int count : List.of(10, 200)) {
+      DrainingControl<Done> control =
+          run(
+              member.withProperty("allow.auto.create.topics", "false"),
+              Subscriptions.assignmentWithOffset(partition, 0));
+      until("the first topic is read", () -> seen.size() == (count == 10 ? 100 : 10));
+      seen.clear();
+      recreate();
+      await(STREAMS.write(topic, values("new", count)));
+      until("the second topic is read", () -> seen.contains("new" + (count - 1)));
+      drain(control);
+      assertEquals(values("new", count), seen);
+      assertEquals(Map.of(partition, (long) count), STREAMS.committed(topic));
+      seen.clear();
+    }
+  }
+
+  @Test
+  public void aSourceThatHasNotNoticedARecreationCommitsNothing() throws Exception {
+    var running =
+        Consumer.committableSource(member, Subscriptions.assignment(partition))
+            .take(100)
+            .map(this::process)
+            .toMat(Sink.last(), Keep.both())
+            .run(STREAMS.system());
+    ConsumerMessage.CommittableOffset last = await(running.second());
+    recreate();
+    await(last.commitJavadsl());
+    assertEquals(Map.of(), STREAMS.committed(topic));
+    await(running.first().shutdown());
+  }
+
+  @Test
+  public void aDeletedTopicStaysDeleted() throws Exception {
+    ConsumerSettings<String, String> checking =
+        member
+            .withProperty("metadata.max.age.ms", "100")
+            .withProperty("heartbeat.interval.ms", "100");
+    List<DrainingControl<Done>> controls =
+        List.of(
+            run(checking, Subscriptions.topicPattern(topic)),
+            run(checking.withGroupId(topic), Subscriptions.topics(topic)));
+    until("both have read it", () -> seen.size() == 200);
+    try (Admin admin = STREAMS.admin()) {
+      admin.deleteTopics(List.of(topic)).all().get();
+      for (String group : List.of(topic, topic + "-group")) {
+        Await.until(
+            "the partition is revoked",
+            () ->
+                admin.listTopics().names().get().contains(topic)
+                    || admin
+                        .describeConsumerGroups(List.of(group))
+                        .all()
+                        .get()
+                        .get(group)
+                        .members()
+                        .stream()
+                        .allMatch(each -> each.assignment().topicPartitions().isEmpty()));
+      }
+      for (DrainingControl<Done> control : controls) {
+        drain(control);
+      }
+      assertFalse(admin.listTopics().names().get().contains(topic));
+    }
+  }
+
+  @Test
+  public void aTransactionalStreamFailsIfItsSourceClosesTooEarly() throws Exception {
+    CompletableFuture<Void> gate = new CompletableFuture<>();
+    var running =
+        Transactional.source(member, Subscriptions.topics(topic))
+            .mapAsync(
+                1,
+                message -> {
+                  seen.add(message.record().value());
+                  return gate.thenApply(
+                      open ->
+                          ProducerMessage.single(
+                              new ProducerRecord<String, String>(topic + "-out", "result"),
+                              message.partitionOffset()));
+                })
+            .toMat(Transactional.sink(STREAMS.producing(), topic), Keep.both())
+            .run(STREAMS.system());
+    until("a record is in progress", () -> !seen.isEmpty());
+    await(running.first().shutdown());
+    gate.complete(null);
+    Throwable failure =
+        Assert.assertThrows(ExecutionException.class, () -> await(running.second()));
+    assertTrue(failure.toString(), failure.getMessage().contains("stop-timeout"));
+    assertEquals(Map.of(), STREAMS.committed(topic));
+  }
+
+  @Test
+  public void aResetIsLogged() throws Exception {
+    try (Admin admin = STREAMS.admin();
+        LogLines log = new LogLines(PartitionFeed.class)) {
+      admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(60))).all().get();
+      await(
+          run(
+                  member.withCompleteAtEndOffsets(true),
+                  Subscriptions.assignmentWithOffset(partition, 10))
+              .streamCompletion());
+      assertEquals(
+          List.of("Resetting " + partition + " from offset 10 to 60: the offset is out of range"),
+          log.containing(topic + "-0"));
+    }
+  }
+
+  @Test
+  public void aDrainTimeoutLeavesTheRestOfTheWindowUncommitted() throws Exception {
+    Executor slow = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS);
+    DrainingControl<Done> control =
+        Consumer.committableSource(member, Subscriptions.topics(topic))
+            .via(
+                Processor.parallelByKey(
+                    ParallelSettings.create(1).withDrainTimeout(Duration.ZERO),
+                    record -> CompletableFuture.runAsync(() -> seen.add(record.value()), slow)))
+            .toMat(Committer.sink(AT_THE_END), Consumer::createDrainingControl)
+            .run(STREAMS.system());
+    until("a record is finished", () -> !seen.isEmpty());
+    drain(control);
+    assertFalse(seen.contains("old99"));
+    assertEquals(Map.of(partition, (long) seen.size()), STREAMS.committed(topic));
+  }
+
+  @Test
+  public void aBlockedStepDelaysNoCommit() throws Exception {
+    CompletableFuture<Void> gate = new CompletableFuture<>();
+    DrainingControl<Done> control =
+        Consumer.committableSource(member, Subscriptions.topics(topic))
+            .map(
+                message -> {
+                  if (message.record().offset() == 5) {
+                    gate.join();
+                  }
+                  return process(message);
+                })
+            .toMat(
+                Committer.sink(AT_THE_END.withMaxInterval(Duration.ofMillis(50))),
+                Consumer::createDrainingControl)
+            .run(STREAMS.system());
+    try {
+      Await.until(
+          "they are committed", () -> STREAMS.committed(topic).equals(Map.of(partition, 5L)));
+    } finally {
+      gate.complete(null);
+    }
+    drain(control);
+  }
+
+  @Test
+  public void aDeserializerOnItsOwnDispatcherLosesNoRecordToACancellation() throws Exception {
+    await(STREAMS.write(topic, values("old", 2_100).subList(100, 2_100)));
+    String dispatcher = "akka.actor.default-blocking-io-dispatcher";
+    Set<Boolean> wasOnDispatcher = ConcurrentHashMap.newKeySet();
+    Deserializer<String> blocking =
+        (name, bytes) -> {
+          wasOnDispatcher.add(Thread.currentThread().getName().contains(dispatcher));
+          return new String(bytes, StandardCharsets.UTF_8);
+        };
+    var settings =
+        ConsumerSettings.create(member.brokers(), blocking, blocking)
+            .withProperties(member.properties())
+            .withDispatcher(dispatcher)
+            .withClientId(topic);
+    Control control =
+        Consumer.plainPartitionedSource(settings, Subscriptions.topics(topic))
+            .flatMapConcat(pair -> pair.second().take(700))
+            .to(Sink.foreach(record -> seen.add(record.value())))
+            .run(STREAMS.system());
+    until("all is read", () -> seen.contains("old2099"));
+    assertEquals(values("old", 2_100), seen);
+    assertEquals(Set.of(true), wasOnDispatcher);
+
+    MBeanServer jmx = ManagementFactory.getPlatformMBeanServer();
+    ObjectName fetches =
+        new ObjectName("kafka.consumer:type=consumer-fetch-manager-metrics,client-id=" + topic);
+    assertEquals(2_100.0, jmx.getAttribute(fetches, "records-consumed-total"));
+    await(control.shutdown());
+    assertFalse(jmx.isRegistered(fetches));
+  }
+}
