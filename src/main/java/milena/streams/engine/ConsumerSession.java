@@ -180,6 +180,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
 
   private void start() {
     parts.queries().watchConnection(this);
+    feeds.watchLeaders();
     if (offsets != null) {
       offsets.startTimers();
     }

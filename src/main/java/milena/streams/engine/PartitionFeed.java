@@ -280,7 +280,7 @@ public final class PartitionFeed {
         return;
       }
       try {
-        route = route == null ? findRoute() : route;
+        route = route == null || hasNewLeader() ? findRoute() : route;
         asking = state.cursor();
         if (route != null) {
           asking.fetching().onLeaderEpoch(route.leaderEpoch(partition.partition()));
@@ -313,6 +313,15 @@ public final class PartitionFeed {
                 renewAndRest(asking);
               }
             });
+  }
+
+  /** A leader that is isolated from the controller keeps responding without an error. */
+  private boolean hasNewLeader() {
+    Topic cached = readSettings.topics().cached(partition.topic());
+    int index = partition.partition();
+    return cached != null
+        && cached.leaderEpoch(index) > route.leaderEpoch(index)
+        && cached.id().equals(route.id());
   }
 
   /** The cached metadata, or null if it names no leader that this feed can read from now. */

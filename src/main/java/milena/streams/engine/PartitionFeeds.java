@@ -210,11 +210,10 @@ final class PartitionFeeds {
       startAt(opened, Map.of(), lowest);
     } else {
       // The topic ids come first, or an offset of a deleted topic could be used in its successor.
-      Set<String> names = unknown.stream().map(TopicPartition::topic).collect(Collectors.toSet());
       lookUp(
           limit ->
               queries
-                  .partitionsFor(names, limit)
+                  .partitionsFor(topicsOf(unknown), limit)
                   .thenRun(() -> opened.forEach(this::identify))
                   .thenCompose(known -> queries.committed(unknown, limit)),
           committed -> startAt(opened, committed, lowest));
@@ -274,6 +273,21 @@ final class PartitionFeeds {
               }
             },
             owner::then);
+  }
+
+  /** Refreshes the metadata of the assigned topics every {@code metadata.max.age.ms}. */
+  void watchLeaders() {
+    int intervalMs = Math.max(settings.number("metadata.max.age.ms"), readSettings.backoffMs());
+    owner.later(
+        Duration.ofMillis(intervalMs),
+        () -> {
+          queries.topics().describe(topicsOf(assigned.partitions()));
+          watchLeaders();
+        });
+  }
+
+  private static Set<String> topicsOf(Set<TopicPartition> partitions) {
+    return partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
   }
 
   /** Stops or resumes the delivery of all feeds. */

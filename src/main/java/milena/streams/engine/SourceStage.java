@@ -1,8 +1,6 @@
 package milena.streams.engine;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.Props;
-import akka.actor.typed.javadsl.Adapter;
 import akka.japi.Pair;
 import akka.stream.Attributes;
 import akka.stream.Outlet;
@@ -14,7 +12,6 @@ import akka.stream.stage.GraphStageLogic;
 import akka.stream.stage.OutHandler;
 import java.util.Collection;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.Predicate;
 import milena.client.Calls;
 import milena.streams.ConsumerMessage.OffsetKeeper;
@@ -154,11 +151,8 @@ abstract class SourceStage<K, V, M, T>
         throw e;
       }
       session =
-          Adapter.toTyped(materializer().system())
-              .systemActorOf(
-                  ConsumerSession.create(parts),
-                  "milena-consumer-" + UUID.randomUUID(),
-                  Props.empty());
+          ClientActors.spawn(
+              materializer().system(), ConsumerSession.create(parts), "milena-consumer-", "");
       control.began(how -> session.tell(new ConsumerSession.End(how)), plugins.metrics());
       onBegun(settings, plugins, new SessionOffsets(session, parts));
     }
