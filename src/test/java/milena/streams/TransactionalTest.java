@@ -8,6 +8,7 @@ import static org.junit.Assert.assertTrue;
 
 import akka.Done;
 import akka.actor.ActorSystem;
+import akka.stream.Materializer;
 import akka.stream.OverflowStrategy;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.SinkQueueWithCancel;
@@ -340,6 +341,32 @@ public class TransactionalTest extends JUnitSuite {
       broker.rebalance();
       until("the group is stable", broker::isStable);
       assertEquals(List.of("0:0"), broker.committed());
+    } finally {
+      unblocked.complete(null);
+    }
+  }
+
+  @Test
+  public void aBlockedStreamCommitsNothingAfterItsMaterializerIsShutDown() throws Exception {
+    FakeBroker broker = new FakeBroker(1, 5);
+    Materializer materializer = Materializer.createMaterializer(system);
+    CompletableFuture<Void> unblocked = new CompletableFuture<>();
+    source(broker)
+        .map(
+            message -> {
+              materializer.shutdown();
+              return copy(message);
+            })
+        .mapConcat(
+            envelope ->
+                List.of(
+                    CompletableFuture.completedFuture(envelope),
+                    unblocked.thenApply(none -> envelope)))
+        .map(CompletableFuture::join)
+        .runWith(Transactional.sink(producing(broker), "tx"), materializer);
+    try {
+      until("the transaction has ended", () -> broker.aborted() + broker.committedRecords() > 0);
+      assertEquals(List.of(), broker.committed());
     } finally {
       unblocked.complete(null);
     }

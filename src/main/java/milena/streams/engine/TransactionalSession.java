@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import milena.client.Calls;
 import milena.client.CoordinatorLink;
 import milena.streams.ConsumerMessage.Committable;
@@ -21,7 +22,9 @@ import milena.streams.core.TransactionalProducer.Ready;
 import milena.streams.core.TransactionalProducer.Step;
 import milena.streams.core.TransactionalProducer.Wait;
 import milena.streams.engine.PendingEnvelope.Outcome;
+import milena.streams.engine.ProducerSession.Parts;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
+import picocli.CommandLine.Command;
 
 /**
  * Writes a sink's records and commits their offsets in transactions. An envelope is released when
@@ -35,6 +38,7 @@ final class TransactionalSession<K, V, C extends Committable> extends ProducerSe
   private final Duration commitInterval;
   private final int envelopesMax;
   private final long bytesMax;
+  private final BooleanSupplier isShutDown;
   private final TransactionalProducer producer;
   private final CoordinatorLink coordinator;
   private final TransactionSources sources = new TransactionSources(this);
@@ -42,18 +46,23 @@ final class TransactionalSession<K, V, C extends Committable> extends ProducerSe
   private final List<PendingEnvelope<K, V, C>> open = new ArrayList<>();
   private long openBytes;
 
+  /**
+   * @param isShutDown whether the materializer is shut down, which a blocked stage reports late
+   */
   TransactionalSession(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       Parts<K, V, C> parts,
       String transactionalId,
       Duration commitInterval,
-      int envelopesMax) {
+      int envelopesMax,
+      BooleanSupplier isShutDown) {
     super(context, timers, parts, transactionalId);
     SinkConfig config = parts.config();
     this.transactionalId = transactionalId;
     this.commitInterval = commitInterval;
     this.envelopesMax = envelopesMax;
+    this.isShutDown = isShutDown;
     this.bytesMax = config.getLong("buffer.memory");
     this.producer =
         new TransactionalProducer(
@@ -106,11 +115,16 @@ final class TransactionalSession<K, V, C extends Committable> extends ProducerSe
         sources.addOffsets(
             new OpenTransaction(transactionalId, producer.producer()),
             parts.config().getLong("max.block.ms")),
-        (added, failure) ->
-            carryOut(
-                failure == null
-                    ? producer.offsetsAdded(nowMs())
-                    : producer.fail(Calls.cause(failure), nowMs())));
+        (added, failure) -> {
+          if (failure != null) {
+            failed(Calls.cause(failure));
+          } else if (isShutDown.getAsBoolean()) {
+            // A successor without a group membership may have fetched the old offsets already.
+            failed(new IllegalStateException("The stream's materializer is shut down"));
+          } else {
+            carryOut(producer.offsetsAdded(nowMs()));
+          }
+        });
   }
 
   private void onReady() {

@@ -57,7 +57,13 @@ public final class TransactionalStage<K, V, C extends Committable> extends Writi
     Behavior<Command> createSession(
         ActorContext<Command> context, TimerScheduler<Command> timers, Parts<K, V, C> parts) {
       return new TransactionalSession<>(
-          context, timers, parts, transactionalId, commitInterval, settings.parallelism());
+          context,
+          timers,
+          parts,
+          transactionalId,
+          commitInterval,
+          settings.parallelism(),
+          materializer()::isShutdown);
     }
 
     @Override

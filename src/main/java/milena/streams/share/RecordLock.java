@@ -3,7 +3,10 @@ package milena.streams.share;
 import java.util.concurrent.CompletableFuture;
 import milena.common.TopicIdPartition;
 
-/** Tracks the acquisition lock of one record on the client. Only {@link #result} is thread-safe. */
+/**
+ * Tracks the acquisition lock of one record on the client. Only {@link #result} and {@link
+ * #renewUntilMs} are thread-safe.
+ */
 final class RecordLock {
   final TopicIdPartition partition;
   final long offset;
@@ -15,7 +18,7 @@ final class RecordLock {
   long expiryMs;
 
   /** The lock is renewed until then, so that a forgotten record doesn't block its partition. */
-  long renewUntilMs = Long.MAX_VALUE;
+  volatile long renewUntilMs = Long.MAX_VALUE;
 
   RecordLock(TopicIdPartition partition, long offset, long expiryMs) {
     this.partition = partition;

@@ -1,8 +1,6 @@
 package milena.streams.share;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +15,6 @@ import milena.streams.core.ChunkReader;
 import milena.streams.engine.MetadataQueries;
 import milena.streams.engine.SerialExecutor;
 import milena.streams.source.SourceMetrics;
-import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
@@ -26,7 +23,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Fetches and acknowledges records for one member of a share group. It runs on the source's stage.
+ * Fetches and acknowledges records for one member of a share group. It runs on the source's actor.
  */
 final class ShareReader implements AutoCloseable {
   /** The first version with renewals, and with a strict limit of records. */
@@ -42,22 +39,20 @@ final class ShareReader implements AutoCloseable {
   private final SerialExecutor owner;
   private final Runnable onChange;
   private final Map<Integer, ShareFetcher> fetchers = new HashMap<>();
-  private final Deque<AcquiredRecord> buffer = new ArrayDeque<>();
+  private final ShareBuffer buffer;
 
   /**
    * @param onChange runs on the owner when there may be records, or {@link #send} has work
    */
-  ShareReader(
-      ConsumerSettings<?, ?> settings,
-      Set<String> topics,
-      SourceMetrics metrics,
-      SerialExecutor owner,
-      Runnable onChange) {
+  ShareReader(ShareSourceSession.Parts parts, SerialExecutor owner, Runnable onChange) {
+    ConsumerSettings<?, ?> settings = parts.settings();
+    this.buffer = parts.buffer();
     this.options = ShareOptions.of(settings);
     this.queries = new MetadataQueries(settings);
-    this.membership = new ShareMembership(options, topics, queries.link(), owner, this::route);
+    this.membership =
+        new ShareMembership(options, parts.topics(), queries.link(), owner, this::route);
     this.chunks = new ChunkReader(settings.isEnabled("check.crcs"));
-    this.metrics = metrics;
+    this.metrics = parts.plugins().metrics();
     this.owner = owner;
     this.onChange = onChange;
     membership.join();
@@ -71,25 +66,6 @@ final class ShareReader implements AutoCloseable {
     }
     fetchers.forEach((broker, each) -> each.assign(byLeader.getOrDefault(broker, Set.of())));
     onChange.run();
-  }
-
-  /** Takes the next record whose lock is not known to be lost; null if there is none. */
-  AcquiredRecord poll() {
-    AcquiredRecord next = buffer.poll();
-    while (next != null && next.lock().result.isDone()) {
-      next = buffer.poll();
-    }
-    if (next != null) {
-      next.lock().renewUntilMs = nowMs() + options.maxPollIntervalMs();
-    }
-    return next;
-  }
-
-  /** Gives the records that the stream will not take to other members. */
-  void releaseBuffered() {
-    while (!buffer.isEmpty()) {
-      buffer.poll().acknowledge(AcknowledgeType.RELEASE);
-    }
   }
 
   /** Whether all records that the stream has taken are acknowledged. */
@@ -194,7 +170,7 @@ final class ShareReader implements AutoCloseable {
     }
   }
 
-  private static long nowMs() {
+  static long nowMs() {
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
   }
 

@@ -1,6 +1,6 @@
 package milena.streams.share;
 
-import akka.Done;
+import akka.actor.typed.ActorRef;
 import akka.japi.Pair;
 import akka.stream.Attributes;
 import akka.stream.Outlet;
@@ -11,24 +11,29 @@ import akka.stream.stage.GraphStageLogic;
 import akka.stream.stage.OutHandler;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
+import java.util.concurrent.Executor;
 import milena.client.Calls;
 import milena.streams.ConsumerSettings;
 import milena.streams.ShareMessage;
+import milena.streams.engine.ClientActors;
 import milena.streams.engine.CommitterStage;
 import milena.streams.engine.SessionControl;
 import milena.streams.engine.TaskLogic;
 import milena.streams.processing.RecordDeserializer;
+import milena.streams.share.ShareSourceSession.Acknowledge;
+import milena.streams.share.ShareSourceSession.Command;
+import milena.streams.share.ShareSourceSession.Demand;
+import milena.streams.share.ShareSourceSession.End;
+import milena.streams.share.ShareSourceSession.Parts;
 import milena.streams.source.SourceEnd;
-import milena.streams.source.SourceEnd.Downstream;
 import milena.streams.source.SourcePlugins;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.errors.RecordDeserializationException;
 
 /**
- * Emits the records that a share group locks for it, and fetches only on demand. The stage outlives
- * its outlet, so that the stream can still acknowledge the last records.
+ * Emits the records that a share group locks for it, and fetches only on demand. A {@link
+ * ShareSourceSession} does the client work.
  */
 public final class ShareSource<K, V>
     extends AbstractGraphStageWithMaterializedValue<
@@ -56,7 +61,10 @@ public final class ShareSource<K, V>
   }
 
   private record Message<K, V>(
-      ConsumerRecord<K, V> record, RecordLock lock, Consumer<AcknowledgeType> acknowledge)
+      ConsumerRecord<K, V> record,
+      AcquiredRecord acquired,
+      ActorRef<Command> session,
+      Executor callbacks)
       implements ShareMessage<K, V> {
     @Override
     public CompletionStage<Boolean> accept() {
@@ -74,23 +82,24 @@ public final class ShareSource<K, V>
     }
 
     private CompletionStage<Boolean> as(AcknowledgeType type) {
-      acknowledge.accept(type);
-      return lock.result.copy();
+      session.tell(new Acknowledge(acquired, type));
+      // The application's continuations may block, so they must not run on the actor.
+      return acquired.lock().result.thenApplyAsync(isStored -> isStored, callbacks);
     }
   }
 
   private final class Logic extends TaskLogic implements OutHandler {
-    private final SessionControl control = new SessionControl(how -> then(() -> end(how)));
+    private final SessionControl control = new SessionControl(this::stop);
     private final Attributes attributes;
-    private final Runnable step = this::step;
-    private final Runnable close = this::close;
     private SourcePlugins<K, V> plugins;
     private RecordDeserializer<K, V> deserializer;
-    private ShareReader reader;
-    private SourceEnd end;
-    private boolean isStepQueued;
-    private boolean isClosing;
-    private boolean isLeaving;
+    private ShareBuffer buffer;
+    private ActorRef<Command> session;
+
+    /** Checked for each record, since a busy stream delivers callbacks late. */
+    private volatile SourceEnd requestedEnd;
+
+    private SourceEnd end = SourceEnd.FAILED;
 
     Logic(Attributes attributes) {
       super(shape);
@@ -112,124 +121,73 @@ public final class ShareSource<K, V>
     }
 
     private void begin(ConsumerSettings<K, V> settings) {
+      buffer = new ShareBuffer(ShareOptions.of(settings).maxPollIntervalMs());
       plugins = new SourcePlugins<>(settings);
       deserializer = new RecordDeserializer<>(plugins.keys(), plugins.values());
-      reader = new ShareReader(settings, topics, plugins.metrics(), this, step);
-      control.began(how -> {}, plugins.metrics());
-      setKeepGoing(true);
+      Parts parts =
+          new Parts(
+              settings,
+              topics,
+              plugins,
+              buffer,
+              () -> then(this::onPull),
+              cause -> then(() -> failStage(cause)),
+              control.closed());
+      session =
+          ClientActors.spawn(
+              materializer().system(), ShareSourceSession.create(parts), "milena-share-", "");
+      control.began(how -> session.tell(new End(how)), plugins.metrics());
+      onPull();
+    }
+
+    private void stop(SourceEnd how) {
+      requestedEnd = how;
+      then(this::onPull);
     }
 
     @Override
     public void onPull() {
-      if (reader != null && !emit()) {
-        stepSoon();
+      if (requestedEnd != null) {
+        end = requestedEnd;
+        completeStage();
+        return;
       }
-    }
-
-    private boolean emit() {
-      for (AcquiredRecord next; isAvailable(out) && (next = reader.poll()) != null; ) {
-        AcquiredRecord acquired = next;
-        try {
-          ConsumerRecord<K, V> record = deserializer.deserialize(acquired.bytes());
-          plugins.metrics().recordConsumed();
-          push(
-              out,
-              new Message<>(
-                  record, acquired.lock(), type -> then(() -> acknowledge(acquired, type))));
-          return true;
-        } catch (RecordDeserializationException e) {
-          if (CommitterStage.resumes(attributes, e)) {
-            acknowledge(acquired, AcknowledgeType.REJECT);
-          } else {
-            acknowledge(acquired, AcknowledgeType.RELEASE);
-            failed(e);
-          }
+      while (session != null && isAvailable(out)) {
+        AcquiredRecord next = buffer.poll();
+        if (next == null) {
+          session.tell(new Demand());
+          return;
         }
-      }
-      return false;
-    }
-
-    private void acknowledge(AcquiredRecord acquired, AcknowledgeType type) {
-      acquired.acknowledge(type);
-      stepSoon();
-    }
-
-    /** Acknowledgements that are already queued then share one request. */
-    private void stepSoon() {
-      if (!isStepQueued) {
-        isStepQueued = true;
-        then(step);
+        emit(next);
       }
     }
 
-    private void step() {
-      isStepQueued = false;
-      if (end == null) {
-        emit();
-      }
-      if (end != null) {
-        reader.releaseBuffered();
-        if (reader.isDrained() && !isClosing) {
-          startClosing();
+    private void emit(AcquiredRecord acquired) {
+      try {
+        ConsumerRecord<K, V> record = deserializer.deserialize(acquired.bytes());
+        plugins.metrics().recordConsumed();
+        push(out, new Message<>(record, acquired, session, materializer().executionContext()));
+      } catch (RecordDeserializationException e) {
+        if (CommitterStage.resumes(attributes, e)) {
+          session.tell(new Acknowledge(acquired, AcknowledgeType.REJECT));
+        } else {
+          session.tell(new Acknowledge(acquired, AcknowledgeType.RELEASE));
+          failStage(e);
         }
-      }
-      if (!isClosing) {
-        reader.send(isAvailable(out));
-      } else if (reader.closeSessions() && !isLeaving) {
-        isLeaving = true;
-        reader.leave().whenComplete((left, failure) -> then(this::completeStage));
       }
     }
 
     @Override
     public void onDownstreamFinish(Throwable cause) {
-      boolean isPlain = cause instanceof SubscriptionWithCancelException.NonFailureCancellation;
-      end(isPlain ? SourceEnd.CANCELLED : SourceEnd.FAILED);
-    }
-
-    @Override
-    public void failed(Throwable cause) {
-      fail(out, cause);
-      end(SourceEnd.FAILED);
-    }
-
-    /** Ends the output. The member leaves when all is acknowledged, or the time for it is over. */
-    private void end(SourceEnd how) {
-      if (reader == null) {
-        completeStage();
-      } else if (end == null || how.compareTo(end) > 0) {
-        end = how;
-        complete(out);
-        control.stageEnded(how);
-        cancelTimer(close);
-        how.commitTime(given.stopTimeout(), Downstream.UNKNOWN)
-            .ifPresent(time -> later(time, close));
-        stepSoon();
+      if (cause instanceof SubscriptionWithCancelException.NonFailureCancellation) {
+        end = SourceEnd.CANCELLED;
       }
-    }
-
-    private void close() {
-      startClosing();
-      step();
-    }
-
-    private void startClosing() {
-      if (!isClosing) {
-        isClosing = true;
-        later(given.getCloseTimeout(), this::completeStage); // a broker may be gone
-      }
+      cancelStage(cause);
     }
 
     @Override
     public void postStop() {
-      if (reader != null) {
-        reader.close();
-      }
-      if (plugins != null) {
-        plugins.close();
-      }
-      control.stageEnded(SourceEnd.DRAINED);
-      control.closed().complete(Done.getInstance());
+      control.stageEnded(end);
     }
   }
 }

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import milena.streams.Brokers;
 import milena.streams.ConsumerSettings;
@@ -141,6 +142,20 @@ public class ShareSourceIT extends JUnitSuite {
                 .runWith(Sink.seq(), system));
 
     assertEquals(List.of("1 true", "1 true"), deliveries);
+  }
+
+  @Test
+  public void locksAreRenewedAndAcknowledgedWhileAStepBlocks() throws Exception {
+    write("blocked", 1, List.of("a"));
+    CompletionStage<Boolean> isStored =
+        ShareConsumer.source(settings("blocked", port), "blocked")
+            .map(
+                message -> {
+                  Thread.sleep(LOCK_MS * 3 / 2);
+                  return message.accept().toCompletableFuture().get(30, TimeUnit.SECONDS);
+                })
+            .runWith(Sink.head(), system);
+    assertTrue(await(isStored));
   }
 
   @Test
