@@ -41,7 +41,7 @@
     <!-- `mvn -DskipTests install` builds only what other projects need: see the execution install-only. -->
     <maven.test.skip>${installOnly}</maven.test.skip>
     <spotless.skip>${installOnly}</spotless.skip>
-    <!-- `mvn deploy` publishes both artifacts here. The format is ID::URL. -->
+    <!-- `mvn deploy` publishes all artifacts here. The format is ID::URL. -->
     <altDeploymentRepository>build::${project.baseUri}target/repository</altDeploymentRepository>
     <kafka.version>4.4.0</kafka.version>
     <!-- An application that embeds Milena may pin Kafka's libraries to this version or later. -->
@@ -528,7 +528,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- deploy-file, which publishes milena-test, takes the repository's ID and URL separately. -->
+            <!-- deploy-file, which publishes milena-test and milena-streams, takes the repository's ID and URL separately. -->
             <id>split-repository</id>
             <phase>install</phase>
             <goals><goal>regex-properties</goal></goals>
@@ -828,11 +828,23 @@
         <version>3.1.4</version>
         <executions>
           <execution>
+            <id>milena-test</id>
             <phase>install</phase>
             <goals><goal>install-file</goal></goals>
             <configuration>
               <file>target/artifacts/milena-test.jar</file>
               <pomFile>target/artifacts/milena-test.pom</pomFile>
+              <sources>target/artifacts/milena-sources.jar</sources>
+              <javadoc>target/artifacts/milena-javadoc.jar</javadoc>
+            </configuration>
+          </execution>
+          <execution>
+            <id>milena-streams</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration>
+              <file>target/artifacts/milena-streams.jar</file>
+              <pomFile>target/artifacts/milena-streams.pom</pomFile>
               <sources>target/artifacts/milena-sources.jar</sources>
               <javadoc>target/artifacts/milena-javadoc.jar</javadoc>
             </configuration>
@@ -853,6 +865,20 @@
               <url>${repository.url}</url>
               <file>target/artifacts/milena-test.jar</file>
               <pomFile>target/artifacts/milena-test.pom</pomFile>
+              <sources>target/artifacts/milena-sources.jar</sources>
+              <javadoc>target/artifacts/milena-javadoc.jar</javadoc>
+            </configuration>
+          </execution>
+          <execution>
+            <id>milena-streams</id>
+            <phase>deploy</phase>
+            <goals><goal>deploy-file</goal></goals>
+            <configuration>
+              <skip>${maven.deploy.skip}</skip>
+              <repositoryId>${repository.id}</repositoryId>
+              <url>${repository.url}</url>
+              <file>target/artifacts/milena-streams.jar</file>
+              <pomFile>target/artifacts/milena-streams.pom</pomFile>
               <sources>target/artifacts/milena-sources.jar</sources>
               <javadoc>target/artifacts/milena-javadoc.jar</javadoc>
             </configuration>

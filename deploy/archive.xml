@@ -27,6 +27,7 @@
       <excludes>
         <exclude>deploy/*.xml</exclude>
         <exclude>deploy/*.pom</exclude>
+        <exclude>deploy/*.java</exclude>
         <exclude>deploy/debian/**</exclude>
         <exclude>deploy/image/**</exclude>
       </excludes>

@@ -2,7 +2,7 @@
 <project default="layout">
   <property name="out" value="${project.build.directory}"/>
 
-  <target name="layout" depends="node, milena-test, tools, debian, tests, s3proxy"/>
+  <target name="layout" depends="node, milena-test, milena-streams, tools, debian, tests, s3proxy"/>
 
   <!-- milena.jar runs, with lib/ beside it. The jar that other projects depend on has no Class-Path,
        since compilers and servers would warn of it. -->
@@ -66,7 +66,26 @@
     </copy>
   </target>
 
-  <!-- Both artifacts are published with the sources and the public API's Javadoc. -->
+  <!-- The streams over the Kafka port, without the broker. StreamsArtifactIT checks what they need. -->
+  <target name="milena-streams">
+    <exec executable="${java.home}/bin/java" failonerror="true">
+      <arg value="-XX:TieredStopAtLevel=1"/>
+      <arg file="StreamsClasses.java"/>
+      <arg file="${out}/artifacts/milena.jar"/>
+      <arg file="${out}/milena-streams.txt"/>
+    </exec>
+    <delete file="${out}/artifacts/milena-streams.jar"/>
+    <jar destfile="${out}/artifacts/milena-streams.jar" filesetmanifest="merge"
+         modificationtime="${project.build.outputTimestamp}">
+      <zipfileset src="${out}/artifacts/milena.jar" includesfile="${out}/milena-streams.txt"
+                  includes="reference.conf META-INF/MANIFEST.MF META-INF/LICENSE META-INF/NOTICE"/>
+    </jar>
+    <copy file="milena-streams.pom" todir="${out}/artifacts" overwrite="true">
+      <filterchain><expandproperties/></filterchain>
+    </copy>
+  </target>
+
+  <!-- All artifacts are published with the sources and the public API's Javadoc. -->
   <target name="for-ides">
     <jar destfile="${out}/artifacts/milena-sources.jar" modificationtime="${project.build.outputTimestamp}">
       <fileset dir="../src/main/java"/>
@@ -77,7 +96,8 @@
     <javadoc destdir="${out}/apidocs" classpathref="maven.compile.classpath" encoding="UTF-8"
              additionalparam="-quiet -notimestamp -Xdoclint:none" failonerror="true">
       <fileset dir="../src/main/java/milena" includes="node/MilenaNode.java node/CannotStart.java
-               streams/*.java streams/javadsl/*.java streams/testkit/**/*.java testkit/*.java testkit/junit?/*.java"/>
+               streams/*.java streams/javadsl/*.java streams/cluster/**/*.java streams/testkit/**/*.java
+               testkit/*.java testkit/junit?/*.java"/>
     </javadoc>
     <jar destfile="${out}/artifacts/milena-javadoc.jar" basedir="${out}/apidocs"
          modificationtime="${project.build.outputTimestamp}"/>

@@ -16,6 +16,7 @@
     <module>akka</module>
     <module>pekko</module>
     <module>streams</module>
+    <module>client</module>
   </modules>
   <properties>
     <maven.compiler.release>17</maven.compiler.release>

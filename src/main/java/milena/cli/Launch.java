@@ -2,6 +2,8 @@ package milena.cli;
 
 import java.util.Optional;
 import milena.node.CannotStart;
+import milena.node.LogbackSetup;
+import milena.node.logging.LogbackLevels;
 
 /**
  * Provides the entry point of {@code bin/milena}. A plain {@code start} doesn't use picocli,
@@ -11,6 +13,10 @@ public final class Launch {
   private Launch() {}
 
   public static void main(String[] arguments) {
+    // bin/milena names a provider, but java -jar doesn't.
+    if (System.getProperty("slf4j.provider") == null && LogbackLevels.isUnconfigured()) {
+      LogbackSetup.applyInProgram();
+    }
     Optional<PlainArguments> plain = PlainArguments.read(arguments);
     System.exit(plain.isPresent() ? start(plain.get()) : Main.run(arguments));
   }

@@ -2,8 +2,9 @@ package milena.common;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
+import java.net.URL;
 import java.util.Properties;
+import org.apache.kafka.common.KafkaException;
 
 /** Detects the version of kafka-clients on the class path. */
 public final class KafkaLibrary {
@@ -17,13 +18,13 @@ public final class KafkaLibrary {
 
   private static String readVersion() {
     Properties about = new Properties();
+    // Other jars of Kafka have this file too, and may be of another version.
+    URL inClients = KafkaException.class.getResource("KafkaException.class");
     try (InputStream in =
-        KafkaLibrary.class.getResourceAsStream("/kafka/kafka-version.properties")) {
-      if (in != null) {
-        about.load(in);
-      }
+        new URL(inClients, "../../../../kafka/kafka-version.properties").openStream()) {
+      about.load(in);
     } catch (IOException e) {
-      throw new UncheckedIOException("The jar of kafka-clients can't be read.", e);
+      return UNKNOWN;
     }
     return about.getProperty("version", UNKNOWN).trim();
   }

@@ -1,20 +1,22 @@
 package milena.node;
 
+import static milena.common.LibraryVersions.AKKA;
+import static milena.common.LibraryVersions.AKKA_BOM;
+import static milena.common.LibraryVersions.KAFKA;
+import static milena.common.LibraryVersions.OLDEST_AKKA;
+import static milena.common.LibraryVersions.OLDEST_KAFKA;
+import static milena.common.LibraryVersions.compareMinor;
+
 import io.netty.util.Version;
-import java.util.Arrays;
 import milena.common.KafkaLibrary;
+import milena.common.LibraryVersions;
 import org.slf4j.LoggerFactory;
 
 /**
  * Checks the versions of libraries that an embedding application's build may change, as Spring Boot
  * does. With older versions, classes or methods would be missing at run time.
  */
-final class Libraries {
-  /** Milena uses internal classes, which change with each minor version. */
-  static final String KAFKA = "4.4.0";
-
-  /** Applications written for earlier releases pin this version. */
-  static final String OLDEST_KAFKA = "4.3.1";
+public final class Libraries {
 
   static final String NETTY = "4.2.22.Final";
 
@@ -23,8 +25,9 @@ final class Libraries {
   /**
    * @throws CannotStart when the versions are too old
    */
-  static void require() {
+  public static void require() {
     require(KafkaLibrary.VERSION, Version.class.getPackage().getImplementationVersion());
+    requireAkka(akka.Version.current());
   }
 
   /**
@@ -40,22 +43,26 @@ final class Libraries {
               .formatted(KAFKA, OLDEST_KAFKA, NETTY, kafka, netty));
     }
     if (compareMinor(kafka, KAFKA) > 0) {
-      LoggerFactory.getLogger(Libraries.class)
-          .warn(
-              "This application has kafka-clients {}, which Milena isn't tested with. If"
-                  + " classes or methods are missing, choose {}.",
-              kafka,
-              KAFKA);
+      warnOfUntested("kafka-clients", kafka, KAFKA);
     }
   }
 
-  /** Compares major and minor versions. An unknown version fits any. */
-  private static int compareMinor(String found, String wanted) {
-    return found.equals(KafkaLibrary.UNKNOWN) ? 0 : Arrays.compare(minor(found), minor(wanted));
+  static void requireAkka(String akka) {
+    if (compareMinor(akka, OLDEST_AKKA) <= 0) {
+      throw new CannotStart(
+          ("A Milena node needs Akka %s, but this application's build has chosen %s. Pin %s:%1$s."
+                  + " To keep Akka %2$s, depend on milena-streams for streams and on milena-test"
+                  + " for tests, instead of milena.")
+              .formatted(AKKA, akka, AKKA_BOM));
+    }
+    // Earlier releases started on Akka 2.7.
+    if (compareMinor(akka, AKKA) != 0) {
+      warnOfUntested("Akka", akka, AKKA);
+    }
   }
 
-  private static int[] minor(String version) {
-    String[] parts = version.split("\\.");
-    return new int[] {Integer.parseInt(parts[0]), Integer.parseInt(parts[1])};
+  private static void warnOfUntested(String library, String found, String supported) {
+    LoggerFactory.getLogger(Libraries.class)
+        .warn(LibraryVersions.untested(library, found, supported));
   }
 }

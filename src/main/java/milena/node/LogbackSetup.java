@@ -1,38 +1,32 @@
 package milena.node;
 
 import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.spi.Configurator;
-import ch.qos.logback.classic.spi.ConfiguratorRank;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
-import ch.qos.logback.core.spi.ContextAwareBase;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import milena.node.logging.LogLine;
 import milena.node.logging.LogbackLevels;
 import milena.node.logging.QuietOutages;
-import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Configures the default logging, which writes to standard output and is brief for a healthy node.
- * Logback finds this class as a service. Reading the same from XML would take a tenth of a start.
+ * Reading the same from XML would take a tenth of a start.
  *
- * <p>A file in {@code -Dlogback.configurationFile} takes precedence, as does the {@code
- * logback.xml} of an embedding application. An application without one sees its own lines from INFO
- * on.
+ * <p>This class is not registered as a Logback service, because that would affect every application
+ * with Milena on its class path. Check {@link LogbackLevels#isUnconfigured} before loading it.
  */
-@ConfiguratorRank(ConfiguratorRank.FALLBACK)
-public final class LogbackSetup extends ContextAwareBase implements Configurator {
+public final class LogbackSetup {
   /** The system property that names a configuration file. */
   static final String FILE_PROPERTY = "logback.configurationFile";
 
   /** Libraries log only warnings; Milena reports normal events. */
   private static final Map<String, Level> LEVELS =
       Map.ofEntries(
-          Map.entry(Logger.ROOT_LOGGER_NAME, Level.WARN),
           Map.entry("milena", Level.INFO),
           // Requests that ACLs deny.
           Map.entry("kafka.authorizer.logger", Level.INFO),
@@ -49,22 +43,31 @@ public final class LogbackSetup extends ContextAwareBase implements Configurator
   /** In an application, only these are kept quiet: the other loggers are the application's. */
   private static final List<String> LIBRARIES = List.of("akka", "io.netty", "org.apache.kafka");
 
-  /** For Logback. */
-  public LogbackSetup() {}
+  private LogbackSetup() {}
 
-  @Override
-  public ExecutionStatus configure(LoggerContext loggers) {
-    if (System.getProperty(FILE_PROPERTY) != null || hasOtherSetup()) {
-      return ExecutionStatus.INVOKE_NEXT_IF_ANY;
-    }
-    applyInProgram(loggers);
-    return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+  /** Replaces Logback's fallback. The application's own lines are logged from INFO on. */
+  public static void applyInProgram() {
+    applyInProgram((LoggerContext) LoggerFactory.getILoggerFactory());
   }
 
-  static void applyInProgram(LoggerContext loggers) {
-    apply(loggers);
-    loggers.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.INFO);
-    LIBRARIES.forEach(name -> loggers.getLogger(name).setLevel(Level.WARN));
+  static synchronized void applyInProgram(LoggerContext loggers) {
+    Logger root = loggers.getLogger(Logger.ROOT_LOGGER_NAME);
+    // Parallel tests may get here twice.
+    if (root.detachAppender(LogbackLevels.FALLBACK_APPENDER)) {
+      apply(loggers);
+      root.setLevel(Level.INFO);
+      quietNode(loggers);
+    }
+  }
+
+  /** Keeps a node's debug output out of Logback's fallback, and changes nothing else. */
+  static void quietNode() {
+    quietNode((LoggerContext) LoggerFactory.getILoggerFactory());
+  }
+
+  static void quietNode(LoggerContext loggers) {
+    setLevels(loggers);
+    LIBRARIES.forEach(name -> setDefault(loggers.getLogger(name), Level.WARN));
   }
 
   static void apply(LoggerContext loggers) {
@@ -81,16 +84,19 @@ public final class LogbackSetup extends ContextAwareBase implements Configurator
     appender.setEncoder(encoder);
     appender.start();
     loggers.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(appender);
-    LEVELS.forEach((name, level) -> loggers.getLogger(name).setLevel(level));
-    QuietOutages.LOGGERS.forEach(name -> loggers.getLogger(name).setLevel(Level.ERROR));
+    loggers.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
+    setLevels(loggers);
+  }
+
+  private static void setLevels(LoggerContext loggers) {
+    LEVELS.forEach((name, level) -> setDefault(loggers.getLogger(name), level));
+    QuietOutages.LOGGERS.forEach(name -> setDefault(loggers.getLogger(name), Level.ERROR));
     LogbackLevels.quietRatis(loggers);
   }
 
-  /** Whether the class path has a configuration file; that of bin/milena has none. */
-  private static boolean hasOtherSetup() {
-    ClassLoader loader = LogbackSetup.class.getClassLoader();
-    return System.getProperty("milena.home") == null
-        && Stream.of("logback-test.xml", "logback.xml")
-            .anyMatch(name -> loader.getResource(name) != null);
+  private static void setDefault(Logger logger, Level level) {
+    if (logger.getLevel() == null) {
+      logger.setLevel(level);
+    }
   }
 }

@@ -220,6 +220,9 @@ public final class MilenaNode implements NodeHandle {
 
     MilenaNode startWith(ClientFilter filter) {
       Libraries.require();
+      if (LogbackLevels.isUnconfigured()) {
+        LogbackSetup.quietNode();
+      }
       LogbackLevels.quietRatis();
       // Read in parallel with this node's settings.
       StartupThread.run("defaults", NodeSystem::libraryDefaults);
@@ -232,6 +235,7 @@ public final class MilenaNode implements NodeHandle {
      * @throws CannotStart when they can't be read
      */
     public SettingsReport check() {
+      Libraries.require();
       return SettingsCheck.of(CannotStart.around(this::settings));
     }
 

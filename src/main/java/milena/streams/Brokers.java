@@ -38,6 +38,7 @@ public final class Brokers implements AutoCloseable {
 
   /** As {@link #connect(String, Map)}. */
   public static Brokers connect(String bootstrapServers, Properties clientProperties) {
+    StreamLibraries.require();
     Map<String, Object> all = new HashMap<>();
     clientProperties
         .stringPropertyNames()
@@ -55,8 +56,10 @@ public final class Brokers implements AutoCloseable {
    * @param clientProperties Kafka's client properties, such as {@code security.protocol}. They are
    *     the defaults of all settings that are created from these brokers.
    * @throws ConfigException when an address or a connection property is invalid
+   * @throws IllegalStateException when the application's kafka-clients or Akka is too old
    */
   public static Brokers connect(String bootstrapServers, Map<String, ?> clientProperties) {
+    StreamLibraries.require();
     Map<String, Object> all = new HashMap<>(clientProperties);
     all.put("bootstrap.servers", Objects.requireNonNull(bootstrapServers, "bootstrapServers"));
     all.values().removeIf(Objects::isNull);
@@ -81,6 +84,7 @@ public final class Brokers implements AutoCloseable {
 
   /** For internal use: the brokers of each stream's own {@code bootstrap.servers}. */
   public static Brokers fromSettings() {
+    StreamLibraries.require();
     return new Brokers(new PortLinks());
   }
 

@@ -221,6 +221,7 @@ public final class MilenaClient implements AutoCloseable {
      * @throws KafkaException when the certificates can't be used
      */
     public MilenaClient join() {
+      StreamLibraries.require();
       List<Address> doors = new ArrayList<>();
       boolean isHere = true;
       for (String each : members.split(",")) {

@@ -7,6 +7,7 @@ import io.netty.util.Version;
 import java.io.File;
 import java.util.List;
 import milena.common.KafkaLibrary;
+import milena.common.LibraryVersions;
 import milena.testing.OldestKafka;
 import org.junit.Assert;
 import org.junit.Test;
@@ -15,11 +16,13 @@ import org.scalatestplus.junit.JUnitSuite;
 public class LibrariesTest extends JUnitSuite {
   @Test
   public void theVersionsNamedAreThoseOfTheBuild() {
-    assertEquals(KafkaLibrary.VERSION, Libraries.KAFKA);
+    assertEquals(KafkaLibrary.VERSION, LibraryVersions.KAFKA);
     assertEquals(Version.class.getPackage().getImplementationVersion(), Libraries.NETTY);
     for (File jar : OldestKafka.jars()) {
-      assertTrue(jar.getName(), jar.getName().endsWith("-" + Libraries.OLDEST_KAFKA + ".jar"));
+      assertTrue(
+          jar.getName(), jar.getName().endsWith("-" + LibraryVersions.OLDEST_KAFKA + ".jar"));
     }
+    assertEquals(akka.Version.current(), LibraryVersions.AKKA);
     Libraries.require();
   }
 
@@ -48,5 +51,11 @@ public class LibrariesTest extends JUnitSuite {
       Libraries.require(kafka, "4.2.7.Final");
     }
     Libraries.require(KafkaLibrary.UNKNOWN, null);
+  }
+
+  @Test
+  public void onlyAkka26AndOlderAreRejected() {
+    Assert.assertThrows(CannotStart.class, () -> Libraries.requireAkka("2.6.21"));
+    List.of("2.7.0", "2.8.0", "2.10.1").forEach(Libraries::requireAkka);
   }
 }

@@ -1,5 +1,6 @@
 package milena.node.logging;
 
+import ch.qos.logback.classic.BasicConfigurator;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -27,6 +28,9 @@ public final class LogbackLevels implements LogLevels {
           "org.apache.ratis.util.JmxRegister",
           "org.apache.ratis.server.impl.LeaderElection");
 
+  /** Logback adds this appender when it finds no configuration. */
+  public static final String FALLBACK_APPENDER = "console";
+
   private final LoggerContext loggers;
 
   private LogbackLevels(LoggerContext loggers) {
@@ -41,6 +45,20 @@ public final class LogbackLevels implements LogLevels {
   /** Compares names, since Logback may be missing. */
   private static boolean isLogback(ILoggerFactory factory) {
     return factory.getClass().getName().equals("ch.qos.logback.classic.LoggerContext");
+  }
+
+  /** Whether Logback has found no configuration, and so logs everything from DEBUG on. */
+  public static boolean isUnconfigured() {
+    ILoggerFactory factory = LoggerFactory.getILoggerFactory();
+    return isLogback(factory) && isUnconfigured((LoggerContext) factory);
+  }
+
+  public static boolean isUnconfigured(LoggerContext loggers) {
+    Logger root = loggers.getLogger(Logger.ROOT_LOGGER_NAME);
+    return root.getLevel() == Level.DEBUG
+        && root.getAppender(FALLBACK_APPENDER) != null
+        && loggers.getStatusManager().getCopyOfStatusList().stream()
+            .anyMatch(status -> status.getOrigin() instanceof BasicConfigurator);
   }
 
   /** Silences Ratis's settings and recovered errors, unless the application has set its level. */

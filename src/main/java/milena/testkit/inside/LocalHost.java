@@ -6,6 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import milena.node.Libraries;
+import milena.node.LogbackSetup;
+import milena.node.logging.LogbackLevels;
 import milena.testkit.Nodes;
 import milena.testkit.process.Folders;
 
@@ -17,6 +20,9 @@ public final class LocalHost implements Nodes.Host {
   /** The test kit calls this constructor by reflection. */
   public LocalHost() {
     this(Path.of(System.getProperty("java.io.tmpdir")));
+    if (LogbackLevels.isUnconfigured()) {
+      LogbackSetup.applyInProgram();
+    }
   }
 
   /**
@@ -28,6 +34,7 @@ public final class LocalHost implements Nodes.Host {
 
   @Override
   public Nodes start(Nodes.Plan plan) {
+    Libraries.require();
     ListenerRules.check(plan);
     ClusterLayout layout = plan.roles() == null ? null : new ClusterLayout(plan);
     boolean isKept = plan.directory() != null;

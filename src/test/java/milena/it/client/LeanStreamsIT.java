@@ -45,7 +45,7 @@ public class LeanStreamsIT extends JUnitSuite {
                 "group.share.min.heartbeat.interval.ms", "100",
                 "group.share.heartbeat.interval.ms", "100",
                 "transaction.state.log.num.partitions", "1"))) {
-      shareFromTheStart(kafka);
+      shareFromTheStart(kafka.bootstrapServers());
       Path output = kafka.scratchDir().resolve("program.log");
       Path classes = kafka.scratchDir().resolve("classes.log");
       Process program =
@@ -77,9 +77,10 @@ public class LeanStreamsIT extends JUnitSuite {
     }
   }
 
-  private static void shareFromTheStart(TestBroker kafka) throws Exception {
+  /** Prepares the share group of {@link LeanStreamsProgram}. */
+  public static void shareFromTheStart(String servers) throws Exception {
     ConfigEntry earliest = new ConfigEntry("share.auto.offset.reset", "earliest");
-    try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.bootstrapServers()))) {
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
       admin
           .incrementalAlterConfigs(
               Map.of(

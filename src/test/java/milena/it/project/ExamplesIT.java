@@ -14,6 +14,7 @@ import milena.it.fixture.Installed;
 import milena.it.fixture.StockTool;
 import milena.it.fixture.TestBroker;
 import milena.testing.Slow;
+import milena.testkit.recipes.Recipes;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
@@ -30,6 +31,25 @@ public class ExamplesIT extends JUnitSuite {
             "300 customers told, 274 parcels shipped, 274 items taken from stock",
             "Dead letters: 'not an event' from inventory, 'not an event' from notification,"
                 + " 'not an event' from shipping.");
+  }
+
+  @Test
+  public void entitiesFollowTheirPartitionsWhenANodeIsKilled() {
+    run("accounts")
+        .printed(
+            "beside their consumers on 3 nodes",
+            "beside their consumers on 2 nodes",
+            "No deposit was lost or applied twice.");
+  }
+
+  @Test
+  public void aProjectionStoresEachRecordOnce() {
+    run("projection").printed("300 rows for 300 sales, after 6 failures.");
+  }
+
+  @Test
+  public void theShardingPageShowsOnlyCodeOfTheExamples() throws IOException {
+    Recipes.assertAllAreIn("docs/sharding.md", "examples/accounts", "examples/projection");
   }
 
   @Test
