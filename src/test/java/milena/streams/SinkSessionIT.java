@@ -20,7 +20,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import milena.it.fixture.Await;
+import milena.streams.javadsl.Committer;
 import milena.streams.javadsl.Consumer;
+import milena.streams.javadsl.Processor;
 import milena.streams.javadsl.Producer;
 import milena.streams.javadsl.SendProducer;
 import milena.testing.Slow;
@@ -31,7 +33,12 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.metrics.JmxReporter;
+import org.apache.kafka.common.metrics.KafkaMetric;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.Assert;
 import org.junit.ClassRule;
@@ -181,5 +188,86 @@ public class SinkSessionIT extends JUnitSuite {
       last.complete(100);
       TestKit.shutdownActorSystem(system);
     }
+  }
+
+  @Test
+  public void pluginsRunOnTheNamedDispatcherAndReportersGetTheMetrics() throws Exception {
+    String topic = STREAMS.topic(1);
+    String dispatcher = "akka.actor.default-blocking-io-dispatcher";
+    List<String> calls = new CopyOnWriteArrayList<>();
+    RecordingPlugins.CALLS.put(topic, calls);
+    ProducerSettings<String, String> settings =
+        ProducerSettings.<String, String>create(
+                STREAMS.node().brokers(),
+                new StringSerializer(),
+                (name, value) -> {
+                  calls.add("serialized on " + Thread.currentThread().getName());
+                  return null;
+                })
+            .withDispatcher(dispatcher)
+            .withProperties(
+                Map.of("test", topic, "metric.reporters", ByteTotalReporter.class.getName()));
+    await(
+        Source.single(new ProducerRecord<String, String>(topic, "a"))
+            .runWith(Producer.plainSink(settings), STREAMS.system()));
+    assertEquals(
+        List.of("serialized on program-" + dispatcher, "reported on program-" + dispatcher),
+        calls.stream().map(call -> call.replaceFirst("-[0-9]+$", "")).toList());
+  }
+
+  /** Notes the thread that adds a topic's {@code byte-total}. */
+  public static final class ByteTotalReporter extends JmxReporter {
+    private List<String> calls;
+
+    @Override
+    public void configure(Map<String, ?> configs) {
+      calls = RecordingPlugins.CALLS.get(configs.get("test"));
+    }
+
+    @Override
+    public void metricChange(KafkaMetric metric) {
+      if (metric.metricName().name().equals("byte-total")) {
+        calls.add("reported on " + Thread.currentThread().getName());
+      }
+    }
+  }
+
+  @Test
+  public void aDeadLetterIsWrittenBehindASlowStep() throws Exception {
+    String from = STREAMS.topic(1);
+    String dead = STREAMS.topic(1);
+    await(STREAMS.write(from, Collections.nCopies(30, "a")));
+    Brokers brokers = STREAMS.node().brokers();
+    DeadLetterSettings deadLetters =
+        DeadLetterSettings.create(
+                ProducerSettings.create(
+                    brokers, new ByteArraySerializer(), new ByteArraySerializer()),
+                dead)
+            .withMaxRetries(1)
+            .withBackoff(Duration.ofMillis(1), Duration.ofMillis(1));
+    await(
+        Consumer.committableSource(
+                ConsumerSettings.create(
+                        brokers, new ByteArrayDeserializer(), new ByteArrayDeserializer())
+                    .withGroupId(from)
+                    .withProperty("auto.offset.reset", "earliest")
+                    .withCompleteAtEndOffsets(true),
+                Subscriptions.topics(from))
+            .map(
+                message -> {
+                  Thread.sleep(100);
+                  if (message.record().offset() == 29) {
+                    Await.until("a dead letter is written", () -> !values(dead).isEmpty());
+                  }
+                  return message;
+                })
+            .via(
+                Processor.parallelByKey(
+                    ParallelSettings.create(10),
+                    deadLetters,
+                    new StringDeserializer(),
+                    new StringDeserializer(),
+                    record -> CompletableFuture.failedFuture(new IllegalStateException())))
+            .runWith(Committer.sink(CommitterSettings.create()), STREAMS.system()));
   }
 }
