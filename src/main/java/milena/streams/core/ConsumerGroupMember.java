@@ -19,7 +19,7 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
  * target assignment, the member reconciles its partitions with it, and reports those that it owns.
  * It claims a partition before it reads, and releases one after its last commit.
  */
-public final class ConsumerGroupMember implements Member {
+public final class ConsumerGroupMember implements CommittingMember {
   private static final int LEAVE_EPOCH = -1;
   private static final int STATIC_LEAVE_EPOCH = -2;
 

@@ -33,7 +33,7 @@ import org.apache.kafka.common.protocol.Errors;
  * owns in two successive generations belonged to no other member in between, so they continue
  * without interruption under every assignor.
  */
-public final class GroupMember implements Member {
+public final class GroupMember implements CommittingMember {
   public static final short JOIN_VERSION = 9;
   public static final short SYNC_VERSION = 5;
   public static final short HEARTBEAT_VERSION = 4;

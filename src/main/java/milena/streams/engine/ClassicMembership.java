@@ -25,11 +25,11 @@ import org.apache.kafka.common.protocol.Errors;
  * Carries out the steps of a {@link GroupMember}. It is owned by the session's actor, which also
  * runs all continuations.
  */
-final class ClassicMembership implements Membership {
+final class ClassicMembership implements GroupMembership {
   private final GroupMember member;
   private final CoordinatorLink coordinator;
   private final TopicDirectory topics;
-  private final SubscribedTopics subscribed;
+  private final SubscriptionWatch subscribed;
   private final Rebalances source;
   private final SerialExecutor owner;
   private final Runnable onStable;
@@ -58,7 +58,7 @@ final class ClassicMembership implements Membership {
     this.member = (GroupMember) parts.member();
     this.coordinator = parts.queries().coordinator();
     this.topics = parts.queries().topics();
-    this.subscribed = new SubscribedTopics(parts, owner, this::onTopics);
+    this.subscribed = new SubscriptionWatch(parts, owner, this::onTopics);
     this.source = source;
     this.owner = owner;
     this.onStable = onStable;

@@ -26,7 +26,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Sends the heartbeats of a {@link ConsumerGroupMember}, and applies its assignments to the source.
  * Heartbeats continue while the source commits or calls the application.
  */
-final class ConsumerMembership implements Membership {
+final class ConsumerMembership implements GroupMembership {
   private static final short HEARTBEAT_VERSION = 1;
   private static final short DESCRIBE_VERSION = 0;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -35,7 +35,7 @@ final class ConsumerMembership implements Membership {
   private final String groupId;
   private final CoordinatorLink coordinator;
   private final TopicDirectory topics;
-  private final SubscribedTopics subscribed;
+  private final SubscriptionWatch subscribed;
   private final Rebalances source;
   private final SerialExecutor owner;
   private final Runnable onStable;
@@ -59,7 +59,7 @@ final class ConsumerMembership implements Membership {
     this.groupId = parts.settings().groupId().orElseThrow();
     this.coordinator = parts.queries().coordinator();
     this.topics = parts.queries().topics();
-    this.subscribed = new SubscribedTopics(parts, owner, this::onTopics);
+    this.subscribed = new SubscriptionWatch(parts, owner, this::onTopics);
     this.source = source;
     this.owner = owner;
     this.onStable = onStable;

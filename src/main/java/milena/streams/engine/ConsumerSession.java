@@ -21,7 +21,7 @@ import milena.streams.AutoSubscription;
 import milena.streams.ConsumerSettings;
 import milena.streams.ManualSubscription;
 import milena.streams.Subscription;
-import milena.streams.core.Member;
+import milena.streams.core.CommittingMember;
 import milena.streams.core.Position;
 import milena.streams.source.ExternalOffsets;
 import milena.streams.source.RebalanceCallbacks;
@@ -105,7 +105,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
   record Parts(
       ConsumerSettings<?, ?> settings,
       Subscription subscription,
-      Member member,
+      CommittingMember member,
       ExternalOffsets external,
       MetadataQueries queries,
       SourcePlugins<?, ?> plugins,
@@ -132,7 +132,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
   private final SourceLeases leases;
   private final PartitionFeeds feeds;
   private final Rebalances rebalances;
-  private final Membership membership;
+  private final GroupMembership membership;
   private Phase phase = Phase.OPEN;
 
   /** Null while the stage runs. */
@@ -152,7 +152,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
     this.feeds = new PartitionFeeds(parts, this, onEnd);
     if (parts.subscription() instanceof AutoSubscription auto) {
       this.rebalances = new Rebalances(parts, feeds, leases, offsets, callbacks(auto), this);
-      this.membership = Membership.of(parts, rebalances, this, onEnd);
+      this.membership = GroupMembership.of(parts, rebalances, this, onEnd);
     } else {
       this.rebalances = null;
       this.membership = null;

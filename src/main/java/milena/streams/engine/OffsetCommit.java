@@ -16,8 +16,8 @@ import milena.common.LibraryBridge;
 import milena.common.SinceKafka;
 import milena.streams.ConsumerSettings;
 import milena.streams.core.CommitRule;
+import milena.streams.core.CommittingMember;
 import milena.streams.core.FeedState;
-import milena.streams.core.Member;
 import milena.streams.core.Position;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.common.Uuid;
@@ -40,7 +40,9 @@ import org.apache.kafka.common.protocol.Errors;
  * @param member null if the source names its partitions
  */
 record OffsetCommit(
-    Map<TopicKey, List<Position>> topics, ConsumerSettings<?, ?> settings, Member member) {
+    Map<TopicKey, List<Position>> topics,
+    ConsumerSettings<?, ?> settings,
+    CommittingMember member) {
   /** The first versions with topic ids. The transactional one needs kafka-clients 4.4. */
   private static final short BY_ID = 10;
 

@@ -17,8 +17,8 @@ import milena.client.Calls;
 import milena.streams.ConsumerMessage.OffsetKeeper;
 import milena.streams.ConsumerSettings;
 import milena.streams.Subscription;
+import milena.streams.core.CommittingMember;
 import milena.streams.core.ConsumerProperties;
-import milena.streams.core.Member;
 import milena.streams.source.ExternalOffsets;
 import milena.streams.source.SourceEnd;
 import milena.streams.source.SourcePlugins;
@@ -131,7 +131,7 @@ abstract class SourceStage<K, V, M, T>
             "It needs a group, and a source without committable offsets");
       }
       ConsumerProperties.checkProtocol(settings.properties());
-      Member member = Membership.memberFor(settings, subscription);
+      CommittingMember member = GroupMembership.memberFor(settings, subscription);
       SourcePlugins<K, V> plugins = new SourcePlugins<>(settings);
       ConsumerSession.Parts parts;
       try {

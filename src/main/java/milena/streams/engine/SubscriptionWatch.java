@@ -13,7 +13,7 @@ import milena.streams.Subscription.Topics;
  * Finds the topics of a subscription at intervals: it matches a pattern, or creates the named
  * topics that have never existed. It is owned by the session's actor.
  */
-final class SubscribedTopics {
+final class SubscriptionWatch {
   private static final long INTERVAL_MIN_MS = 5_000;
 
   /** Keeps the metadata of a large subscription at about a kilobyte per second. */
@@ -27,7 +27,7 @@ final class SubscribedTopics {
   /**
    * @param onTopics gets the names after each check, even if they are unchanged
    */
-  SubscribedTopics(
+  SubscriptionWatch(
       ConsumerSession.Parts parts, SerialExecutor owner, Consumer<Set<String>> onTopics) {
     this.parts = parts;
     this.owner = owner;

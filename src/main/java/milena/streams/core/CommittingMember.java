@@ -1,7 +1,7 @@
 package milena.streams.core;
 
 /** Identifies a member of a consumer group in its commits. */
-public sealed interface Member permits GroupMember, ConsumerGroupMember {
+public sealed interface CommittingMember permits GroupMember, ConsumerGroupMember {
   /** The member's id; empty until it has one. */
   String memberId();
 

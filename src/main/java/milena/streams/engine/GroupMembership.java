@@ -5,16 +5,16 @@ import java.util.concurrent.CompletionStage;
 import milena.streams.AutoSubscription;
 import milena.streams.ConsumerSettings;
 import milena.streams.Subscription;
+import milena.streams.core.CommittingMember;
 import milena.streams.core.ConsumerGroupMember;
 import milena.streams.core.ConsumerProperties;
 import milena.streams.core.GroupMember;
-import milena.streams.core.Member;
 import org.apache.kafka.common.Uuid;
 
 /** Keeps a source in its consumer group. It is owned by the session's actor. */
-sealed interface Membership permits ClassicMembership, ConsumerMembership {
+sealed interface GroupMembership permits ClassicMembership, ConsumerMembership {
   /** The member for this subscription; null if it names partitions. */
-  static Member memberFor(ConsumerSettings<?, ?> settings, Subscription subscription) {
+  static CommittingMember memberFor(ConsumerSettings<?, ?> settings, Subscription subscription) {
     if (!(subscription instanceof AutoSubscription)) {
       return null;
     }
@@ -46,7 +46,7 @@ sealed interface Membership permits ClassicMembership, ConsumerMembership {
   /**
    * @param onStable called after each assignment and heartbeat outside a rebalance
    */
-  static Membership of(
+  static GroupMembership of(
       ConsumerSession.Parts parts, Rebalances source, SerialExecutor owner, Runnable onStable) {
     return parts.member() instanceof GroupMember
         ? new ClassicMembership(parts, source, owner, onStable)
