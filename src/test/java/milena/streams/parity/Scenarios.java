@@ -34,12 +34,16 @@ public final class Scenarios {
   private static final int CONCURRENT_SCENARIOS = 12;
 
   private final Map<String, Method> byName = new TreeMap<>();
+  private final String packageName;
+  private final ClassLoader loader;
 
   private Scenarios(String packageName, ClassLoader loader) throws Exception {
+    this.packageName = packageName;
+    this.loader = loader;
     for (Path source : sources()) {
       String className = source.getFileName().toString().replace(".java", "");
       if (className.endsWith("Scenarios")) {
-        for (Method method : loader.loadClass(packageName + "." + className).getDeclaredMethods()) {
+        for (Method method : load(className).getDeclaredMethods()) {
           String name = className + "." + method.getName();
           if (Modifier.isPublic(method.getModifiers()) && SELECTED.matcher(name).matches()) {
             byName.put(name, method);
@@ -82,6 +86,11 @@ public final class Scenarios {
     assertEquals("The scenarios must compile with other imports:\n" + errors, 0, exitCode);
     URL[] classPath = {directory.toUri().toURL()};
     return new Scenarios(PORTED, new URLClassLoader(classPath, Scenarios.class.getClassLoader()));
+  }
+
+  /** Loads a class of the scenarios' package. */
+  public Class<?> load(String simpleName) throws ClassNotFoundException {
+    return loader.loadClass(packageName + "." + simpleName);
   }
 
   /** Runs all scenarios, and returns their outcomes by name. */

@@ -147,6 +147,7 @@ public final class TestClients implements AutoCloseable {
     all.put("bootstrap.servers", bootstrapServers);
     all.put("enable.metrics.push", "false");
     all.put("metric.reporters", "");
+    all.put("default.api.timeout.ms", Long.toString(Await.LIMIT.toMillis()));
     all.put("retry.backoff.ms", "20");
     return all;
   }
