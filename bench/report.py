@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """report.py RESULTS [DIRECTORY]: prints the median and range of each figure in the results.
 
-With a directory, writes benchmarks.md and its chart there instead. That needs a complete run."""
+With a directory, writes benchmarks.md and its chart there instead. That needs a complete run, and streams.jsonl."""
 import json
 import math
 import sys
@@ -53,6 +53,13 @@ ROWS = [
     Row("Leader and controller killed: producer pause", "s", "three nodes: kill-controller", "gap_ms", 1e-3),
     Row("Start to the first acknowledged record", "s", "start", "first_ack_ms", 1e-3),
 ]
+STREAM_ROWS = [
+    Row("Source with a committer: throughput", "records/s", "source", "records_per_s"),
+    Row("Sink: throughput", "records/s", "sink", "records_per_s"),
+    Row("Exactly once: throughput", "records/s", "exactly-once", "records_per_s"),
+    Row("1,000 mostly idle partitions: client I/O", "KB a second", "sparse", "bytes_per_s", 1e-3),
+    Row("1,000 mostly idle partitions: broker CPU", "cores", "sparse", "cores"),
+]
 COLORS = {"Milena": "#1a7f37", "level": "#8c959f", "Kafka": "#bc4c00"}
 
 
@@ -89,20 +96,20 @@ def table(header, lines):
     return "\n".join(f"| {' | '.join(cells)} |" for cells in [header, ["---"] * len(header), *lines])
 
 
-def ahead(row, results):
-    milena, kafka = row.costs(results, "milena"), row.costs(results, "kafka")
-    if 1 / LEVEL_WITHIN < median(milena) / median(kafka) < LEVEL_WITHIN:
+def ahead(row, results, other="Kafka"):
+    milena, theirs = row.costs(results, "milena"), row.costs(results, other.lower())
+    if 1 / LEVEL_WITHIN < median(milena) / median(theirs) < LEVEL_WITHIN:
         return "level"
-    return "Milena" if max(milena) < min(kafka) else "Kafka" if max(kafka) < min(milena) else "level"
+    return "Milena" if max(milena) < min(theirs) else other if max(theirs) < min(milena) else "level"
 
 
-def comparison(results):
+def comparison(results, rows, other):
     lines = []
-    for row in ROWS:
-        milena, kafka = row.values(results, "milena"), row.values(results, "kafka")
-        ratio = f"{median(milena) / median(kafka):.2f}"
-        lines.append([f"{row.title}, {row.unit}", spread(milena), spread(kafka), ratio, ahead(row, results)])
-    return table(["", "Milena", "Kafka", "Milena : Kafka", "Ahead"], lines)
+    for row in rows:
+        milena, theirs = row.values(results, "milena"), row.values(results, other.lower())
+        ratio = f"{median(milena) / median(theirs):.2f}"
+        lines.append([f"{row.title}, {row.unit}", spread(milena), spread(theirs), ratio, ahead(row, results, other)])
+    return table(["", "Milena", other, f"Milena : {other}", "Ahead"], lines)
 
 
 def collectors(results):
@@ -142,7 +149,11 @@ def page(setup, results):
     not_ahead = "\n".join(f"- {row.title}" for row in ROWS if ahead(row, results) != "Milena")
     summary = f"Kafka is level or ahead in these rows:\n\n{not_ahead}" if not_ahead else "Milena is ahead in all rows."
     template = Path(__file__).with_name("page.template").read_text()
-    return template.format(**setup, summary=summary, comparison=comparison(results), collectors=collectors(results))
+    streams, stream_results = read(Path(__file__).with_name("streams.jsonl"))
+    streams["comparison"] = comparison(stream_results, STREAM_ROWS, "Alpakka")
+    return template.format(
+        **setup, summary=summary, comparison=comparison(results, ROWS, "Kafka"), collectors=collectors(results), streams=streams
+    )
 
 
 def main(path, directory=None):
