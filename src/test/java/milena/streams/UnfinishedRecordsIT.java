@@ -7,8 +7,12 @@ import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import akka.Done;
+import akka.NotUsed;
+import akka.stream.RestartSettings;
 import akka.stream.javadsl.Keep;
+import akka.stream.javadsl.RestartSource;
 import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -16,23 +20,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
 import milena.it.fixture.Await;
 import milena.streams.ConsumerMessage.CommittableMessage;
+import milena.streams.ProducerMessage.Envelope;
 import milena.streams.engine.PartitionFeed;
 import milena.streams.javadsl.Committer;
 import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Consumer.Control;
 import milena.streams.javadsl.Consumer.DrainingControl;
 import milena.streams.javadsl.Processor;
+import milena.streams.javadsl.Producer;
 import milena.streams.javadsl.Transactional;
 import milena.testing.LogLines;
 import milena.testing.Slow;
@@ -121,6 +129,148 @@ public class UnfinishedRecordsIT extends JUnitSuite {
     drain(control);
     assertEquals(values("old", 100), seen.stream().distinct().toList());
     assertEquals(Map.of(partition, 100L), STREAMS.committed(topic));
+  }
+
+  /** The steps of a partition's stream, around one that fails once. */
+  private interface Steps {
+    Source<CommittableMessage<String, String>, NotUsed> around(
+        Source<CommittableMessage<String, String>, NotUsed> source,
+        UnaryOperator<CommittableMessage<String, String>> failing);
+  }
+
+  @Test
+  public void aFailureThatTheSourceDoesNotSeeSkipsNothing() throws Exception {
+    Steps merged =
+        (source, failing) -> source.groupBy(1, any -> 0).mergeSubstreams().map(failing::apply);
+    Executor late = CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS);
+    Steps taken =
+        (source, failing) ->
+            source
+                .take(51)
+                .mapAsync(
+                    4,
+                    message ->
+                        CompletableFuture.supplyAsync(
+                            () -> failing.apply(message),
+                            message.record().offset() == 50 ? late : Runnable::run));
+    RestartSettings soon = RestartSettings.create(Duration.ofMillis(50), Duration.ofMillis(50), 0);
+    Steps restarted =
+        (source, failing) ->
+            RestartSource.onFailuresWithBackoff(soon, () -> source.map(failing::apply));
+    for (boolean isTransactional : List.of(false, true)) {
+      assertSkipsNothing(merged, 0, isTransactional);
+      assertSkipsNothing(merged, 50, isTransactional);
+      assertSkipsNothing(taken, 50, isTransactional);
+      assertSkipsNothing(restarted, 50, isTransactional);
+    }
+  }
+
+  private void assertSkipsNothing(Steps steps, long failedOffset, boolean isTransactional)
+      throws Exception {
+    String out = STREAMS.topic(1);
+    ConsumerSettings<String, String> settings =
+        member.withGroupId(out + "-group").withProperty("isolation.level", "read_committed");
+    AtomicBoolean hasFailed = new AtomicBoolean();
+    UnaryOperator<CommittableMessage<String, String>> failing =
+        message -> {
+          if (message.record().offset() == failedOffset && !hasFailed.getAndSet(true)) {
+            throw new IllegalStateException("out of stock");
+          }
+          return message;
+        };
+    Sink<Envelope<String, String, ConsumerMessage.Committable>, CompletionStage<Done>> sink =
+        isTransactional
+            ? Transactional.sink(STREAMS.producing(), out)
+            : Producer.committableSink(
+                STREAMS.producing(), AT_THE_END.withMaxInterval(Duration.ofMillis(50)));
+    DrainingControl<Done> control =
+        Consumer.committablePartitionedSource(settings, Subscriptions.topics(topic))
+            .mapAsyncUnordered(
+                2,
+                pair ->
+                    steps
+                        .around(pair.second(), failing)
+                        .map(message -> copy(message, out))
+                        .runWith(sink, STREAMS.system())
+                        .exceptionally(failure -> Done.done()))
+            .toMat(Sink.ignore(), Consumer::createDrainingControl)
+            .run(STREAMS.system());
+    Await.until("all is committed", () -> STREAMS.committed(out).equals(Map.of(partition, 100L)));
+    drain(control);
+    await(STREAMS.write(out, List.of("end")));
+    List<String> written =
+        await(
+            Consumer.plainSource(settings, Subscriptions.assignment(new TopicPartition(out, 0)))
+                .map(record -> record.value())
+                .takeWhile(value -> !value.equals("end"))
+                .runWith(Sink.seq(), STREAMS.system()));
+    assertEquals(
+        values("old", 100), isTransactional ? written : written.stream().distinct().toList());
+  }
+
+  private static Envelope<String, String, ConsumerMessage.Committable> copy(
+      CommittableMessage<String, String> message, String to) {
+    return ProducerMessage.single(
+        new ProducerRecord<>(to, message.record().value()), message.committableOffset());
+  }
+
+  @Test
+  public void aDrainWaitsForTheSinkOfEachPartition() throws Exception {
+    String late = STREAMS.topic(1);
+    await(STREAMS.write(late, List.of("late")));
+    CompletableFuture<Done> firstSink = new CompletableFuture<>();
+    DrainingControl<Done> control =
+        Consumer.committablePartitionedSource(member, Subscriptions.topics(topic, late))
+            .mapAsyncUnordered(
+                2,
+                pair ->
+                    pair.second()
+                        .mapAsync(
+                            1,
+                            message -> {
+                              process(message);
+                              return (pair.first().equals(partition)
+                                      ? CompletableFuture.completedFuture(null)
+                                      : firstSink)
+                                  .thenApply(go -> copy(message, topic + "-out"));
+                            })
+                        .runWith(
+                            Transactional.sink(STREAMS.producing(), pair.first().topic()),
+                            STREAMS.system())
+                        .thenApply(firstSink::complete))
+            .toMat(Sink.ignore(), Consumer::createDrainingControl)
+            .run(STREAMS.system());
+    until("all is in progress", () -> seen.size() == 101);
+    drain(control);
+    Await.until(
+        "both are committed",
+        () ->
+            STREAMS
+                .committed(topic)
+                .equals(Map.of(partition, 100L, new TopicPartition(late, 0), 1L)));
+  }
+
+  @Test
+  public void aSourceThatIsFencedAfterItsEndFailsItsTransaction() throws Exception {
+    var settings = member.withGroupInstanceId("only").withProperty("heartbeat.interval.ms", "50");
+    CompletableFuture<Void> gate = new CompletableFuture<>();
+    var running =
+        Consumer.committableSource(settings, Subscriptions.topics(topic))
+            .mapAsync(
+                1,
+                message -> {
+                  process(message);
+                  return gate.thenApply(open -> copy(message, topic + "-out"));
+                })
+            .toMat(Transactional.sink(STREAMS.producing(), topic), Keep.both())
+            .run(STREAMS.system());
+    until("a record is in progress", () -> !seen.isEmpty());
+    await(running.first().stop());
+    DrainingControl<Done> successor = run(settings, Subscriptions.topics(topic));
+    await(running.first().isShutdown());
+    gate.complete(null);
+    Assert.assertThrows(ExecutionException.class, () -> await(running.second()));
+    drain(successor);
   }
 
   @Test

@@ -21,12 +21,14 @@ public final class FeedState {
   private FeedCursor cursor;
   private Position committed;
 
+  /** The last commit, also if it was part of a transaction. */
+  private Position finished;
+
   /** The last record that earlier runs have emitted; null if there is none. */
   private Position emittedBefore;
 
   private long lowestOffset = Long.MAX_VALUE;
   private boolean mayBeShorter;
-  private boolean hasStreamFailed;
 
   /**
    * @param reading number of this assignment
@@ -63,11 +65,16 @@ public final class FeedState {
     rule = rule.isReplacedBy(topicId) ? rule : rule.inTopic(topicId);
   }
 
-  /** Continues with the topic that has replaced this one. To a job, that topic counts as empty. */
+  /** Continues with the topic that has replaced this one. */
   public void onRecreated(Uuid topicId) {
-    endOffset = endOffset == NO_END ? NO_END : 0;
+    excludeFromJob();
     lowestOffset = Long.MAX_VALUE;
     start(rule.inTopic(topicId), cursor.fetching().inRecreatedTopic());
+  }
+
+  /** To a source with end offsets, a topic that was created after its start counts as empty. */
+  public void excludeFromJob() {
+    endOffset = endOffset == NO_END ? NO_END : 0;
   }
 
   public void onDeleted(Uuid topicId) {
@@ -109,19 +116,24 @@ public final class FeedState {
     return offset < 0 ? emittedBefore : positionAt(offset, -1, "");
   }
 
-  /** The last successful commit, or null. */
+  /** The last successful commit outside a transaction, or null. */
   public Position committed() {
     return committed;
   }
 
   public void onCommitted(Position position) {
     committed = position;
+    finished = position;
+  }
+
+  public void onCommittedInTransaction(Position position) {
+    finished = position;
   }
 
   /** Whether a commit of this position would add nothing. */
   public boolean isCommitted(Position position) {
     return rule.apply(position)
-        .filter(valid -> committed == null || valid.isAfter(committed))
+        .filter(valid -> finished == null || valid.isAfter(finished))
         .isEmpty();
   }
 
@@ -129,14 +141,5 @@ public final class FeedState {
   public boolean isAllCommitted() {
     Position last = emitted();
     return last == null || isCommitted(last);
-  }
-
-  public void onStreamFailed() {
-    hasStreamFailed = true;
-  }
-
-  /** Whether a stream of this partition has failed, so that uncommitted records may be dropped. */
-  public boolean hasStreamFailed() {
-    return hasStreamFailed;
   }
 }

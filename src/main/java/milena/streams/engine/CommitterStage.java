@@ -142,7 +142,7 @@ public final class CommitterStage<C extends Committable>
     @Override
     public void onUpstreamFailure(Throwable cause) {
       hasFailed = true;
-      offsets.onStreamFailed();
+      FeedHandover.reportFailure(materializer());
       onComplete(offsets.commit(), (done, failure) -> failStage(cause));
     }
 
@@ -155,6 +155,9 @@ public final class CommitterStage<C extends Committable>
     @Override
     public void postStop() {
       timer.cancel();
+      if (hasFailed) {
+        FeedHandover.reportFailure(materializer());
+      }
       offsets.close(hasFailed);
     }
   }

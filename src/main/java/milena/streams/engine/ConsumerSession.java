@@ -1,17 +1,20 @@
 package milena.streams.engine;
 
 import akka.Done;
+import akka.actor.DeadLetterSuppression;
 import akka.actor.NoSerializationVerificationNeeded;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -44,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
-    implements SerialExecutor {
+    implements SerialExecutor, FeedHandover.Sinks {
   private static final Logger LOG = LoggerFactory.getLogger(ConsumerSession.class);
   private static final String PHASE_LIMIT = "phase limit";
 
@@ -73,7 +76,10 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
   record Producing(CompletionStage<?> until) implements Command {}
 
   /** The stream of one partition has ended before its records were committed. */
-  record HandOver(PartitionFeed feed) implements Command {}
+  record HandOver(PartitionFeed feed, boolean hasFailed) implements Command {}
+
+  /** A sink of any stream in the actor system has failed. */
+  record SinkFailed() implements Command, DeadLetterSuppression {}
 
   /** The stage has ended. */
   record End(SourceEnd how) implements Command {}
@@ -83,6 +89,9 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
 
   /** Receives the partitions to read, on the actor's thread. */
   interface Listener {
+    /** Whether each partition has its own source, and so may have its own sink. */
+    boolean isPartitioned();
+
     /** New partitions, whose feeds must be started. */
     void added(Collection<PartitionFeed> feeds);
 
@@ -139,6 +148,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
   private SourceEnd end;
 
   private int producers;
+  private OptionalLong sinkFailedNanos = OptionalLong.empty();
 
   private ConsumerSession(
       ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
@@ -181,6 +191,13 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
   private void start() {
     parts.queries().watchConnection(this);
     feeds.watchLeaders();
+    if (parts.listener().isPartitioned()) {
+      getContext()
+          .getSystem()
+          .classicSystem()
+          .getEventStream()
+          .subscribe(Adapter.toClassic(getContext().getSelf()), SinkFailed.class);
+    }
     if (offsets != null) {
       offsets.startTimers();
     }
@@ -271,11 +288,22 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
       producing.until().thenRun(() -> then(() -> producers--));
     } else if (command instanceof HandOver handOver) {
       leases.flush();
-      new FeedHandover(handOver.feed(), parts.listener(), rebalances, () -> producers > 0, this)
-          .check();
+      new FeedHandover(handOver, parts, rebalances, this, this).check();
+    } else if (command instanceof SinkFailed) {
+      sinkFailedNanos = OptionalLong.of(System.nanoTime());
     } else if (command instanceof End ended) {
       onEnd(ended.how());
     }
+  }
+
+  @Override
+  public boolean isProducing() {
+    return producers > 0;
+  }
+
+  @Override
+  public boolean hasAnyFailedSince(long nanos) {
+    return sinkFailedNanos.stream().anyMatch(failed -> failed - nanos >= 0);
   }
 
   private boolean hasGroup(CompletableFuture<Done> commit) {
@@ -311,9 +339,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
       return;
     }
     end = how;
-    if (how == SourceEnd.FAILED) {
-      parts.control().markFailed();
-    }
+
     feeds.close();
     if (membership != null && how.isLeaving()) {
       membership.retire();
@@ -341,7 +367,11 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
   }
 
   private boolean isNothingLeft() {
-    return end == SourceEnd.DRAINED || leases.areOver() || end.isLeaving() && feeds.areCommitted();
+    // The sink of another partition may not have got its first offset yet.
+    boolean knowsAllSinks = !parts.listener().isPartitioned() || end.endsWithCommitters();
+    return end == SourceEnd.DRAINED
+        || knowsAllSinks && leases.areOver()
+        || end.isLeaving() && feeds.areCommitted();
   }
 
   private void close() {

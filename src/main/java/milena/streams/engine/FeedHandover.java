@@ -1,55 +1,92 @@
 package milena.streams.engine;
 
+import akka.stream.Materializer;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import milena.streams.core.FeedState;
+import milena.streams.source.SourceEnd;
 
 /**
- * Holds a partition back after its own source was cancelled, until the records in progress are
- * committed or a second has passed. Otherwise the next source could commit past a record whose
- * failure has not reached the outer stream yet. It is owned by the session's actor.
+ * Holds a partition back after its own source was cancelled with uncommitted records, or the next
+ * source could commit past one that fails. It is owned by the session's actor.
+ *
+ * <p>The partition continues when those records are committed, and restarts at its committed offset
+ * after a failure. If neither happens, the stream has filtered the records out. That is assumed a
+ * second after the partition's own sink has ended, but at the latest after {@code stop-timeout}.
  */
 final class FeedHandover {
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
-  private static final int CHECKS_MAX = 50;
+
+  /** Lets a failure reach the sink, and slows down a record that fails every time. */
+  private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** What the session knows of the sinks. */
+  interface Sinks {
+    /** Whether a producer awaits its last acknowledgements. */
+    boolean isProducing();
+
+    boolean hasAnyFailedSince(long nanos);
+  }
 
   private final PartitionFeed feed;
-  private final ConsumerSession.Listener stage;
+  private final boolean hasFailed;
+  private final ConsumerSession.Parts parts;
   private final Rebalances rebalances;
-  private final BooleanSupplier isProducing;
+  private final Sinks sinks;
   private final SerialExecutor owner;
-  private int checks;
+  private final long startNanos = System.nanoTime();
+  private CompletableFuture<?> ownSink = CompletableFuture.completedFuture(null);
+  private long busyNanos = startNanos;
+
+  FeedHandover(
+      ConsumerSession.HandOver cancelled,
+      ConsumerSession.Parts parts,
+      Rebalances rebalances,
+      Sinks sinks,
+      SerialExecutor owner) {
+    this.feed = cancelled.feed();
+    this.hasFailed = cancelled.hasFailed();
+    this.parts = parts;
+    this.rebalances = rebalances;
+    this.sinks = sinks;
+    this.owner = owner;
+  }
 
   /**
-   * @param isProducing whether a producer awaits its last acknowledgements, and may hold a failure
+   * Tells all partitioned sources that a sink has failed. Stages such as {@code groupBy} cancel
+   * without the cause, and a sink that has no offset yet doesn't know its source. An unrelated
+   * failure only repeats uncommitted records.
    */
-  FeedHandover(
-      PartitionFeed feed,
-      ConsumerSession.Listener stage,
-      Rebalances rebalances,
-      BooleanSupplier isProducing,
-      SerialExecutor owner) {
-    this.feed = feed;
-    this.stage = stage;
-    this.rebalances = rebalances;
-    this.isProducing = isProducing;
-    this.owner = owner;
+  static void reportFailure(Materializer materializer) {
+    materializer.system().getEventStream().publish(new ConsumerSession.SinkFailed());
   }
 
   void check() {
     if (feed.isClosed()) {
       return;
     }
+    long nowNanos = System.nanoTime();
+    ownSink = feed.takeOwnSink().orElse(ownSink);
+    boolean mayHaveFailed = hasFailed || sinks.hasAnyFailedSince(startNanos - GRACE_NANOS);
+    Duration limit =
+        SourceEnd.STOPPED
+            .commitTime(parts.settings().stopTimeout(), SourceEnd.Downstream.UNKNOWN)
+            .orElseThrow();
+    boolean mayWait = Duration.ofNanos(nowNanos - startNanos).compareTo(limit) < 0;
+    if (mayWait && (sinks.isProducing() || !mayHaveFailed && !ownSink.isDone())) {
+      busyNanos = nowNanos;
+    }
     boolean isCommitted = feed.query(FeedState::isAllCommitted);
-    if (!isCommitted && (isProducing.getAsBoolean() || ++checks < CHECKS_MAX)) {
+    if (!isCommitted && nowNanos - busyNanos < GRACE_NANOS) {
       owner.later(CHECK_INTERVAL, this::check);
-    } else if (!isCommitted && feed.query(FeedState::hasStreamFailed)) {
+    } else if (!isCommitted && mayHaveFailed) {
       rebalances.restart(feed);
     } else if (feed.isAtEnd()) {
       feed.close();
     } else {
-      stage.added(List.of(feed));
+      parts.listener().added(List.of(feed));
     }
   }
 }

@@ -43,9 +43,9 @@ final class GatheredOffsets {
   private final Map<GroupTopicPartition, CommittableOffset> deferred = new HashMap<>();
   private final Map<OffsetKeeper, Lease> leases = new HashMap<>();
   private final Queue<Commit> commits = new ArrayDeque<>();
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private CompletableFuture<Done> latest = CompletableFuture.completedFuture(Done.getInstance());
   private long size;
-  private boolean isClosed;
 
   /**
    * @param onFinished called on any thread when a commit has finished
@@ -80,7 +80,8 @@ final class GatheredOffsets {
     for (OffsetKeeper keeper : ConsumerMessage.positions(committable).keySet()) {
       if (keeper instanceof SessionOffsets source && !leases.containsKey(source)) {
         leases.values().removeIf(each -> each.source.isClosed());
-        Lease lease = new Lease(source, ConsumerMessage.positions(committable).get(source).get(0));
+        Lease lease = new Lease(source);
+        source.onFirstOffset(ConsumerMessage.positions(committable).get(source).get(0), closed);
         leases.put(source, lease);
         source.lease(lease);
       }
@@ -130,11 +131,6 @@ final class GatheredOffsets {
     return oldest != null && oldest.result().isDone() ? oldest : null;
   }
 
-  /** Tells a partition's own source, since some stages cancel it without their failure. */
-  synchronized void onStreamFailed() {
-    leases.values().forEach(each -> each.source.onStreamFailed(each.first));
-  }
-
   synchronized void removeFinished() {
     commits.remove();
   }
@@ -145,20 +141,16 @@ final class GatheredOffsets {
    * @param hasFailed whether the stream has failed, so that its sources needn't wait for offsets
    */
   synchronized void close(boolean hasFailed) {
-    if (hasFailed) {
-      onStreamFailed();
-    }
+
     commit();
-    isClosed = true;
+    closed.complete(null);
     leases.values().forEach(each -> each.source.giveBack(each, hasFailed));
   }
 
   private final class Lease implements SourceLeases.Holder {
     private final SessionOffsets source;
-    private final Position first;
 
-    Lease(SessionOffsets source, Position first) {
-      this.first = first;
+    Lease(SessionOffsets source) {
       this.source = source;
     }
 
@@ -176,7 +168,7 @@ final class GatheredOffsets {
     /** The new lease is granted after the rebalance. */
     private void renew() {
       synchronized (GatheredOffsets.this) {
-        if (!isClosed) {
+        if (!closed.isDone()) {
           source.giveBack(this, false);
           source.lease(this);
         }

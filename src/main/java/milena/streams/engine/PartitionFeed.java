@@ -1,7 +1,9 @@
 package milena.streams.engine;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import milena.client.Calls;
@@ -64,6 +66,9 @@ public final class PartitionFeed {
   /** The cursor, unless the feed is paused or closed. */
   private volatile FeedCursor delivering;
 
+  /** Completes with a sink that got its first offset from the present reader; null if none did. */
+  private final AtomicReference<CompletableFuture<?>> ownSink = new AtomicReference<>();
+
   private Throwable failure;
   private boolean isPaused;
   private boolean isClosed;
@@ -100,6 +105,15 @@ public final class PartitionFeed {
   /** The number of this assignment of the partition. */
   long reading() {
     return reading;
+  }
+
+  void onFirstOffsetOf(CompletableFuture<?> sinkEnded) {
+    ownSink.set(sinkEnded);
+  }
+
+  /** Returns the end of the last reader's own sink, if it has one, and forgets that sink. */
+  Optional<CompletableFuture<?>> takeOwnSink() {
+    return Optional.ofNullable(ownSink.getAndSet(null));
   }
 
   /** Reads the state under the lock. */

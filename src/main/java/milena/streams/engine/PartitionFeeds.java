@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -76,6 +77,7 @@ final class PartitionFeeds {
   private final ConsumerSession.Listener listener;
   private final SerialExecutor owner;
   private Function<TopicPartition, Long> endOffsets = partition -> FeedState.NO_END;
+  private final Set<Uuid> idsAtStart = new HashSet<>();
   private long readings;
   private boolean isPaused;
   private boolean isOver;
@@ -118,6 +120,10 @@ final class PartitionFeeds {
             partitionsOf(subscription, limit).thenCompose(all -> queries.endOffsets(all, limit)),
         ends -> {
           endOffsets = partition -> ends.getOrDefault(partition, 0L);
+          topicsOf(ends.keySet()).stream()
+              .map(queries.topics()::cached)
+              .filter(Objects::nonNull)
+              .forEach(topic -> idsAtStart.add(topic.id()));
           next.run();
         });
   }
@@ -224,6 +230,9 @@ final class PartitionFeeds {
     Topic topic = queries.topics().cached(feed.partition().topic());
     if (topic != null) {
       feed.update(state -> state.identify(topic.id()));
+      if (!idsAtStart.contains(topic.id())) {
+        feed.update(FeedState::excludeFromJob);
+      }
     }
   }
 

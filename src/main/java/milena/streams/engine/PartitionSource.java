@@ -22,6 +22,7 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
   /**
    * The state that all partitions of one outer source share.
    *
+   * @param keepsOffsets whether the application commits or stores offsets
    * @param resumes the outer source's supervision strategy
    * @param onCancelled called on any thread when a feed is free again, with whether its stream has
    *     failed
@@ -31,6 +32,7 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
       SourcePlugins<K, V> plugins,
       OffsetKeeper keeper,
       Emission<K, V, M> emission,
+      boolean keepsOffsets,
       Predicate<Throwable> resumes,
       BiConsumer<PartitionFeed, Boolean> onCancelled) {}
 
@@ -38,6 +40,9 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
   private final PartitionFeed feed;
   private final Outlet<M> out = Outlet.create("records");
   private final SourceShape<M> shape = SourceShape.of(out);
+
+  /** After a failure, another materialization would continue behind the failed record. */
+  private volatile boolean isSpent;
 
   PartitionSource(Outer<K, V, M> outer, PartitionFeed feed) {
     this.outer = outer;
@@ -69,6 +74,10 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
 
     @Override
     public void preStart() {
+      if (isSpent) {
+        completeStage();
+        return;
+      }
       reader =
           new FeedReader<>(
               outer.settings(),
@@ -114,6 +123,10 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
 
     @Override
     public void postStop() {
+      if (reader == null) {
+        return;
+      }
+      isSpent = hasFailed && outer.keepsOffsets();
       reader.returnUnread();
       reader.close();
       feed.stop();

@@ -59,8 +59,14 @@ public final class PartitionedSource<K, V, M>
               plugins,
               keeper,
               emission,
+              keepsOffsets(),
               resumes,
               (feed, hasFailed) -> tasks.invoke(() -> onCancelled(feed, hasFailed)));
+    }
+
+    @Override
+    public boolean isPartitioned() {
+      return true;
     }
 
     @Override
@@ -85,13 +91,11 @@ public final class PartitionedSource<K, V, M>
       if (feed.isClosed()) {
         return;
       }
-      if (hasFailed && keepsOffsets()) {
-        feed.update(FeedState::onStreamFailed);
-      }
+
       if (keepsOffsets()
           && (hasFailed || emission.commits())
           && !feed.query(FeedState::isAllCommitted)) {
-        handOver(feed);
+        handOver(feed, hasFailed);
       } else if (feed.isAtEnd()) {
         feed.close();
       } else {

@@ -117,7 +117,6 @@ final class Rebalances {
       LOG.warn(
           "The stream of {} has failed; emitting its uncommitted records again",
           failed.partition());
-      opened.forEach(feed -> feed.update(FeedState::onStreamFailed));
       start(opened, Set.of(failed.partition()), failed.query(FeedState::lowestOffset));
     }
   }

@@ -53,6 +53,11 @@ public final class RecordSource<K, V, M> extends SourceStage<K, V, M, M> {
     }
 
     @Override
+    public boolean isPartitioned() {
+      return false;
+    }
+
+    @Override
     public void onPull() {
       ConsumerRecord<K, V> record = reader == null ? null : reader.next();
       if (record != null) {

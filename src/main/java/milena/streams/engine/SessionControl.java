@@ -36,6 +36,7 @@ public final class SessionControl {
   }
 
   public void stageEnded(SourceEnd how) {
+    hasFailed = how == SourceEnd.FAILED;
     if (session == null) {
       metrics.completeExceptionally(new IllegalStateException("The source has not started"));
       closed.complete(Done.getInstance());
@@ -77,11 +78,7 @@ public final class SessionControl {
     return isStopRequested;
   }
 
-  void markFailed() {
-    hasFailed = true;
-  }
-
-  /** Whether the source or its stream has failed. */
+  /** Whether the stage has ended with a failure, which its stream has therefore seen. */
   boolean hasFailed() {
     return hasFailed;
   }

@@ -4,6 +4,7 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -12,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import milena.streams.CommitTimeoutException;
 import milena.streams.ConsumerMessage.OffsetKeeper;
-import milena.streams.core.FeedState;
 import milena.streams.core.Position;
 
 /**
@@ -123,12 +123,19 @@ final class SessionOffsets implements OffsetKeeper {
     tell(new ConsumerSession.GiveBack(holder, hasEnded));
   }
 
-  /** The stream that had this offset has failed. */
-  void onStreamFailed(Position position) {
-    PartitionFeed feed = feeds.get(position.partition());
-    if (feed != null && feed.reading() == position.reading()) {
-      feed.update(FeedState::onStreamFailed);
-    }
+  /** A sink has got its first offset of this source; see {@link FeedHandover}. */
+  void onFirstOffset(Position position, CompletableFuture<?> sinkEnded) {
+    feedOf(position).ifPresent(feed -> feed.onFirstOffsetOf(sinkEnded));
+  }
+
+  void onCommittedInTransaction(Position position) {
+    feedOf(position)
+        .ifPresent(feed -> feed.update(state -> state.onCommittedInTransaction(position)));
+  }
+
+  private Optional<PartitionFeed> feedOf(Position position) {
+    return Optional.ofNullable(feeds.get(position.partition()))
+        .filter(feed -> feed.reading() == position.reading());
   }
 
   /** Keeps an ended source open for the offsets that a producer has, until the stage completes. */

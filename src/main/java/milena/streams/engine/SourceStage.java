@@ -170,8 +170,8 @@ abstract class SourceStage<K, V, M, T>
     }
 
     /** The session adds this feed again, or one that replaces it. */
-    void handOver(PartitionFeed feed) {
-      session.tell(new ConsumerSession.HandOver(feed));
+    void handOver(PartitionFeed feed, boolean hasFailed) {
+      session.tell(new ConsumerSession.HandOver(feed, hasFailed));
     }
 
     @Override

@@ -37,6 +37,7 @@ final class TransactionSources {
 
   private final Owner owner;
   private final Map<OffsetKeeper, Source> sources = new HashMap<>();
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
   TransactionSources(Owner owner) {
     this.owner = owner;
@@ -106,7 +107,7 @@ final class TransactionSources {
     int current = 0;
     int lost = 0;
     for (Map.Entry<OffsetKeeper, List<Position>> each : offsets.entrySet()) {
-      Source source = sources.computeIfAbsent(each.getKey(), this::sourceOf);
+      Source source = sourceOf(each.getKey(), each.getValue());
       if (!source.isLeased()) {
         isLeased = false;
       } else {
@@ -135,16 +136,21 @@ final class TransactionSources {
 
   /** Lets the sources of an element that has to wait know that a sink will commit its offsets. */
   void requestLeases(Committable committable) {
-    for (OffsetKeeper keeper : ConsumerMessage.positions(committable).keySet()) {
-      sources.computeIfAbsent(keeper, this::sourceOf).requestLease();
-    }
+    ConsumerMessage.positions(committable)
+        .forEach((keeper, positions) -> sourceOf(keeper, positions).requestLease());
   }
 
-  private Source sourceOf(OffsetKeeper keeper) {
-    if (keeper instanceof SessionOffsets session) {
-      return new Source(session);
+  private Source sourceOf(OffsetKeeper keeper, List<Position> positions) {
+    if (!(keeper instanceof SessionOffsets session)) {
+      throw new IllegalArgumentException("The offsets are not from a source of milena.streams");
     }
-    throw new IllegalArgumentException("The offsets are not from a source of milena.streams");
+    Source source = sources.get(session);
+    if (source == null) {
+      source = new Source(session);
+      sources.put(session, source);
+      session.onFirstOffset(positions.get(0), closed);
+    }
+    return source;
   }
 
   /** Whether the transaction has offsets. */
@@ -166,15 +172,19 @@ final class TransactionSources {
     return CompletableFuture.allOf(added.toArray(CompletableFuture[]::new));
   }
 
-  /** The transaction has ended. */
+  /** The transaction is committed. */
   void ended() {
-    sources.values().forEach(each -> each.offsets.clear());
+    for (Source each : sources.values()) {
+      each.offsets.values().forEach(each.session::onCommittedInTransaction);
+      each.offsets.clear();
+    }
     sources.values().removeIf(each -> each.session.isClosed());
     sources.values().forEach(Source::giveBackIfRecalled);
   }
 
   /** Gives all leases back when the sink ends. */
   void close() {
+    closed.complete(null);
     sources.values().forEach(each -> each.session.giveBack(each, true));
   }
 }

@@ -130,6 +130,7 @@ abstract class WritingStage<K, V, P>
 
     @Override
     public final void postStop() {
+      reportFailure();
       stopped.complete(null);
       if (session != null) {
         session.tell(new Stop());
@@ -230,6 +231,12 @@ abstract class WritingStage<K, V, P>
       }
     }
 
+    private void reportFailure() {
+      if (failure() != null) {
+        FeedHandover.reportFailure(materializer());
+      }
+    }
+
     private Throwable failure() {
       return channel.failure() != null ? channel.failure() : streamFailure;
     }
@@ -258,6 +265,7 @@ abstract class WritingStage<K, V, P>
     /** Takes no more elements, and fails when the session has carried out its last command. */
     final void failAfter(Command last, Throwable cause) {
       streamFailure = cause;
+      reportFailure();
       session.tell(last);
       progress();
     }

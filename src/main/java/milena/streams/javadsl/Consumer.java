@@ -5,6 +5,7 @@ import akka.NotUsed;
 import akka.japi.Pair;
 import akka.stream.javadsl.Source;
 import akka.stream.javadsl.SourceWithContext;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -65,10 +66,20 @@ public final class Consumer {
       ConsumerSettings<K, V> settings, Subscription subscription) {
     return committableSource(settings, subscription)
         .mapAsync(
-            1, message -> message.committableOffset().commitInternal().thenApply(done -> message))
-        // The commit of a revoked partition does nothing, and the next owner emits the record.
-        .filter(message -> ConsumerMessage.isCurrent(message.committableOffset()))
-        .map(CommittableMessage::record);
+            1,
+            message ->
+                message
+                    .committableOffset()
+                    .commitInternal()
+                    .thenApply(done -> unlessRevoked(message)))
+        .mapConcat(records -> records);
+  }
+
+  /** The commit of a revoked partition does nothing, and the next owner emits the record. */
+  private static <K, V> List<ConsumerRecord<K, V>> unlessRevoked(CommittableMessage<K, V> message) {
+    return ConsumerMessage.isCurrent(message.committableOffset())
+        ? List.of(message.record())
+        : List.of();
   }
 
   /** Emits records with their offsets as the stream's context. */
