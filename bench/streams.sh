@@ -16,7 +16,7 @@ start_client() { # LIBRARY
   javac -proc:none -cp "$classes" "$directory/StreamLoad.java" -d "$directory"
   mkfifo "$directory/rounds"
   # Without container support, the JVM reads no cgroup files, which would count as client I/O.
-  exec {from}< <(timeout 1h java -Xms1g -Xmx1g -XX:-UseContainerSupport -cp "$directory:$classes" \
+  exec {from}< <(timeout 1h java -Xms1g -Xmx1g -XX:-UseContainerSupport -Dakka.logger-startup-timeout=1m -cp "$directory:$classes" \
     -Dlogback.configurationFile="$home/src/test/resources/logback-test.xml" milena.bench.streams.StreamLoad \
     "$(address milena)" "${pid[milena]}" "$records" "$seconds" <"$directory/rounds" 2>>"$work/clients.log")
   exec {to}>"$directory/rounds"

@@ -7,6 +7,7 @@ import static org.junit.Assert.assertTrue;
 import akka.actor.ActorSystem;
 import akka.stream.javadsl.Sink;
 import akka.testkit.javadsl.TestKit;
+import com.typesafe.config.ConfigFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -68,7 +69,10 @@ public class PortFetchIT extends JUnitSuite {
             .config(2, "advertised.listeners", "PLAINTEXT://" + follower.address())
             .start();
     clients = new TestClients(leader.address());
-    system = ActorSystem.create("application");
+    system =
+        ActorSystem.create(
+            "application",
+            ConfigFactory.load(ConfigFactory.parseString("akka.logger-startup-timeout = 3m")));
   }
 
   @AfterClass
