@@ -134,6 +134,17 @@ public record StreamPlan(
       link = Link.ALPAKKA;
       output = output == Output.BY_KEY ? Output.COMMITTER : output;
       opening = opening == Opening.BLOCKED_STEP ? opening : Opening.NONE;
+      // Alpakka's group stalls after a failed transactional source, or an abrupt termination.
+      topics = output.isTransactional() ? Topics.ASSIGNED : topics;
+      Collections.replaceAll(events, Event.KILL, Event.FAIL);
+      if (output.isTransactional() || commits == Commits.NEXT_OBSERVED) {
+        // These styles stop committing when offsets go back.
+        events.removeAll(Set.of(Event.RECREATE, Event.TRUNCATE));
+      }
+      if (shape == Shape.MERGED_PARTITIONS || shape == Shape.SINK_PER_PARTITION) {
+        // Its partitioned source can hang in a drain soon after a rebalance.
+        events.removeAll(Set.of(Event.JOIN, Event.LEAVE, Event.REBALANCE));
+      }
     }
     if (topics == Topics.ASSIGNED) {
       shape = shape == Shape.WITH_METADATA ? shape : Shape.ONE_SOURCE;
