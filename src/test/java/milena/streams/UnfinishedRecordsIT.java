@@ -27,6 +27,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import javax.management.MBeanServer;
@@ -42,6 +43,9 @@ import milena.streams.javadsl.Consumer.DrainingControl;
 import milena.streams.javadsl.Processor;
 import milena.streams.javadsl.Producer;
 import milena.streams.javadsl.Transactional;
+import milena.streams.link.BrokerLink;
+import milena.streams.link.ReadAnswer;
+import milena.streams.link.ReadRequest;
 import milena.testing.LogLines;
 import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
@@ -49,6 +53,10 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.DisconnectException;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.junit.Assert;
 import org.junit.Before;
@@ -305,6 +313,44 @@ public class UnfinishedRecordsIT extends JUnitSuite {
     await(last.commitJavadsl());
     assertEquals(Map.of(), STREAMS.committed(topic));
     await(running.first().shutdown());
+  }
+
+  @Test
+  public void aBrokerWithOutdatedMetadataCausesNoReplay() throws Exception {
+    AtomicInteger lookups = new AtomicInteger();
+    AtomicInteger reads = new AtomicInteger();
+    BrokerLink flapping =
+        new ForwardingLink(member.brokers()) {
+          @Override
+          public CompletionStage<ApiMessage> call(
+              int broker, ApiMessage request, short version, Duration timeout) {
+            return super.call(broker, request, version, timeout)
+                .thenApply(
+                    response -> {
+                      if (broker == ANY
+                          && response instanceof MetadataResponseData metadata
+                          && lookups.getAndIncrement() % 2 == 0) {
+                        metadata.topics().find(topic).setTopicId(new Uuid(7, 7));
+                      }
+                      return response;
+                    });
+          }
+
+          @Override
+          public CompletionStage<ReadAnswer> read(int broker, ReadRequest request) {
+            return reads.getAndIncrement() % 3 == 2
+                ? CompletableFuture.failedFuture(new DisconnectException())
+                : super.read(broker, request);
+          }
+        };
+    DrainingControl<Done> control =
+        run(
+            member.withBrokers(new Brokers(flapping)).withProperty("fetch.max.wait.ms", "1"),
+            Subscriptions.assignment(partition));
+    until("the metadata has alternated", () -> lookups.get() > 8 && seen.contains("old99"));
+    drain(control);
+    assertEquals(values("old", 100), seen);
+    assertEquals(Map.of(partition, 100L), STREAMS.committed(topic));
   }
 
   @Test

@@ -176,6 +176,15 @@ public final class ConsumerGroupMember implements CommittingMember {
     return new Assigned(added, kept, gone);
   }
 
+  /** The ids of the topics whose partitions the member has or is getting, by name. */
+  public Map<String, Uuid> topicIds() {
+    Map<String, Uuid> ids = new HashMap<>();
+    owned.keySet().stream()
+        .filter(id -> !revoking.contains(id))
+        .forEach(id -> ids.put(owned.get(id).topic(), id.topicId()));
+    return ids;
+  }
+
   public void reconciled() {
     sendsOwned |= owned.keySet().removeAll(revoking);
   }

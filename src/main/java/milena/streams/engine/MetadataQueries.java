@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import milena.client.BrokerClient;
 import milena.client.Calls;
 import milena.client.CoordinatorLink;
 import milena.client.RetryPolicy;
@@ -25,6 +26,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidGroupIdException;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -115,6 +117,29 @@ public final class MetadataQueries implements AutoCloseable {
           new KafkaConnectionFailed(
               cause instanceof TimeoutException timeout ? timeout : new TimeoutException(cause),
               settings.connectionCheckerSettings().maxRetries()));
+    }
+  }
+
+  /**
+   * The ids of those topics that exist. Any broker may still describe a deleted topic, but the
+   * coordinator's metadata never goes back, and matches the committed offsets.
+   *
+   * @param leader the broker to ask without a group
+   */
+  CompletableFuture<Map<String, Uuid>> topicIds(Set<String> names, int leader, Duration limit) {
+    BrokerClient authority =
+        coordinator == null
+            ? link
+            : (broker, request, version, timeout) ->
+                coordinator
+                    .ask(request, version, timeout)
+                    .whenComplete(this::forgetCoordinatorIfFailed);
+    return retried(() -> TopicDirectory.idsAt(authority, leader, names), limit);
+  }
+
+  private void forgetCoordinatorIfFailed(Object response, Throwable failure) {
+    if (failure != null) {
+      coordinator.forget();
     }
   }
 
@@ -233,12 +258,7 @@ public final class MetadataQueries implements AutoCloseable {
     return coordinator
         .ask(request, FETCH_VERSION, FETCH_TIMEOUT)
         .thenApply(response -> committed(((OffsetFetchResponseData) response).groups().get(0)))
-        .whenComplete(
-            (offsets, failure) -> {
-              if (failure != null) {
-                coordinator.forget();
-              }
-            });
+        .whenComplete(this::forgetCoordinatorIfFailed);
   }
 
   private Map<TopicPartition, OffsetAndMetadata> committed(OffsetFetchResponseGroup group) {

@@ -1,7 +1,10 @@
 package milena.streams.engine;
 
+import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -21,6 +24,7 @@ import milena.streams.core.ReadPosition.Reset;
 import milena.streams.core.ReadPosition.Retry;
 import milena.streams.core.ReadPosition.Verdict;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.RetriableException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class PartitionFeed {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionFeed.class);
   private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(5);
 
   /**
    * Settings for reading partitions.
@@ -43,7 +48,7 @@ public final class PartitionFeed {
    */
   record ReadSettings(
       FeedRequests requests,
-      TopicDirectory topics,
+      MetadataQueries queries,
       int backoffMs,
       boolean followsName,
       Consumer<Throwable> onFailure,
@@ -62,6 +67,9 @@ public final class PartitionFeed {
 
   /** Kept while its requests succeed, since another broker's metadata may be older. May be null. */
   private Topic route;
+
+  /** The id of the topic that is confirmed to have replaced this one, or null. */
+  private Uuid successor;
 
   /** The cursor, unless the feed is paused or closed. */
   private volatile FeedCursor delivering;
@@ -331,7 +339,7 @@ public final class PartitionFeed {
 
   /** A leader that is isolated from the controller keeps responding without an error. */
   private boolean hasNewLeader() {
-    Topic cached = readSettings.topics().cached(partition.topic());
+    Topic cached = readSettings.queries().topics().cached(partition.topic());
     int index = partition.partition();
     return cached != null
         && cached.leaderEpoch(index) > route.leaderEpoch(index)
@@ -340,12 +348,15 @@ public final class PartitionFeed {
 
   /** The cached metadata, or null if it names no leader that this feed can read from now. */
   private Topic findRoute() {
-    Topic topic = readSettings.topics().cached(partition.topic());
+    Topic topic = readSettings.queries().topics().cached(partition.topic());
     if (topic == null || topic.leader(partition.partition()) < 0) {
       return null;
     }
     state.identify(topic.id());
     if (state.rule().isReplacedBy(topic.id())) {
+      if (!topic.id().equals(successor)) {
+        return null;
+      }
       if (!readSettings.followsName() || !state.cursor().isDrained()) {
         state.onDeleted(state.rule().topicId());
         return null;
@@ -424,9 +435,23 @@ public final class PartitionFeed {
   /** Looks up the leader again, after a pause. */
   private void renewAndRest(FeedCursor asking) {
     readSettings
+        .queries()
         .topics()
         .renew(partition.topic())
+        .thenCompose(this::confirmRecreation)
         .whenComplete((found, failure) -> rest(asking, failure));
+  }
+
+  /** Another id may also be that of an earlier topic, from a broker with outdated metadata. */
+  private CompletionStage<Void> confirmRecreation(Topic found) {
+    int leader = found.leader(partition.partition());
+    if (leader < 0 || !query(FeedState::rule).isReplacedBy(found.id())) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return readSettings
+        .queries()
+        .topicIds(Set.of(found.name()), leader, CONFIRM_TIMEOUT)
+        .thenAccept(ids -> update(any -> successor = ids.get(found.name())));
   }
 
   private void rest(FeedCursor asking, Throwable failure) {

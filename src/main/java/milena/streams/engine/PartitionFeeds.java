@@ -2,10 +2,10 @@ package milena.streams.engine;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -23,11 +23,13 @@ import milena.streams.Subscription.AssignmentOffsetsForTimes;
 import milena.streams.Subscription.AssignmentWithOffset;
 import milena.streams.Subscription.Observed;
 import milena.streams.Subscription.Topics;
+import milena.streams.core.CommittingMember;
 import milena.streams.core.ConsumerGroupMember;
 import milena.streams.core.FeedState;
 import milena.streams.core.OffsetReset;
 import milena.streams.core.Position;
 import milena.streams.core.ReadPosition;
+import milena.streams.link.BrokerLink;
 import milena.streams.source.SourceMetrics;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -77,7 +79,11 @@ final class PartitionFeeds {
   private final ConsumerSession.Listener listener;
   private final SerialExecutor owner;
   private Function<TopicPartition, Long> endOffsets = partition -> FeedState.NO_END;
-  private final Set<Uuid> idsAtStart = new HashSet<>();
+  private final CommittingMember member;
+
+  /** The topics that the end offsets belong to. */
+  private final Map<String, Uuid> jobTopics = new HashMap<>();
+
   private long readings;
   private boolean isPaused;
   private boolean isOver;
@@ -92,6 +98,7 @@ final class PartitionFeeds {
     this.assigned = parts.assigned();
     this.listener = parts.listener();
     this.owner = owner;
+    this.member = parts.member();
     this.reset = settings.offsetReset();
     this.readSettings =
         new PartitionFeed.ReadSettings(
@@ -103,7 +110,7 @@ final class PartitionFeeds {
                 settings.number("fetch.max.wait.ms"),
                 settings.isReadCommitted(),
                 metrics),
-            queries.topics(),
+            queries,
             settings.number("retry.backoff.ms"),
             // Such a group assigns the new topic's partitions separately, perhaps to other members.
             !(parts.member() instanceof ConsumerGroupMember),
@@ -120,10 +127,6 @@ final class PartitionFeeds {
             partitionsOf(subscription, limit).thenCompose(all -> queries.endOffsets(all, limit)),
         ends -> {
           endOffsets = partition -> ends.getOrDefault(partition, 0L);
-          topicsOf(ends.keySet()).stream()
-              .map(queries.topics()::cached)
-              .filter(Objects::nonNull)
-              .forEach(topic -> idsAtStart.add(topic.id()));
           next.run();
         });
   }
@@ -172,8 +175,9 @@ final class PartitionFeeds {
   List<PartitionFeed> open(Set<TopicPartition> partitions) {
     List<PartitionFeed> opened =
         partitions.stream().map(each -> open(each, Uuid.ZERO_UUID)).toList();
-    if (!readSettings.followsName()) {
-      opened.forEach(this::identify);
+    if (member instanceof ConsumerGroupMember byId) {
+      Map<String, Uuid> ids = byId.topicIds();
+      opened.forEach(feed -> identify(feed, ids));
     }
     return opened;
   }
@@ -212,25 +216,32 @@ final class PartitionFeeds {
         unknown.add(feed.partition());
       }
     }
-    if (unknown.isEmpty() || settings.groupId().isEmpty()) {
+    if (unknown.isEmpty() && member == null || settings.groupId().isEmpty()) {
       startAt(opened, Map.of(), lowest);
-    } else {
-      // The topic ids come first, or an offset of a deleted topic could be used in its successor.
-      lookUp(
-          limit ->
-              queries
-                  .partitionsFor(topicsOf(unknown), limit)
-                  .thenRun(() -> opened.forEach(this::identify))
-                  .thenCompose(known -> queries.committed(unknown, limit)),
-          committed -> startAt(opened, committed, lowest));
+      return;
     }
+    // The topic ids come first, or an offset of a deleted topic could be used in its successor.
+    Set<String> names = topicsOf(opened.stream().map(PartitionFeed::partition).toList());
+    lookUp(
+        limit ->
+            queries
+                .partitionsFor(names, limit)
+                .thenCompose(leaders -> queries.topicIds(names, BrokerLink.ANY, limit)),
+        ids -> {
+          opened.forEach(feed -> identify(feed, ids));
+          lookUp(
+              limit -> queries.committed(unknown, limit),
+              committed -> startAt(opened, committed, lowest));
+        });
   }
 
-  private void identify(PartitionFeed feed) {
-    Topic topic = queries.topics().cached(feed.partition().topic());
-    if (topic != null) {
-      feed.update(state -> state.identify(topic.id()));
-      if (!idsAtStart.contains(topic.id())) {
+  private void identify(PartitionFeed feed, Map<String, Uuid> ids) {
+    String name = feed.partition().topic();
+    Uuid id = ids.get(name);
+    if (id != null) {
+      feed.update(state -> state.identify(id));
+      if (settings.completesAtEndOffsets()
+          && !jobTopics.computeIfAbsent(name, first -> id).equals(id)) {
         feed.update(FeedState::excludeFromJob);
       }
     }
@@ -295,7 +306,7 @@ final class PartitionFeeds {
         });
   }
 
-  private static Set<String> topicsOf(Set<TopicPartition> partitions) {
+  private static Set<String> topicsOf(Collection<TopicPartition> partitions) {
     return partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
   }
 

@@ -14,11 +14,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import milena.client.BrokerClient;
 import milena.client.PartitionLeader;
 import milena.streams.link.BrokerLink;
 import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.PartitionInfo;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -93,8 +95,7 @@ public final class TopicDirectory {
   }
 
   private CompletionStage<MetadataResponseData> update(Set<String> names, boolean creates) {
-    return ask(
-            names.stream().map(name -> new MetadataRequestTopic().setName(name)).toList(), creates)
+    return ask(requested(names), creates)
         .thenApply(
             response -> {
               names.forEach(name -> cache(name, response));
@@ -190,6 +191,27 @@ public final class TopicDirectory {
                         Collectors.toMap(
                             MetadataResponseTopic::name,
                             topic -> clusterOf(topic, answer).partitionsForTopic(topic.name()))));
+  }
+
+  /** Requests the ids of those topics that one broker knows, without caching them. */
+  static CompletionStage<Map<String, Uuid>> idsAt(
+      BrokerClient client, int broker, Set<String> names) {
+    MetadataRequestData request =
+        new MetadataRequestData().setTopics(requested(names)).setAllowAutoTopicCreation(false);
+    return client
+        .call(broker, request, VERSION, TIMEOUT)
+        .thenApply(
+            response ->
+                ((MetadataResponseData) response)
+                    .topics().stream()
+                        .filter(topic -> topic.errorCode() == Errors.NONE.code())
+                        .collect(
+                            Collectors.toMap(
+                                MetadataResponseTopic::name, MetadataResponseTopic::topicId)));
+  }
+
+  private static List<MetadataRequestTopic> requested(Set<String> names) {
+    return names.stream().map(name -> new MetadataRequestTopic().setName(name)).toList();
   }
 
   /** Succeeds if any broker responds. */
