@@ -155,7 +155,12 @@ public final class MetadataFollower extends AbstractBehavior<Object> {
 
   private Behavior<Object> onAnswer(MetadataFeed.Answer answer) {
     QuorumTraffic.of(getContext().getSystem()).answered(bytesOf(answer));
-    if (answer.number() != number) {
+    // On an overloaded node, every response may arrive after its timeout.
+    boolean continuesLog =
+        answer instanceof MetadataFeed.Entries late
+            && late.first() == log.image().lastSequence() + 1
+            && snapshot == NO_SNAPSHOT;
+    if (answer.number() != number && !continuesLog) {
       return this;
     }
     log.leads(answer.leader(), answer.term());

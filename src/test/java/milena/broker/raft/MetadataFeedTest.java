@@ -114,6 +114,19 @@ public class MetadataFeedTest extends JUnitSuite {
     return followed;
   }
 
+  @Test
+  public void aResponseCountsEvenAfterItsTimeout() throws Exception {
+    Written voter = new Written();
+    ActorRef<MetadataFeed.Ask> feed = feed(voter);
+    TestProbe<MetadataFeed.Ask> slowNetwork = kit.createTestProbe();
+    FollowedMetadataLog followed = follow(List.of(slowNetwork.ref()));
+    MetadataFeed.Ask late = slowNetwork.receiveMessage(Await.LIMIT);
+    slowNetwork.receiveMessage(Await.LIMIT);
+    voter.write(event(1));
+    feed.tell(late);
+    assertEquals(voter.image(), await(followed, voter.image().lastSequence()));
+  }
+
   private static ClusterImage await(MetadataLog log, long sequence) throws Exception {
     BlockingQueue<ClusterImage> images = new LinkedBlockingQueue<>();
     log.observe(
