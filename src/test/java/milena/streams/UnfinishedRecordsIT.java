@@ -150,6 +150,11 @@ public class UnfinishedRecordsIT extends JUnitSuite {
   public void aFailureThatTheSourceDoesNotSeeSkipsNothing() throws Exception {
     Steps merged =
         (source, failing) -> source.groupBy(1, any -> 0).mergeSubstreams().map(failing::apply);
+    Steps recovered =
+        (source, failing) ->
+            merged
+                .around(source, failing)
+                .recoverWithRetries(1, IllegalStateException.class, Source::empty);
     Executor late = CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS);
     Steps taken =
         (source, failing) ->
@@ -168,6 +173,7 @@ public class UnfinishedRecordsIT extends JUnitSuite {
     for (boolean isTransactional : List.of(false, true)) {
       assertSkipsNothing(merged, 0, isTransactional);
       assertSkipsNothing(merged, 50, isTransactional);
+      assertSkipsNothing(recovered, 50, isTransactional);
       assertSkipsNothing(taken, 50, isTransactional);
       assertSkipsNothing(restarted, 50, isTransactional);
     }

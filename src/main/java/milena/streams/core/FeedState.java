@@ -142,4 +142,8 @@ public final class FeedState {
     Position last = emitted();
     return last == null || isCommitted(last);
   }
+
+  public boolean hasCommitted() {
+    return finished != null;
+  }
 }

@@ -327,6 +327,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
 
   @Override
   public void failed(Throwable cause) {
+    parts.control().sessionFailed(cause);
     if (end == null) {
       feeds.fail(cause);
       parts.listener().failed(cause);

@@ -12,9 +12,10 @@ import milena.streams.source.SourceEnd;
  * Holds a partition back after its own source was cancelled with uncommitted records, or the next
  * source could commit past one that fails. It is owned by the session's actor.
  *
- * <p>The partition continues when those records are committed, and restarts at its committed offset
- * after a failure. If neither happens, the stream has filtered the records out. That is assumed a
- * second after the partition's own sink has ended, but at the latest after {@code stop-timeout}.
+ * <p>The partition continues when those records are committed. Otherwise it restarts at its
+ * committed offset, a second after its own sink has ended, or at the latest after {@code
+ * stop-timeout}. Only a stream that has neither failed nor committed anything continues behind
+ * uncommitted records: it filters them out, and would never advance.
  */
 final class FeedHandover {
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
@@ -81,7 +82,7 @@ final class FeedHandover {
     boolean isCommitted = feed.query(FeedState::isAllCommitted);
     if (!isCommitted && nowNanos - busyNanos < GRACE_NANOS) {
       owner.later(CHECK_INTERVAL, this::check);
-    } else if (!isCommitted && mayHaveFailed) {
+    } else if (!isCommitted && (mayHaveFailed || feed.query(FeedState::hasCommitted))) {
       rebalances.restart(feed);
     } else if (feed.isAtEnd()) {
       feed.close();

@@ -19,6 +19,7 @@ public final class SessionControl {
   private volatile Consumer<SourceEnd> session;
   private volatile boolean isStopRequested;
   private volatile boolean hasFailed;
+  private volatile Throwable sessionFailure;
 
   /**
    * @param stopStage completes the stage soon; does nothing after its end
@@ -81,5 +82,21 @@ public final class SessionControl {
   /** Whether the stage has ended with a failure, which its stream has therefore seen. */
   boolean hasFailed() {
     return hasFailed;
+  }
+
+  void sessionFailed(Throwable cause) {
+    sessionFailure = sessionFailure == null ? cause : sessionFailure;
+  }
+
+  /** The error for an offset that arrives after the session's end. */
+  RuntimeException closedError() {
+    String advice =
+        sessionFailure == null
+            ? "Use drainAndShutdown, or raise the source's stop-timeout"
+            : "It has failed with " + sessionFailure;
+    return new IllegalStateException(
+        "The source is closed, so its last records are not committed and will be read again. "
+            + advice,
+        sessionFailure);
   }
 }

@@ -75,11 +75,8 @@ final class SessionOffsets implements OffsetKeeper {
     return ask(new ConsumerSession.AddOffsets(positions, to, done), done, () -> fail(done));
   }
 
-  private static void fail(CompletableFuture<Done> done) {
-    done.completeExceptionally(
-        new IllegalStateException(
-            "The source is closed, so its last records are not committed and will be read again."
-                + " Use drainAndShutdown, or raise the source's stop-timeout"));
+  private void fail(CompletableFuture<Done> done) {
+    done.completeExceptionally(control.closedError());
   }
 
   private CompletableFuture<Done> ask(
