@@ -14,10 +14,10 @@ import milena.streams.Subscription.Topics;
  * topics that have never existed. It is owned by the session's actor.
  */
 final class SubscriptionWatch {
-  private static final long INTERVAL_MIN_MS = 5_000;
+  private static final long INTERVAL_MS = 5_000;
 
-  /** Keeps the metadata of a large subscription at about a kilobyte per second. */
-  private static final long INTERVAL_PER_PARTITION_MS = 30;
+  /** A larger subscription is checked only as often as Kafka's consumer does. */
+  private static final int PARTITIONS_MAX = 200;
 
   private final ConsumerSession.Parts parts;
   private final SerialExecutor owner;
@@ -55,8 +55,7 @@ final class SubscriptionWatch {
     }
     return parts
         .queries()
-        .matching(
-            parts.subscription().matching().orElseThrow(), Duration.ofMillis(INTERVAL_MIN_MS));
+        .matching(parts.subscription().matching().orElseThrow(), Duration.ofMillis(INTERVAL_MS));
   }
 
   private void onFound(Set<String> names, Throwable failure) {
@@ -68,12 +67,8 @@ final class SubscriptionWatch {
     } else if (Calls.isFatal(failure)) {
       owner.failed(Calls.cause(failure));
     }
-    long wantedMs =
-        failure != null
-            ? 0
-            : Math.max(
-                INTERVAL_MIN_MS,
-                INTERVAL_PER_PARTITION_MS * parts.queries().topics().cachedPartitions());
+    boolean isLarge = parts.queries().topics().cachedPartitions() > PARTITIONS_MAX;
+    long wantedMs = failure != null ? 0 : isLarge ? Long.MAX_VALUE : INTERVAL_MS;
     long allowedMs = Math.min(wantedMs, parts.settings().number("metadata.max.age.ms"));
     owner.later(
         Duration.ofMillis(Math.max(parts.settings().number("retry.backoff.ms"), allowedMs)),
