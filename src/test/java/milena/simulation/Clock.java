@@ -2,6 +2,8 @@ package milena.simulation;
 
 /** A clock that began anywhere and is a little fast or slow. */
 final class Clock {
+  static final double RATE_MIN = 0.8;
+
   private final Happenings happenings;
   private final long began;
   private final double rate;

@@ -250,7 +250,8 @@ final class ReplicationWorld {
 
   /** A fifth fast or slow at most. */
   Clock newClock() {
-    return new Clock(happenings, random().nextInt(100_000), 0.8 + random().nextDouble() * 0.4);
+    return new Clock(
+        happenings, random().nextInt(100_000), Clock.RATE_MIN + random().nextDouble() * 0.4);
   }
 
   /** Begins a move of a partition to one to four brokers, changes it, or gives it up. */

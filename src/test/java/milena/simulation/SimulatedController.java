@@ -47,8 +47,8 @@ import org.apache.kafka.common.config.ConfigResource;
 final class SimulatedController {
   private static final long SESSION_MS = 700;
 
-  /** The documented wait for a broker that may have committed records. */
-  static final long BOOT_WAIT_MS = 100 * SESSION_MS;
+  /** The documented wait for a broker that may have committed records, on the slowest clock. */
+  static final long BOOT_WAIT_MS = (long) (100 * SESSION_MS / Clock.RATE_MIN);
 
   private final ReplicationWorld world;
   private final int voter;
