@@ -5,6 +5,8 @@ import static org.junit.Assert.assertEquals;
 
 import akka.Done;
 import akka.actor.ActorSystem;
+import akka.stream.javadsl.Keep;
+import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import akka.testkit.javadsl.TestKit;
 import com.typesafe.config.ConfigFactory;
@@ -25,6 +27,7 @@ import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.MemberToRemove;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -198,5 +201,32 @@ public class ConsumerProtocolIT extends JUnitSuite {
     assertEquals(
         expected,
         Assert.assertThrows(ExecutionException.class, () -> read(settings)).getCause().getClass());
+  }
+
+  /** The predecessor has committed nothing, and still owns the only partition. */
+  private void assertJobWaitsForItsPredecessor(Admin admin, ConsumerSettings<String, String> job)
+      throws Exception {
+    admin.createTopics(List.of(new NewTopic("single", 1, (short) 1))).all().get();
+    await(
+        Source.single(new ProducerRecord<>("single", "key", "value"))
+            .runWith(Producer.plainSink(producing), system));
+    var source = Consumer.committableSource(job, Subscriptions.topics("single"));
+    var predecessor = source.toMat(Sink.seq(), Keep.both()).run(system);
+    assertEquals(1, await(predecessor.second()).size());
+    var successor = source.runWith(Sink.seq(), system).toCompletableFuture();
+    Await.until(
+        "it has joined",
+        () ->
+            successor.isDone()
+                || admin
+                        .describeConsumerGroups(List.of("restarted"))
+                        .all()
+                        .get()
+                        .get("restarted")
+                        .members()
+                        .size()
+                    == 2);
+    await(predecessor.first().shutdown());
+    assertEquals(1, await(successor).size());
   }
 }

@@ -71,6 +71,17 @@ public final class ConsumerGroupMember implements CommittingMember {
     topics = names;
   }
 
+  /**
+   * Unsubscribes, but keeps the partitions for the last commits. The group is then not stable until
+   * the member has left, so no other member completes without those partitions. A static member
+   * keeps its subscription for its successor.
+   */
+  public void retire() {
+    if (self.instanceId == null) {
+      subscribe(Set.of());
+    }
+  }
+
   /** Whether the next heartbeat has news, and should not wait for its interval. */
   public boolean hasNews() {
     return sendsAll || sendsOwned;

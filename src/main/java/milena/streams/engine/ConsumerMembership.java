@@ -164,6 +164,10 @@ final class ConsumerMembership implements GroupMembership {
   public void retire() {
     isRetired = true;
     subscribed.stop();
+    if (sent != null) {
+      member.retire();
+      owner.then(advance);
+    }
   }
 
   /** A heartbeat doesn't show the partitions that other members have yet to release to this one. */

@@ -147,6 +147,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
   /** Null while the stage runs. */
   private SourceEnd end;
 
+  private long endNanos;
   private int producers;
   private OptionalLong sinkFailedNanos = OptionalLong.empty();
 
@@ -340,6 +341,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
       return;
     }
     end = how;
+    endNanos = System.nanoTime();
 
     feeds.close();
     if (membership != null && how.isLeaving()) {
@@ -369,7 +371,10 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
 
   private boolean isNothingLeft() {
     // The sink of another partition may not have got its first offset yet.
-    boolean knowsAllSinks = !parts.listener().isPartitioned() || end.endsWithCommitters();
+    boolean knowsAllSinks =
+        !parts.listener().isPartitioned()
+            || end.endsWithCommitters()
+            || end == SourceEnd.COMPLETED && hasAnyFailedSince(endNanos);
     return end == SourceEnd.DRAINED
         || knowsAllSinks && leases.areOver()
         || end.isLeaving() && feeds.areCommitted();
