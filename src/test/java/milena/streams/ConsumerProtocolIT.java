@@ -131,6 +131,7 @@ public class ConsumerProtocolIT extends JUnitSuite {
           consuming.withGroupId("job").withCompleteAtEndOffsets(true);
       assertEquals(IntStream.range(0, written).boxed().toList(), read(job));
       assertEquals("all was committed", List.of(), read(job));
+      assertJobWaitsForItsPredecessor(admin, job.withGroupId("restarted"));
       assertFails(
           UnsupportedAssignorException.class, job.withProperty("group.remote.assignor", "missing"));
       assertFails(ConfigException.class, job.withProperty("session.timeout.ms", "9000"));
