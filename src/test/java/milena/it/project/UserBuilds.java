@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.xml.xpath.XPathFactory;
 import milena.it.fixture.TestBroker;
+import milena.testing.Programs;
 import milena.testkit.process.Folders;
 import org.junit.rules.ExternalResource;
 import org.xml.sax.InputSource;
@@ -86,7 +87,7 @@ final class UserBuilds extends ExternalResource {
   void run(Path directory, List<String> command) throws Exception {
     Path output = Files.createTempFile(home, "output", null);
     ProcessBuilder builder =
-        new ProcessBuilder(command)
+        Programs.command(command)
             .directory(directory.toFile())
             .redirectErrorStream(true)
             .redirectOutput(output.toFile());
