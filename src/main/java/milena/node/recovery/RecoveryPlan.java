@@ -8,6 +8,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -63,24 +64,42 @@ final class RecoveryPlan {
   private static final Comparator<Source> BY_AGE =
       Comparator.comparingInt((Source each) -> each.age().epoch())
           .thenComparingLong(each -> each.age().sequence())
-          .thenComparingLong(each -> -each.lostEntries())
-          .thenComparingInt(each -> Rollback.of(each.image()).epoch());
+
+          // An unused result of a recovery knows less than its source, such as the ISRs.
+          .thenComparingInt(each -> -Rollback.of(each.image()).epoch())
+          .thenComparingLong(each -> -each.lostEntries());
 
   private record Source(String place, ClusterImage image, long lostEntries) {
     /**
      * The result of an earlier recovery is no newer than its own source, until a node has used it.
      */
     Age age() {
-      String base = HiddenConfig.ROLLBACK.in(image).get(BASE_AGE);
-      if (base == null || !image.membership().nodes().isEmpty()) {
-        return new Age(Rollback.of(image).epoch(), image.lastSequence() - lostEntries);
-      }
-      String[] numbers = base.split(" ");
-      return new Age(Integer.parseInt(numbers[0]), Long.parseLong(numbers[1]));
+      return baseAge()
+          .filter(unused -> image.membership().nodes().isEmpty())
+          .orElseGet(() -> new Age(Rollback.of(image).epoch(), image.lastSequence() - lostEntries));
+    }
+
+    /** The age of the source, if this is the result of a recovery that is not accepted yet. */
+    Optional<Age> baseAge() {
+      return Optional.ofNullable(HiddenConfig.ROLLBACK.in(image).get(BASE_AGE))
+          .map(text -> text.split(" "))
+          .map(numbers -> new Age(Integer.parseInt(numbers[0]), Long.parseLong(numbers[1])));
+    }
+
+    /** Whether this log continues the one from which the other was recovered. */
+    boolean wasMissedBy(Source recovered) {
+      return !HiddenConfig.HISTORY.in(image).isEmpty()
+          && recovered
+              .baseAge()
+              .filter(base -> base.epoch == age().epoch && base.sequence < age().sequence)
+              .isPresent();
     }
   }
 
-  private record Age(int epoch, long sequence) {}
+  private record Age(int epoch, long sequence) {
+    /** A recovery has found no log. */
+    static final Age NONE = new Age(0, 0);
+  }
 
   private final NodeConfig config;
   private final List<Inventory> nodes;
@@ -148,7 +167,7 @@ final class RecoveryPlan {
         .ifPresent(
             copy ->
                 sources.add(hasUsers ? sources.size() : 0, new Source("remote storage", copy, 0)));
-    describeSources(hasUsers);
+    describeSources(hasUsers && !sources.get(0).age().equals(Age.NONE), remote);
     List<ClusterImage> images =
         Stream.concat(sources.stream().map(Source::image), Stream.of(ClusterImage.EMPTY)).toList();
     ClusterImage base = images.get(0);
@@ -179,13 +198,13 @@ final class RecoveryPlan {
             "'milena recover' rebuilt it on node " + config.broker().nodeId()));
     Map<String, String> rollback =
         new HashMap<>(HiddenConfig.ROLLBACK.in(ClusterImage.EMPTY.applyAll(events)));
-    Age age = hasUsers ? sources.get(0).age() : new Age(0, 0);
+    Age age = hasUsers ? sources.get(0).age() : Age.NONE;
     rollback.put(BASE_AGE, age.epoch() + " " + age.sequence());
     events.add(HiddenConfig.ROLLBACK.replacedBy(rollback));
     return events;
   }
 
-  private void describeSources(boolean hasUsers) {
+  private void describeSources(boolean hasUsers, RemoteRemains remote) {
     for (Inventory node : nodes) {
       report.add(
           "Node %d had %d partition directories at %s."
@@ -213,7 +232,8 @@ final class RecoveryPlan {
                   each.image().topics().size(),
                   acls(each.image()).size(),
                   each.lostEntries()));
-      if (hasOtherChanges(each.image(), sources.get(0).image())) {
+      if (hasOtherChanges(each.image(), sources.get(0).image())
+          || each.wasMissedBy(sources.get(0))) {
         report.add(
             "Warning: These logs have changes that the chosen one lacks. To use one of them, move the chosen log away, and start again",
             each.place());
@@ -223,7 +243,8 @@ final class RecoveryPlan {
         sources.isEmpty()
             ? "Warning: No metadata was found. Configs, ACLs, quotas and mirrors are lost, and so are the partitions of any broker that is not listed above."
             : "Later or unreadable changes of topics, configs, ACLs and users can't be known. Revoked access may be granted again.");
-    if (hasUsers && BY_AGE.compare(sources.get(sources.size() - 1), sources.get(0)) > 0) {
+    if (hasUsers
+        && remote.image().filter(copy -> isNewer(copy, sources.get(0).image())).isPresent()) {
       report.add(
           "Warning: The metadata in remote storage is newer, but has no users. To use it instead, move all __metadata.raft* directories away, and start again.");
     }
@@ -231,6 +252,13 @@ final class RecoveryPlan {
       report.add(
           "Warning: SCRAM users and delegation tokens are lost. Only this node's initial users are created.");
     }
+  }
+
+  /** The copy in remote storage has no position in the log, so only its topics show its age. */
+  private static boolean isNewer(ClusterImage copy, ClusterImage chosen) {
+    return copy.topics().keySet().stream()
+            .anyMatch(id -> chosen.topic(id) == null && !chosen.removals().hasTopic(id))
+        || Rollback.of(copy).epoch() > Rollback.of(chosen).epoch();
   }
 
   /** The longest log may end with changes that were never committed. */

@@ -19,8 +19,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Emits a source for each partition that the group assigns. If such a source is cancelled while the
- * partition is still assigned, a new one continues where it ended. After a failure, the new one
- * starts at the committed or stored offset instead, or its commits would skip the failed record.
+ * partition is still assigned, a new one continues; {@link FeedHandover} decides where.
  */
 public final class PartitionedSource<K, V, M>
     extends SourceStage<K, V, M, Pair<TopicPartition, Source<M, NotUsed>>> {

@@ -8,6 +8,7 @@ import static org.junit.Assert.assertTrue;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import milena.access.AclDecisions;
@@ -18,6 +19,9 @@ import milena.common.config.LogConfig;
 import milena.metadata.AnnouncedKeys;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
+import milena.metadata.HiddenConfig;
+import milena.metadata.MemberEvent;
+import milena.metadata.MemberNode;
 import milena.metadata.MetadataHistory;
 import milena.metadata.PartitionImage;
 import milena.metadata.Rollback;
@@ -63,6 +67,7 @@ public class RecoveryPlanTest extends JUnitSuite {
                   ORDERS, Map.of("retention.ms", "5", "segment.ms", "7"))));
 
   private String superUsers = "User:admin";
+  private RemoteRemains remote = RemoteRemains.NONE;
   private String report;
 
   @Test
@@ -159,6 +164,38 @@ public class RecoveryPlanTest extends JUnitSuite {
   }
 
   @Test
+  public void aRepeatedRecoveryKeepsTheIsrAndItsWarnings() {
+    Inventory inSync = node(1, List.of(KNOWN), replica(OLD, 0, 5, null));
+    ClusterImage first = recover(inSync, node(2, List.of(), replica(OLD, 0, 9, null)));
+    ClusterImage second = recover(node(1, List.of(first, KNOWN), replica(OLD, 0, 5, null)));
+    assertEquals(List.of(1), second.topic(OLD).partition(0).elr());
+
+    ClusterImage withoutLog = recover(node(1, List.of(), replica(OLD, 0, 5, null)));
+    recover(node(1, List.of(withoutLog), replica(OLD, 0, 5, null)));
+    assertTrue(report, report.contains("SCRAM users and delegation tokens are lost"));
+  }
+
+  @Test
+  public void newerMetadataThatIsNotUsedIsReported() {
+    ClusterImage used =
+        recover(node(1, List.of(NAMED)))
+            .apply(new MemberEvent.NodePresent(new MemberNode(1, "host", 1, 1, true)));
+    recover(
+        node(1, List.of(used)),
+        node(2, List.of(KNOWN.apply(MetadataHistory.of(KNOWN).nextTerm(1)))));
+    assertTrue(report, report.contains("have changes that"));
+
+    remote = new RemoteRemains(Optional.of(KNOWN), Optional.empty(), Set.of());
+    recover(
+        node(
+            1,
+            List.of(NAMED.applyAll(Collections.nCopies(9, HiddenConfig.Flag.ENCRYPTION.event())))));
+    assertTrue(report, report.contains("remote storage is newer"));
+    recover(node(1, List.of(KNOWN)));
+    assertFalse(report, report.contains("remote storage is newer"));
+  }
+
+  @Test
   public void noneOrTwoClustersAreRejected() {
     ClusterImage other = ClusterImage.EMPTY.apply(new ClusterEvent.ClusterNamed("other"));
     Assert.assertThrows(StartFailure.class, () -> recover(node(1, List.of(other))));
@@ -195,8 +232,7 @@ public class RecoveryPlanTest extends JUnitSuite {
             "super.users",
             superUsers);
     RecoveryPlan plan = new RecoveryPlan(NodeConfig.of(Settings.of(settings)), List.of(nodes));
-    ClusterImage image =
-        ClusterImage.EMPTY.applyAll(plan.events(RemoteRemains.NONE, new Random(1), 0));
+    ClusterImage image = ClusterImage.EMPTY.applyAll(plan.events(remote, new Random(1), 0));
     report = String.join("\n", plan.report());
     assertTrue(Rollback.isPending(image));
     return image;
