@@ -436,7 +436,7 @@ public final class PartitionLog implements Closeable {
     if (size < segment.size()) {
       status.changes();
       cleanup.cancelCompaction();
-      TruncatedRecords.setAside(this, Math.max(offset, segment.baseOffset()), index, nowMs);
+      TruncatedRecords.setAside(this, Math.max(offset, segment.baseOffset()), index, false, nowMs);
       segments.shorten(index, size);
     }
   }

@@ -31,7 +31,7 @@ public final class TruncatedRecords {
 
   /** A directory of set-aside records. The topic id is ZERO_UUID if it is unknown. */
   public record Kept(Path directory, TopicIdPartition id, long sinceMs) {
-    /** Whether the records were {@linkplain #markAcknowledged acknowledged}. Blocks. */
+    /** Whether the partition has lost these records after it acknowledged them. Blocks. */
     public boolean wereAcknowledged() {
       return Files.exists(directory.resolve(ACKNOWLEDGED));
     }
@@ -43,15 +43,17 @@ public final class TruncatedRecords {
    * Sets aside the batches from this offset on, and flushes them. Truncate the log next: whole
    * segments are shared with it until then.
    *
+   * @param wereAcknowledged is stored, so that the alert about their loss survives a restart
    * @return their directory; empty if the log has none
    */
-  public static Optional<Path> setAside(PartitionLog log, long offset, long nowMs)
-      throws IOException {
-    return setAside(log, offset, log.view().segmentCount() - 1, nowMs);
+  public static Optional<Path> setAside(
+      PartitionLog log, long offset, boolean wereAcknowledged, long nowMs) throws IOException {
+    return setAside(log, offset, log.view().segmentCount() - 1, wereAcknowledged, nowMs);
   }
 
   /** The same up to the segment with this index. */
-  static Optional<Path> setAside(PartitionLog log, long offset, int lastIndex, long nowMs)
+  static Optional<Path> setAside(
+      PartitionLog log, long offset, int lastIndex, boolean wereAcknowledged, long nowMs)
       throws IOException {
     log.writeStaged();
     Path to = freePath(log.directory(), nowMs);
@@ -71,17 +73,15 @@ public final class TruncatedRecords {
       return Optional.empty();
     }
     LogFiles.writeTopicId(to, log.topicId()); // encrypted batches can't be read without it
+    if (wereAcknowledged) {
+      Files.createFile(to.resolve(ACKNOWLEDGED));
+    }
     for (String name : LogFiles.namesIn(to)) {
       DurableFiles.forceFile(to.resolve(name));
     }
     DurableFiles.forceDirectory(to);
     DurableFiles.forceDirectory(to.getParent());
     return Optional.of(to);
-  }
-
-  /** Records that the partition has lost these records, so that the alert survives a restart. */
-  public static void markAcknowledged(Path directory) throws IOException {
-    Files.createFile(directory.resolve(ACKNOWLEDGED));
   }
 
   private static Path freePath(Path log, long nowMs) {

@@ -39,9 +39,9 @@ public class TruncatedRecordsTest extends JUnitSuite {
         TestBatches.append(log, TestBatches.plain(timeMs, "v" + i), 0, timeMs);
         log.writeStaged();
       }
-      assertEquals(Optional.empty(), TruncatedRecords.setAside(log, 6, NOW));
+      assertEquals(Optional.empty(), TruncatedRecords.setAside(log, 6, false, NOW));
 
-      Path kept = TruncatedRecords.setAside(log, 1, NOW).orElseThrow();
+      Path kept = TruncatedRecords.setAside(log, 1, false, NOW).orElseThrow();
       log.truncateTo(1);
 
       List<Long> offsets = new ArrayList<>();

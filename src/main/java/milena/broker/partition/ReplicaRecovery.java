@@ -361,11 +361,8 @@ final class ReplicaRecovery {
     Optional<Path> kept =
         verdict == Verdict.DELETE && keptFrom == cut.offset()
             ? Optional.empty()
-            : setAside(keptFrom);
+            : setAside(keptFrom, verdict == Verdict.SET_ASIDE_AS_LOST);
     if (verdict == Verdict.SET_ASIDE_AS_LOST) {
-      if (kept.isPresent()) {
-        TruncatedRecords.markAcknowledged(kept.get());
-      }
       saveHighWatermark(cut.offset());
       lost(
           ("Acknowledged records of %s %s. Broker %d has set aside"
@@ -385,8 +382,13 @@ final class ReplicaRecovery {
   }
 
   /** Keeps the records from this offset on for a while. Remove them from the log next. */
-  Optional<Path> setAside(long offset) throws IOException {
-    Optional<Path> kept = TruncatedRecords.setAside(log.get(), offset, host.nowMs());
+  void setAside(long offset) throws IOException {
+    setAside(offset, false);
+  }
+
+  private Optional<Path> setAside(long offset, boolean wereAcknowledged) throws IOException {
+    Optional<Path> kept =
+        TruncatedRecords.setAside(log.get(), offset, wereAcknowledged, host.nowMs());
     long from = Math.max(offset, log.get().localStartOffset());
     kept.ifPresent(
         path -> LOG.warn("Set aside the records of {} from offset {} in {}.", handle, from, path));
