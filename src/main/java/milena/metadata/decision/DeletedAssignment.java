@@ -56,12 +56,21 @@ public record DeletedAssignment(List<Replicas> partitions) {
   Optional<PartitionImage> restored(ClusterImage image, int index, int epoch) {
     Replicas old = partitions.get(index);
     List<Integer> replicas = old.all.stream().filter(image.brokers()::containsKey).toList();
-    List<Uuid> unknown = Collections.nCopies(replicas.size(), Uuid.ZERO_UUID);
     return replicas.isEmpty()
         ? Optional.empty()
-        : Optional.of(
-            new PartitionImage(
-                replicas, unknown, List.of(), List.of(), PartitionImage.NO_LEADER, epoch, epoch));
+        : Optional.of(withoutLeader(replicas, List.of(), epoch));
+  }
+
+  /** The partitions with their old replicas, of which the complete ones are eligible. */
+  List<PartitionImage> atDeletion(int epoch) {
+    return partitions.stream().map(old -> withoutLeader(old.all, old.complete, epoch)).toList();
+  }
+
+  private static PartitionImage withoutLeader(
+      List<Integer> replicas, List<Integer> elr, int epoch) {
+    List<Uuid> unknown = Collections.nCopies(replicas.size(), Uuid.ZERO_UUID);
+    return new PartitionImage(
+        replicas, unknown, List.of(), elr, PartitionImage.NO_LEADER, epoch, epoch);
   }
 
   /** A word such as {@code 1,2,3/1,2} for each partition. */

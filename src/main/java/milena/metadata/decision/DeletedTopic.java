@@ -8,9 +8,11 @@ import java.util.Optional;
 import milena.common.Outcome;
 import milena.common.config.LogConfig;
 import milena.common.config.MirrorConfig;
+import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
 import milena.metadata.HiddenConfig;
 import milena.metadata.MetadataEvent;
+import milena.metadata.TopicEvent;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -67,6 +69,19 @@ public record DeletedTopic(
   DeletedTopic withoutAssignment() {
     return new DeletedTopic(
         id, name, deletedMs, partitions, replicationFactor, epoch, settings, Optional.empty());
+  }
+
+  /** Metadata with only this topic, as it was; empty if its replicas are no longer known. */
+  public ClusterImage asLive() {
+    return assignment
+        .map(
+            old ->
+                ClusterImage.EMPTY
+                    .apply(new TopicEvent.TopicCreated(id, name, old.atDeletion(epoch)))
+                    .apply(
+                        new ClusterEvent.ConfigsReplaced(
+                            new ConfigResource(ConfigResource.Type.TOPIC, name), settings)))
+        .orElse(ClusterImage.EMPTY);
   }
 
   public boolean isTiered() {

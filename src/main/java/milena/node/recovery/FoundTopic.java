@@ -15,6 +15,7 @@ import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
+import milena.metadata.decision.DeletedTopic;
 import milena.metadata.decision.RandomIds;
 import milena.node.recovery.Inventory.Replica;
 import org.apache.kafka.common.Uuid;
@@ -23,7 +24,7 @@ import org.apache.kafka.common.config.ConfigResource;
 /**
  * Combines what the metadata and the partition directories show of one topic.
  *
- * @param source the newest metadata that has the topic; empty metadata if none has it
+ * @param source the newest metadata that has the topic, live or deleted; otherwise empty metadata
  * @param directories by partition and broker
  */
 record FoundTopic(
@@ -77,6 +78,13 @@ record FoundTopic(
             place);
       }
     }
+    topics.values().stream()
+        .filter(topic -> images.get(0).removals().hasTopic(topic.id()))
+        .forEach(
+            topic ->
+                report.add(
+                    "Warning: These topics were deleted, but may have been undeleted, so they are recovered. Delete them again if you don't need them",
+                    topic.name()));
     for (TopicImage known : images.get(0).topics().values()) {
       if (!topics
           .computeIfAbsent(known.name(), name -> of(name, known.id(), images))
@@ -116,6 +124,9 @@ record FoundTopic(
       if (partition != null && partition.replicas().contains(directory.broker())) {
         return false;
       }
+      if (image.removals().hasTopic(topicId)) {
+        return !mayBeUndeleted(images.get(0), image, topicId, directory.replica());
+      }
       if (image.removals().hasReplica(id, directory.broker(), directory.replica().leaderEpoch())) {
         return true;
       }
@@ -123,9 +134,20 @@ record FoundTopic(
     return false;
   }
 
+  /**
+   * A broker renames the directories of a deleted topic. One that has its old name, or that a
+   * broker has set aside, may therefore be in use after an undelete that the metadata has lost.
+   */
+  private static boolean mayBeUndeleted(
+      ClusterImage newest, ClusterImage withDeletion, Uuid topicId, Replica directory) {
+    return newest.topic(directory.topic()) == null
+        && (NodeFiles.isStray(directory) || DeletedTopic.find(withDeletion, topicId).isPresent());
+  }
+
   private static FoundTopic of(String name, Uuid id, List<ClusterImage> images) {
     ClusterImage source =
         images.stream()
+            .map(image -> DeletedTopic.find(image, id).map(DeletedTopic::asLive).orElse(image))
             .filter(image -> image.topic(id) != null)
             .findFirst()
             .orElse(ClusterImage.EMPTY);

@@ -31,6 +31,7 @@ import milena.metadata.MetadataHistory;
 import milena.metadata.Rollback;
 import milena.metadata.SecurityEvent;
 import milena.metadata.TopicEvent;
+import milena.metadata.decision.DeletedTopic;
 import milena.metadata.decision.FeatureLevels;
 import milena.metadata.format.ImageCodec;
 import milena.node.recovery.Inventory.Replica;
@@ -313,6 +314,7 @@ final class RecoveryPlan {
     List<MetadataEvent> events = new ArrayList<>();
     for (FoundTopic topic : topics) {
       Map<String, String> own = configs.of(topic);
+      DeletedTopic.find(base, topic.id()).map(DeletedTopic::removed).ifPresent(events::add);
       events.addAll(partitions.events(topic));
       events.add(new ClusterEvent.ConfigsReplaced(topic.resource(), own));
       if (!own.getOrDefault(LogConfig.ENCRYPTION_KEY, "").isBlank()) {

@@ -26,6 +26,7 @@ import milena.metadata.MetadataHistory;
 import milena.metadata.PartitionImage;
 import milena.metadata.Rollback;
 import milena.metadata.TopicEvent;
+import milena.metadata.decision.DeletedTopic;
 import milena.metadata.format.ImageCodec;
 import milena.node.recovery.Inventory.Replica;
 import milena.node.settings.NodeConfig;
@@ -113,6 +114,31 @@ public class RecoveryPlanTest extends JUnitSuite {
     assertEquals(2, image.topic(NEW).partitions().size());
     assertTrue(
         report, report.contains("kept as stray") && report.contains("No directory was found"));
+  }
+
+  @Test
+  public void aDeletedTopicWithLiveOrStrayDirectoriesMayHaveBeenUndeleted() {
+    ClusterImage expired = KNOWN.apply(new TopicEvent.TopicDeleted(OLD));
+    ClusterImage inGracePeriod =
+        expired.apply(DeletedTopic.of(KNOWN, KNOWN.topic(OLD), 0).stored());
+    Replica live = replica(OLD, 0, 9, null);
+
+    ClusterImage image = recover(node(1, List.of(inGracePeriod), live));
+    assertEquals(List.of(1, 2, 3), image.topic(OLD).partition(0).replicas());
+    assertEquals(
+        Map.of("retention.ms", "-1", "retention.bytes", "-1", "segment.ms", "7"),
+        image.config(ORDERS));
+    assertEquals(List.of(), DeletedTopic.all(image));
+    assertFalse(image.removals().hasTopic(OLD));
+    assertTrue(report, report.contains("may have been undeleted"));
+
+    Replica stray = replica("orders-0.id-stray", OLD, 0, new OffsetAndEpoch(9, 0), null);
+    assertEquals(OLD, recover(node(1, List.of(expired), stray)).topic("orders").id());
+
+    ClusterImage recreated =
+        inGracePeriod.apply(
+            new TopicEvent.TopicCreated(NEW, "orders", List.of(KNOWN.topic(OLD).partition(0))));
+    assertEquals(NEW, recover(node(1, List.of(recreated), live)).topic("orders").id());
   }
 
   @Test
@@ -256,8 +282,13 @@ public class RecoveryPlanTest extends JUnitSuite {
   }
 
   private static Replica replica(Uuid topicId, int partition, OffsetAndEpoch end, String key) {
+    return replica("orders-" + partition, topicId, partition, end, key);
+  }
+
+  private static Replica replica(
+      String path, Uuid topicId, int partition, OffsetAndEpoch end, String key) {
     return new Replica(
-        "orders-" + partition,
+        path,
         Uuid.ZERO_UUID.toString(),
         "orders",
         partition,
