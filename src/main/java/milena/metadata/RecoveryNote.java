@@ -64,7 +64,8 @@ public record RecoveryNote(Map<String, String> settings) {
     KEPT,
     /** Stopped replicas that may have committed records which a power loss took from the others. */
     AWAITED,
-
+    /** Replicas whose brokers {@code milena recover} gave up, until those register again. */
+    GIVEN_UP,
     /** Replicas that have reported damaged batches, and wait for their repair. */
     DAMAGED
   }

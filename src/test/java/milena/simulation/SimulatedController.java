@@ -81,7 +81,6 @@ final class SimulatedController {
     this.elections = new ElectionDecisions(rules);
     this.sessions = new BrokerSessions(SESSION_MS, clock.nowMs(), -1);
     this.logEndWaits = new LogEndWaits(SESSION_MS, clock::nowMs);
-    logEndWaits.onImage(image);
     check();
   }
 
@@ -233,6 +232,7 @@ final class SimulatedController {
       waiting.add(() -> carryOut(decide, to, reply));
       return;
     }
+    logEndWaits.onImage(image);
     Proposal<R> decided = decide.get();
     Proposal<R> decision =
         world.bug == Bug.ELECT_OUTSIDE_THE_ISR

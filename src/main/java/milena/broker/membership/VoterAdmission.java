@@ -259,6 +259,12 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
     if (!setup.mayBootstrap) {
       knowing.add(setup.run.id());
     }
+    if (!knowing.isEmpty() && bootstrap.silent(now).isEmpty()) {
+      setup.listener.onWaiting(
+          "Node %d has an empty metadata log, but belongs to an existing cluster. All voters run, and the node joins when they elect a leader. If most of them have empty logs, stop all nodes and run 'milena recover'."
+              .formatted(setup.run.id()));
+      return;
+    }
     setup.listener.onWaiting(
         knowing.isEmpty()
             ? "Node %d waits for the controllers %s. A new cluster begins when all its voters have been started; from then on a majority is enough."

@@ -6,11 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * Creates directories for secrets, such as the keys and passwords in the metadata. Other users of
- * the machine can't read them; the owner and the group can.
+ * Creates directories and files for secrets, such as the keys and passwords in the metadata. Other
+ * users of the machine can't read them; the owner and the group can.
  */
 public final class PrivateDirectory {
   private static final Set<PosixFilePermission> OF_OTHERS =
@@ -20,6 +21,15 @@ public final class PrivateDirectory {
           PosixFilePermission.OTHERS_EXECUTE);
 
   private PrivateDirectory() {}
+
+  /** Creates a file that only its owner can read. Fails if the file exists. */
+  public static Path createFile(Path file) throws IOException {
+    return file.getFileSystem().supportedFileAttributeViews().contains("posix")
+        ? Files.createFile(
+            file,
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))
+        : Files.createFile(file);
+  }
 
   /** Creates a directory, or removes other users' permissions from an existing one. */
   public static void create(Path directory) throws IOException {

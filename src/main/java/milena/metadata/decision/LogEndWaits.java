@@ -2,9 +2,7 @@ package milena.metadata.decision;
 
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import milena.common.TopicIdPartition;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
@@ -26,10 +24,11 @@ public final class LogEndWaits {
   private final LongSupplier clockMs;
   private final Map<TopicIdPartition, Wait> waits = new HashMap<>();
 
-  /** The brokers that were unfenced when this controller took over; null before its first image. */
-  private Set<Integer> inherited;
+  /** For each broker that has failed under this controller, when it was last seen unfenced. */
+  private final Map<Integer, Long> failedMs = new HashMap<>();
 
-  private long takeoverMs;
+  private Map<Integer, BrokerImage> brokers = Map.of();
+  private long brokersSeenMs;
 
   public LogEndWaits(long sessionMs, LongSupplier clockMs) {
     this.sessionMs = sessionMs;
@@ -38,21 +37,30 @@ public final class LogEndWaits {
 
   /** Call it before each decision. */
   public void onImage(ClusterImage image) {
-    if (inherited == null) {
-      takeoverMs = clockMs.getAsLong();
-      inherited =
-          image.brokers().values().stream()
-              .filter(broker -> !broker.fenced())
-              .map(BrokerImage::id)
-              .collect(Collectors.toSet());
+    if (image.brokers() != brokers) {
+      for (BrokerImage before : brokers.values()) {
+        BrokerImage now = image.brokers().get(before.id());
+        if (now == null) {
+          failedMs.remove(before.id());
+        } else if (!before.fenced() && now.fenced()) {
+          failedMs.put(before.id(), brokersSeenMs);
+        }
+      }
+      brokers = image.brokers();
     }
+    brokersSeenMs = clockMs.getAsLong();
   }
 
-  /** Whether the broker may have failed together with the previous controller, and still boots. */
-  boolean mayBeBooting(int broker) {
-    return inherited != null
-        && inherited.contains(broker)
-        && clockMs.getAsLong() - takeoverMs < sessionMs * SESSIONS_FOR_RUNNING_BROKER;
+  /**
+   * Whether the broker may have lost power together with the other, and may still be booting. One
+   * that was fenced before this controller took over has failed earlier.
+   */
+  boolean mayHaveFailedWith(int broker, int other) {
+    if (brokers.containsKey(broker) && !brokers.get(broker).fenced()) {
+      return true;
+    }
+    return failedMs.containsKey(broker)
+        && failedMs.get(broker) + sessionMs >= failedMs.getOrDefault(other, Long.MIN_VALUE);
   }
 
   /** The first call in a leader epoch starts the partition's wait. */

@@ -34,6 +34,7 @@ import org.apache.kafka.common.protocol.Errors;
  * <ul>
  *   <li>An incomplete replica leaves the ISR and the ELR, and is no longer the last known leader.
  *   <li>If no candidate is left, all replicas report their log ends, and the longest log leads.
+ *       Brokers that a recovery of the cluster has given up are not awaited.
  *   <li>After a power loss, only the {@linkplain RecoveryNote#baseline baseline} must report. The
  *       others get a limited time ({@link LogEndWaits}).
  *   <li>After an undelete, the running replicas suffice if one of them is still complete.
@@ -135,6 +136,14 @@ public record RecoveryDecisions(ElectionRules rules) {
     }
     if (now.lastKnownLeader() == broker) {
       delta.add(new PartitionChanged(id, now.withoutLastLeader()));
+    }
+  }
+
+  /** The replica's broker has registered, so its log counts again. */
+  static void onReturned(MetadataDelta delta, TopicIdPartition id, int broker) {
+    RecoveryNote note = RecoveryNote.of(delta.image(), id);
+    if (note.get(Brokers.GIVEN_UP).contains(broker)) {
+      RecoveryNotes.put(delta, id, note.minus(Brokers.GIVEN_UP, broker));
     }
   }
 
@@ -261,7 +270,10 @@ public record RecoveryDecisions(ElectionRules rules) {
     if (baseline != NO_LEADER
         && ends.values().stream().anyMatch(each -> each.committedEnd() > reportedEnd)) {
       // The next controller can't tell when these brokers have failed.
-      awaiting = note.plus(Brokers.AWAITED, silent.stream().filter(waits::mayBeBooting).toList());
+      awaiting =
+          note.plus(
+              Brokers.AWAITED,
+              silent.stream().filter(each -> waits.mayHaveFailedWith(each, baseline)).toList());
       RecoveryNotes.put(delta, id, awaiting);
     }
     boolean awaitsRunningBroker =
@@ -274,7 +286,8 @@ public record RecoveryDecisions(ElectionRules rules) {
       ends.keySet().removeIf(each -> each != baseline && !terms.canLead().test(each));
     }
     int longest = longest(ends, incomplete).orElseThrow();
-    if (!hasWaited && ends.size() < partition.replicas().size() || !terms.canLead().test(longest)) {
+    boolean hasAllEnds = note.get(Brokers.GIVEN_UP).containsAll(silent);
+    if (!hasWaited && !hasAllEnds || !terms.canLead().test(longest)) {
       // A topic that allows unclean elections doesn't wait for brokers that are down.
       Election.elect(partition, narrowed(delta.image(), id, terms))
           .ifPresent(elected -> RecoveryNotes.change(delta, id, elected, terms.unclean()));
@@ -293,8 +306,11 @@ public record RecoveryDecisions(ElectionRules rules) {
     int epoch = partition.leaderEpoch() + 1;
     RecoveryNote compared = note.without(Brokers.OVERRULED).plus(Brokers.OVERRULED, ends.keySet());
     if (baseline != NO_LEADER) {
-      // A follower of release 0.4 knows only the second, and would otherwise delete its records.
-      compared = compared.with(Epoch.POWER_LOSS, epoch).with(Epoch.UNVERIFIED, epoch);
+      compared = compared.with(Epoch.POWER_LOSS, epoch);
+    }
+    if (baseline != NO_LEADER || !silent.isEmpty()) {
+      // A late follower would otherwise delete its records; release 0.4 doesn't know POWER_LOSS.
+      compared = compared.with(Epoch.UNVERIFIED, epoch);
     }
     if (mayHaveLost || baseline != NO_LEADER) {
       resume(

@@ -35,6 +35,7 @@ record ReturningReplicas(ElectionRules rules, MetadataDelta delta, int broker) {
     List<Uuid> renamed = earlier == null ? List.of() : renamed(candidate, earlier);
     forEach(
         (id, directory) -> {
+          RecoveryDecisions.onReturned(delta, id, broker);
           if (restored.contains(directory) || !restored.isEmpty() && isUnknown(directory)) {
             RecoveryDecisions.onReplaced(delta, id, broker);
             recovery.distrust(delta, id, broker);

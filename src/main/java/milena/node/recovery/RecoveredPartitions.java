@@ -45,6 +45,8 @@ record RecoveredPartitions(Set<Integer> survivors, BrokerConfig node, RecoveryRe
       if (leader.isPresent() && assigned.replicas().size() > 1) {
         // If a lost broker returns with more records, it must not delete them as uncommitted.
         note = note.plus(RecoveryNote.Brokers.OVERRULED, assigned.replicas());
+        // The survivors compare their logs if the leader proves to be a copy, or damaged.
+        note = note.plus(RecoveryNote.Brokers.GIVEN_UP, absent(assigned));
       }
       if (!note.settings().isEmpty()) {
         events.add(HiddenConfig.recovery(id).replacedBy(note.settings()));
@@ -135,11 +137,14 @@ record RecoveredPartitions(Set<Integer> survivors, BrokerConfig node, RecoveryRe
         known.reassignment());
   }
 
+  private List<Integer> absent(PartitionImage partition) {
+    return partition.replicas().stream().filter(id -> !survivors.contains(id)).sorted().toList();
+  }
+
   /** Names a leader only where a comparison is pointless, or would wait for lost brokers. */
   private Optional<Integer> leader(
       TopicPartition name, PartitionImage partition, Map<Integer, Replica> found) {
-    List<Integer> absent =
-        partition.replicas().stream().filter(id -> !survivors.contains(id)).sorted().toList();
+    List<Integer> absent = absent(partition);
     if (absent.isEmpty()) {
       if (found.isEmpty()) {
         report.add(

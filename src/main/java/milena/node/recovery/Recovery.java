@@ -99,9 +99,9 @@ public final class Recovery {
           "This renames the node's stray directories back, and sets its metadata log aside.")) {
         return;
       }
-      // Only the owner can read a temporary file; the metadata has secrets.
-      Path written =
-          Files.createTempFile(inventoryFile.toAbsolutePath().getParent(), "inventory", null);
+      Path written = DurableFiles.temporary(inventoryFile);
+      Files.deleteIfExists(written); // left by a run that was killed
+      PrivateDirectory.createFile(written); // the metadata has secrets
       try {
         Files.write(written, own.encode());
         renameStrays(directories, own.replicas().stream());
@@ -201,13 +201,22 @@ public final class Recovery {
 
   /** Returns the metadata as it was read back. */
   private ClusterImage writeLog(List<MetadataEvent> events) throws IOException {
-    beginLog();
-    FoundingLog.write(new RaftSettings(node.nodeId(), List.of(node.nodeId()), unfinished), events);
-    ClusterImage written = StoredMetadata.read(unfinished);
-    if (written.lastSequence() != events.size()) {
-      throw new IOException("the new metadata log in " + unfinished + " is incomplete");
+    boolean wasInterrupted = Files.exists(unfinished);
+    try {
+      beginLog();
+      FoundingLog.write(
+          new RaftSettings(node.nodeId(), List.of(node.nodeId()), unfinished), events);
+      ClusterImage written = StoredMetadata.read(unfinished);
+      if (written.lastSequence() != events.size()) {
+        throw new IOException("the new metadata log in " + unfinished + " is incomplete");
+      }
+      return written;
+    } catch (IOException | RuntimeException e) {
+      if (!wasInterrupted) {
+        Utils.delete(unfinished.toFile()); // the old log is untouched, so the node may start
+      }
+      throw e;
     }
-    return written;
   }
 
   private void replaceLog() throws IOException {

@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +37,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.After;
 import org.junit.Assert;
+import org.junit.Assume;
 import org.junit.Rule;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
@@ -87,6 +90,25 @@ public class RecoverIT extends JUnitSuite {
   }
 
   @Test
+  public void aSurvivorContinuesFromACopyOfItsDisk() throws Exception {
+    configureThree();
+    start(1, 2, 3);
+    create("orders", List.of(2, 3, 1));
+    killAll();
+    for (String directory : List.of("1", "1b")) {
+      // A copy is told from the original by this file's inode.
+      Path mark = path(directory + "/milena.boot");
+      Files.move(Files.copy(mark, path("copy")), mark, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    recover(1, "--yes").printed("continue without brokers [2, 3]");
+    start(1);
+
+    awaitInSync("orders", 1);
+    assertEquals(VALUES, node().read("orders"));
+  }
+
+  @Test
   public void partitionDirectoriesOfSeveralBrokersAreEnough() throws Exception {
     configureThree();
     start(1, 2, 3);
@@ -104,7 +126,11 @@ public class RecoverIT extends JUnitSuite {
     Path stray = Files.exists(path("3/stray-0")) ? path("3/stray-0") : path("3b/stray-0");
     Files.move(stray, stray.resolveSibling("stray-0.id-stray"));
 
+    Path ofKilledRun = Files.writeString(path("2.json.tmp"), "secrets");
     recover(2, "--prepare", path("2.json"), "--yes").succeeded();
+    assertTrue(Files.notExists(ofKilledRun));
+    assertEquals(
+        "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(path("2.json"))));
     recover(3, "--prepare", path("3.json"), "--yes").succeeded();
     recover(1, path("2.json"), path("3.json"), "--yes")
         .printed("No metadata", "Recovered 4 topics");
@@ -223,6 +249,32 @@ public class RecoverIT extends JUnitSuite {
     assertEquals(VALUES, node().read("unreadable"));
     assertEquals("123456789", setting("after", "retention.ms"));
     assertEquals("both old logs are kept", 2, find("1", LOG + ".").size());
+  }
+
+  @Test
+  public void aRecoveryThatFailsOnAFullDiskLeavesTheNodeAsItWas() throws Exception {
+    SingleNode.config(path(""), "1");
+    start(1);
+    create("orders", List.of(1));
+    running.remove(1).close();
+    Files.move(path("1"), path("files"));
+    String disk = Files.createDirectory(path("1")).toString();
+    List<String> mount = List.of("mount", "-t", "tmpfs", "-o", "size=40m", "it", disk);
+    Assume.assumeTrue("a tmpfs can't be mounted here", StockTool.run("", mount).exitCode() == 0);
+    try {
+      StockTool.run("", List.of("cp", "-a", path("files") + "/.", disk)).succeeded();
+      long freeBytes = Files.getFileStore(path("1")).getUsableSpace();
+      Path filler = Files.write(path("1/filler"), new byte[(int) freeBytes - 100_000]);
+
+      rejected(recover(1, "--yes"), "full");
+      Files.delete(filler);
+
+      start(1);
+      assertEquals(VALUES, node().read("orders"));
+    } finally {
+      killAll();
+      StockTool.run("", List.of("umount", "-l", disk)).succeeded();
+    }
   }
 
   private void configureThree() throws IOException {

@@ -7,6 +7,7 @@ import static org.junit.Assert.assertTrue;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import milena.common.TopicIdPartition;
 import milena.log.segment.LeaderEpochs;
 import milena.metadata.BrokerIdentity;
@@ -21,6 +22,7 @@ import milena.metadata.MemberNode;
 import milena.metadata.PartitionImage;
 import milena.metadata.PreviousStop;
 import milena.metadata.RecoveryNote;
+import milena.metadata.RecoveryNote.Brokers;
 import milena.metadata.TopicEvent;
 import milena.metadata.decision.BrokerDecisions.Heartbeat;
 import milena.metadata.decision.ReplicaEvidence.Cut;
@@ -298,6 +300,48 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   }
 
   @Test
+  public void aControllerThatSurvivesALongPowerLossAwaitsOnlyBrokersThatFailedWithTheLeader() {
+    for (long failedEarlierMs : List.of(SESSION_MS, 2 * SESSION_MS)) {
+      image = Images.withTopic(Images.brokers(3), "t", Images.partition(1, 2, 3));
+      waits = new LogEndWaits(SESSION_MS, () -> nowMs);
+      stopBesideController(3);
+      nowMs += failedEarlierMs;
+      stopBesideController(2, 1);
+      nowMs += TimeUnit.HOURS.toMillis(1);
+      waits.onImage(image);
+      losePowerAndRestart(1, 2);
+      waits.onImage(image);
+
+      report(1, Kind.END, 0, 5, 5);
+      nowMs += LogEndWaits.SESSIONS_FOR_STOPPED_BROKER * SESSION_MS;
+      report(2, Kind.END, 0, 5, 9);
+
+      assertEquals(failedEarlierMs > SESSION_MS, partition().hasLeader());
+    }
+  }
+
+  @Test
+  public void aRestoredSurvivorDoesNotWaitForTheBrokersThatARecoveryGaveUp() {
+    stop(3, 2, 1);
+    RecoveryNote note = RecoveryNote.of(image, ID).plus(Brokers.GIVEN_UP, List.of(2, 3));
+    image = image.apply(HiddenConfig.recovery(ID).replacedBy(note.settings()));
+    restart(1, Images.directory(1), 50);
+    ClusterImage waiting = image;
+
+    report(1, Kind.END, 0, 5, 5);
+    assertEquals(1, partition().leader());
+    assertTrue(evidence(1).isElectedWithLoss());
+    assertEquals(Verdict.SET_ASIDE, evidence(3).judge(new Cut(0, 5, 0, 5, 7)));
+
+    image = waiting;
+    restart(3, Images.directory(3), -1);
+    report(1, Kind.END, 0, 5, 5);
+    assertFalse("broker 3 has returned after all", partition().hasLeader());
+    report(3, Kind.END, 0, 9, 9);
+    assertEquals(3, partition().leader());
+  }
+
+  @Test
   public void aReplicaThatWasDownBeforeAPowerLossIsNotAwaited() {
     losePowerAndRestart(1, 2);
     waits.onImage(image);
@@ -367,6 +411,13 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   private void stop(int... brokers) {
     for (int broker : brokers) {
       apply(new BrokerDecisions(rules).fence(image, List.of(image.brokers().get(broker))));
+    }
+  }
+
+  private void stopBesideController(int... brokers) {
+    for (int broker : brokers) {
+      waits.onImage(image);
+      stop(broker);
     }
   }
 

@@ -14,6 +14,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.function.Supplier;
 import milena.cli.client.CommandFailure;
 import milena.log.disk.DurableFiles;
+import milena.log.disk.PrivateDirectory;
 
 /**
  * Replaces a key file atomically and durably, so that a node never reads a partial file, even after
@@ -47,8 +48,7 @@ final class KeyFileChange {
 
   private static Path claim(Path next) throws IOException {
     try {
-      return Files.createFile(
-          next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+      return PrivateDirectory.createFile(next);
     } catch (FileAlreadyExistsException e) {
       throw new CommandFailure(
           "Another command is changing the key file. If none runs, remove " + next + ".");
