@@ -28,6 +28,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import javax.management.MBeanServer;
@@ -51,6 +52,7 @@ import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -177,6 +179,103 @@ public class UnfinishedRecordsIT extends JUnitSuite {
       assertSkipsNothing(taken, 50, isTransactional);
       assertSkipsNothing(restarted, 50, isTransactional);
     }
+  }
+
+  @Test
+  public void aHiddenFailureBeforeTheFirstCommitSkipsNothing() throws Exception {
+    RestartSettings soon = RestartSettings.create(Duration.ofMillis(1), Duration.ofMillis(1), 0);
+    List<Steps> hiding =
+        List.of(
+            (source, failing) -> slowAtFirst(source.take(1), failing),
+            (source, failing) -> slowAtFirst(source.take(1).async(), failing),
+            (source, failing) -> slowAtFirst(Source.lazySource(() -> source.take(1)), failing),
+            (source, failing) ->
+                slowAtFirst(source.take(1), failing)
+                    .recoverWithRetries(1, RuntimeException.class, Source::empty),
+            (source, failing) ->
+                RestartSource.onFailuresWithBackoff(
+                    soon, () -> source.groupBy(1, any -> 0).mergeSubstreams().map(failing::apply)));
+    for (Steps steps : hiding) {
+      for (boolean isTransactional : List.of(false, true)) {
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        assertSkipsNothing(
+            (source, failing) -> isFirst.getAndSet(false) ? steps.around(source, failing) : source,
+            0,
+            isTransactional);
+      }
+    }
+  }
+
+  /** Takes longer for the first record than a partition waits for a sink's failure. */
+  private static <T> Source<T, NotUsed> slowAtFirst(Source<T, ?> source, UnaryOperator<T> step) {
+    Executor late = CompletableFuture.delayedExecutor(1_500, TimeUnit.MILLISECONDS);
+    return source
+        .mapAsync(1, each -> CompletableFuture.supplyAsync(() -> step.apply(each), late))
+        .mapMaterializedValue(any -> NotUsed.notUsed());
+  }
+
+  @Test
+  public void aHiddenFailureSkipsNothingWithOffsetsStoredElsewhere() throws Exception {
+    AtomicBoolean hasFailed = new AtomicBoolean();
+    UnaryOperator<ConsumerRecord<String, String>> store =
+        record -> {
+          if (!hasFailed.getAndSet(true)) {
+            throw new IllegalStateException("the database is down");
+          }
+          seen.add(record.value());
+          return record;
+        };
+    Control control =
+        Consumer.plainPartitionedManualOffsetSource(
+                member,
+                Subscriptions.topics(topic),
+                assigned ->
+                    CompletableFuture.completedFuture(Map.of(partition, (long) seen.size())))
+            .mapAsyncUnordered(
+                2,
+                pair ->
+                    (hasFailed.get()
+                            ? pair.second().map(store::apply)
+                            : slowAtFirst(pair.second().take(1), store))
+                        .runWith(Sink.ignore(), STREAMS.system())
+                        .exceptionally(failure -> Done.done()))
+            .to(Sink.ignore())
+            .run(STREAMS.system());
+    until("the last record is stored", () -> seen.contains("old99"));
+    await(control.shutdown());
+    assertEquals(values("old", 100), seen);
+  }
+
+  @Test
+  public void aStreamThatFiltersOutAllItsRecordsAdvances() throws Exception {
+    var committer = Committer.<ConsumerMessage.CommittableOffset>sink(AT_THE_END.withMaxBatch(1));
+    Function<
+            Source<CommittableMessage<String, String>, NotUsed>,
+            Source<ConsumerMessage.CommittableOffset, NotUsed>>
+        onlyTheLast =
+            source ->
+                source.take(40).filter(each -> each.record().offset() == 99).map(this::process);
+    for (boolean isMerged : List.of(false, true)) {
+      String group = STREAMS.topic(1);
+      var partitions =
+          Consumer.committablePartitionedSource(
+                  member.withGroupId(group + "-group"), Subscriptions.topics(topic))
+              .map(pair -> onlyTheLast.apply(pair.second()));
+      DrainingControl<Done> control =
+          (isMerged
+                  ? partitions
+                      .flatMapMerge(2, each -> each)
+                      .toMat(committer, Consumer::createDrainingControl)
+                  : partitions
+                      .mapAsyncUnordered(2, each -> each.runWith(committer, STREAMS.system()))
+                      .toMat(Sink.ignore(), Consumer::createDrainingControl))
+              .run(STREAMS.system());
+      Await.until(
+          "the last record is committed",
+          () -> STREAMS.committed(group).equals(Map.of(partition, 100L)));
+      drain(control);
+    }
+    assertEquals(List.of("old99", "old99"), seen);
   }
 
   private void assertSkipsNothing(Steps steps, long failedOffset, boolean isTransactional)

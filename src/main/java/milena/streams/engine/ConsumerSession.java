@@ -75,8 +75,9 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
   /** A producer whose input has ended still has offsets, until this stage completes. */
   record Producing(CompletionStage<?> until) implements Command {}
 
-  /** The stream of one partition has ended before its records were committed. */
-  record HandOver(PartitionFeed feed, boolean hasFailed) implements Command {}
+  /** The source of one partition was cancelled before its records were committed. */
+  record HandOver(PartitionFeed feed, CompletableFuture<StreamOutcome> outcome)
+      implements Command {}
 
   /** A sink of any stream in the actor system has failed. */
   record SinkFailed() implements Command, DeadLetterSuppression {}

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import milena.streams.ConsumerSettings;
 import milena.streams.core.FeedState;
 import milena.streams.source.SourceEnd;
 
@@ -13,9 +14,10 @@ import milena.streams.source.SourceEnd;
  * source could commit past one that fails. It is owned by the session's actor.
  *
  * <p>The partition continues when those records are committed. Otherwise it restarts at its
- * committed offset, a second after its own sink has ended, or at the latest after {@code
- * stop-timeout}. Only a stream that has neither failed nor committed anything continues behind
- * uncommitted records: it filters them out, and would never advance.
+ * committed offset, a second after its stream has ended, or at the latest after {@code
+ * stop-timeout}. It continues behind uncommitted records only if its stream is known to have
+ * {@linkplain StreamOutcome#FINISHED finished} without any commit: such a stream filters them out,
+ * and would never advance. Timing decides only how many records are repeated.
  */
 final class FeedHandover {
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
@@ -32,7 +34,7 @@ final class FeedHandover {
   }
 
   private final PartitionFeed feed;
-  private final boolean hasFailed;
+  private final CompletableFuture<StreamOutcome> outcome;
   private final ConsumerSession.Parts parts;
   private final Rebalances rebalances;
   private final Sinks sinks;
@@ -48,7 +50,7 @@ final class FeedHandover {
       Sinks sinks,
       SerialExecutor owner) {
     this.feed = cancelled.feed();
-    this.hasFailed = cancelled.hasFailed();
+    this.outcome = cancelled.outcome();
     this.parts = parts;
     this.rebalances = rebalances;
     this.sinks = sinks;
@@ -56,12 +58,19 @@ final class FeedHandover {
   }
 
   /**
-   * Tells all partitioned sources that a sink has failed. Stages such as {@code groupBy} cancel
-   * without the cause, and a sink that has no offset yet doesn't know its source. An unrelated
-   * failure only repeats uncommitted records.
+   * Tells all partitioned sources that a sink has failed, so that they stop waiting for it. A sink
+   * that has no offset yet doesn't know its source. An unrelated failure only repeats uncommitted
+   * records.
    */
   static void reportFailure(Materializer materializer) {
     materializer.system().getEventStream().publish(new ConsumerSession.SinkFailed());
+  }
+
+  /** How long a partition waits for the records in progress. */
+  static Duration limit(ConsumerSettings<?, ?> settings) {
+    return SourceEnd.STOPPED
+        .commitTime(settings.stopTimeout(), SourceEnd.Downstream.UNKNOWN)
+        .orElseThrow();
   }
 
   void check() {
@@ -70,19 +79,21 @@ final class FeedHandover {
     }
     long nowNanos = System.nanoTime();
     ownSink = feed.takeOwnSink().orElse(ownSink);
-    boolean mayHaveFailed = hasFailed || sinks.hasAnyFailedSince(startNanos - GRACE_NANOS);
-    Duration limit =
-        SourceEnd.STOPPED
-            .commitTime(parts.settings().stopTimeout(), SourceEnd.Downstream.UNKNOWN)
-            .orElseThrow();
-    boolean mayWait = Duration.ofNanos(nowNanos - startNanos).compareTo(limit) < 0;
-    if (mayWait && (sinks.isProducing() || !mayHaveFailed && !ownSink.isDone())) {
+    StreamOutcome end = outcome.getNow(null);
+    boolean hasCommitted = feed.query(FeedState::hasCommitted);
+    boolean mayHaveFailed =
+        end == StreamOutcome.FAILED || sinks.hasAnyFailedSince(startNanos - GRACE_NANOS);
+    boolean mayBeRunning =
+        end == null || !ownSink.isDone() || end == StreamOutcome.UNKNOWN && !hasCommitted;
+    boolean mayWait =
+        Duration.ofNanos(nowNanos - startNanos).compareTo(limit(parts.settings())) < 0;
+    if (mayWait && (sinks.isProducing() || !mayHaveFailed && mayBeRunning)) {
       busyNanos = nowNanos;
     }
     boolean isCommitted = feed.query(FeedState::isAllCommitted);
     if (!isCommitted && nowNanos - busyNanos < GRACE_NANOS) {
       owner.later(CHECK_INTERVAL, this::check);
-    } else if (!isCommitted && (mayHaveFailed || feed.query(FeedState::hasCommitted))) {
+    } else if (!isCommitted && (mayHaveFailed || hasCommitted || end != StreamOutcome.FINISHED)) {
       rebalances.restart(feed);
     } else if (feed.isAtEnd()) {
       feed.close();

@@ -1,5 +1,6 @@
 package milena.streams.engine;
 
+import akka.actor.ActorRef;
 import akka.stream.Attributes;
 import akka.stream.Outlet;
 import akka.stream.SourceShape;
@@ -7,10 +8,13 @@ import akka.stream.SubscriptionWithCancelException.NonFailureCancellation;
 import akka.stream.stage.GraphStage;
 import akka.stream.stage.GraphStageLogic;
 import akka.stream.stage.OutHandler;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import milena.streams.ConsumerMessage.OffsetKeeper;
 import milena.streams.ConsumerSettings;
+import milena.streams.core.FeedState;
 import milena.streams.source.SourcePlugins;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
@@ -24,8 +28,8 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
    *
    * @param keepsOffsets whether the application commits or stores offsets
    * @param resumes the outer source's supervision strategy
-   * @param onCancelled called on any thread when a feed is free again, with whether its stream has
-   *     failed
+   * @param actor runs the outer source
+   * @param onCancelled called on any thread when a feed is free again, with the end of its stream
    */
   record Outer<K, V, M>(
       ConsumerSettings<K, V> settings,
@@ -34,14 +38,17 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
       Emission<K, V, M> emission,
       boolean keepsOffsets,
       Predicate<Throwable> resumes,
-      BiConsumer<PartitionFeed, Boolean> onCancelled) {}
+      ActorRef actor,
+      BiConsumer<PartitionFeed, CompletableFuture<StreamOutcome>> onCancelled) {}
+
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(10);
 
   private final Outer<K, V, M> outer;
   private final PartitionFeed feed;
   private final Outlet<M> out = Outlet.create("records");
   private final SourceShape<M> shape = SourceShape.of(out);
 
-  /** After a failure, another materialization would continue behind the failed record. */
+  /** Another materialization would continue behind records that may have failed. */
   private volatile boolean isSpent;
 
   PartitionSource(Outer<K, V, M> outer, PartitionFeed feed) {
@@ -59,12 +66,12 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
     return new Logic(outer.resumes().or(failure -> CommitterStage.resumes(inherited, failure)));
   }
 
-  private final class Logic extends GraphStageLogic implements OutHandler {
+  private final class Logic extends TaskLogic implements OutHandler {
     private final Predicate<Throwable> resumes;
-    private FeedReader<K, V> reader;
+    private final CompletableFuture<StreamOutcome> outcome = new CompletableFuture<>();
 
-    /** Stays true if the stream is terminated abruptly. */
-    private boolean hasFailed = true;
+    /** Null before the start, and after the feed was returned. */
+    private FeedReader<K, V> reader;
 
     Logic(Predicate<Throwable> resumes) {
       super(shape);
@@ -89,6 +96,9 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
     }
 
     private void onReady() {
+      if (reader == null) {
+        return;
+      }
       reader.heard();
       if (feed.failure() != null) {
         failStage(feed.failure());
@@ -117,20 +127,53 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
 
     @Override
     public void onDownstreamFinish(Throwable cause) {
-      hasFailed = !(cause instanceof NonFailureCancellation);
-      cancelStage(cause);
+      if (!(cause instanceof NonFailureCancellation)) {
+        cancelStage(cause);
+      } else if (!hasUnfinishedRecords()) {
+        outcome.complete(StreamOutcome.FINISHED);
+        cancelStage(cause);
+      } else {
+        // The stage stays to see how its stream ends.
+        setKeepGoing(true);
+        returnFeed();
+        later(FeedHandover.limit(outer.settings()), () -> endWith(StreamOutcome.UNKNOWN));
+        checkStream();
+      }
+    }
+
+    private boolean hasUnfinishedRecords() {
+      return outer.keepsOffsets() && !feed.query(FeedState::isAllCommitted);
+    }
+
+    private void checkStream() {
+      if (feed.isClosed() || !hasUnfinishedRecords()) {
+        endWith(StreamOutcome.UNKNOWN); // nobody needs to know any more
+        return;
+      }
+      StreamOutcome.of(this, outer.actor())
+          .ifPresentOrElse(this::endWith, () -> later(CHECK_INTERVAL, this::checkStream));
+    }
+
+    private void endWith(StreamOutcome end) {
+      outcome.complete(end);
+      completeStage();
+    }
+
+    private void returnFeed() {
+      if (reader != null) {
+        isSpent = hasUnfinishedRecords();
+        reader.returnUnread();
+        reader.close();
+        reader = null;
+        feed.stop();
+        outer.onCancelled().accept(feed, outcome);
+      }
     }
 
     @Override
     public void postStop() {
-      if (reader == null) {
-        return;
-      }
-      isSpent = hasFailed && outer.keepsOffsets();
-      reader.returnUnread();
-      reader.close();
-      feed.stop();
-      outer.onCancelled().accept(feed, hasFailed);
+      outcome.complete(StreamOutcome.FAILED); // also if the stream is terminated abruptly
+      returnFeed();
     }
   }
 }

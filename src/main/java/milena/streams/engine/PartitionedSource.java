@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import milena.streams.ConsumerMessage.OffsetKeeper;
 import milena.streams.ConsumerSettings;
@@ -60,7 +61,8 @@ public final class PartitionedSource<K, V, M>
               emission,
               keepsOffsets(),
               resumes,
-              (feed, hasFailed) -> tasks.invoke(() -> onCancelled(feed, hasFailed)));
+              StreamOutcome.actorOf(this),
+              this::onCancelled);
     }
 
     @Override
@@ -86,15 +88,24 @@ public final class PartitionedSource<K, V, M>
       }
     }
 
-    private void onCancelled(PartitionFeed feed, boolean hasFailed) {
+    /** Offsets that the application stores itself are unknown, so only the outcome can decide. */
+    private void onCancelled(PartitionFeed feed, CompletableFuture<StreamOutcome> outcome) {
+      Runnable next = () -> tasks.invoke(() -> continueOrHandOver(feed, outcome));
+      if (emission.commits()) {
+        next.run();
+      } else {
+        outcome.thenRun(next);
+      }
+    }
+
+    private void continueOrHandOver(PartitionFeed feed, CompletableFuture<StreamOutcome> outcome) {
       if (feed.isClosed()) {
         return;
       }
-
       if (keepsOffsets()
-          && (hasFailed || emission.commits())
+          && (emission.commits() || outcome.join() != StreamOutcome.FINISHED)
           && !feed.query(FeedState::isAllCommitted)) {
-        handOver(feed, hasFailed);
+        handOver(feed, outcome);
       } else if (feed.isAtEnd()) {
         feed.close();
       } else {

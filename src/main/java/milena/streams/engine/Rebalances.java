@@ -105,7 +105,10 @@ final class Rebalances {
     return running;
   }
 
-  /** Reads a partition whose own stream has failed again, from its committed or stored offset. */
+  /**
+   * Reads a partition again whose own stream has left records unfinished, from its committed or
+   * stored offset.
+   */
   void restart(PartitionFeed failed) {
     failed.close();
     owner.onComplete(offsets.flush(), (done, none) -> reopen(failed));
@@ -115,7 +118,7 @@ final class Rebalances {
     List<PartitionFeed> opened = feeds.reopen(failed);
     if (!opened.isEmpty()) {
       LOG.warn(
-          "The stream of {} has failed; emitting its uncommitted records again",
+          "The stream of {} has failed or ended early; emitting its uncommitted records again",
           failed.partition());
       start(opened, Set.of(failed.partition()), failed.query(FeedState::lowestOffset));
     }

@@ -12,6 +12,7 @@ import akka.stream.stage.GraphStageLogic;
 import akka.stream.stage.OutHandler;
 import java.util.Collection;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import milena.client.Calls;
 import milena.streams.ConsumerMessage.OffsetKeeper;
@@ -170,8 +171,8 @@ abstract class SourceStage<K, V, M, T>
     }
 
     /** The session adds this feed again, or one that replaces it. */
-    void handOver(PartitionFeed feed, boolean hasFailed) {
-      session.tell(new ConsumerSession.HandOver(feed, hasFailed));
+    void handOver(PartitionFeed feed, CompletableFuture<StreamOutcome> outcome) {
+      session.tell(new ConsumerSession.HandOver(feed, outcome));
     }
 
     @Override
