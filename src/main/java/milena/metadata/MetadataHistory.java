@@ -90,7 +90,7 @@ public record MetadataHistory(
     return null;
   }
 
-  private Term lastTerm() {
+  Term lastTerm() {
     return terms.get(terms.size() - 1);
   }
 

@@ -20,13 +20,15 @@ import org.apache.kafka.common.config.TopicConfig;
  *     Producer ids and broker epochs continued at a multiple of it
  * @param cause says how the rollback was detected, as a clause for the operator
  */
-public record Rollback(int epoch, long declaredMs, String cause, boolean isAccepted) {
+public record Rollback(
+    int epoch, long declaredMs, String cause, LostChanges lost, boolean isAccepted) {
   /** How many elections of one partition may be lost, in addition to one for each second. */
   public static final int EPOCHS_SKIPPED = 10_000;
 
   private static final long IDS_PER_EPOCH = 10_000_000;
   private static final long START_OF_2026_MS = 1_767_225_600_000L;
-  private static final Rollback NONE = new Rollback(0, START_OF_2026_MS, "", true);
+  private static final Rollback NONE =
+      new Rollback(0, START_OF_2026_MS, "", LostChanges.NONE, true);
 
   public static Rollback of(ClusterImage image) {
     Map<String, String> fields = HiddenConfig.ROLLBACK.in(image);
@@ -36,12 +38,13 @@ public record Rollback(int epoch, long declaredMs, String cause, boolean isAccep
             Integer.parseInt(fields.get("epoch")),
             Long.parseLong(fields.get("declared.ms")),
             fields.get("cause"),
+            LostChanges.parse(fields.getOrDefault("lost", "")),
             Boolean.parseBoolean(fields.get("accepted")));
   }
 
   /** Whether the settings may be outdated, so that nothing may be deleted because of them. */
   public static boolean isPending(ClusterImage image) {
-    return !of(image).isAccepted;
+    return "false".equals(HiddenConfig.ROLLBACK.in(image).get("accepted"));
   }
 
   /** What to add to the number of an event to get a number that no lost event had. */
@@ -78,7 +81,28 @@ public record Rollback(int epoch, long declaredMs, String cause, boolean isAccep
     }
     long skipped = image.nextProducerId() + EPOCHS_SKIPPED * IDS_PER_EPOCH;
     events.add(new ProducerIdsAllocated(Math.max(skipped, epoch * IDS_PER_EPOCH)));
-    events.add(new Rollback(epoch, nowMs, cause, false).stored());
+    events.add(new Rollback(epoch, nowMs, cause, of(image).lost, false).stored());
+    return events;
+  }
+
+  /**
+   * Returns the events that add a lost history to the last rollback, which has skipped its numbers.
+   * Deletions pause again if that rollback was accepted.
+   */
+  public static List<MetadataEvent> addLost(
+      ClusterImage image, MetadataHistory history, String cause) {
+    Rollback last = of(image);
+    List<MetadataEvent> events = new ArrayList<>();
+    Map<String, String> fields = new HashMap<>(HiddenConfig.ROLLBACK.in(image));
+    fields.put("lost", last.lost.plus(history).format());
+    if (last.isAccepted) {
+      image
+          .topics()
+          .values()
+          .forEach(each -> stopRemoteDeletion(image, each).ifPresent(events::add));
+      fields.putAll(Map.of("cause", cause, "accepted", "false"));
+    }
+    events.add(HiddenConfig.ROLLBACK.replacedBy(fields));
     return events;
   }
 
@@ -105,7 +129,7 @@ public record Rollback(int epoch, long declaredMs, String cause, boolean isAccep
 
   /** The event with which an operator accepts the remaining metadata. */
   public MetadataEvent accepted() {
-    return new Rollback(epoch, declaredMs, cause, true).stored();
+    return new Rollback(epoch, declaredMs, cause, lost, true).stored();
   }
 
   private MetadataEvent stored() {
@@ -114,6 +138,7 @@ public record Rollback(int epoch, long declaredMs, String cause, boolean isAccep
             "epoch", Integer.toString(epoch),
             "declared.ms", Long.toString(declaredMs),
             "cause", cause,
+            "lost", lost.format(),
             "accepted", Boolean.toString(isAccepted)));
   }
 }

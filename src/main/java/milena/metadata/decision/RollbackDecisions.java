@@ -47,10 +47,10 @@ public final class RollbackDecisions {
       long nowMs) {
     MetadataDelta delta = new MetadataDelta(image);
     if (isLost(image, stored)) {
-      declare(delta, node.id(), stored, nowMs);
+      onLost(delta, node.id(), stored, nowMs);
     }
     if (isLost(image, applied)) {
-      declare(delta, node.id(), applied, nowMs);
+      onLost(delta, node.id(), applied, nowMs);
       delta.add(new MemberEvent.NodeGone(node.id(), node.uid()));
       return Optional.of(delta.propose(Outcome.of(FORKED)));
     }
@@ -64,7 +64,7 @@ public final class RollbackDecisions {
       return Optional.empty();
     }
     MetadataDelta delta = new MetadataDelta(image);
-    declare(delta, brokerId, applied, nowMs);
+    onLost(delta, brokerId, applied, nowMs);
     return Optional.of(delta.propose(RETRY));
   }
 
@@ -75,25 +75,31 @@ public final class RollbackDecisions {
         && !MetadataHistory.of(image).contains(known);
   }
 
+  private static void onLost(MetadataDelta delta, int nodeId, MetadataHistory lost, long nowMs) {
+    String cause =
+        lost.hasUnknownEnd()
+            ? "a majority of the controllers was started from incomplete files, or from copies made without a clean shutdown"
+            : "node " + nodeId + " knew changes that the controllers have lost";
+    if (!Rollback.of(delta.image()).covers(lost.rollbackEpoch())) {
+      declare(delta, lost.rollbackEpoch(), nowMs, cause);
+    }
+    if (!Rollback.of(delta.image()).lost().includes(lost)) {
+      Rollback.addLost(delta.image(), lost, cause).forEach(delta::add);
+    }
+  }
+
   /**
    * All nodes restart, which discards whatever they derived from the lost events: their roles,
    * their blocks of producer ids, and their Akka cluster.
    */
-  private static void declare(MetadataDelta delta, int nodeId, MetadataHistory lost, long nowMs) {
+  private static void declare(MetadataDelta delta, int usedEpoch, long nowMs, String cause) {
     ClusterImage image = delta.image();
-    if (Rollback.of(image).covers(lost.rollbackEpoch())) {
-      return;
-    }
     for (TopicImage topic : image.topics().values()) {
       for (int i = 0; i < topic.partitions().size(); i++) {
         stop(delta, new TopicIdPartition(topic.id(), i), topic.partition(i));
       }
     }
-    String cause =
-        lost.hasUnknownEnd()
-            ? "a majority of the controllers was started from incomplete files, or from copies made without a clean shutdown"
-            : "node " + nodeId + " knew changes that the controllers have lost";
-    Rollback.declare(delta.image(), lost.rollbackEpoch(), nowMs, cause).forEach(delta::add);
+    Rollback.declare(delta.image(), usedEpoch, nowMs, cause).forEach(delta::add);
     for (BrokerImage broker : image.brokers().values()) {
       delta.add(new BrokerStateChanged(broker.id(), broker.epoch(), true, false));
     }

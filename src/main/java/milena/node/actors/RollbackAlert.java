@@ -1,7 +1,6 @@
 package milena.node.actors;
 
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Optional;
 import milena.common.Problem;
 import milena.common.Problems;
@@ -26,9 +25,9 @@ record RollbackAlert(Problems problems, Optional<Path> forkedLog) {
     }
     String text =
         ("The cluster's metadata was rolled back: %s. Recent changes of topics, configs, ACLs and users may"
-                + " be lost, so retention, compaction and offset expiry have been paused since %s. Repeat"
+                + " be lost, so retention, compaction and offset expiry are paused. Repeat"
                 + " those changes, then run: milena cluster accept-rollback")
-            .formatted(rollback.cause(), Instant.ofEpochSecond(rollback.declaredMs() / 1000));
+            .formatted(rollback.cause());
     problems.report(KEY, new Problem(Problem.Kind.DATA_AT_RISK, Problem.CLUSTER, text));
     forkedLog.ifPresent(this::reportFork);
   }

@@ -191,12 +191,11 @@ final class RecoveryPlan {
                 topics.stream().flatMap(FoundTopic::replicas).mapToInt(Replica::leaderEpoch))
             .max()
             .orElseThrow();
+    String cause = "'milena recover' rebuilt it on node " + config.broker().nodeId();
+    events.addAll(Rollback.declare(image, usedEpoch, nowMs, cause));
+    // The new log has a history of its own, so the history that it was built from counts as lost.
     events.addAll(
-        Rollback.declare(
-            image,
-            usedEpoch,
-            nowMs,
-            "'milena recover' rebuilt it on node " + config.broker().nodeId()));
+        Rollback.addLost(ClusterImage.EMPTY.applyAll(events), MetadataHistory.of(base), cause));
     Map<String, String> rollback =
         new HashMap<>(HiddenConfig.ROLLBACK.in(ClusterImage.EMPTY.applyAll(events)));
     Age age = hasUsers ? sources.get(0).age() : Age.NONE;

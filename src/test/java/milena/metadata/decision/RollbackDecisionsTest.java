@@ -6,6 +6,7 @@ import static org.junit.Assert.assertNotEquals;
 import static org.junit.Assert.assertTrue;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import milena.common.Outcome;
 import milena.metadata.ClusterEvent.ClusterNamed;
@@ -97,6 +98,24 @@ public class RollbackDecisionsTest extends JUnitSuite {
     assertEquals(RollbackDecisions.FORKED, running.reply().toError());
     assertFalse("a deposed controller must not get this reply out", running.events().isEmpty());
     assertFalse(Rollback.isPending(Images.after(image, running)));
+  }
+
+  @Test
+  public void lostChangesThatAppearAfterTheAcceptanceNeedAnotherOne() {
+    ClusterImage pending = revealed(inTerm(copy, 2, 0), lost);
+    int epoch = Rollback.of(pending).epoch();
+    ClusterImage accepted = Images.after(pending, RollbackDecisions.accept(pending, epoch));
+    assertEquals(Optional.empty(), restarted(accepted, withEvents(copy, 2)));
+
+    for (ClusterImage continued : List.of(withEvents(lost, 1), inTerm(copy, 3, 0))) {
+      ClusterImage image = revealed(accepted, continued);
+      assertTrue(Rollback.isPending(image));
+      assertEquals("no partition stops again", accepted.topics(), image.topics());
+
+      image = Images.after(image, RollbackDecisions.accept(image, epoch));
+      assertEquals(Optional.empty(), restarted(image, continued));
+      assertEquals(Optional.empty(), restarted(image, lost));
+    }
   }
 
   @Test

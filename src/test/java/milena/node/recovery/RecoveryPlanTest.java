@@ -27,6 +27,7 @@ import milena.metadata.PartitionImage;
 import milena.metadata.Rollback;
 import milena.metadata.TopicEvent;
 import milena.metadata.decision.DeletedTopic;
+import milena.metadata.decision.RollbackDecisions;
 import milena.metadata.format.ImageCodec;
 import milena.node.recovery.Inventory.Replica;
 import milena.node.settings.NodeConfig;
@@ -219,6 +220,21 @@ public class RecoveryPlanTest extends JUnitSuite {
     assertTrue(report, report.contains("remote storage is newer"));
     recover(node(1, List.of(KNOWN)));
     assertFalse(report, report.contains("remote storage is newer"));
+  }
+
+  @Test
+  public void onlyChangesThatTheRecoveryLackedPauseDeletionsAgain() {
+    ClusterImage earlier = KNOWN.apply(MetadataHistory.of(KNOWN).nextTerm(1));
+    ClusterImage used = earlier.apply(MetadataHistory.of(earlier).nextTerm(2));
+    ClusterImage later = used.apply(new ClusterEvent.ConfigsReplaced(ORDERS, Map.of()));
+    ClusterImage recovered = recover(node(1, List.of(used)));
+    ClusterImage accepted = recovered.apply(Rollback.of(recovered).accepted());
+
+    for (ClusterImage known : List.of(KNOWN, earlier, used, later)) {
+      var proposal =
+          RollbackDecisions.checkBroker(accepted, 2, MetadataHistory.endOf(known), 0).orElseThrow();
+      assertEquals(known == later, Rollback.isPending(accepted.applyAll(proposal.events())));
+    }
   }
 
   @Test
