@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import milena.common.OffsetAndEpoch;
 import milena.common.StartFailure;
 import org.apache.kafka.common.TopicPartition;
@@ -18,6 +19,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param clusterId null if the node's directories name none
  * @param allowsWithoutAcls whether the node has an authorizer that opens resources without ACLs
  * @param hasKeys whether the node has a key file
+ * @param internalPartitions the partition counts of internal topics that the node's settings give
  */
 record Inventory(
     int nodeId,
@@ -25,6 +27,7 @@ record Inventory(
     long createdMs,
     boolean allowsWithoutAcls,
     boolean hasKeys,
+    Map<String, Integer> internalPartitions,
     List<Metadata> metadata,
     List<Replica> replicas) {
   private static final ObjectMapper JSON =

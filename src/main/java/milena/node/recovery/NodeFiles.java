@@ -71,8 +71,20 @@ final class NodeFiles {
         !node.layers().text(AclSettings.CLASS_NAME).isBlank()
             && node.layers().flag("allow.everyone.if.no.acl.found"),
         config.keys().file().isPresent(),
+        internalPartitions(node),
         node.isController() ? metadata(node.directories().metadata()) : List.of(),
         replicas());
+  }
+
+  private static Map<String, Integer> internalPartitions(BrokerConfig node) {
+    Map<String, Integer> counts = new HashMap<>();
+    RecoveredPartitions.COUNT_SETTINGS.forEach(
+        (topic, setting) -> {
+          if (node.layers().given().containsKey(setting)) {
+            counts.put(topic, node.layers().integer(setting));
+          }
+        });
+    return counts;
   }
 
   /** Includes the logs that a rollback or an earlier recovery has set aside. */

@@ -6,15 +6,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import milena.common.TopicIdPartition;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.InternalTopics;
 import milena.metadata.HiddenConfig;
 import milena.metadata.MetadataEvent;
-import milena.metadata.NewTopic;
 import milena.metadata.PartitionImage;
 import milena.metadata.RecoveryNote;
 import milena.metadata.Rollback;
@@ -22,6 +21,7 @@ import milena.metadata.TopicEvent;
 import milena.node.recovery.Inventory.Replica;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
 
 /**
  * Assigns the replicas of recovered partitions, and decides who may lead. The stored ISR may be
@@ -29,7 +29,14 @@ import org.apache.kafka.common.Uuid;
  *
  * @param survivors the nodes that have an inventory
  */
-record RecoveredPartitions(Set<Integer> survivors, BrokerConfig node, RecoveryReport report) {
+record RecoveredPartitions(List<Inventory> survivors, BrokerConfig node, RecoveryReport report) {
+  /** The setting with the partition count of each coordinator's topic. */
+  static final Map<String, String> COUNT_SETTINGS =
+      Map.of(
+          Topic.GROUP_METADATA_TOPIC_NAME, "offsets.topic.num.partitions",
+          Topic.TRANSACTION_STATE_TOPIC_NAME, "transaction.state.log.num.partitions",
+          Topic.SHARE_GROUP_STATE_TOPIC_NAME, "share.coordinator.state.topic.num.partitions");
+
   /** Returns the topic's creation, followed by the notes of its partitions. */
   List<MetadataEvent> events(FoundTopic topic) {
     List<PartitionImage> partitions = new ArrayList<>();
@@ -62,12 +69,30 @@ record RecoveredPartitions(Set<Integer> survivors, BrokerConfig node, RecoveryRe
    */
   private int count(FoundTopic topic) {
     int found = topic.directories().isEmpty() ? 0 : topic.directories().lastKey() + 1;
-    boolean isIncomplete = topic.known().isEmpty() && topic.directories().size() < found;
-    return Math.max(
-        found,
-        isIncomplete
-            ? InternalTopics.find(topic.name(), node).map(NewTopic::partitions).orElse(0)
-            : topic.known().size());
+    if (!topic.known().isEmpty() || !COUNT_SETTINGS.containsKey(topic.name())) {
+      return Math.max(found, topic.known().size());
+    }
+    // A default counts only if partitions are missing: the settings file may be a new one.
+    int unset =
+        topic.directories().size() < found
+            ? InternalTopics.find(topic.name(), node).orElseThrow().partitions()
+            : found;
+    int configured =
+        survivors.stream()
+            .flatMap(each -> Stream.ofNullable(each.internalPartitions().get(topic.name())))
+            .max(Integer::compare)
+            .orElse(unset);
+    int count = Math.max(found, configured);
+    if (count > topic.directories().size()) {
+      report.add(
+          "Warning: %s gets %d partitions, of which %d were found. With a wrong count, coordinators don't find their state. If the topic had another count, correct %s on all nodes, and start again."
+              .formatted(
+                  topic.name(),
+                  count,
+                  topic.directories().size(),
+                  COUNT_SETTINGS.get(topic.name())));
+    }
+    return count;
   }
 
   /**
@@ -138,7 +163,10 @@ record RecoveredPartitions(Set<Integer> survivors, BrokerConfig node, RecoveryRe
   }
 
   private List<Integer> absent(PartitionImage partition) {
-    return partition.replicas().stream().filter(id -> !survivors.contains(id)).sorted().toList();
+    return partition.replicas().stream()
+        .filter(id -> survivors.stream().noneMatch(each -> each.nodeId() == id))
+        .sorted()
+        .toList();
   }
 
   /** Names a leader only where a comparison is pointless, or would wait for lost brokers. */

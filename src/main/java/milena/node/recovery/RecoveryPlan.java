@@ -10,9 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import milena.broker.tier.upkeep.StoredImage;
@@ -301,8 +299,7 @@ final class RecoveryPlan {
 
   private List<MetadataEvent> topicEvents(
       Collection<FoundTopic> topics, ClusterImage base, RemoteRemains remote) {
-    Set<Integer> survivors = nodes.stream().map(Inventory::nodeId).collect(Collectors.toSet());
-    RecoveredPartitions partitions = new RecoveredPartitions(survivors, config.broker(), report);
+    RecoveredPartitions partitions = new RecoveredPartitions(nodes, config.broker(), report);
     RecoveredConfigs configs =
         new RecoveredConfigs(
             base,

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import milena.access.AclDecisions;
 import milena.access.AclRules;
 import milena.common.OffsetAndEpoch;
@@ -42,6 +43,7 @@ import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
 public class RecoveryPlanTest extends JUnitSuite {
+  private static final String OFFSETS = "__consumer_offsets";
   private static final Uuid OLD = new Uuid(1, 1);
   private static final Uuid NEW = new Uuid(1, 2);
   private static final ConfigResource ORDERS =
@@ -238,6 +240,40 @@ public class RecoveryPlanTest extends JUnitSuite {
   }
 
   @Test
+  public void theOffsetsTopicGetsThePartitionCountOfTheBrokersSettings() {
+    Map<String, Integer> three = Map.of(OFFSETS, 3);
+    assertEquals(3, recoveredOffsetsPartitions(three, 0, 2));
+    assertTrue(report, report.contains("gets 3 partitions, of which 2 were found"));
+    assertEquals(3, recoveredOffsetsPartitions(three, 0, 1));
+    assertEquals(50, recoveredOffsetsPartitions(Map.of(), 0, 2));
+    assertEquals(3, recoveredOffsetsPartitions(Map.of(), 0, 1, 2));
+    assertFalse(report, report.contains("of which"));
+  }
+
+  private int recoveredOffsetsPartitions(Map<String, Integer> configured, int... found) {
+    List<Replica> replicas =
+        IntStream.of(found)
+            .mapToObj(
+                index ->
+                    new Replica(
+                        OFFSETS + "-" + index,
+                        Uuid.ZERO_UUID.toString(),
+                        OFFSETS,
+                        index,
+                        OLD.toString(),
+                        0,
+                        new OffsetAndEpoch(1, 0),
+                        0,
+                        null,
+                        false,
+                        true,
+                        false))
+            .toList();
+    Inventory broker = new Inventory(4, "c", 0, false, false, configured, List.of(), replicas);
+    return recover(node(1, List.of()), broker).topic(OFFSETS).partitions().size();
+  }
+
+  @Test
   public void noneOrTwoClustersAreRejected() {
     ClusterImage other = ClusterImage.EMPTY.apply(new ClusterEvent.ClusterNamed("other"));
     Assert.assertThrows(StartFailure.class, () -> recover(node(1, List.of(other))));
@@ -287,6 +323,7 @@ public class RecoveryPlanTest extends JUnitSuite {
         0,
         true,
         false,
+        Map.of(),
         logs.stream()
             .map(image -> new Inventory.Metadata("log", ImageCodec.encode(image), 0))
             .toList(),
