@@ -23,6 +23,7 @@ import milena.common.CborSerializable;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataHistory;
 import milena.metadata.VoterLog;
+import milena.metadata.decision.MembershipDecisions;
 import milena.metadata.decision.RollbackDecisions;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -351,6 +352,11 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
       awaitOwnRun();
     } else if (announced.outcome().toError() == RollbackDecisions.FORKED) {
       setup.history.onForked(setup.log.image());
+      return Behaviors.ignore();
+    } else if (announced.outcome().toError() == MembershipDecisions.REMOVED) {
+      // A removed run is never added as a voter, so its own log would never show the removal.
+      getContext().getLog().warn("The cluster has removed this incarnation of the node");
+      setup.history.restart().run();
       return Behaviors.ignore();
     } else if (announced.outcome().toError() == Errors.DUPLICATE_BROKER_REGISTRATION) {
       setup.listener.onRefused(announced.outcome().message());

@@ -32,6 +32,8 @@ import org.apache.kafka.common.protocol.Errors;
  * alive.
  */
 public final class MembershipDecisions {
+  /** Tells a process that it is gone, so its node must restart. Earlier releases ignore it. */
+  public static final Errors REMOVED = Errors.STALE_BROKER_EPOCH;
 
   private MembershipDecisions() {}
 
@@ -47,7 +49,7 @@ public final class MembershipDecisions {
   public static Proposal<Outcome> announce(
       ClusterImage image, MemberNode node, int metadataVersion, NodeSessions.Claim claim) {
     if (image.membership().isGone(node.uid())) {
-      return Proposal.reply(Outcome.SUCCESS);
+      return Proposal.reply(Outcome.of(REMOVED));
     }
     if (claim == NodeSessions.Claim.OPEN) {
       return Proposal.reply(Outcome.of(Errors.BROKER_NOT_AVAILABLE));

@@ -4,12 +4,24 @@ import static milena.testing.FileTrees.copy;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
+import akka.actor.testkit.typed.javadsl.TestProbe;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import milena.broker.controller.Controller;
+import milena.broker.controller.Controller.AnnounceNode;
 import milena.broker.raft.TestVoters;
 import milena.broker.raft.TestVoters.Leading;
+import milena.it.fixture.Await;
 import milena.metadata.ClusterEvent.ClusterNamed;
+import milena.metadata.ClusterImage;
+import milena.metadata.FormatVersion;
+import milena.metadata.MemberEvent;
+import milena.metadata.MemberNode;
+import milena.metadata.decision.MembershipDecisions;
+import milena.metadata.decision.NodeSessions.Claim;
 import org.junit.Rule;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -44,6 +56,28 @@ public class VoterAdmissionTest extends JUnitSuite {
     start(2, true);
     start(3, true);
     voters.nobodyLeads("there was a cluster");
+  }
+
+  @Test
+  public void aVoterRestartsIfTheClusterRemovesItsRunBeforeItHasTheLog() throws Exception {
+    for (int id : TestVoters.IDS) {
+      start(id, true);
+    }
+    int joining = voters.leader().id() % 3 + 1;
+    stop(joining);
+    voters.wipe(joining);
+    TestProbe<Controller.Command> controller = voters.kit().createTestProbe();
+    CompletableFuture<Void> restarted = new CompletableFuture<>();
+    admissions.connect(controller.ref(), () -> restarted.complete(null));
+    start(joining, false);
+
+    AnnounceNode announcement = controller.expectMessageClass(AnnounceNode.class, Await.LIMIT);
+    MemberNode run = announcement.node();
+    ClusterImage image = ClusterImage.EMPTY.apply(new MemberEvent.NodeGone(run.id(), run.uid()));
+    announcement.refuse(
+        MembershipDecisions.announce(image, run, FormatVersion.LATEST, Claim.GRANTED).reply());
+
+    restarted.get(Await.LIMIT.toSeconds(), TimeUnit.SECONDS);
   }
 
   @Test
