@@ -12,6 +12,7 @@ import java.util.stream.Stream;
  *
  * @param commitDelayMs added to the response of each commit
  * @param settles whether the stream catches up before and after a topic is truncated or recreated
+ * @param window the source of each partition is cancelled after so many records; 0 for never
  */
 public record StreamPlan(
     long seed,
@@ -26,7 +27,8 @@ public record StreamPlan(
     int commitDelayMs,
     Opening opening,
     List<Event> events,
-    boolean settles) {
+    boolean settles,
+    int window) {
 
   public enum Link {
     PORT,
@@ -174,7 +176,9 @@ public record StreamPlan(
         pick(random, 0, 50, 300),
         opening,
         events,
-        isAlpakka || random.nextBoolean());
+        isAlpakka || random.nextBoolean(),
+        // Alpakka continues behind the records of a cancelled source, also if they fail.
+        isAlpakka ? 0 : pick(random, 0, 0, 30));
   }
 
   @SafeVarargs

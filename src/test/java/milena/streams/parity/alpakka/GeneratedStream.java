@@ -103,7 +103,7 @@ public final class GeneratedStream extends StreamRun {
       case MERGED_PARTITIONS ->
           run(
               Consumer.committablePartitionedSource(settings, groupSubscription())
-                  .flatMapMerge(BREADTH, partition -> partition.second().via(steps))
+                  .flatMapMerge(BREADTH, partition -> window(partition.second()).via(steps))
                   .via(killSwitch.flow()),
               sink());
       case SINK_PER_PARTITION ->
@@ -111,10 +111,15 @@ public final class GeneratedStream extends StreamRun {
               Consumer.committablePartitionedSource(settings, groupSubscription())
                   .mapAsyncUnordered(
                       BREADTH,
-                      partition -> partition.second().via(steps).runWith(sink(), materializer))
+                      partition ->
+                          window(partition.second()).via(steps).runWith(sink(), materializer))
                   .via(killSwitch.flow()),
               Sink.ignore());
     };
+  }
+
+  private <T> Source<T, NotUsed> window(Source<T, NotUsed> partition) {
+    return plan.window() == 0 ? partition : partition.take(plan.window());
   }
 
   private <T> DrainingControl<Done> run(
