@@ -18,17 +18,27 @@ public record LostChanges(List<End> ends) {
   /** Twice the terms of one history. A forgotten entry only needs another acceptance. */
   private static final int ENDS_MAX = 128;
 
-  /** The number of the last known event of a {@link Term}. */
-  public record End(long termId, long sequence) {}
+  /**
+   * The number of the last known event of a {@link Term}. A copy with an {@linkplain
+   * MetadataHistory#withUnknownEnd unknown end} has an entry of its own, since it shows no change.
+   */
+  public record End(long termId, long sequence) {
+    private boolean isSameKindAs(End other) {
+      return termId == other.termId
+          && (sequence == Long.MAX_VALUE) == (other.sequence == Long.MAX_VALUE);
+    }
+  }
 
   public LostChanges {
     ends = List.copyOf(ends);
   }
 
   public boolean includes(MetadataHistory history) {
-    return ends.stream()
-        .anyMatch(
-            end -> end.termId == history.lastTerm().id() && end.sequence >= history.sequence());
+    return includes(new End(history.lastTerm().id(), history.sequence()));
+  }
+
+  private boolean includes(End other) {
+    return ends.stream().anyMatch(end -> end.isSameKindAs(other) && end.sequence >= other.sequence);
   }
 
   public LostChanges plus(MetadataHistory history) {
@@ -36,19 +46,17 @@ public record LostChanges(List<End> ends) {
     LostChanges all = this;
     for (int i = 0; i < terms.size(); i++) {
       long sequence = i + 1 < terms.size() ? terms.get(i + 1).first() - 1 : history.sequence();
-      all = all.plus(terms.get(i).id(), sequence);
+      all = all.plus(new End(terms.get(i).id(), sequence));
     }
     return all;
   }
 
-  private LostChanges plus(long termId, long sequence) {
-    if (ends.stream().anyMatch(end -> end.termId == termId && end.sequence >= sequence)) {
+  private LostChanges plus(End added) {
+    if (includes(added)) {
       return this;
     }
     List<End> all =
-        Stream.concat(
-                ends.stream().filter(end -> end.termId != termId),
-                Stream.of(new End(termId, sequence)))
+        Stream.concat(ends.stream().filter(end -> !end.isSameKindAs(added)), Stream.of(added))
             .toList();
     return new LostChanges(all.subList(Math.max(0, all.size() - ENDS_MAX), all.size()));
   }

@@ -119,6 +119,19 @@ public class RollbackDecisionsTest extends JUnitSuite {
   }
 
   @Test
+  public void acceptingALiveCopyAcceptsNoChangeThatAppearsLater() {
+    ClusterImage image = inTerm(copy, 2, 0);
+    MetadataHistory ofCopy = MetadataHistory.endOf(copy).withUnknownEnd();
+    image =
+        Images.after(
+            image, RollbackDecisions.checkNode(image, NODE, null, ofCopy, NOW_MS).orElseThrow());
+    image = Images.after(image, RollbackDecisions.accept(image, Rollback.of(image).epoch()));
+
+    assertEquals(Optional.empty(), RollbackDecisions.checkNode(image, NODE, null, ofCopy, NOW_MS));
+    assertTrue(Rollback.isPending(revealed(image, lost)));
+  }
+
+  @Test
   public void aSecondRollbackToTheSameCopySkipsFurtherAlthoughTheClockStandsStill() {
     ClusterImage first = withEvents(revealed(inTerm(copy, 2, 0), lost), 5);
     ClusterImage second = revealed(inTerm(copy, 3, 0), first);
