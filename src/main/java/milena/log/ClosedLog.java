@@ -1,9 +1,11 @@
 package milena.log;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +16,8 @@ import milena.log.segment.LeaderEpochs;
 import milena.record.EncryptedBatch;
 import milena.record.KeyId;
 import milena.record.RecordBatch;
+import milena.record.RecordCursor;
+import org.apache.kafka.common.utils.Utils;
 
 /** Inspects the directory of a log that is not open, without changing it. */
 public final class ClosedLog {
@@ -68,6 +72,30 @@ public final class ClosedLog {
       }
     }
     return Optional.empty();
+  }
+
+  /** Copies the keys of the first records, except those in encrypted or damaged batches. */
+  public static List<ByteBuffer> firstKeys(Path directory, int max) throws IOException {
+    List<ByteBuffer> keys = new ArrayList<>();
+    List<Path> segments = newestFirst(directory);
+    for (int i = segments.size() - 1; i >= 0; i--) {
+      try (FileChannel file = FileChannel.open(segments.get(i));
+          RecordCursor records = new RecordCursor()) {
+        BatchHeaders batches =
+            new BatchHeaders(file, 0, (int) Math.min(Integer.MAX_VALUE, file.size()));
+        while (keys.size() < max && batches.next()) {
+          RecordBatch header = batches.header();
+          if (header.hasData() && !header.isEncrypted() && batches.isCrcValid()) {
+            for (records.start(batches.readWhole()); records.next(); ) {
+              if (records.hasKey()) {
+                keys.add(ByteBuffer.wrap(Utils.toArray(records.key())));
+              }
+            }
+          }
+        }
+      }
+    }
+    return keys;
   }
 
   /**

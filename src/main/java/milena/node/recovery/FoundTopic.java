@@ -3,10 +3,13 @@ package milena.node.recovery;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
@@ -51,6 +54,7 @@ record FoundTopic(
             .sorted(Comparator.comparingLong(each -> -each.replica().createdMs()))
             .toList();
     Map<Uuid, String> names = names(images, newestFirst);
+    Set<Uuid> undeleted = ledSinceDeletion(images, newestFirst);
     SortedMap<String, FoundTopic> topics = new TreeMap<>();
     for (Located each : newestFirst) {
       Replica replica = each.replica();
@@ -59,7 +63,7 @@ record FoundTopic(
               ? Uuid.fromString(replica.topicId())
               : idByName(replica.topic(), topics, images.get(0), random);
       String place = replica.path() + " on node " + each.broker();
-      if (wasRemoved(images, id, each)) {
+      if (!undeleted.contains(id) && wasRemoved(images, id, each)) {
         report.add("Not recovered, because the cluster had deleted or reassigned them", place);
       } else if (!replica.blocked()
           && names.getOrDefault(id, replica.topic()).equals(replica.topic())
@@ -79,7 +83,8 @@ record FoundTopic(
       }
     }
     topics.values().stream()
-        .filter(topic -> images.get(0).removals().hasTopic(topic.id()))
+        .filter(topic -> images.get(0).topic(topic.id()) == null)
+        .filter(topic -> images.stream().anyMatch(image -> image.removals().hasTopic(topic.id())))
         .forEach(
             topic ->
                 report.add(
@@ -91,7 +96,7 @@ record FoundTopic(
           .id()
           .equals(known.id())) {
         report.add(
-            "Warning: These topics were recreated, and the directories of the newer topic are used",
+            "Warning: These names belong to other topics than in the metadata, whose directories are used",
             known.name());
       }
     }
@@ -115,6 +120,18 @@ record FoundTopic(
     return found.containsKey(name)
         ? found.get(name).id()
         : image.topicIds().getOrDefault(name, RandomIds.next(random));
+  }
+
+  /** The deleted topics of which a directory has a later leader epoch: proof of an undelete. */
+  private static Set<Uuid> ledSinceDeletion(List<ClusterImage> images, List<Located> directories) {
+    Set<Uuid> ids = new HashSet<>();
+    for (Located each : directories) {
+      Optional.ofNullable(each.replica().topicId())
+          .flatMap(id -> DeletedTopic.find(images.get(0), Uuid.fromString(id)))
+          .filter(deleted -> each.replica().leaderEpoch() > deleted.epoch())
+          .ifPresent(deleted -> ids.add(deleted.id()));
+    }
+    return ids;
   }
 
   private static boolean wasRemoved(List<ClusterImage> images, Uuid topicId, Located directory) {

@@ -17,17 +17,18 @@ import org.apache.kafka.common.TopicPartition;
  * cluster.
  *
  * @param clusterId null if the node's directories name none
- * @param allowsWithoutAcls whether the node has an authorizer that opens resources without ACLs
+ * @param allowsWithoutAcls whether the node has an authorizer that opens resources without ACLs;
+ *     null on a dedicated controller without an authorizer
  * @param hasKeys whether the node has a key file
- * @param internalPartitions the partition counts of internal topics that the node's settings give
+ * @param coordinators what the node shows of the partition counts of these topics
  */
 record Inventory(
     int nodeId,
     String clusterId,
     long createdMs,
-    boolean allowsWithoutAcls,
+    Boolean allowsWithoutAcls,
     boolean hasKeys,
-    Map<String, Integer> internalPartitions,
+    Map<HashedTopic, HashedTopic.Evidence> coordinators,
     List<Metadata> metadata,
     List<Replica> replicas) {
   private static final ObjectMapper JSON =

@@ -64,27 +64,27 @@ final class NodeFiles {
 
   Inventory read(long nowMs) throws IOException {
     BrokerConfig node = config.broker();
+    List<Replica> replicas = replicas();
+    Map<HashedTopic, HashedTopic.Evidence> coordinators = new HashMap<>();
+    for (HashedTopic topic : HashedTopic.values()) {
+      coordinators.put(topic, topic.evidence(node, replicas));
+    }
     return new Inventory(
         node.nodeId(),
         directories.clusterId().orElse(null),
         nowMs,
-        !node.layers().text(AclSettings.CLASS_NAME).isBlank()
-            && node.layers().flag("allow.everyone.if.no.acl.found"),
+        allowsWithoutAcls(node),
         config.keys().file().isPresent(),
-        internalPartitions(node),
+        coordinators,
         node.isController() ? metadata(node.directories().metadata()) : List.of(),
-        replicas());
+        replicas);
   }
 
-  private static Map<String, Integer> internalPartitions(BrokerConfig node) {
-    Map<String, Integer> counts = new HashMap<>();
-    RecoveredPartitions.COUNT_SETTINGS.forEach(
-        (topic, setting) -> {
-          if (node.layers().given().containsKey(setting)) {
-            counts.put(topic, node.layers().integer(setting));
-          }
-        });
-    return counts;
+  private static Boolean allowsWithoutAcls(BrokerConfig node) {
+    if (node.layers().text(AclSettings.CLASS_NAME).isBlank()) {
+      return node.isBroker() ? Boolean.FALSE : null;
+    }
+    return node.layers().flag("allow.everyone.if.no.acl.found");
   }
 
   /** Includes the logs that a rollback or an earlier recovery has set aside. */

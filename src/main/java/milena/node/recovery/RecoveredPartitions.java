@@ -8,10 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import milena.common.TopicIdPartition;
-import milena.common.config.BrokerConfig;
-import milena.kafka.api.InternalTopics;
 import milena.metadata.HiddenConfig;
 import milena.metadata.MetadataEvent;
 import milena.metadata.PartitionImage;
@@ -21,7 +18,6 @@ import milena.metadata.TopicEvent;
 import milena.node.recovery.Inventory.Replica;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.internals.Topic;
 
 /**
  * Assigns the replicas of recovered partitions, and decides who may lead. The stored ISR may be
@@ -29,14 +25,7 @@ import org.apache.kafka.common.internals.Topic;
  *
  * @param survivors the nodes that have an inventory
  */
-record RecoveredPartitions(List<Inventory> survivors, BrokerConfig node, RecoveryReport report) {
-  /** The setting with the partition count of each coordinator's topic. */
-  static final Map<String, String> COUNT_SETTINGS =
-      Map.of(
-          Topic.GROUP_METADATA_TOPIC_NAME, "offsets.topic.num.partitions",
-          Topic.TRANSACTION_STATE_TOPIC_NAME, "transaction.state.log.num.partitions",
-          Topic.SHARE_GROUP_STATE_TOPIC_NAME, "share.coordinator.state.topic.num.partitions");
-
+record RecoveredPartitions(List<Inventory> survivors, RecoveryReport report) {
   /** Returns the topic's creation, followed by the notes of its partitions. */
   List<MetadataEvent> events(FoundTopic topic) {
     List<PartitionImage> partitions = new ArrayList<>();
@@ -63,36 +52,12 @@ record RecoveredPartitions(List<Inventory> survivors, BrokerConfig node, Recover
     return events;
   }
 
-  /**
-   * Coordinators find their state by the partition count, so lost last partitions must be
-   * recreated.
-   */
   private int count(FoundTopic topic) {
     int found = topic.directories().isEmpty() ? 0 : topic.directories().lastKey() + 1;
-    if (!topic.known().isEmpty() || !COUNT_SETTINGS.containsKey(topic.name())) {
-      return Math.max(found, topic.known().size());
-    }
-    // A default counts only if partitions are missing: the settings file may be a new one.
-    int unset =
-        topic.directories().size() < found
-            ? InternalTopics.find(topic.name(), node).orElseThrow().partitions()
-            : found;
-    int configured =
-        survivors.stream()
-            .flatMap(each -> Stream.ofNullable(each.internalPartitions().get(topic.name())))
-            .max(Integer::compare)
-            .orElse(unset);
-    int count = Math.max(found, configured);
-    if (count > topic.directories().size()) {
-      report.add(
-          "Warning: %s gets %d partitions, of which %d were found. With a wrong count, coordinators don't find their state. If the topic had another count, correct %s on all nodes, and start again."
-              .formatted(
-                  topic.name(),
-                  count,
-                  topic.directories().size(),
-                  COUNT_SETTINGS.get(topic.name())));
-    }
-    return count;
+    return HashedTopic.named(topic.name())
+        .filter(unknown -> topic.known().isEmpty())
+        .map(unknown -> unknown.count(topic, survivors))
+        .orElse(Math.max(found, topic.known().size()));
   }
 
   /**

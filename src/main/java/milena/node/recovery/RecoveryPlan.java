@@ -8,6 +8,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
@@ -299,7 +300,7 @@ final class RecoveryPlan {
 
   private List<MetadataEvent> topicEvents(
       Collection<FoundTopic> topics, ClusterImage base, RemoteRemains remote) {
-    RecoveredPartitions partitions = new RecoveredPartitions(nodes, config.broker(), report);
+    RecoveredPartitions partitions = new RecoveredPartitions(nodes, report);
     RecoveredConfigs configs =
         new RecoveredConfigs(
             base,
@@ -325,10 +326,13 @@ final class RecoveryPlan {
    * Even an intact log may lack the last changes.
    */
   private List<MetadataEvent> placeholderAcls(ClusterImage base) {
-    if (nodes.stream().noneMatch(Inventory::allowsWithoutAcls)) {
+    List<Boolean> allows =
+        nodes.stream().map(Inventory::allowsWithoutAcls).filter(Objects::nonNull).toList();
+    if (allows.isEmpty()) {
+      report.add("No broker has an inventory, so it is unknown whether the cluster uses ACLs.");
+    } else if (!allows.contains(true)) {
       return List.of();
-    }
-    if (AclSettings.superUsers(config.broker()).isEmpty()) {
+    } else if (AclSettings.superUsers(config.broker()).isEmpty()) {
       throw new StartFailure(
           "ACLs may be lost, so resources without ACLs will be closed. First add an administrator and the brokers' principal to super.users on all nodes.");
     }

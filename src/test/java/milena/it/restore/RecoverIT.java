@@ -22,6 +22,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import milena.broker.coordinator.Coordinators;
 import milena.broker.raft.RaftSettings;
 import milena.it.fixture.Await;
 import milena.it.fixture.StockTool;
@@ -200,6 +201,31 @@ public class RecoverIT extends JUnitSuite {
     assertEquals(VALUES, node().read("tiered"));
     assertEquals(Set.copyOf(VALUES), Set.copyOf(node().read("latest")));
     assertEquals("shop", setting("secret", "milena.encryption.key"));
+  }
+
+  @Test
+  public void groupsKeepTheirOffsetsIfTheLastPartitionAndTheSettingAreLost() throws Exception {
+    SingleNode.config(path(""), "1", "offsets.topic.num.partitions=3");
+    start(1);
+    create("orders", List.of(1));
+    var offsets = Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(7));
+    List<String> groups = IntStream.range(0, 12).mapToObj(i -> "group" + i).toList();
+    for (String group : groups) {
+      node().admin().alterConsumerGroupOffsets(group, offsets).all().get();
+    }
+    running.remove(1).close();
+    Utils.delete(path("1/" + LOG).toFile());
+    Utils.delete(path("1/__consumer_offsets-2").toFile());
+    SingleNode.config(path(""), "1");
+
+    recover(1, "--yes").printed("__consumer_offsets-2");
+    start(1);
+
+    for (String group : groups) {
+      assertEquals(
+          Coordinators.partitionFor(group, 3) == 2 ? Map.of() : offsets,
+          node().admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get());
+    }
   }
 
   @Test

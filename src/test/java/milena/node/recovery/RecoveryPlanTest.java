@@ -6,14 +6,17 @@ import static org.junit.Assert.assertNull;
 import static org.junit.Assert.assertTrue;
 
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import milena.access.AclDecisions;
 import milena.access.AclRules;
+import milena.broker.coordinator.Coordinators;
 import milena.common.OffsetAndEpoch;
 import milena.common.StartFailure;
 import milena.common.config.LogConfig;
@@ -82,6 +85,10 @@ public class RecoveryPlanTest extends JUnitSuite {
     assertTrue(isOpen(KNOWN));
     assertFalse(isOpen(recover(node(1, List.of(KNOWN), replica(OLD, 0, 1, null)))));
     superUsers = "";
+    Inventory.Metadata log = new Inventory.Metadata("log", ImageCodec.encode(KNOWN), 0);
+    assertFalse(
+        "the settings of the brokers are unknown",
+        isOpen(recover(new Inventory(1, "c", 0, null, false, Map.of(), List.of(log), List.of()))));
     Assert.assertThrows(StartFailure.class, () -> recover(onlyDirectories));
   }
 
@@ -142,6 +149,8 @@ public class RecoveryPlanTest extends JUnitSuite {
         inGracePeriod.apply(
             new TopicEvent.TopicCreated(NEW, "orders", List.of(KNOWN.topic(OLD).partition(0))));
     assertEquals(NEW, recover(node(1, List.of(recreated), live)).topic("orders").id());
+    Replica written = replica(OLD, 0, new OffsetAndEpoch(9, 1), null);
+    assertEquals(OLD, recover(node(1, List.of(recreated), written)).topic("orders").id());
   }
 
   @Test
@@ -240,20 +249,23 @@ public class RecoveryPlanTest extends JUnitSuite {
   }
 
   @Test
-  public void theOffsetsTopicGetsThePartitionCountOfTheBrokersSettings() {
-    Map<String, Integer> three = Map.of(OFFSETS, 3);
-    assertEquals(3, recoveredOffsetsPartitions(three, 0, 2));
-    assertTrue(report, report.contains("gets 3 partitions, of which 2 were found"));
-    assertEquals(3, recoveredOffsetsPartitions(three, 0, 1));
-    assertEquals(50, recoveredOffsetsPartitions(Map.of(), 0, 2));
-    assertEquals(3, recoveredOffsetsPartitions(Map.of(), 0, 1, 2));
-    assertFalse(report, report.contains("of which"));
+  public void theOffsetsTopicGetsThePartitionCountThatItsGroupsShow() {
+    assertEquals("a gap", 3, recoveredCount(3, 3, 0, 2));
+    assertEquals("the last partition is lost", 3, recoveredCount(3, 3, 0, 1));
+    assertEquals("the setting was raised", 3, recoveredCount(3, 10, 0, 1, 2));
+    assertEquals("both", 7, recoveredCount(7, 50, 0, 2, 4));
   }
 
-  private int recoveredOffsetsPartitions(Map<String, Integer> configured, int... found) {
+  private int recoveredCount(int original, int configured, Integer... found) {
+    Map<String, Integer> groups = new HashMap<>();
+    IntStream.range(0, 20)
+        .mapToObj(i -> "group" + i)
+        .forEach(id -> groups.put(id, Coordinators.partitionFor(id, original)));
+    groups.values().retainAll(List.of(found));
+    var evidence = Map.of(HashedTopic.OFFSETS, new HashedTopic.Evidence(configured, groups));
     List<Replica> replicas =
-        IntStream.of(found)
-            .mapToObj(
+        Stream.of(found)
+            .map(
                 index ->
                     new Replica(
                         OFFSETS + "-" + index,
@@ -269,7 +281,7 @@ public class RecoveryPlanTest extends JUnitSuite {
                         true,
                         false))
             .toList();
-    Inventory broker = new Inventory(4, "c", 0, false, false, configured, List.of(), replicas);
+    Inventory broker = new Inventory(4, "c", 0, false, false, evidence, List.of(), replicas);
     return recover(node(1, List.of()), broker).topic(OFFSETS).partitions().size();
   }
 
@@ -348,7 +360,7 @@ public class RecoveryPlanTest extends JUnitSuite {
         topicId.toString(),
         topicId.getLeastSignificantBits(),
         end,
-        0,
+        end.leaderEpoch(),
         key,
         false,
         false,
