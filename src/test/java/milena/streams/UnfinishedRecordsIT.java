@@ -9,6 +9,7 @@ import static org.junit.Assert.assertTrue;
 import akka.Done;
 import akka.NotUsed;
 import akka.stream.RestartSettings;
+import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.RestartSource;
 import akka.stream.javadsl.Sink;
@@ -244,6 +245,84 @@ public class UnfinishedRecordsIT extends JUnitSuite {
     until("the last record is stored", () -> seen.contains("old99"));
     await(control.shutdown());
     assertEquals(values("old", 100), seen);
+  }
+
+  @Test
+  public void aFailureInALazySinkSkipsNothing() throws Exception {
+    AtomicBoolean hasFailed = new AtomicBoolean();
+    Executor late = CompletableFuture.delayedExecutor(1_500, TimeUnit.MILLISECONDS);
+    Sink<CommittableMessage<String, String>, ?> sink =
+        Flow.<CommittableMessage<String, String>>create()
+            .grouped(50)
+            .mapAsync(
+                1,
+                batch ->
+                    hasFailed.getAndSet(true)
+                        ? CompletableFuture.completedFuture(batch)
+                        : CompletableFuture.supplyAsync(() -> batch.subList(0, 51), late))
+            .mapConcat(batch -> batch)
+            .map(this::process)
+            .to(Committer.sink(AT_THE_END));
+    Control control =
+        Consumer.committablePartitionedSource(member, Subscriptions.topics(topic))
+            .to(
+                Sink.foreach(
+                    pair ->
+                        pair.second()
+                            .take(50)
+                            .runWith(Sink.lazySink(() -> sink), STREAMS.system())))
+            .run(STREAMS.system());
+    until("the last record is processed", () -> seen.contains("old99"));
+    await(control.shutdown());
+    assertEquals(values("old", 100), seen);
+  }
+
+  @Test
+  public void aSlowStreamOfMergedWindowsRepeatsNothing() throws Exception {
+    DrainingControl<Done> control =
+        Consumer.committablePartitionedSource(member, Subscriptions.topics(topic))
+            .flatMapMerge(4, pair -> pair.second().take(10))
+            .mapAsync(
+                40,
+                message ->
+                    new CompletableFuture<CommittableMessage<String, String>>()
+                        .completeOnTimeout(
+                            message,
+                            message.record().offset() % 30 == 25 ? 1_500 : 0,
+                            TimeUnit.MILLISECONDS))
+            .map(this::process)
+            .toMat(Committer.sink(AT_THE_END.withMaxBatch(1)), Consumer::createDrainingControl)
+            .run(STREAMS.system());
+    until("the last record is processed", () -> seen.contains("old99"));
+    drain(control);
+    assertEquals(values("old", 100), seen);
+    assertEquals(Map.of(partition, 100L), STREAMS.committed(topic));
+  }
+
+  @Test
+  public void anAsyncStreamWithOffsetsStoredElsewhereIsNotRestarted() throws Exception {
+    AtomicInteger lookups = new AtomicInteger();
+    Control control =
+        Consumer.plainPartitionedManualOffsetSource(
+                member,
+                Subscriptions.topics(topic),
+                assigned -> {
+                  lookups.incrementAndGet();
+                  return CompletableFuture.completedFuture(Map.of(partition, (long) seen.size()));
+                })
+            .mapAsync(
+                1,
+                pair ->
+                    pair.second()
+                        .take(50)
+                        .async()
+                        .runForeach(record -> seen.add(record.value()), STREAMS.system()))
+            .to(Sink.ignore())
+            .run(STREAMS.system());
+    until("the last record is stored", () -> seen.contains("old99"));
+    await(control.shutdown());
+    assertEquals(values("old", 100), seen);
+    assertEquals(1, lookups.get());
   }
 
   @Test

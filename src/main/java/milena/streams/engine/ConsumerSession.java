@@ -1,6 +1,7 @@
 package milena.streams.engine;
 
 import akka.Done;
+import akka.actor.ActorRef;
 import akka.actor.DeadLetterSuppression;
 import akka.actor.NoSerializationVerificationNeeded;
 import akka.actor.typed.Behavior;
@@ -75,8 +76,12 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
   /** A producer whose input has ended still has offsets, until this stage completes. */
   record Producing(CompletionStage<?> until) implements Command {}
 
-  /** The source of one partition was cancelled before its records were committed. */
-  record HandOver(PartitionFeed feed, CompletableFuture<StreamOutcome> outcome)
+  /**
+   * The source of one partition was cancelled before its records were committed.
+   *
+   * @param actor runs that source's stream
+   */
+  record HandOver(PartitionFeed feed, CompletableFuture<StreamOutcome> outcome, ActorRef actor)
       implements Command {}
 
   /** A sink of any stream in the actor system has failed. */

@@ -1,5 +1,6 @@
 package milena.streams.engine;
 
+import akka.actor.ActorRef;
 import akka.stream.Materializer;
 import java.time.Duration;
 import java.util.List;
@@ -13,11 +14,11 @@ import milena.streams.source.SourceEnd;
  * Holds a partition back after its own source was cancelled with uncommitted records, or the next
  * source could commit past one that fails. It is owned by the session's actor.
  *
- * <p>The partition continues when those records are committed. Otherwise it restarts at its
- * committed offset, a second after its stream has ended, or at the latest after {@code
- * stop-timeout}. It continues behind uncommitted records only if its stream is known to have
- * {@linkplain StreamOutcome#FINISHED finished} without any commit: such a stream filters them out,
- * and would never advance. Timing decides only how many records are repeated.
+ * <p>The partition continues when those records are committed, or are {@linkplain
+ * StreamOutcome#MERGED merged} ahead of the next ones. Otherwise it restarts at its committed
+ * offset, a second after its stream has ended, or at the latest after {@code stop-timeout}. Only a
+ * stream that has neither failed nor committed anything continues behind uncommitted records: it
+ * filters them out, and would never advance.
  */
 final class FeedHandover {
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
@@ -35,12 +36,16 @@ final class FeedHandover {
 
   private final PartitionFeed feed;
   private final CompletableFuture<StreamOutcome> outcome;
+  private final ActorRef streamActor;
   private final ConsumerSession.Parts parts;
   private final Rebalances rebalances;
   private final Sinks sinks;
   private final SerialExecutor owner;
   private final long startNanos = System.nanoTime();
-  private CompletableFuture<?> ownSink = CompletableFuture.completedFuture(null);
+
+  /** Completes with the sink that got its first offset from the cancelled source; may be null. */
+  private CompletableFuture<?> ownSink;
+
   private long busyNanos = startNanos;
 
   FeedHandover(
@@ -51,6 +56,7 @@ final class FeedHandover {
       SerialExecutor owner) {
     this.feed = cancelled.feed();
     this.outcome = cancelled.outcome();
+    this.streamActor = cancelled.actor();
     this.parts = parts;
     this.rebalances = rebalances;
     this.sinks = sinks;
@@ -58,9 +64,8 @@ final class FeedHandover {
   }
 
   /**
-   * Tells all partitioned sources that a sink has failed, so that they stop waiting for it. A sink
-   * that has no offset yet doesn't know its source. An unrelated failure only repeats uncommitted
-   * records.
+   * Tells all partitioned sources that a sink has failed, since a sink that has no offset yet
+   * doesn't know its source. An unrelated failure only repeats uncommitted records.
    */
   static void reportFailure(Materializer materializer) {
     materializer.system().getEventStream().publish(new ConsumerSession.SinkFailed());
@@ -79,23 +84,39 @@ final class FeedHandover {
     }
     long nowNanos = System.nanoTime();
     ownSink = feed.takeOwnSink().orElse(ownSink);
-    StreamOutcome end = outcome.getNow(null);
-    boolean hasCommitted = feed.query(FeedState::hasCommitted);
+    StreamOutcome stream = outcome.getNow(StreamOutcome.RUNNING);
+    if (stream == StreamOutcome.MERGED || feed.query(FeedState::isAllCommitted)) {
+      resume();
+      return;
+    }
     boolean mayHaveFailed =
-        end == StreamOutcome.FAILED || sinks.hasAnyFailedSince(startNanos - GRACE_NANOS);
-    boolean mayBeRunning =
-        end == null || !ownSink.isDone() || end == StreamOutcome.UNKNOWN && !hasCommitted;
+        stream == StreamOutcome.FAILED || sinks.hasAnyFailedSince(startNanos - GRACE_NANOS);
     boolean mayWait =
         Duration.ofNanos(nowNanos - startNanos).compareTo(limit(parts.settings())) < 0;
-    if (mayWait && (sinks.isProducing() || !mayHaveFailed && mayBeRunning)) {
+    if (mayWait && (sinks.isProducing() || !mayHaveFailed && !hasEnded(stream))) {
       busyNanos = nowNanos;
     }
-    boolean isCommitted = feed.query(FeedState::isAllCommitted);
-    if (!isCommitted && nowNanos - busyNanos < GRACE_NANOS) {
+    if (nowNanos - busyNanos < GRACE_NANOS) {
       owner.later(CHECK_INTERVAL, this::check);
-    } else if (!isCommitted && (mayHaveFailed || hasCommitted || end != StreamOutcome.FINISHED)) {
+    } else if (mayHaveFailed
+        || stream == StreamOutcome.RUNNING
+        || feed.query(FeedState::hasCommitted)) {
       rebalances.restart(feed);
-    } else if (feed.isAtEnd()) {
+    } else {
+      resume();
+    }
+  }
+
+  /** The streams of several partitions can share an actor, which can be watched only once. */
+  @SuppressWarnings("deprecation")
+  private boolean hasEnded(StreamOutcome stream) {
+    return ownSink == null
+        ? stream == StreamOutcome.ENDED && streamActor.isTerminated()
+        : stream != StreamOutcome.RUNNING && ownSink.isDone();
+  }
+
+  private void resume() {
+    if (feed.isAtEnd()) {
       feed.close();
     } else {
       parts.listener().added(List.of(feed));

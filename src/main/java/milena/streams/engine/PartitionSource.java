@@ -10,7 +10,7 @@ import akka.stream.stage.GraphStageLogic;
 import akka.stream.stage.OutHandler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import milena.streams.ConsumerMessage.OffsetKeeper;
 import milena.streams.ConsumerSettings;
@@ -29,7 +29,7 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
    * @param keepsOffsets whether the application commits or stores offsets
    * @param resumes the outer source's supervision strategy
    * @param actor runs the outer source
-   * @param onCancelled called on any thread when a feed is free again, with the end of its stream
+   * @param onCancelled called on any thread when a feed is free again
    */
   record Outer<K, V, M>(
       ConsumerSettings<K, V> settings,
@@ -39,7 +39,7 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
       boolean keepsOffsets,
       Predicate<Throwable> resumes,
       ActorRef actor,
-      BiConsumer<PartitionFeed, CompletableFuture<StreamOutcome>> onCancelled) {}
+      Consumer<ConsumerSession.HandOver> onCancelled) {}
 
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(10);
 
@@ -130,13 +130,13 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
       if (!(cause instanceof NonFailureCancellation)) {
         cancelStage(cause);
       } else if (!hasUnfinishedRecords()) {
-        outcome.complete(StreamOutcome.FINISHED);
+        outcome.complete(StreamOutcome.ENDED);
         cancelStage(cause);
       } else {
         // The stage stays to see how its stream ends.
         setKeepGoing(true);
         returnFeed();
-        later(FeedHandover.limit(outer.settings()), () -> endWith(StreamOutcome.UNKNOWN));
+        later(FeedHandover.limit(outer.settings()), () -> endWith(StreamOutcome.RUNNING));
         checkStream();
       }
     }
@@ -146,12 +146,12 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
     }
 
     private void checkStream() {
-      if (feed.isClosed() || !hasUnfinishedRecords()) {
-        endWith(StreamOutcome.UNKNOWN); // nobody needs to know any more
-        return;
+      StreamOutcome now = StreamOutcome.of(this, outer.actor());
+      if (now == StreamOutcome.RUNNING && !feed.isClosed() && hasUnfinishedRecords()) {
+        later(CHECK_INTERVAL, this::checkStream);
+      } else {
+        endWith(now);
       }
-      StreamOutcome.of(this, outer.actor())
-          .ifPresentOrElse(this::endWith, () -> later(CHECK_INTERVAL, this::checkStream));
     }
 
     private void endWith(StreamOutcome end) {
@@ -166,7 +166,9 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
         reader.close();
         reader = null;
         feed.stop();
-        outer.onCancelled().accept(feed, outcome);
+        outer
+            .onCancelled()
+            .accept(new ConsumerSession.HandOver(feed, outcome, StreamOutcome.actorOf(this)));
       }
     }
 

@@ -8,7 +8,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import milena.streams.ConsumerMessage.OffsetKeeper;
 import milena.streams.ConsumerSettings;
@@ -89,23 +88,24 @@ public final class PartitionedSource<K, V, M>
     }
 
     /** Offsets that the application stores itself are unknown, so only the outcome can decide. */
-    private void onCancelled(PartitionFeed feed, CompletableFuture<StreamOutcome> outcome) {
-      Runnable next = () -> tasks.invoke(() -> continueOrHandOver(feed, outcome));
+    private void onCancelled(ConsumerSession.HandOver cancelled) {
+      Runnable next = () -> tasks.invoke(() -> continueOrHandOver(cancelled));
       if (emission.commits()) {
         next.run();
       } else {
-        outcome.thenRun(next);
+        cancelled.outcome().thenRun(next);
       }
     }
 
-    private void continueOrHandOver(PartitionFeed feed, CompletableFuture<StreamOutcome> outcome) {
+    private void continueOrHandOver(ConsumerSession.HandOver cancelled) {
+      PartitionFeed feed = cancelled.feed();
       if (feed.isClosed()) {
         return;
       }
       if (keepsOffsets()
-          && (emission.commits() || outcome.join() != StreamOutcome.FINISHED)
+          && (emission.commits() || cancelled.outcome().join() == StreamOutcome.FAILED)
           && !feed.query(FeedState::isAllCommitted)) {
-        handOver(feed, outcome);
+        handOver(cancelled);
       } else if (feed.isAtEnd()) {
         feed.close();
       } else {

@@ -12,7 +12,6 @@ import akka.stream.stage.GraphStageLogic;
 import akka.stream.stage.OutHandler;
 import java.util.Collection;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import milena.client.Calls;
 import milena.streams.ConsumerMessage.OffsetKeeper;
@@ -171,8 +170,8 @@ abstract class SourceStage<K, V, M, T>
     }
 
     /** The session adds this feed again, or one that replaces it. */
-    void handOver(PartitionFeed feed, CompletableFuture<StreamOutcome> outcome) {
-      session.tell(new ConsumerSession.HandOver(feed, outcome));
+    void handOver(ConsumerSession.HandOver cancelled) {
+      session.tell(cancelled);
     }
 
     @Override
