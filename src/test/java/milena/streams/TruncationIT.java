@@ -6,6 +6,7 @@ import static org.junit.Assert.assertEquals;
 
 import akka.Done;
 import akka.actor.ActorSystem;
+import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import akka.testkit.javadsl.TestKit;
 import com.typesafe.config.ConfigFactory;
@@ -25,6 +26,7 @@ import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -71,6 +73,12 @@ public class TruncationIT extends JUnitSuite {
       cluster.stopNode(4);
       expected.addAll(write(port, "lost", 10));
       assertEquals(10, runJob(port).size());
+      var last =
+          await(
+              Consumer.plainSource(settings(port, "stored"), Subscriptions.assignment(PARTITION))
+                  .take(110)
+                  .runWith(Sink.last(), system));
+      var stored = new OffsetAndMetadata(last.offset() + 1, last.leaderEpoch(), "");
       Map<String, Brokers> links =
           Map.of("node", cluster.node(2).brokers(), "member", member.brokers(), "port", port);
       Map<String, List<String>> seen = new HashMap<>();
@@ -107,6 +115,15 @@ public class TruncationIT extends JUnitSuite {
                 .offset());
       }
       assertEquals("a group that was not running", replacements, runJob(port));
+
+      write(port, "later", 20);
+      assertEquals(
+          "an offset that was stored elsewhere",
+          "new0",
+          await(
+                  Consumer.plainSource(settings(port, "stored"), PARTITION, stored)
+                      .runWith(Sink.head(), system))
+              .value());
     }
   }
 

@@ -3,6 +3,7 @@ package milena.streams.core;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import milena.common.OffsetAndEpoch;
 import milena.record.RecordBatches;
 import milena.streams.link.ReadAnswer;
 import org.apache.kafka.clients.consumer.LogTruncationException;
@@ -100,8 +101,16 @@ public final class ReadPosition {
   /** Starts at a committed offset, unless the log was truncated below it. */
   public static ReadPosition at(
       TopicPartition partition, OffsetReset reset, OffsetAndMetadata committed) {
-    ReadPosition position = at(partition, reset, committed.offset());
-    position.enterEpoch(committed.leaderEpoch().orElse(-1), committed.offset());
+    return at(
+        partition,
+        reset,
+        new OffsetAndEpoch(committed.offset(), committed.leaderEpoch().orElse(-1)));
+  }
+
+  /** The same, with the leader epoch of the record before that offset, or -1. */
+  public static ReadPosition at(TopicPartition partition, OffsetReset reset, OffsetAndEpoch next) {
+    ReadPosition position = at(partition, reset, next.offset());
+    position.enterEpoch(next.leaderEpoch(), next.offset());
     position.needsValidation = position.lastEpoch >= 0;
     return position;
   }

@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import milena.client.Calls;
+import milena.common.OffsetAndEpoch;
 import milena.streams.ConsumerSettings;
 import milena.streams.ManualSubscription;
 import milena.streams.Subscription;
@@ -30,6 +31,7 @@ import milena.streams.core.OffsetReset;
 import milena.streams.core.Position;
 import milena.streams.core.ReadPosition;
 import milena.streams.link.BrokerLink;
+import milena.streams.source.ExternalOffsets;
 import milena.streams.source.SourceMetrics;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -80,6 +82,7 @@ final class PartitionFeeds {
   private final SerialExecutor owner;
   private Function<TopicPartition, Long> endOffsets = partition -> FeedState.NO_END;
   private final CommittingMember member;
+  private final ExternalOffsets external;
 
   /** The topics that the end offsets belong to. */
   private final Map<String, Uuid> jobTopics = new HashMap<>();
@@ -99,6 +102,7 @@ final class PartitionFeeds {
     this.listener = parts.listener();
     this.owner = owner;
     this.member = parts.member();
+    this.external = parts.external();
     this.reset = settings.offsetReset();
     this.readSettings =
         new PartitionFeed.ReadSettings(
@@ -165,10 +169,15 @@ final class PartitionFeeds {
       at.timestampsMs()
           .forEach((each, time) -> assigned.get(each).seek(ReadPosition.atTime(each, reset, time)));
     }
-    start(
-        opened,
-        subscription instanceof AssignmentWithOffset with ? with.offsets() : Map.of(),
-        OptionalLong.empty());
+    if (external != null) {
+      lookUp(
+          limit -> external.load(partitionsOf(subscription)),
+          stored -> start(opened, stored, OptionalLong.empty()));
+      return;
+    }
+    Map<TopicPartition, Long> given =
+        subscription instanceof AssignmentWithOffset with ? with.offsets() : Map.of();
+    start(opened, ExternalOffsets.typed(given), OptionalLong.empty());
   }
 
   /** Creates feeds, which the stream gets with {@link #start}. */
@@ -206,12 +215,13 @@ final class PartitionFeeds {
    *
    * @param lowest replaces a committed offset that is missing or lower
    */
-  void start(List<PartitionFeed> opened, Map<TopicPartition, Long> given, OptionalLong lowest) {
+  void start(
+      List<PartitionFeed> opened, Map<TopicPartition, OffsetAndEpoch> given, OptionalLong lowest) {
     Set<TopicPartition> unknown = new HashSet<>();
     for (PartitionFeed feed : opened) {
-      Long offset = given.get(feed.partition());
-      if (offset != null) {
-        feed.seek(ReadPosition.at(feed.partition(), reset, offset));
+      OffsetAndEpoch next = given.get(feed.partition());
+      if (next != null) {
+        feed.seek(ReadPosition.at(feed.partition(), reset, next));
       } else if (!feed.hasStart() && !feed.isClosed()) {
         unknown.add(feed.partition());
       }

@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import milena.streams.ConsumerMessage.OffsetKeeper;
 import milena.streams.ConsumerSettings;
 import milena.streams.Subscription;
+import milena.streams.source.ExternalOffsets;
 import milena.streams.source.SourcePlugins;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -17,7 +18,18 @@ public final class RecordSource<K, V, M> extends SourceStage<K, V, M, M> {
 
   public RecordSource(
       ConsumerSettings<K, V> settings, Subscription subscription, Emission<K, V, M> emission) {
-    super("records", settings, subscription, null, emission);
+    this(settings, subscription, null, emission);
+  }
+
+  /**
+   * @param external null if offsets are not stored outside Kafka
+   */
+  public RecordSource(
+      ConsumerSettings<K, V> settings,
+      Subscription subscription,
+      ExternalOffsets external,
+      Emission<K, V, M> emission) {
+    super("records", settings, subscription, external, emission);
   }
 
   @Override

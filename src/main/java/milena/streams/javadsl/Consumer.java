@@ -18,11 +18,13 @@ import milena.streams.ConsumerMessage.CommittableMessage;
 import milena.streams.ConsumerMessage.CommittableOffset;
 import milena.streams.ConsumerSettings;
 import milena.streams.Subscription;
+import milena.streams.Subscriptions;
 import milena.streams.engine.Emission;
 import milena.streams.engine.PartitionedSource;
 import milena.streams.engine.RecordSource;
 import milena.streams.source.ExternalOffsets;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.TopicPartition;
@@ -39,6 +41,21 @@ public final class Consumer {
   public static <K, V> Source<ConsumerRecord<K, V>, Control> plainSource(
       ConsumerSettings<K, V> settings, Subscription subscription) {
     return Source.fromGraph(new RecordSource<>(settings, subscription, Emission.plain()))
+        .mapMaterializedValue(SourceControl::new);
+  }
+
+  /**
+   * Emits the records of one partition from an offset that the application has stored. With the
+   * leader epoch of the last processed record, the source detects a truncation below that offset.
+   */
+  public static <K, V> Source<ConsumerRecord<K, V>, Control> plainSource(
+      ConsumerSettings<K, V> settings, TopicPartition partition, OffsetAndMetadata next) {
+    ExternalOffsets stored =
+        new ExternalOffsets(
+            assigned -> CompletableFuture.completedFuture(Map.of(partition, next)), revoked -> {});
+    return Source.fromGraph(
+            new RecordSource<>(
+                settings, Subscriptions.assignment(partition), stored, Emission.plain()))
         .mapMaterializedValue(SourceControl::new);
   }
 
@@ -119,7 +136,7 @@ public final class Consumer {
    * Emits a source for each partition that the group assigns, with offsets to commit. Such a source
    * completes when the partition is assigned to another member, and fails when the outer source
    * fails. If it is cancelled, a new source continues with the rest of the partition; after a
-   * failure, from the committed offset.
+   * failure or an incomplete commit, from the committed offset.
    */
   public static <K, V>
       Source<Pair<TopicPartition, Source<CommittableMessage<K, V>, NotUsed>>, Control>
@@ -151,7 +168,9 @@ public final class Consumer {
   /**
    * Like {@link #plainPartitionedSource}, for offsets that the application stores itself. Before
    * the source reads new partitions, {@code getOffsetsOnAssign} returns the offset of the next
-   * record of each, as a {@code Long}. A partition without one starts at its committed offset.
+   * record of each, as a {@code Long}, or as an {@code OffsetAndMetadata} with the leader epoch of
+   * the last record, which reveals a truncation. A partition without one starts at its committed
+   * offset.
    */
   public static <K, V>
       Source<Pair<TopicPartition, Source<ConsumerRecord<K, V>, NotUsed>>, Control>

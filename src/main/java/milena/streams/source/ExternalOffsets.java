@@ -8,7 +8,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import milena.common.OffsetAndEpoch;
 import milena.streams.ConsumerFailed;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /** Holds the application's callbacks for offsets that it stores outside Kafka. */
@@ -18,9 +20,9 @@ public record ExternalOffsets(
     Consumer<Set<TopicPartition>> onRevoke) {
 
   /** The stored offsets; fails with {@link ConsumerFailed}. */
-  CompletionStage<Map<TopicPartition, Long>> load(Set<TopicPartition> partitions) {
+  public CompletionStage<Map<TopicPartition, OffsetAndEpoch>> load(Set<TopicPartition> partitions) {
     return CompletableFuture.completedFuture(partitions)
-        .thenCompose(all -> onAssign.apply(all).thenApply(ExternalOffsets::numbers))
+        .thenCompose(all -> onAssign.apply(all).thenApply(ExternalOffsets::typed))
         .exceptionally(
             failure -> {
               throw new ConsumerFailed(
@@ -30,9 +32,15 @@ public record ExternalOffsets(
   }
 
   /** Alpakka Kafka's signature makes the values {@code Object}s for Java. */
-  private static Map<TopicPartition, Long> numbers(Map<TopicPartition, ?> stored) {
-    Map<TopicPartition, Long> offsets = new HashMap<>();
-    stored.forEach((partition, offset) -> offsets.put(partition, ((Number) offset).longValue()));
+  public static Map<TopicPartition, OffsetAndEpoch> typed(Map<TopicPartition, ?> stored) {
+    Map<TopicPartition, OffsetAndEpoch> offsets = new HashMap<>();
+    stored.forEach(
+        (partition, value) ->
+            offsets.put(
+                partition,
+                value instanceof OffsetAndMetadata next
+                    ? new OffsetAndEpoch(next.offset(), next.leaderEpoch().orElse(-1))
+                    : new OffsetAndEpoch(((Number) value).longValue(), -1)));
     return offsets;
   }
 }

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import milena.common.OffsetAndEpoch;
 import milena.streams.AutoSubscription;
 import milena.streams.ConsumerRebalanceEvent;
 import milena.streams.ConsumerSettings;
@@ -78,7 +79,8 @@ public final class RebalanceCallbacks {
   }
 
   /** The offsets that the application has stored for partitions that the source starts to read. */
-  public CompletionStage<Map<TopicPartition, Long>> storedOffsets(Set<TopicPartition> partitions) {
+  public CompletionStage<Map<TopicPartition, OffsetAndEpoch>> storedOffsets(
+      Set<TopicPartition> partitions) {
     return external == null
         ? CompletableFuture.completedFuture(Map.of())
         : last.handleAsync((done, failure) -> external.load(partitions), blocking)
