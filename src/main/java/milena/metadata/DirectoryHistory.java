@@ -21,10 +21,12 @@ public record DirectoryHistory(Uuid directory, long brokerEpoch, List<Uuid> inca
 
   /** Whether it is an older copy of a directory that this incarnation used. */
   public boolean predates(BrokerImage broker) {
-    return broker.directories().contains(directory)
-        && brokerEpoch >= 0
-        && brokerEpoch < broker.epoch()
-        && !wasUsedBy(broker);
+    return broker.directories().contains(directory) && hasMissed(broker);
+  }
+
+  /** Whether only incarnations before this one have used it. */
+  public boolean hasMissed(BrokerImage broker) {
+    return brokerEpoch >= 0 && brokerEpoch < broker.epoch() && !wasUsedBy(broker);
   }
 
   /** Whether the broker itself has found the directory to be a copy of a running broker's. */

@@ -24,19 +24,28 @@ record ReturningReplicas(ElectionRules rules, MetadataDelta delta, int broker) {
    */
   void onRegistration(BrokerIdentity candidate, BrokerImage earlier) {
     RecoveryDecisions recovery = new RecoveryDecisions(rules);
-    List<Uuid> restored =
+    List<DirectoryHistory> outdated =
         candidate.histories().stream()
-            .filter(history -> earlier != null && history.predates(earlier))
+            .filter(history -> earlier != null && history.hasMissed(earlier))
             .filter(
                 history ->
                     history.showsCopy() || !ReadableMetadata.leftNoRunMark(delta.image(), earlier))
+            .toList();
+    List<Uuid> restored =
+        outdated.stream()
+            .filter(history -> history.predates(earlier))
             .map(DirectoryHistory::directory)
             .toList();
     List<Uuid> renamed = earlier == null ? List.of() : renamed(candidate, earlier);
     forEach(
         (id, directory) -> {
           RecoveryDecisions.onReturned(delta, id, broker);
-          if (restored.contains(directory) || !restored.isEmpty() && isUnknown(directory)) {
+          boolean isGone =
+              isLost(directory, candidate.directories()) && !renamed.contains(directory);
+          // A disk that returns in place of its substitute may have an old copy of the replica.
+          if (restored.contains(directory)
+              || !restored.isEmpty() && isUnknown(directory)
+              || !outdated.isEmpty() && isGone) {
             RecoveryDecisions.onReplaced(delta, id, broker);
             recovery.distrust(delta, id, broker);
             return;
@@ -48,7 +57,7 @@ record ReturningReplicas(ElectionRules rules, MetadataDelta delta, int broker) {
                 new TopicEvent.PartitionChanged(
                     id, partition.withDirectory(broker, Uuid.ZERO_UUID)));
           }
-          if (isLost(directory, candidate.directories()) && !renamed.contains(directory)) {
+          if (isGone) {
             RecoveryDecisions.onReplaced(delta, id, broker);
             recovery.forget(delta, id, broker);
           } else if (candidate.previousStop() == PreviousStop.LOSSY) {

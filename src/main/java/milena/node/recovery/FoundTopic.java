@@ -96,7 +96,7 @@ record FoundTopic(
           .id()
           .equals(known.id())) {
         report.add(
-            "Warning: These names belong to other topics than in the metadata, whose directories are used",
+            "Warning: These topics were recreated or undeleted, so their directories are used instead of the topic in the metadata",
             known.name());
       }
     }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import milena.common.TopicIdPartition;
 import milena.log.segment.LeaderEpochs;
+import milena.metadata.AssignedReplica;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.ClusterImage;
 import milena.metadata.DirectoryHistory;
@@ -103,6 +104,24 @@ public class RecoveryDecisionsTest extends JUnitSuite {
     restart(1, new Uuid(8, 8), 101);
     assertEquals(1, partition().leader());
     assertFalse(evidence(1).isElectedWithLoss());
+  }
+
+  @Test
+  public void aDiskThatReturnsInPlaceOfItsSubstituteReportsTheLoss() {
+    image = Images.withTopic(Images.brokers(3), "t", Images.partition(1));
+    stop(1);
+    Uuid returned = new Uuid(8, 8);
+    restart(1, returned, 50);
+    apply(
+        new DirectoryDecisions(rules)
+            .assign(
+                image,
+                1,
+                image.brokers().get(1).epoch(),
+                List.of(new AssignedReplica(ID, returned))));
+
+    assertEquals(1, partition().leader());
+    assertTrue(evidence(1).isElectedWithLoss());
   }
 
   @Test
