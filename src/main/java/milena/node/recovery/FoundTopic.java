@@ -55,6 +55,7 @@ record FoundTopic(
             .toList();
     Map<Uuid, String> names = names(images, newestFirst);
     Set<Uuid> undeleted = ledSinceDeletion(images, newestFirst);
+    Map<String, Uuid> inUse = inUse(images.get(0), newestFirst);
     SortedMap<String, FoundTopic> topics = new TreeMap<>();
     for (Located each : newestFirst) {
       Replica replica = each.replica();
@@ -66,6 +67,7 @@ record FoundTopic(
       if (!undeleted.contains(id) && wasRemoved(images, id, each)) {
         report.add("Not recovered, because the cluster had deleted or reassigned them", place);
       } else if (!replica.blocked()
+          && !(NodeFiles.isStray(replica) && !inUse.getOrDefault(replica.topic(), id).equals(id))
           && names.getOrDefault(id, replica.topic()).equals(replica.topic())
           && topics
               .computeIfAbsent(replica.topic(), name -> of(name, id, images))
@@ -120,6 +122,20 @@ record FoundTopic(
     return found.containsKey(name)
         ? found.get(name).id()
         : image.topicIds().getOrDefault(name, RandomIds.next(random));
+  }
+
+  /** The topics of the metadata that have a live directory. No stray takes their names. */
+  private static Map<String, Uuid> inUse(ClusterImage image, List<Located> directories) {
+    Map<String, Uuid> ids = new HashMap<>();
+    for (Located each : directories) {
+      Uuid id = image.topicIds().get(each.replica().topic());
+      if (id != null
+          && id.toString().equals(each.replica().topicId())
+          && !NodeFiles.isStray(each.replica())) {
+        ids.put(each.replica().topic(), id);
+      }
+    }
+    return ids;
   }
 
   /** The deleted topics of which a directory has a later leader epoch: proof of an undelete. */

@@ -74,24 +74,35 @@ enum HashedTopic {
   }
 
   /**
-   * Returns the first count with which the stored ids are in their partitions. Directories without
-   * a gap come first, then the settings of nodes that have directories, and then any other count.
+   * Returns a count with which the stored ids are in their partitions, if possible that of the
+   * settings. If the ids can't be read, directories without a gap are the better evidence.
    */
-  int count(FoundTopic found, List<Inventory> nodes) {
+  int count(FoundTopic found, List<Inventory> nodes, RecoveryReport report) {
     int least = found.directories().lastKey() + 1;
     List<Evidence> all =
         nodes.stream()
             .filter(node -> node.replicas().stream().anyMatch(each -> each.topic().equals(topic)))
             .map(node -> node.coordinators().get(this))
             .toList();
-    return Stream.of(
-            found.directories().size() == least ? IntStream.of(least) : IntStream.empty(),
-            all.stream().mapToInt(Evidence::configured),
-            IntStream.rangeClosed(least, SEARCHED_COUNT_MAX))
-        .flatMapToInt(counts -> counts)
-        .filter(count -> count >= least && all.stream().allMatch(each -> fits(each, count)))
-        .findFirst()
-        .orElse(least);
+    boolean isUnreadable =
+        all.stream().allMatch(each -> each.partitions.isEmpty())
+            && found.replicas().anyMatch(each -> each.end().offset() > 0);
+    boolean hasNoGap = found.directories().size() == least;
+    int count =
+        Stream.of(
+                isUnreadable && hasNoGap ? IntStream.of(least) : IntStream.empty(),
+                all.stream().mapToInt(Evidence::configured),
+                IntStream.rangeClosed(least, SEARCHED_COUNT_MAX))
+            .flatMapToInt(counts -> counts)
+            .filter(each -> each >= least && all.stream().allMatch(node -> fits(node, each)))
+            .findFirst()
+            .orElse(least);
+    if (all.stream().anyMatch(each -> each.configured != count)) {
+      report.add(
+          "Warning: %s gets %d partitions, of which %d were found, although %s differs. With a wrong count, coordinators don't find their state: check that no broker's inventory is missing."
+              .formatted(topic, count, found.directories().size(), setting));
+    }
+    return count;
   }
 
   private static boolean fits(Evidence evidence, int count) {

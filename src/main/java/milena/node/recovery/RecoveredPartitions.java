@@ -54,10 +54,16 @@ record RecoveredPartitions(List<Inventory> survivors, RecoveryReport report) {
 
   private int count(FoundTopic topic) {
     int found = topic.directories().isEmpty() ? 0 : topic.directories().lastKey() + 1;
-    return HashedTopic.named(topic.name())
-        .filter(unknown -> topic.known().isEmpty())
-        .map(unknown -> unknown.count(topic, survivors))
-        .orElse(Math.max(found, topic.known().size()));
+    Optional<HashedTopic> hashed = HashedTopic.named(topic.name());
+    if (hashed.isPresent() && topic.known().isEmpty()) {
+      return hashed.get().count(topic, survivors, report);
+    }
+    if (hashed.isPresent() && found > topic.known().size()) {
+      report.add(
+          "Warning: These topics get more partitions, so coordinators lose what they have stored since the last recovery",
+          topic.name());
+    }
+    return Math.max(found, topic.known().size());
   }
 
   /**

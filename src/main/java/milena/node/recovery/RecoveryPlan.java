@@ -329,7 +329,8 @@ final class RecoveryPlan {
     List<Boolean> allows =
         nodes.stream().map(Inventory::allowsWithoutAcls).filter(Objects::nonNull).toList();
     if (allows.isEmpty()) {
-      report.add("No broker has an inventory, so it is unknown whether the cluster uses ACLs.");
+      report.add(
+          "No broker has an inventory, so it is unknown whether the cluster uses ACLs. If it does, add an administrator and the brokers' principal to super.users on all nodes before you start them.");
     } else if (!allows.contains(true)) {
       return List.of();
     } else if (AclSettings.superUsers(config.broker()).isEmpty()) {

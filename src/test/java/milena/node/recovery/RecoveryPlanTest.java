@@ -154,6 +154,15 @@ public class RecoveryPlanTest extends JUnitSuite {
   }
 
   @Test
+  public void aStrayOnAnotherBrokerDoesNotDisplaceATopicInUse() {
+    Replica stray = replica("orders-0.id-stray", NEW, 0, new OffsetAndEpoch(2, 0), null);
+    ClusterImage image =
+        recover(node(1, List.of(KNOWN), replica(OLD, 0, 9, null)), node(5, List.of(), stray));
+    assertEquals(OLD, image.topic("orders").id());
+    assertTrue(report, report.contains("kept as stray"));
+  }
+
+  @Test
   public void aTopicWhoseKeyIsMissingDoesNotContinueInPlaintext() {
     ClusterImage image = recover(node(1, List.of(KNOWN), replica(OLD, 0, 1, "missing-1")));
     assertEquals("missing-1", image.config(ORDERS).get(LogConfig.ENCRYPTION_KEY));
@@ -253,6 +262,8 @@ public class RecoveryPlanTest extends JUnitSuite {
     assertEquals("a gap", 3, recoveredCount(3, 3, 0, 2));
     assertEquals("the last partition is lost", 3, recoveredCount(3, 3, 0, 1));
     assertEquals("the setting was raised", 3, recoveredCount(3, 10, 0, 1, 2));
+    assertTrue(report, report.contains("gets 3 partitions, of which 3 were found"));
+    assertEquals("the groups fit both counts", 6, recoveredCount(6, 6, 0));
     assertEquals("both", 7, recoveredCount(7, 50, 0, 2, 4));
   }
 
