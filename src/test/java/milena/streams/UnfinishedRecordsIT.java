@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
 import milena.it.fixture.Await;
@@ -300,29 +301,57 @@ public class UnfinishedRecordsIT extends JUnitSuite {
   }
 
   @Test
-  public void anAsyncStreamWithOffsetsStoredElsewhereIsNotRestarted() throws Exception {
-    AtomicInteger lookups = new AtomicInteger();
+  public void asyncWindowsWithOffsetsStoredElsewhereStayInOrder() throws Exception {
     Control control =
         Consumer.plainPartitionedManualOffsetSource(
-                member,
+                member.withStopTimeout(Duration.ofHours(1)),
                 Subscriptions.topics(topic),
-                assigned -> {
-                  lookups.incrementAndGet();
-                  return CompletableFuture.completedFuture(Map.of(partition, (long) seen.size()));
-                })
-            .mapAsync(
-                1,
-                pair ->
-                    pair.second()
-                        .take(50)
-                        .async()
-                        .runForeach(record -> seen.add(record.value()), STREAMS.system()))
-            .to(Sink.ignore())
+                assigned ->
+                    CompletableFuture.completedFuture(Map.of(partition, (long) seen.size())))
+            .flatMapMerge(100, pair -> pair.second().take(10).async())
+            .throttle(1, Duration.ofMillis(10))
+            .to(Sink.foreach(record -> seen.add(record.value())))
             .run(STREAMS.system());
     until("the last record is stored", () -> seen.contains("old99"));
     await(control.shutdown());
     assertEquals(values("old", 100), seen);
-    assertEquals(1, lookups.get());
+  }
+
+  @Test
+  public void aFailureInANestedMergeCommitsNothingBeyondIt() throws Exception {
+    UnaryOperator<CommittableMessage<String, String>> failing =
+        message -> {
+          throw new IllegalStateException("out of stock");
+        };
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    DrainingControl<Done> control =
+        Consumer.committablePartitionedSource(member, Subscriptions.topics(topic))
+            .flatMapMerge(
+                4,
+                pair ->
+                    (isFirst.getAndSet(false)
+                            ? slowAtFirst(Source.lazySource(() -> pair.second().take(1)), failing)
+                            : pair.second())
+                        .map(this::process)
+                        .via(Committer.flow(AT_THE_END.withMaxBatch(1))))
+            .toMat(Sink.ignore(), Consumer::createDrainingControl)
+            .run(STREAMS.system());
+    Assert.assertThrows(ExecutionException.class, () -> await(control.streamCompletion()));
+    await(control.isShutdown());
+    assertEquals(Map.of(), STREAMS.committed(topic));
+  }
+
+  @Test
+  public void anAsyncStreamWithoutAnyCommitGetsItsRecordsTwiceAndThenAdvances() throws Exception {
+    Control control =
+        Consumer.committablePartitionedSource(member, Subscriptions.topics(topic))
+            .flatMapMerge(4, pair -> pair.second().take(60).async())
+            .to(Sink.foreach(this::process))
+            .run(STREAMS.system());
+    until("the last record is processed", () -> seen.contains("old99"));
+    await(control.shutdown());
+    assertEquals(
+        Stream.concat(values("old", 60).stream(), values("old", 100).stream()).toList(), seen);
   }
 
   @Test

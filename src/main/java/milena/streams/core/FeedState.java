@@ -130,6 +130,13 @@ public final class FeedState {
     finished = position;
   }
 
+  /** The application has stored this offset outside Kafka, perhaps before this assignment. */
+  public void onStored(long offset) {
+    if (offset > lowestOffset) {
+      finished = positionAt(offset, -1, "");
+    }
+  }
+
   /** Whether a commit of this position would add nothing. */
   public boolean isCommitted(Position position) {
     return rule.apply(position)

@@ -15,6 +15,8 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -116,12 +118,14 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
    *
    * @param member null if the subscription names partitions
    * @param external null if offsets are not stored outside Kafka
+   * @param isCommittable whether the source's elements have offsets to commit
    */
   record Parts(
       ConsumerSettings<?, ?> settings,
       Subscription subscription,
       CommittingMember member,
       ExternalOffsets external,
+      boolean isCommittable,
       MetadataQueries queries,
       SourcePlugins<?, ?> plugins,
       PartitionFeeds.Assigned assigned,
@@ -152,6 +156,9 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
 
   /** Null while the stage runs. */
   private SourceEnd end;
+
+  /** The offsets from which partitions were read again because their streams' ends were unknown. */
+  private final Map<TopicPartition, OptionalLong> repeatedFrom = new HashMap<>();
 
   private long endNanos;
   private int producers;
@@ -294,13 +301,17 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
       producers++;
       producing.until().thenRun(() -> then(() -> producers--));
     } else if (command instanceof HandOver handOver) {
-      leases.flush();
-      new FeedHandover(handOver, parts, rebalances, this, this).check();
+      new FeedHandover(handOver, parts, rebalances, this, repeatedFrom, this).start();
     } else if (command instanceof SinkFailed) {
       sinkFailedNanos = OptionalLong.of(System.nanoTime());
     } else if (command instanceof End ended) {
       onEnd(ended.how());
     }
+  }
+
+  @Override
+  public void flush() {
+    leases.flush();
   }
 
   @Override

@@ -4,11 +4,14 @@ import akka.actor.ActorRef;
 import akka.stream.Materializer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import milena.streams.ConsumerSettings;
 import milena.streams.core.FeedState;
 import milena.streams.source.SourceEnd;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Holds a partition back after its own source was cancelled with uncommitted records, or the next
@@ -18,16 +21,21 @@ import milena.streams.source.SourceEnd;
  * StreamOutcome#MERGED merged} ahead of the next ones. Otherwise it restarts at its committed
  * offset, a second after its stream has ended, or at the latest after {@code stop-timeout}. Only a
  * stream that has neither failed nor committed anything continues behind uncommitted records: it
- * filters them out, and would never advance.
+ * filters them out, and would never advance. If its end can't be seen, it gets them twice first.
  */
 final class FeedHandover {
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
+
+  private static final Duration REFRESH_INTERVAL = Duration.ofMillis(200);
 
   /** Lets a failure reach the sink, and slows down a record that fails every time. */
   private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** What the session knows of the sinks. */
   interface Sinks {
+    /** Makes the committers commit what they have gathered. */
+    void flush();
+
     /** Whether a producer awaits its last acknowledgements. */
     boolean isProducing();
 
@@ -40,6 +48,7 @@ final class FeedHandover {
   private final ConsumerSession.Parts parts;
   private final Rebalances rebalances;
   private final Sinks sinks;
+  private final Map<TopicPartition, OptionalLong> repeatedFrom;
   private final SerialExecutor owner;
   private final long startNanos = System.nanoTime();
 
@@ -47,12 +56,17 @@ final class FeedHandover {
   private CompletableFuture<?> ownSink;
 
   private long busyNanos = startNanos;
+  private boolean isOver;
+
+  /** Whether the stored offset was read since the stream's end; always true for commits. */
+  private boolean isRefreshed;
 
   FeedHandover(
       ConsumerSession.HandOver cancelled,
       ConsumerSession.Parts parts,
       Rebalances rebalances,
       Sinks sinks,
+      Map<TopicPartition, OptionalLong> repeatedFrom,
       SerialExecutor owner) {
     this.feed = cancelled.feed();
     this.outcome = cancelled.outcome();
@@ -60,6 +74,7 @@ final class FeedHandover {
     this.parts = parts;
     this.rebalances = rebalances;
     this.sinks = sinks;
+    this.repeatedFrom = repeatedFrom;
     this.owner = owner;
   }
 
@@ -78,33 +93,76 @@ final class FeedHandover {
         .orElseThrow();
   }
 
-  void check() {
-    if (feed.isClosed()) {
-      return;
+  void start() {
+    if (parts.isCommittable()) {
+      isRefreshed = true;
+      flushUntilOver();
+    } else {
+      owner.onComplete(outcome, (stream, none) -> readStoredOffsetUntilOver());
     }
+    check();
+  }
+
+  private void flushUntilOver() {
+    if (!isOver) {
+      sinks.flush();
+      owner.later(REFRESH_INTERVAL, this::flushUntilOver);
+    }
+  }
+
+  /** A failed lookup is ignored: the restart repeats it, and fails the source. */
+  private void readStoredOffsetUntilOver() {
+    if (!isOver && outcome.join() != StreamOutcome.MERGED) {
+      boolean wasEnded = hasEnded(outcome.join());
+      owner.onComplete(
+          rebalances.readStoredOffset(feed),
+          (done, failure) -> {
+            isRefreshed = wasEnded && failure == null;
+            owner.later(REFRESH_INTERVAL, this::readStoredOffsetUntilOver);
+          });
+    }
+  }
+
+  private void check() {
+    isOver = feed.isClosed() || tryHandOver();
+    if (!isOver) {
+      owner.later(CHECK_INTERVAL, this::check);
+    }
+  }
+
+  private boolean tryHandOver() {
     long nowNanos = System.nanoTime();
     ownSink = feed.takeOwnSink().orElse(ownSink);
     StreamOutcome stream = outcome.getNow(StreamOutcome.RUNNING);
     if (stream == StreamOutcome.MERGED || feed.query(FeedState::isAllCommitted)) {
       resume();
-      return;
+      return true;
     }
     boolean mayHaveFailed =
         stream == StreamOutcome.FAILED || sinks.hasAnyFailedSince(startNanos - GRACE_NANOS);
+    boolean isSettled = hasEnded(stream) && isRefreshed;
     boolean mayWait =
         Duration.ofNanos(nowNanos - startNanos).compareTo(limit(parts.settings())) < 0;
-    if (mayWait && (sinks.isProducing() || !mayHaveFailed && !hasEnded(stream))) {
+    if (mayWait && (sinks.isProducing() || !mayHaveFailed && !isSettled)) {
       busyNanos = nowNanos;
     }
     if (nowNanos - busyNanos < GRACE_NANOS) {
-      owner.later(CHECK_INTERVAL, this::check);
-    } else if (mayHaveFailed
+      return false;
+    }
+    if (mayHaveFailed
         || stream == StreamOutcome.RUNNING
-        || feed.query(FeedState::hasCommitted)) {
+        || feed.query(FeedState::hasCommitted)
+        || !isSettled && isFirstAttempt()) {
       rebalances.restart(feed);
     } else {
       resume();
     }
+    return true;
+  }
+
+  private boolean isFirstAttempt() {
+    OptionalLong start = feed.query(FeedState::lowestOffset);
+    return !start.equals(repeatedFrom.put(feed.partition(), start));
   }
 
   /** The streams of several partitions can share an actor, which can be watched only once. */

@@ -29,6 +29,7 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
    * @param keepsOffsets whether the application commits or stores offsets
    * @param resumes the outer source's supervision strategy
    * @param actor runs the outer source
+   * @param stream {@linkplain StreamOutcome#streamOf identifies} the outer source's stream
    * @param onCancelled called on any thread when a feed is free again
    */
   record Outer<K, V, M>(
@@ -39,6 +40,7 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
       boolean keepsOffsets,
       Predicate<Throwable> resumes,
       ActorRef actor,
+      Object stream,
       Consumer<ConsumerSession.HandOver> onCancelled) {}
 
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(10);
@@ -69,6 +71,8 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
   private final class Logic extends TaskLogic implements OutHandler {
     private final Predicate<Throwable> resumes;
     private final CompletableFuture<StreamOutcome> outcome = new CompletableFuture<>();
+
+    private final boolean isChildOfOuter = StreamOutcome.isMaterializing(outer.stream());
 
     /** Null before the start, and after the feed was returned. */
     private FeedReader<K, V> reader;
@@ -146,7 +150,9 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
     }
 
     private void checkStream() {
-      StreamOutcome now = StreamOutcome.of(this, outer.actor());
+      StreamOutcome now =
+          StreamOutcome.of(
+              this, isChildOfOuter && StreamOutcome.actorOf(this).equals(outer.actor()));
       if (now == StreamOutcome.RUNNING && !feed.isClosed() && hasUnfinishedRecords()) {
         later(CHECK_INTERVAL, this::checkStream);
       } else {

@@ -61,7 +61,8 @@ public final class PartitionedSource<K, V, M>
               keepsOffsets(),
               resumes,
               StreamOutcome.actorOf(this),
-              this::onCancelled);
+              StreamOutcome.streamOf(this),
+              cancelled -> tasks.invoke(() -> onCancelled(cancelled)));
     }
 
     @Override
@@ -87,24 +88,12 @@ public final class PartitionedSource<K, V, M>
       }
     }
 
-    /** Offsets that the application stores itself are unknown, so only the outcome can decide. */
     private void onCancelled(ConsumerSession.HandOver cancelled) {
-      Runnable next = () -> tasks.invoke(() -> continueOrHandOver(cancelled));
-      if (emission.commits()) {
-        next.run();
-      } else {
-        cancelled.outcome().thenRun(next);
-      }
-    }
-
-    private void continueOrHandOver(ConsumerSession.HandOver cancelled) {
       PartitionFeed feed = cancelled.feed();
       if (feed.isClosed()) {
         return;
       }
-      if (keepsOffsets()
-          && (emission.commits() || cancelled.outcome().join() == StreamOutcome.FAILED)
-          && !feed.query(FeedState::isAllCommitted)) {
+      if (keepsOffsets() && !feed.query(FeedState::isAllCommitted)) {
         handOver(cancelled);
       } else if (feed.isAtEnd()) {
         feed.close();

@@ -4,6 +4,7 @@ import akka.Done;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -112,6 +113,16 @@ final class Rebalances {
   void restart(PartitionFeed failed) {
     failed.close();
     owner.onComplete(offsets.flush(), (done, none) -> reopen(failed));
+  }
+
+  /** Counts the offset that the application has stored as the partition's commit. */
+  CompletionStage<?> readStoredOffset(PartitionFeed feed) {
+    return callbacks
+        .storedOffsets(Set.of(feed.partition()))
+        .thenAccept(
+            stored ->
+                Optional.ofNullable(stored.get(feed.partition()))
+                    .ifPresent(next -> feed.update(state -> state.onStored(next.offset()))));
   }
 
   private void reopen(PartitionFeed failed) {

@@ -141,6 +141,7 @@ abstract class SourceStage<K, V, M, T>
                 subscription,
                 member,
                 external,
+                emission.commits(),
                 new MetadataQueries(withoutAccidentalTopics(settings)),
                 plugins,
                 new PartitionFeeds.Assigned(),

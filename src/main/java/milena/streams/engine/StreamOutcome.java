@@ -3,6 +3,7 @@ package milena.streams.engine;
 import akka.actor.ActorRef;
 import akka.stream.impl.fusing.ActorGraphInterpreter.ActorOutputBoundary;
 import akka.stream.impl.fusing.GraphInterpreter;
+import akka.stream.impl.fusing.GraphInterpreter$;
 import akka.stream.impl.fusing.GraphInterpreter.Connection;
 import akka.stream.stage.GraphStageLogic;
 import java.util.Arrays;
@@ -34,11 +35,25 @@ enum StreamOutcome {
   }
 
   /**
+   * Whether this stream runs on the present thread, and so is the one that materializes another.
+   *
+   * @param stream as {@link #streamOf} has returned it
+   */
+  static boolean isMaterializing(Object stream) {
+    return GraphInterpreter$.MODULE$.currentInterpreterOrNull() == stream;
+  }
+
+  /** Identifies the stages that were materialized with this one. Call it from the stage. */
+  static Object streamOf(GraphStageLogic stage) {
+    return stage.interpreter();
+  }
+
+  /**
    * Call it from the source's stage.
    *
-   * @param outerActor runs the source that has emitted this one
+   * @param isSubstream whether the outer source's stream has materialized this one in its actor
    */
-  static StreamOutcome of(GraphStageLogic source, ActorRef outerActor) {
+  static StreamOutcome of(GraphStageLogic source, boolean isSubstream) {
     List<Connection> all = Arrays.asList(source.interpreter().connections());
     if (all.stream().anyMatch(each -> (each.portState() & GraphInterpreter.InFailed()) != 0)) {
       return FAILED;
@@ -46,9 +61,11 @@ enum StreamOutcome {
     if (all.stream().anyMatch(each -> (each.portState() & GraphInterpreter.InClosed()) == 0)) {
       return RUNNING;
     }
-    if (all.stream().anyMatch(each -> each.inOwner() instanceof ActorOutputBoundary)) {
+    List<GraphStageLogic> sinks =
+        all.stream().map(Connection::inOwner).filter(stage -> stage.outCount() == 0).toList();
+    if (sinks.stream().anyMatch(ActorOutputBoundary.class::isInstance)) {
       return ASYNC;
     }
-    return actorOf(source).equals(outerActor) ? MERGED : ENDED;
+    return isSubstream && sinks.size() == 1 ? MERGED : ENDED;
   }
 }
