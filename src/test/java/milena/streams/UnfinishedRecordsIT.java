@@ -279,6 +279,38 @@ public class UnfinishedRecordsIT extends JUnitSuite {
   }
 
   @Test
+  public void aFailureInASubstreamWithItsOwnSinkSkipsNothing() throws Exception {
+    AtomicBoolean hasFailed = new AtomicBoolean();
+    UnaryOperator<CommittableMessage<String, String>> failing =
+        message -> {
+          throw new IllegalStateException("out of stock");
+        };
+    Executor late = CompletableFuture.delayedExecutor(1_500, TimeUnit.MILLISECONDS);
+    Control control =
+        Consumer.committablePartitionedSource(member, Subscriptions.topics(topic))
+            .to(
+                Sink.foreach(
+                    pair ->
+                        pair.second()
+                            .take(hasFailed.get() ? 100 : 1)
+                            .groupBy(1, any -> 0)
+                            .mapAsync(
+                                1,
+                                message ->
+                                    hasFailed.getAndSet(true)
+                                        ? CompletableFuture.completedFuture(message)
+                                        : CompletableFuture.supplyAsync(
+                                            () -> failing.apply(message), late))
+                            .map(this::process)
+                            .to(Committer.sink(AT_THE_END))
+                            .run(STREAMS.system())))
+            .run(STREAMS.system());
+    until("the last record is processed", () -> seen.contains("old99"));
+    await(control.shutdown());
+    assertEquals(values("old", 100), seen);
+  }
+
+  @Test
   public void aSlowStreamOfMergedWindowsRepeatsNothing() throws Exception {
     DrainingControl<Done> control =
         Consumer.committablePartitionedSource(member, Subscriptions.topics(topic))

@@ -5,6 +5,8 @@ import akka.stream.impl.fusing.ActorGraphInterpreter.ActorOutputBoundary;
 import akka.stream.impl.fusing.GraphInterpreter;
 import akka.stream.impl.fusing.GraphInterpreter$;
 import akka.stream.impl.fusing.GraphInterpreter.Connection;
+import akka.stream.impl.fusing.GroupBy;
+import akka.stream.impl.fusing.Split;
 import akka.stream.stage.GraphStageLogic;
 import java.util.Arrays;
 import java.util.List;
@@ -26,7 +28,7 @@ enum StreamOutcome {
   /** The stages have ended. Those that they materialized lazily run until the actor ends. */
   ENDED,
 
-  /** The records have crossed an asynchronous boundary, behind which they may still fail. */
+  /** The records may have reached another actor, where they can still fail. */
   ASYNC;
 
   /** The actor that runs this stage. Call it from the stage. */
@@ -61,11 +63,17 @@ enum StreamOutcome {
     if (all.stream().anyMatch(each -> (each.portState() & GraphInterpreter.InClosed()) == 0)) {
       return RUNNING;
     }
-    List<GraphStageLogic> sinks =
-        all.stream().map(Connection::inOwner).filter(stage -> stage.outCount() == 0).toList();
-    if (sinks.stream().anyMatch(ActorOutputBoundary.class::isInstance)) {
+    if (all.stream().map(Connection::inOwner).anyMatch(StreamOutcome::leavesActor)) {
       return ASYNC;
     }
-    return isSubstream && sinks.size() == 1 ? MERGED : ENDED;
+    long sinks = all.stream().filter(each -> each.inOwner().outCount() == 0).count();
+    return isSubstream && sinks == 1 ? MERGED : ENDED;
+  }
+
+  /** Akka runs each substream that has its own sink in another actor. */
+  private static boolean leavesActor(GraphStageLogic stage) {
+    return stage instanceof ActorOutputBoundary
+        || stage.originalStage() instanceof GroupBy
+        || stage.originalStage() instanceof Split;
   }
 }
