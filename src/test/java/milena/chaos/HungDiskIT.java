@@ -6,6 +6,7 @@ import static org.junit.Assert.assertNotEquals;
 import static org.junit.Assert.assertTrue;
 import static org.junit.Assume.assumeTrue;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,9 +34,7 @@ public class HungDiskIT extends JUnitSuite {
   @Test
   public void aHungControllerIsReplacedFencedAndReported() throws Exception {
     assumeTrue(SlowDisk.isPossible());
-    Path home = Path.of(System.getProperty("chaos.home", "target/chaos")).toAbsolutePath();
-    home = Files.createTempDirectory(Files.createDirectories(home), "hung-");
-    try (ProcessCluster cluster = new ProcessCluster(3, new Loopback(home), home, Map.of());
+    try (ProcessCluster cluster = threeNodes();
         Admin admin = cluster.admin()) {
       cluster.startAll();
       cluster.nodes().forEach(node -> node.disk().delay(SlowDisk.METADATA, 700));
@@ -47,6 +46,30 @@ public class HungDiskIT extends JUnitSuite {
       hang(cluster, 1 + leader(admin) % 3);
       assertEquals(List.of(), cluster.nodes().stream().filter(node -> !node.isAlive()).toList());
     }
+  }
+
+  @Test
+  public void votersWithSlowDisksElectAControllerAtStartupAndAfterACrash() throws Exception {
+    assumeTrue(SlowDisk.isPossible());
+    try (ProcessCluster cluster = threeNodes()) {
+      cluster.nodes().forEach(node -> node.disk().delay(SlowDisk.METADATA, 300));
+      cluster.startAll();
+      int leader;
+      try (Admin admin = cluster.admin()) {
+        leader = leader(admin);
+      }
+      cluster.node(leader).kill();
+      try (Admin admin =
+          Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServersBut(leader)))) {
+        create(admin, "after-the-election");
+      }
+    }
+  }
+
+  private static ProcessCluster threeNodes() throws IOException {
+    Path home = Path.of(System.getProperty("chaos.home", "target/chaos")).toAbsolutePath();
+    home = Files.createTempDirectory(Files.createDirectories(home), "hung-");
+    return new ProcessCluster(3, new Loopback(home), home, Map.of());
   }
 
   private static void hang(ProcessCluster cluster, int id) throws Exception {

@@ -110,15 +110,15 @@ public final class RatisMetadataLog implements MetadataLog {
             });
     this.onFailure = onFailure;
     ownProgress = new VoterProgress(settings);
-    RaftRpc.Transport guarded =
-        gate.guard(
-            ownProgress.guard(
-                (peer, kind, request) -> {
-                  forceState();
-                  return transport.call(peer, kind, request);
-                }));
+    RaftRpc.Transport durable =
+        (peer, kind, request) -> {
+          forceState(kind);
+          return transport.call(peer, kind, request);
+        };
+    RaftRpc.Transport guarded = gate.guard(ownProgress.guard(new ForcedRounds().guard(durable)));
     ThreadGroup threads = new ThreadGroup("metadata-log-" + settings.nodeId());
     server = VoterServer.start(settings, machine, guarded, threads);
+    machine.forceNames();
     ownProgress.watch(server.getDivision(GROUP));
     waker = new LogWorkerWaker(threads, machine.closed());
     stalled = new StalledElection(server, reserve);
@@ -134,8 +134,10 @@ public final class RatisMetadataLog implements MetadataLog {
   }
 
   /** Called before another voter hears from this one. */
-  private void forceState() throws IOException {
-    machine.forceNames();
+  private void forceState(RaftRpc.Kind kind) throws IOException {
+    if (kind.writesLog()) {
+      machine.forceNames(); // the copy of a vote is durable without this
+    }
     votes.keep(machine.persistedVote());
     updateMark();
   }
@@ -229,7 +231,7 @@ public final class RatisMetadataLog implements MetadataLog {
     }
     gate.requireMayAnswer(kind, request);
     byte[] answer = RaftRpc.serve(server, kind, request);
-    forceState();
+    forceState(kind);
     return answer;
   }
 
@@ -239,6 +241,7 @@ public final class RatisMetadataLog implements MetadataLog {
       onFailure.accept(new ServerClosedException());
       return;
     }
+    RatisProperties.endQuickFirstElections(server.getProperties());
     try {
       stalled.check();
       voters.check();

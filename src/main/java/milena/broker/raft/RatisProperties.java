@@ -100,6 +100,16 @@ final class RatisProperties {
     LeaderElection.setLeaderStepDownWaitTime(properties, Rpc.timeoutMin(properties));
   }
 
+  /**
+   * Gives the first election the usual timeouts from now on. The short ones speed up a start, but
+   * Ratis keeps them until it knows a leader, and votes on slow disks take longer.
+   */
+  static void endQuickFirstElections(RaftProperties properties) {
+    // In this order, a concurrent reader never finds the minimum above the maximum.
+    Rpc.setFirstElectionTimeoutMax(properties, Rpc.timeoutMax(properties, null));
+    Rpc.setFirstElectionTimeoutMin(properties, Rpc.timeoutMin(properties, null));
+  }
+
   private static TimeDuration millis(long millis) {
     return TimeDuration.valueOf(millis, TimeUnit.MILLISECONDS);
   }

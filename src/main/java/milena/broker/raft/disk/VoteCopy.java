@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -20,6 +21,9 @@ import org.slf4j.LoggerFactory;
  * disk can leave that file empty, and then Ratis doesn't start. So a voter sends nothing until the
  * copy is as new as {@code raft-meta}, and the next start repairs {@code raft-meta} before Ratis
  * reads it.
+ *
+ * <p>Votes are appended, which takes one fsync. A candidate waits little more than a second for a
+ * vote, so each further fsync would rule out elections on slower disks.
  */
 public final class VoteCopy {
   private static final Logger LOG = LoggerFactory.getLogger(VoteCopy.class);
@@ -33,6 +37,9 @@ public final class VoteCopy {
   private static final Comparator<RaftStorageMetadata> BY_AGE =
       Comparator.comparingLong(RaftStorageMetadata::getTerm)
           .thenComparing(vote -> !vote.getVotedFor().toString().isEmpty());
+
+  /** One block, so that a full disk has room for the appends. */
+  private static final int MAX_BYTES = 4096;
 
   private final Path file;
   private final boolean isNew;
@@ -54,11 +61,14 @@ public final class VoteCopy {
   public static VoteCopy open(Path directory, Path group) throws IOException {
     Path file = directory.resolve("vote");
     Path meta = group.resolve("current").resolve("raft-meta");
-    Optional<RaftStorageMetadata> copy = read(file);
-    Optional<RaftStorageMetadata> present = read(meta);
+    Optional<RaftStorageMetadata> copy =
+        Stream.of(content(file).split("(?=term=)"))
+            .flatMap(each -> parse(each).stream())
+            .max(BY_AGE);
+    Optional<RaftStorageMetadata> present = parse(content(meta));
     // Earlier versions had no copy, and a crash could leave nothing but the temporary file.
     Optional<RaftStorageMetadata> newest =
-        Stream.of(present, read(meta.resolveSibling("raft-meta.tmp")), copy)
+        Stream.of(present, parse(content(meta.resolveSibling("raft-meta.tmp"))), copy)
             .flatMap(Optional::stream)
             .max(BY_AGE);
     boolean isNew = newest.isEmpty() || !Files.isDirectory(meta.getParent());
@@ -99,15 +109,22 @@ public final class VoteCopy {
   /** Writes the copy if the vote is newer. */
   public void keep(RaftStorageMetadata vote) throws IOException {
     if (!vote.equals(kept)) {
-      replace(vote);
+      write(vote);
     }
   }
 
-  private synchronized void replace(RaftStorageMetadata vote) throws IOException {
-    if (BY_AGE.compare(vote, kept) > 0) {
-      DurableFiles.replace(file, text(vote), true);
-      kept = vote;
+  private synchronized void write(RaftStorageMetadata vote) throws IOException {
+    if (BY_AGE.compare(vote, kept) <= 0) {
+      return;
     }
+    byte[] text = text(vote);
+    if (Files.isRegularFile(file) && Files.size(file) + text.length <= MAX_BYTES) {
+      Files.write(file, text, StandardOpenOption.APPEND);
+      DurableFiles.forceFile(file);
+    } else {
+      DurableFiles.replace(file, text, true);
+    }
+    kept = vote;
   }
 
   /** Formats the term and vote as Ratis does. */
@@ -117,12 +134,14 @@ public final class VoteCopy {
         .getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Empty if the file is missing or incomplete. */
-  private static Optional<RaftStorageMetadata> read(Path file) throws IOException {
-    if (!Files.isRegularFile(file)) {
-      return Optional.empty();
-    }
-    String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+  private static String content(Path file) throws IOException {
+    return Files.isRegularFile(file)
+        ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+        : "";
+  }
+
+  /** Empty if the text is incomplete. */
+  private static Optional<RaftStorageMetadata> parse(String text) {
     Matcher term = TERM.matcher(text);
     Matcher vote = VOTE.matcher(text);
     return term.find() && vote.find()

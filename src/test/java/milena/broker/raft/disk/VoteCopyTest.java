@@ -1,5 +1,6 @@
 package milena.broker.raft.disk;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
@@ -26,6 +27,8 @@ public class VoteCopyTest extends JUnitSuite {
       RaftStorageMetadata.valueOf(9, RaftPeerId.valueOf("1"));
   private static final RaftStorageMetadata NEW =
       RaftStorageMetadata.valueOf(10, RaftPeerId.valueOf("12"));
+  private static final byte[] OLD_COPY = "term=9\nvotedFor=1\n".getBytes(UTF_8);
+  private static final byte[] NEW_COPY = "term=10\nvotedFor=12\n".getBytes(UTF_8);
   private static final byte[] NOTHING = null;
 
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
@@ -96,9 +99,9 @@ public class VoteCopyTest extends JUnitSuite {
   public void untilTheCopyIsWrittenNobodyKnowsOfTheNewVote() throws IOException {
     List<Moment> moments = new ArrayList<>();
     for (byte[] part : torn(newBytes)) {
-      moments.add(new Moment(oldBytes, part, oldBytes, NOTHING));
-      moments.add(new Moment(newBytes, NOTHING, oldBytes, part));
-      moments.add(new Moment(part, NOTHING, oldBytes, NOTHING)); // the disk is full
+      moments.add(new Moment(oldBytes, part, OLD_COPY, NOTHING));
+      moments.add(new Moment(newBytes, NOTHING, OLD_COPY, part));
+      moments.add(new Moment(part, NOTHING, OLD_COPY, NOTHING)); // the disk is full
     }
     for (Moment moment : moments) {
       RaftStorageMetadata vote = afterStart(moment);
@@ -110,10 +113,10 @@ public class VoteCopyTest extends JUnitSuite {
   public void afterThatItIsNeverForgotten() throws IOException {
     List<Moment> moments = new ArrayList<>();
     for (byte[] part : torn(newBytes)) {
-      moments.add(new Moment(part, NOTHING, newBytes, NOTHING));
+      moments.add(new Moment(part, NOTHING, NEW_COPY, NOTHING));
     }
-    moments.add(new Moment(oldBytes, NOTHING, newBytes, NOTHING)); // the machine lost the last name
-    moments.add(new Moment(NOTHING, NOTHING, newBytes, NOTHING));
+    moments.add(new Moment(oldBytes, NOTHING, NEW_COPY, NOTHING)); // the machine lost the last name
+    moments.add(new Moment(NOTHING, NOTHING, NEW_COPY, NOTHING));
     for (Moment moment : moments) {
       assertEquals(NEW, afterStart(moment));
     }
@@ -138,6 +141,29 @@ public class VoteCopyTest extends JUnitSuite {
     copy.keep(OLD);
     copy.keep(RaftStorageMetadata.valueOf(NEW.getTerm(), null));
     assertEquals(NEW, afterStart(new Moment(oldBytes, NOTHING, copy(), NOTHING)));
+  }
+
+  @Test
+  public void aTornAppendHidesNeitherAnEarlierNorALaterVote() throws IOException {
+    VoteCopy.open(directory, group).keep(NEW);
+    byte[] before = copy();
+    RaftStorageMetadata next = RaftStorageMetadata.valueOf(11, RaftPeerId.valueOf("23"));
+    VoteCopy.open(directory, group).keep(next);
+    for (byte[] part : torn(copy()).subList(before.length, copy().length)) {
+      assertEquals(NEW, afterStart(new Moment(oldBytes, NOTHING, part, NOTHING)));
+      VoteCopy.open(directory, group).keep(next);
+      assertEquals(next, afterStart(new Moment(oldBytes, NOTHING, copy(), NOTHING)));
+    }
+  }
+
+  @Test
+  public void theCopyStaysWithinOneBlock() throws IOException {
+    VoteCopy copy = VoteCopy.open(directory, group);
+    for (long term = 11; term <= 300; term++) {
+      copy.keep(RaftStorageMetadata.valueOf(term, NEW.getVotedFor()));
+      assertTrue(copy().length <= 4096);
+    }
+    assertEquals(300, afterStart(new Moment(oldBytes, NOTHING, copy(), NOTHING)).getTerm());
   }
 
   @Test
