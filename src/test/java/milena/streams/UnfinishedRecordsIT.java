@@ -8,6 +8,7 @@ import static org.junit.Assert.assertTrue;
 
 import akka.Done;
 import akka.NotUsed;
+import akka.stream.OverflowStrategy;
 import akka.stream.RestartSettings;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Keep;
@@ -304,6 +305,79 @@ public class UnfinishedRecordsIT extends JUnitSuite {
                             .map(this::process)
                             .to(Committer.sink(AT_THE_END))
                             .run(STREAMS.system())))
+            .run(STREAMS.system());
+    until("the last record is processed", () -> seen.contains("old99"));
+    await(control.shutdown());
+    assertEquals(values("old", 100), seen);
+  }
+
+  @Test
+  public void aFailureInATailWithItsOwnSinkSkipsNothing() throws Exception {
+    AtomicInteger windows = new AtomicInteger();
+    UnaryOperator<CommittableMessage<String, String>> failing =
+        message -> {
+          throw new IllegalStateException("out of stock");
+        };
+    Control control =
+        Consumer.committablePartitionedSource(member, Subscriptions.topics(topic))
+            .map(pair -> pair.second().take(windows.incrementAndGet() == 1 ? 1 : 100))
+            .mapAsync(1, window -> window.prefixAndTail(0).runWith(Sink.head(), STREAMS.system()))
+            .to(
+                Sink.foreach(
+                    split ->
+                        (windows.get() > 1 ? split.second() : slowAtFirst(split.second(), failing))
+                            .map(this::process)
+                            .runWith(Committer.sink(AT_THE_END), STREAMS.system())))
+            .run(STREAMS.system());
+    until("the last record is processed", () -> seen.contains("old99"));
+    await(control.shutdown());
+    assertEquals(values("old", 100), seen);
+  }
+
+  @Test
+  public void aPoisonRecordNeitherStopsNorRepeatsTheWindowsOfAnotherPartition() throws Exception {
+    String poisoned = STREAMS.topic(1);
+    await(STREAMS.write(poisoned, List.of("poison")));
+    UnaryOperator<CommittableMessage<String, String>> parse =
+        message -> {
+          if (message.record().value().equals("poison")) {
+            throw new IllegalStateException("unreadable");
+          }
+          return message;
+        };
+    Executor late = CompletableFuture.delayedExecutor(2_500, TimeUnit.MILLISECONDS);
+    Control control =
+        Consumer.committablePartitionedSource(member, Subscriptions.topics(topic, poisoned))
+            .to(
+                Sink.foreach(
+                    pair ->
+                        pair.second()
+                            .map(parse::apply)
+                            .take(50)
+                            .mapAsync(50, each -> CompletableFuture.supplyAsync(() -> each, late))
+                            .map(this::process)
+                            .filter(offset -> offset.partitionOffset().offset() >= 50)
+                            .runWith(Committer.sink(AT_THE_END), STREAMS.system())))
+            .run(STREAMS.system());
+    until("two windows are processed", () -> seen.size() >= 100);
+    await(control.shutdown());
+    assertEquals(values("old", 100), seen);
+  }
+
+  @Test
+  public void recordsThatAMergedWindowDropsBeforeItsOwnCommitterAreRepeated() throws Exception {
+    Control control =
+        Consumer.committablePartitionedSource(member, Subscriptions.topics(topic))
+            .flatMapMerge(
+                4,
+                pair ->
+                    pair.second()
+                        .buffer(16, OverflowStrategy.backpressure())
+                        .throttle(1, Duration.ofMillis(5))
+                        .take(50)
+                        .map(this::process)
+                        .via(Committer.flow(AT_THE_END)))
+            .to(Sink.ignore())
             .run(STREAMS.system());
     until("the last record is processed", () -> seen.contains("old99"));
     await(control.shutdown());

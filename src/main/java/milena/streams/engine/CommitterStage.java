@@ -142,7 +142,7 @@ public final class CommitterStage<C extends Committable>
     @Override
     public void onUpstreamFailure(Throwable cause) {
       hasFailed = true;
-      FeedHandover.reportFailure(materializer());
+      SinkFailures.report(this);
       onComplete(offsets.commit(), (done, failure) -> failStage(cause));
     }
 
@@ -156,7 +156,7 @@ public final class CommitterStage<C extends Committable>
     public void postStop() {
       timer.cancel();
       if (hasFailed) {
-        FeedHandover.reportFailure(materializer());
+        SinkFailures.report(this);
       }
       offsets.close(hasFailed);
     }

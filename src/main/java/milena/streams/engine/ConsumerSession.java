@@ -86,8 +86,8 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
   record HandOver(PartitionFeed feed, CompletableFuture<StreamOutcome> outcome, ActorRef actor)
       implements Command {}
 
-  /** A sink of any stream in the actor system has failed. */
-  record SinkFailed() implements Command, DeadLetterSuppression {}
+  /** A sink has failed in the stream that this actor runs. */
+  record SinkFailed(akka.actor.ActorRef streamActor) implements Command, DeadLetterSuppression {}
 
   /** The stage has ended. */
   record End(SourceEnd how) implements Command {}
@@ -162,7 +162,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
 
   private long endNanos;
   private int producers;
-  private OptionalLong sinkFailedNanos = OptionalLong.empty();
+  private final SinkFailures sinkFailures = new SinkFailures();
 
   private ConsumerSession(
       ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
@@ -302,8 +302,8 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
       producing.until().thenRun(() -> then(() -> producers--));
     } else if (command instanceof HandOver handOver) {
       new FeedHandover(handOver, parts, rebalances, this, repeatedFrom, this).start();
-    } else if (command instanceof SinkFailed) {
-      sinkFailedNanos = OptionalLong.of(System.nanoTime());
+    } else if (command instanceof SinkFailed failure) {
+      sinkFailures.add(failure, System.nanoTime());
     } else if (command instanceof End ended) {
       onEnd(ended.how());
     }
@@ -320,8 +320,8 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
   }
 
   @Override
-  public boolean hasAnyFailedSince(long nanos) {
-    return sinkFailedNanos.stream().anyMatch(failed -> failed - nanos >= 0);
+  public SinkFailures failures() {
+    return sinkFailures;
   }
 
   private boolean hasGroup(CompletableFuture<Done> commit) {
@@ -391,7 +391,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
     boolean knowsAllSinks =
         !parts.listener().isPartitioned()
             || end.endsWithCommitters()
-            || end == SourceEnd.COMPLETED && hasAnyFailedSince(endNanos);
+            || end == SourceEnd.COMPLETED && sinkFailures.hasAnySince(endNanos);
     return end == SourceEnd.DRAINED
         || knowsAllSinks && leases.areOver()
         || end.isLeaving() && feeds.areCommitted();

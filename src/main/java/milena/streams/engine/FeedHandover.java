@@ -1,7 +1,6 @@
 package milena.streams.engine;
 
 import akka.actor.ActorRef;
-import akka.stream.Materializer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,10 +17,11 @@ import org.apache.kafka.common.TopicPartition;
  * source could commit past one that fails. It is owned by the session's actor.
  *
  * <p>The partition continues when those records are committed, or are {@linkplain
- * StreamOutcome#MERGED merged} ahead of the next ones. Otherwise it restarts at its committed
- * offset, a second after its stream has ended, or at the latest after {@code stop-timeout}. Only a
- * stream that has neither failed nor committed anything continues behind uncommitted records: it
- * filters them out, and would never advance. If its end can't be seen, it gets them twice first.
+ * StreamOutcome#MERGED merged} ahead of the next ones on their way to a sink. Otherwise it restarts
+ * at its committed offset, a second after its stream has ended, or at the latest after {@code
+ * stop-timeout}. Only a stream that has neither failed nor committed anything continues behind
+ * uncommitted records: it filters them out, and would never advance. If its end can't be seen, it
+ * gets them twice first.
  */
 final class FeedHandover {
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
@@ -39,7 +39,7 @@ final class FeedHandover {
     /** Whether a producer awaits its last acknowledgements. */
     boolean isProducing();
 
-    boolean hasAnyFailedSince(long nanos);
+    SinkFailures failures();
   }
 
   private final PartitionFeed feed;
@@ -57,6 +57,8 @@ final class FeedHandover {
 
   private long busyNanos = startNanos;
   private boolean isOver;
+  private boolean hasSinkInActorFailed;
+  private boolean hasAnySinkFailed;
 
   /** Whether the stored offset was read since the stream's end; always true for commits. */
   private boolean isRefreshed;
@@ -76,14 +78,6 @@ final class FeedHandover {
     this.sinks = sinks;
     this.repeatedFrom = repeatedFrom;
     this.owner = owner;
-  }
-
-  /**
-   * Tells all partitioned sources that a sink has failed, since a sink that has no offset yet
-   * doesn't know its source. An unrelated failure only repeats uncommitted records.
-   */
-  static void reportFailure(Materializer materializer) {
-    materializer.system().getEventStream().publish(new ConsumerSession.SinkFailed());
   }
 
   /** How long a partition waits for the records in progress. */
@@ -132,37 +126,72 @@ final class FeedHandover {
 
   private boolean tryHandOver() {
     long nowNanos = System.nanoTime();
-    ownSink = feed.takeOwnSink().orElse(ownSink);
     StreamOutcome stream = outcome.getNow(StreamOutcome.RUNNING);
-    if (stream == StreamOutcome.MERGED || feed.query(FeedState::isAllCommitted)) {
+    observeSinks();
+    boolean isCommittedLater = stream == StreamOutcome.MERGED && !hasOwnSinkEnded();
+    if (isCommittedLater || feed.query(FeedState::isAllCommitted)) {
       resume();
       return true;
     }
-    boolean mayHaveFailed =
-        stream == StreamOutcome.FAILED || sinks.hasAnyFailedSince(startNanos - GRACE_NANOS);
-    boolean isSettled = hasEnded(stream) && isRefreshed;
     boolean mayWait =
         Duration.ofNanos(nowNanos - startNanos).compareTo(limit(parts.settings())) < 0;
-    if (mayWait && (sinks.isProducing() || !mayHaveFailed && !isSettled)) {
+    if (mayWait && (sinks.isProducing() || mayStillCommit(stream))) {
       busyNanos = nowNanos;
     }
     if (nowNanos - busyNanos < GRACE_NANOS) {
       return false;
     }
-    if (mayHaveFailed
-        || stream == StreamOutcome.RUNNING
-        || feed.query(FeedState::hasCommitted)
-        || !isSettled && isFirstAttempt()) {
-      rebalances.restart(feed);
-    } else {
+    if (isFiltering(stream)) {
       resume();
+    } else {
+      repeatedFrom.put(feed.partition(), feed.query(FeedState::lowestOffset));
+      rebalances.restart(feed);
     }
     return true;
   }
 
-  private boolean isFirstAttempt() {
-    OptionalLong start = feed.query(FeedState::lowestOffset);
-    return !start.equals(repeatedFrom.put(feed.partition(), start));
+  private void observeSinks() {
+    ownSink = feed.takeOwnSink().orElse(ownSink);
+    hasSinkInActorFailed |= sinks.failures().hasSince(startNanos - GRACE_NANOS, streamActor);
+    hasAnySinkFailed |= sinks.failures().hasAnySince(startNanos - GRACE_NANOS);
+  }
+
+  /**
+   * A failure that may be another stream's ends the wait only once, or it could starve this one.
+   */
+  private boolean mayStillCommit(StreamOutcome stream) {
+    boolean isSuspected =
+        stream == StreamOutcome.ASYNC && hasAnySinkFailed && ownSink == null && !isRepeated();
+    return !isSettled(stream) && !hasFailed(stream) && !isSuspected;
+  }
+
+  private boolean isFiltering(StreamOutcome stream) {
+    if (stream == StreamOutcome.RUNNING
+        || hasFailed(stream)
+        || feed.query(FeedState::hasCommitted)) {
+      return false;
+    }
+    if (ownSink != null) {
+      return ownSink.isDone() && !hasAnySinkFailed;
+    }
+    return isSettled(stream) || isRepeated() && !hasAnySinkFailed && !sinks.isProducing();
+  }
+
+  /** A running stream may share its actor with the sinks of other partitions. */
+  private boolean hasFailed(StreamOutcome stream) {
+    return stream == StreamOutcome.FAILED || stream == StreamOutcome.ENDED && hasSinkInActorFailed;
+  }
+
+  private boolean isSettled(StreamOutcome stream) {
+    return hasEnded(stream) && isRefreshed;
+  }
+
+  private boolean isRepeated() {
+    return feed.query(FeedState::lowestOffset).equals(repeatedFrom.get(feed.partition()));
+  }
+
+  private boolean hasOwnSinkEnded() {
+    return ownSink != null && ownSink.isDone();
   }
 
   /** The streams of several partitions can share an actor, which can be watched only once. */

@@ -6,6 +6,7 @@ import akka.stream.impl.fusing.GraphInterpreter;
 import akka.stream.impl.fusing.GraphInterpreter$;
 import akka.stream.impl.fusing.GraphInterpreter.Connection;
 import akka.stream.impl.fusing.GroupBy;
+import akka.stream.impl.fusing.PrefixAndTail;
 import akka.stream.impl.fusing.Split;
 import akka.stream.stage.GraphStageLogic;
 import java.util.Arrays;
@@ -74,6 +75,7 @@ enum StreamOutcome {
   private static boolean leavesActor(GraphStageLogic stage) {
     return stage instanceof ActorOutputBoundary
         || stage.originalStage() instanceof GroupBy
-        || stage.originalStage() instanceof Split;
+        || stage.originalStage() instanceof Split
+        || stage.originalStage() instanceof PrefixAndTail;
   }
 }

@@ -233,7 +233,7 @@ abstract class WritingStage<K, V, P>
 
     private void reportFailure() {
       if (failure() != null) {
-        FeedHandover.reportFailure(materializer());
+        SinkFailures.report(this);
       }
     }
 
