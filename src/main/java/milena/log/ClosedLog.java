@@ -5,10 +5,12 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import milena.common.OffsetAndEpoch;
 import milena.log.disk.LogFiles;
 import milena.log.segment.BatchHeaders;
@@ -17,7 +19,6 @@ import milena.record.EncryptedBatch;
 import milena.record.KeyId;
 import milena.record.RecordBatch;
 import milena.record.RecordCursor;
-import org.apache.kafka.common.utils.Utils;
 
 /** Inspects the directory of a log that is not open, without changing it. */
 public final class ClosedLog {
@@ -74,28 +75,33 @@ public final class ClosedLog {
     return Optional.empty();
   }
 
-  /** Copies the keys of the first records, except those in encrypted or damaged batches. */
-  public static List<ByteBuffer> firstKeys(Path directory, int max) throws IOException {
-    List<ByteBuffer> keys = new ArrayList<>();
+  /**
+   * Returns the first distinct parts of the records' keys, without encrypted or damaged batches.
+   *
+   * @param partOf must not keep the key's buffer
+   */
+  public static <T> Set<T> distinctKeyParts(
+      Path directory, Function<ByteBuffer, Optional<T>> partOf, int max) throws IOException {
+    Set<T> parts = new HashSet<>();
     List<Path> segments = newestFirst(directory);
     for (int i = segments.size() - 1; i >= 0; i--) {
       try (FileChannel file = FileChannel.open(segments.get(i));
           RecordCursor records = new RecordCursor()) {
         BatchHeaders batches =
             new BatchHeaders(file, 0, (int) Math.min(Integer.MAX_VALUE, file.size()));
-        while (keys.size() < max && batches.next()) {
+        while (parts.size() < max && batches.next()) {
           RecordBatch header = batches.header();
           if (header.hasData() && !header.isEncrypted() && batches.isCrcValid()) {
             for (records.start(batches.readWhole()); records.next(); ) {
-              if (records.hasKey()) {
-                keys.add(ByteBuffer.wrap(Utils.toArray(records.key())));
+              if (records.hasKey() && parts.size() < max) {
+                partOf.apply(records.key().slice()).ifPresent(parts::add);
               }
             }
           }
         }
       }
     }
-    return keys;
+    return parts;
   }
 
   /**

@@ -55,7 +55,7 @@ record FoundTopic(
             .toList();
     Map<Uuid, String> names = names(images, newestFirst);
     Set<Uuid> undeleted = ledSinceDeletion(images, newestFirst);
-    Map<String, Uuid> inUse = inUse(images.get(0), newestFirst);
+    Map<String, Uuid> inUse = inUse(images, newestFirst);
     SortedMap<String, FoundTopic> topics = new TreeMap<>();
     for (Located each : newestFirst) {
       Replica replica = each.replica();
@@ -124,15 +124,16 @@ record FoundTopic(
         : image.topicIds().getOrDefault(name, RandomIds.next(random));
   }
 
-  /** The topics of the metadata that have a live directory. No stray takes their names. */
-  private static Map<String, Uuid> inUse(ClusterImage image, List<Located> directories) {
+  /** The newest topic of each name that has a live directory. No stray takes its name. */
+  private static Map<String, Uuid> inUse(List<ClusterImage> images, List<Located> newestFirst) {
     Map<String, Uuid> ids = new HashMap<>();
-    for (Located each : directories) {
-      Uuid id = image.topicIds().get(each.replica().topic());
-      if (id != null
-          && id.toString().equals(each.replica().topicId())
-          && !NodeFiles.isStray(each.replica())) {
-        ids.put(each.replica().topic(), id);
+    for (Located each : newestFirst) {
+      Replica replica = each.replica();
+      if (replica.topicId() != null && !replica.blocked() && !NodeFiles.isStray(replica)) {
+        Uuid id = Uuid.fromString(replica.topicId());
+        if (!wasRemoved(images, id, each)) {
+          ids.putIfAbsent(replica.topic(), id);
+        }
       }
     }
     return ids;

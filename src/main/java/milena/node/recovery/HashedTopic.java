@@ -26,7 +26,6 @@ enum HashedTopic {
   TRANSACTIONS(Topic.TRANSACTION_STATE_TOPIC_NAME, "transaction.state.log.num.partitions"),
   SHARE_STATE(Topic.SHARE_GROUP_STATE_TOPIC_NAME, "share.coordinator.state.topic.num.partitions");
 
-  private static final int SAMPLED_RECORDS = 10_000;
   private static final int SAMPLED_IDS = 20;
   private static final int SEARCHED_COUNT_MAX = 10_000;
 
@@ -50,15 +49,12 @@ enum HashedTopic {
     return Arrays.stream(values()).filter(each -> each.topic.equals(name)).findAny();
   }
 
-  /** Reads a node's settings, and the first records of its directories. */
+  /** Reads a node's settings, and the first ids in its directories. */
   Evidence evidence(BrokerConfig node, List<Replica> replicas) throws IOException {
     Map<String, Integer> partitions = new HashMap<>();
     for (Replica replica : replicas) {
-      if (replica.topic().equals(topic) && !replica.blocked()) {
-        ClosedLog.firstKeys(Path.of(replica.path()), SAMPLED_RECORDS).stream()
-            .flatMap(key -> idOf(key).stream())
-            .distinct()
-            .limit(SAMPLED_IDS)
+      if (this != SHARE_STATE && replica.topic().equals(topic) && !replica.blocked()) {
+        ClosedLog.distinctKeyParts(Path.of(replica.path()), HashedTopic::idOf, SAMPLED_IDS)
             .forEach(id -> partitions.put(id, replica.partition()));
       }
     }
@@ -66,8 +62,8 @@ enum HashedTopic {
   }
 
   /** A key starts with its version and the id. The share coordinator hashes further fields. */
-  private Optional<String> idOf(ByteBuffer key) {
-    int length = this == SHARE_STATE || key.remaining() < 4 ? -1 : key.getShort(2);
+  private static Optional<String> idOf(ByteBuffer key) {
+    int length = key.remaining() < 4 ? -1 : key.getShort(2);
     return length < 0 || length > key.remaining() - 4
         ? Optional.empty()
         : Optional.of(StandardCharsets.UTF_8.decode(key.slice(4, length)).toString());

@@ -12,6 +12,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -226,6 +227,43 @@ public class RecoverIT extends JUnitSuite {
           Coordinators.partitionFor(group, 3) == 2 ? Map.of() : offsets,
           node().admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get());
     }
+  }
+
+  @Test
+  public void aBusyGroupDoesNotHideTheGroupThatContradictsARaisedSetting() throws Exception {
+    SingleNode.config(path(""), "1", "offsets.topic.num.partitions=3");
+    start(1);
+    node().admin().createTopics(List.of(new NewTopic("orders", 50, (short) 1))).all().get();
+    Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+    for (int partition = 0; partition < 50; partition++) {
+      offsets.put(new TopicPartition("orders", partition), new OffsetAndMetadata(7));
+    }
+    for (int commit = 0; commit < 210; commit++) {
+      node().admin().alterConsumerGroupOffsets(groupIn(0, 6), offsets).all().get();
+    }
+    node().admin().alterConsumerGroupOffsets(groupIn(3, 6), offsets).all().get();
+    running.remove(1).close();
+    Utils.delete(path("1/" + LOG).toFile());
+    SingleNode.config(path(""), "1", "offsets.topic.num.partitions=6");
+
+    recover(1, "--yes").printed("__consumer_offsets gets 3 partitions");
+    start(1);
+
+    assertEquals(
+        offsets,
+        node()
+            .admin()
+            .listConsumerGroupOffsets(groupIn(3, 6))
+            .partitionsToOffsetAndMetadata()
+            .get());
+  }
+
+  private static String groupIn(int partition, int partitions) {
+    return Stream.iterate(0, i -> i + 1)
+        .map(i -> "group" + i)
+        .filter(group -> Coordinators.partitionFor(group, partitions) == partition)
+        .findFirst()
+        .orElseThrow();
   }
 
   @Test

@@ -160,6 +160,9 @@ public class RecoveryPlanTest extends JUnitSuite {
         recover(node(1, List.of(KNOWN), replica(OLD, 0, 9, null)), node(5, List.of(), stray));
     assertEquals(OLD, image.topic("orders").id());
     assertTrue(report, report.contains("kept as stray"));
+
+    image = recover(node(1, List.of(), replica(OLD, 0, 9, null)), node(5, List.of(), stray));
+    assertEquals("without metadata", OLD, image.topic("orders").id());
   }
 
   @Test
