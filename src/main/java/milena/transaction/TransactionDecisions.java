@@ -38,13 +38,19 @@ public final class TransactionDecisions {
   /** Clients never get the largest epoch: it is kept for fencing the one before. */
   private static final short LAST_EPOCH = Short.MAX_VALUE - 1;
 
+  /** More than a producer uses in the half minute for which a record can stay unflushed. */
+  private static final int LOST_EPOCHS_MAX = 10_000;
+
   private final TransactionMetadata state;
   private final long freshProducerId;
+  private final int epochStep;
   private final long nowMs;
   private final long updatedMs;
 
-  private TransactionDecisions(TransactionMetadata state, long freshProducerId, long nowMs) {
+  private TransactionDecisions(
+      TransactionMetadata state, long freshProducerId, int epochStep, long nowMs) {
     this.state = state;
+    this.epochStep = epochStep;
     this.freshProducerId = freshProducerId;
     this.nowMs = nowMs;
     this.updatedMs = state == null ? nowMs : Math.max(nowMs, state.updatedMs() + 1);
@@ -58,9 +64,24 @@ public final class TransactionDecisions {
    */
   public static TransactionDecision decide(
       TransactionMetadata state, TransactionRequest request, long nowMs) {
+    return decide(state, request, 1, nowMs);
+  }
+
+  /**
+   * Decides on a state whose successors a power loss may have taken. Partitions may know their
+   * epochs, and would fence a new producer or drop its records as duplicates, so it skips them.
+   */
+  public static TransactionDecision decideAfterPowerLoss(
+      TransactionMetadata state, TransactionRequest request, long nowMs) {
+    return decide(state, request, LOST_EPOCHS_MAX, nowMs);
+  }
+
+  private static TransactionDecision decide(
+      TransactionMetadata state, TransactionRequest request, int epochStep, long nowMs) {
     return request instanceof WithProducerId with
-        ? new TransactionDecisions(state, with.producerId(), nowMs).decide(with.request())
-        : new TransactionDecisions(state, NO_PRODUCER_ID, nowMs).decide(request);
+        ? new TransactionDecisions(state, with.producerId(), epochStep, nowMs)
+            .decide(with.request())
+        : new TransactionDecisions(state, NO_PRODUCER_ID, epochStep, nowMs).decide(request);
   }
 
   private TransactionDecision decide(TransactionRequest request) {
@@ -310,8 +331,10 @@ public final class TransactionDecisions {
     return producer.producerEpoch() >= LAST_EPOCH;
   }
 
-  private static ProducerIdAndEpoch nextEpoch(ProducerIdAndEpoch producer) {
-    return new ProducerIdAndEpoch(producer.producerId(), (short) (producer.producerEpoch() + 1));
+  private ProducerIdAndEpoch nextEpoch(ProducerIdAndEpoch producer) {
+    int epoch = producer.producerEpoch();
+    int next = Math.max(epoch + 1, Math.min(epoch + epochStep, LAST_EPOCH));
+    return new ProducerIdAndEpoch(producer.producerId(), (short) next);
   }
 
   private static TransactionDecision store(TransactionMetadata next, TransactionResponse response) {

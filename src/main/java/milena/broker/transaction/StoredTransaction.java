@@ -40,6 +40,9 @@ final class StoredTransaction
   /** The committed state; null if the id is unknown. */
   private TransactionView view;
 
+  /** The identity that was loaded after a power loss; null otherwise. */
+  private final ProducerIdAndEpoch doubtful;
+
   /** The identity whose commit was put off, since its records may come after it. */
   private ProducerIdAndEpoch earlyCommit = ProducerIdAndEpoch.NONE;
 
@@ -59,6 +62,7 @@ final class StoredTransaction
     this.coordinatorEpoch = coordinatorEpoch;
     this.kind = kind;
     this.metadata = metadata;
+    this.doubtful = metadata != null && kind.mayBeOutdated(metadata) ? metadata.producer() : null;
     committed(metadata);
   }
 
@@ -130,7 +134,10 @@ final class StoredTransaction
   }
 
   private TransactionDecision decide(TransactionMetadata state, TransactionRequest request) {
-    return TransactionDecisions.decide(state, request, kind.time.milliseconds());
+    // A producer that ends its own transaction shows that the state is current.
+    return state != null && state.producer().equals(doubtful) && !(request instanceof End)
+        ? TransactionDecisions.decideAfterPowerLoss(state, request, kind.time.milliseconds())
+        : TransactionDecisions.decide(state, request, kind.time.milliseconds());
   }
 
   private static boolean awaitsMarkers(TransactionMetadata state) {

@@ -7,6 +7,7 @@ import milena.broker.coordinator.Coordinators;
 import milena.record.RecordBatch;
 import milena.record.RecordCursor;
 import milena.transaction.TransactionRecords;
+import milena.transaction.message.TransactionMetadata;
 import milena.transaction.message.TransactionRequest;
 import milena.transaction.message.TransactionResponse;
 import milena.transaction.message.TransactionResponse.Refused;
@@ -23,6 +24,7 @@ public class TransactionCoordinators
     extends Coordinators<TransactionRequest, TransactionResponse, TransactionView> {
   final Time time;
   final int maxWaitMs;
+  private volatile long powerLossMs = Long.MIN_VALUE;
 
   /**
    * @param maxWaitMs how long a request may wait for the last transaction's markers
@@ -30,6 +32,15 @@ public class TransactionCoordinators
   public TransactionCoordinators(Time time, int maxWaitMs) {
     this.time = time;
     this.maxWaitMs = maxWaitMs;
+  }
+
+  /** Call it before the first load, if this broker may have lost its unflushed records. */
+  public void onPowerLoss() {
+    powerLossMs = time.milliseconds();
+  }
+
+  boolean mayBeOutdated(TransactionMetadata stored) {
+    return stored.updatedMs() < powerLossMs;
   }
 
   @Override

@@ -15,8 +15,16 @@ import org.apache.kafka.common.requests.WriteTxnMarkersResponse;
 
 /** Collects the markers of one request to one broker. The {@link MarkerSender} owns each batch. */
 final class MarkerBatch {
+  /**
+   * A partition that knows a later producer epoch has ended this transaction already: a power loss
+   * has taken the coordinator's record of that.
+   */
   private static final Set<Errors> FINAL =
-      EnumSet.of(Errors.NONE, Errors.UNSUPPORTED_VERSION, Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT);
+      EnumSet.of(
+          Errors.NONE,
+          Errors.INVALID_PRODUCER_EPOCH,
+          Errors.UNSUPPORTED_VERSION,
+          Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT);
 
   /** Ended transactions, and their partitions that the broker leads. */
   private final Map<EndedTransaction, Set<TopicPartition>> markers = new LinkedHashMap<>();

@@ -40,6 +40,7 @@ import milena.keys.NodeKeys;
 import milena.metadata.AnnouncedLogDirs;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
+import milena.metadata.PreviousStop;
 import milena.node.settings.NodeConfig;
 import milena.node.storage.Directories;
 import milena.node.storage.DirectoryGauges;
@@ -199,6 +200,9 @@ public final class BrokerActors {
                     (id, directory) -> assignments.tell(new DirectoryAssignment(id, directory)),
                     () -> self.tell(NodeGuardian.NoDirectoryLeft.INSTANCE))),
             "replicas");
+    if (read.previousStop() == PreviousStop.LOSSY) {
+      coordinators.transactions().onPowerLoss();
+    }
     coordinators.start(this::spawn);
     GroupShards.serveEarlierReleases(context.getSystem(), core.images(), core.blocking());
   }
