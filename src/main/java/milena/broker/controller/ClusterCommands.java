@@ -7,12 +7,16 @@ import java.util.function.Consumer;
 import milena.broker.raft.QuorumState;
 import milena.common.CborSerializable;
 import milena.common.Outcome;
+import milena.metadata.ClusterImage;
 import milena.metadata.FormatVersion;
 import milena.metadata.TieredTopics;
+import milena.metadata.decision.ControllerRegistrations;
 import milena.metadata.decision.CordonDecisions;
 import milena.metadata.decision.DeletedTopic;
 import milena.metadata.decision.FeatureLevels;
 import milena.metadata.decision.KeyDecisions;
+import milena.metadata.decision.Proposal;
+import milena.metadata.decision.RollbackDecisions;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -42,6 +46,11 @@ public final class ClusterCommands {
           .mapToInt(each -> FeatureLevels.knownSince(each.getKey(), each.getValue()))
           .reduce(FormatVersion.WITH_GROUP_PROTOCOLS, Math::max);
     }
+
+    @Override
+    public Proposal<GroupProtocolsChanged> decide(ClusterImage image, ControllerTerm term) {
+      return FeatureLevels.changeGroupProtocols(image, levels).map(GroupProtocolsChanged::new);
+    }
   }
 
   /** The result of {@link ChangeGroupProtocols}. */
@@ -63,6 +72,11 @@ public final class ClusterCommands {
     @Override
     public int since() {
       return FormatVersion.WITH_ENCRYPTION;
+    }
+
+    @Override
+    public Proposal<KeysAnnounced> decide(ClusterImage image, ControllerTerm term) {
+      return KeyDecisions.announce(image, brokerId, ids, begins).map(KeysAnnounced::new);
     }
   }
 
@@ -89,6 +103,12 @@ public final class ClusterCommands {
     public int since() {
       return FormatVersion.WITH_DATA_CHECKS;
     }
+
+    @Override
+    public Proposal<LogDirsAnnounced> decide(ClusterImage image, ControllerTerm term) {
+      return CordonDecisions.announce(image, brokerId, brokerEpoch, announcement)
+          .map(LogDirsAnnounced::new);
+    }
   }
 
   /** The result of {@link AnnounceLogDirs}. */
@@ -109,6 +129,13 @@ public final class ClusterCommands {
     public int since() {
       return FormatVersion.WITH_TIERING;
     }
+
+    @Override
+    public Proposal<StoreSealed> decide(ClusterImage image, ControllerTerm term) {
+      return new Proposal<>(
+          TieredTopics.sealedWith(image, seal),
+          new StoreSealed(Outcome.SUCCESS, TieredTopics.seal(image).orElse(seal)));
+    }
   }
 
   /** The seal that is in effect. */
@@ -126,6 +153,11 @@ public final class ClusterCommands {
     public int since() {
       return FormatVersion.WITH_DATA_CHECKS;
     }
+
+    @Override
+    public Proposal<GracePeriodsEnded> decide(ClusterImage image, ControllerTerm term) {
+      return DeletedTopic.expire(image, deletedUpToMs).map(GracePeriodsEnded::new);
+    }
   }
 
   /** Lets the brokers delete the files of a deleted topic, if it has one of these names. */
@@ -139,6 +171,11 @@ public final class ClusterCommands {
     @Override
     public int since() {
       return FormatVersion.WITH_RECOVERY;
+    }
+
+    @Override
+    public Proposal<GracePeriodsEnded> decide(ClusterImage image, ControllerTerm term) {
+      return term.settings.deletionGrace().purge(image, topicId, names).map(GracePeriodsEnded::new);
     }
   }
 
@@ -197,6 +234,15 @@ public final class ClusterCommands {
     public int since() {
       return FormatVersion.WITH_KAFKA_4_4;
     }
+
+    @Override
+    public Proposal<VoterChanged> decide(ClusterImage image, ControllerTerm term) {
+      Proposal<Outcome> change =
+          registered
+              ? ControllerRegistrations.register(image, nodeId)
+              : ControllerRegistrations.unregister(image, nodeId);
+      return change.map(VoterChanged::new);
+    }
   }
 
   /** The result of {@link ChangeVoter} and {@link ChangeRegistration}. */
@@ -213,6 +259,11 @@ public final class ClusterCommands {
     @Override
     public int since() {
       return FormatVersion.WITH_RECOVERY;
+    }
+
+    @Override
+    public Proposal<RollbackAccepted> decide(ClusterImage image, ControllerTerm term) {
+      return RollbackDecisions.accept(image, epoch).map(RollbackAccepted::new);
     }
   }
 

@@ -1,6 +1,8 @@
 package milena.broker.controller;
 
 import akka.actor.typed.ActorRef;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,30 +12,41 @@ import milena.common.CborSerializable;
 import milena.common.Outcome;
 import milena.metadata.AlteredConfig;
 import milena.metadata.AssignedReplica;
+import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
+import milena.metadata.ClusterImage;
 import milena.metadata.ConfigChange;
 import milena.metadata.CreatedTopic;
 import milena.metadata.DirectoryHistory;
 import milena.metadata.FormatVersion;
 import milena.metadata.InSyncChange;
 import milena.metadata.MemberNode;
+import milena.metadata.MetadataEvent;
 import milena.metadata.MetadataHistory;
 import milena.metadata.NewPartitions;
 import milena.metadata.NewReplicas;
 import milena.metadata.NewTopic;
 import milena.metadata.PreviousStop;
+import milena.metadata.Rollback;
+import milena.metadata.decision.BrokerDecisions.Heartbeat;
 import milena.metadata.decision.ElectionDecisions.Elected;
 import milena.metadata.decision.ElectionDecisions.Named;
+import milena.metadata.decision.FeatureLevels;
 import milena.metadata.decision.KeyDecisions;
+import milena.metadata.decision.MembershipDecisions;
+import milena.metadata.decision.ProducerIds;
+import milena.metadata.decision.Proposal;
+import milena.metadata.decision.RollbackDecisions;
+import milena.metadata.ownership.ValidationSupport;
 import milena.quota.QuotaLimit;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Uuid;
 
 /**
  * Defines the messages of the controller, which makes all changes to the cluster metadata. Any node
- * sends commands through its {@link ControllerGateway}, and {@link CommandDecisions} handles them.
- * The reply is sent after the events are committed. Nodes of different releases exchange these
- * messages, so class and field names never change, and a new field may be missing.
+ * sends commands through its {@link ControllerGateway}, and each command decides itself. The reply
+ * is sent after the events are committed. Nodes of different releases exchange these messages, so
+ * class and field names never change, and a new field may be missing.
  */
 public final class Controller {
   private Controller() {}
@@ -89,6 +102,27 @@ public final class Controller {
     public void refuse(Outcome outcome) {
       replyTo.tell(new Registered(outcome, -1));
     }
+
+    @Override
+    public Proposal<Registered> decide(ClusterImage image, ControllerTerm term) {
+      BrokerIdentity candidate =
+          new BrokerIdentity(
+              brokerId,
+              incarnation,
+              clusterId,
+              listeners,
+              rack,
+              directories,
+              previousStop,
+              histories);
+      var registered = term.liveness.register(image, candidate);
+      List<MetadataEvent> events = new ArrayList<>(registered.events());
+      if (registered.reply().outcome().ok()) {
+        ValidationSupport.announce(image, brokerId, missingLibraries).ifPresent(events::add);
+      }
+      return new Proposal<>(
+          events, new Registered(registered.reply().outcome(), registered.reply().epoch()));
+    }
   }
 
   /** The broker's epoch, which it sends with all later commands. */
@@ -127,6 +161,33 @@ public final class Controller {
     public void refuse(Outcome outcome) {
       replyTo.tell(new HeartbeatReply(outcome, true, false, false, 0, 0));
     }
+
+    @Override
+    public Optional<Proposal<Outcome>> checkHistory(ClusterImage image, long nowMs) {
+      return RollbackDecisions.checkBroker(image, brokerId, applied, nowMs);
+    }
+
+    @Override
+    public Proposal<HeartbeatReply> decide(ClusterImage image, ControllerTerm term) {
+      Heartbeat heartbeat =
+          new Heartbeat(
+              brokerId, brokerEpoch, appliedSequence, wantFence, wantShutDown, offlineDirectories);
+      // Release 0.4 knows no rollbacks, but deletes nothing while it seems to lack metadata.
+      long last =
+          applied == null && Rollback.isPending(image) ? Long.MAX_VALUE : image.lastSequence();
+      long clusterTimeMs = term.clocks.clusterTimeMs(image, term.steadyMs());
+      return term.liveness
+          .heartbeat(image, heartbeat)
+          .map(
+              now ->
+                  new HeartbeatReply(
+                      now.outcome(),
+                      now.caughtUp(),
+                      now.fenced(),
+                      now.mayShutDown(),
+                      last,
+                      clusterTimeMs));
+    }
   }
 
   /**
@@ -163,6 +224,14 @@ public final class Controller {
     public int since() {
       return KeyDecisions.versionToCreate(topics);
     }
+
+    @Override
+    public Proposal<TopicsCreated> decide(ClusterImage image, ControllerTerm term) {
+      return term.topics
+          .create(image, topics, term.random)
+          .unless(validateOnly)
+          .map(TopicsCreated::new);
+    }
   }
 
   /** One result for each topic, in order. */
@@ -182,6 +251,14 @@ public final class Controller {
     @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new TopicsDeleted(topicIds.stream().map(id -> outcome).toList(), -1));
+    }
+
+    @Override
+    public Proposal<TopicsDeleted> decide(ClusterImage image, ControllerTerm term) {
+      return term.settings
+          .deletionGrace()
+          .begin(image, term.topics.delete(image, topicIds), term.wallMs())
+          .map(outcomes -> new TopicsDeleted(outcomes, image.lastSequence()));
     }
   }
 
@@ -208,6 +285,14 @@ public final class Controller {
     @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new PartitionsCreated(topics.stream().map(topic -> outcome).toList()));
+    }
+
+    @Override
+    public Proposal<PartitionsCreated> decide(ClusterImage image, ControllerTerm term) {
+      return term.topics
+          .grow(image, topics, term.random)
+          .unless(validateOnly)
+          .map(PartitionsCreated::new);
     }
   }
 
@@ -239,6 +324,11 @@ public final class Controller {
     public int since() {
       return KeyDecisions.versionToAlter(changes);
     }
+
+    @Override
+    public Proposal<ConfigsAltered> decide(ClusterImage image, ControllerTerm term) {
+      return term.configs.alter(image, changes).unless(validateOnly).map(ConfigsAltered::new);
+    }
   }
 
   /** One result for each change, in order. */
@@ -260,6 +350,12 @@ public final class Controller {
     public int since() {
       return FormatVersion.WITH_SECURITY;
     }
+
+    @Override
+    public Proposal<TransactionVersionChanged> decide(ClusterImage image, ControllerTerm term) {
+      return FeatureLevels.changeTransactionVersion(image, level)
+          .map(TransactionVersionChanged::new);
+    }
   }
 
   /** The result of {@link ChangeTransactionVersion}. */
@@ -276,6 +372,11 @@ public final class Controller {
     @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new InSyncAltered(changes.stream().map(change -> outcome).toList()));
+    }
+
+    @Override
+    public Proposal<InSyncAltered> decide(ClusterImage image, ControllerTerm term) {
+      return term.inSync.alter(image, brokerId, brokerEpoch, changes).map(InSyncAltered::new);
     }
   }
 
@@ -301,6 +402,13 @@ public final class Controller {
     @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new ReplicasAssigned(replicas.stream().map(replica -> outcome).toList()));
+    }
+
+    @Override
+    public Proposal<ReplicasAssigned> decide(ClusterImage image, ControllerTerm term) {
+      return term.directories
+          .assign(image, brokerId, brokerEpoch, replicas)
+          .map(ReplicasAssigned::new);
     }
   }
 
@@ -328,6 +436,13 @@ public final class Controller {
     public void refuse(Outcome outcome) {
       replyTo.tell(new ReassignmentsAltered(replicas.stream().map(each -> outcome).toList()));
     }
+
+    @Override
+    public Proposal<ReassignmentsAltered> decide(ClusterImage image, ControllerTerm term) {
+      return term.reassignments
+          .alter(image, replicas, mayChangeFactor, term.random)
+          .map(ReassignmentsAltered::new);
+    }
   }
 
   /** One result for each partition, in order. The reassignment has started, not ended. */
@@ -353,6 +468,13 @@ public final class Controller {
     public void refuse(Outcome outcome) {
       replyTo.tell(new LeadersElected(outcome, List.of()));
     }
+
+    @Override
+    public Proposal<LeadersElected> decide(ClusterImage image, ControllerTerm term) {
+      return term.elections
+          .elect(image, type, partitions)
+          .map(elected -> new LeadersElected(Outcome.SUCCESS, elected));
+    }
   }
 
   /** The result of the request and of each election. */
@@ -370,6 +492,11 @@ public final class Controller {
     public void refuse(Outcome outcome) {
       replyTo.tell(new BrokerGone(outcome));
     }
+
+    @Override
+    public Proposal<BrokerGone> decide(ClusterImage image, ControllerTerm term) {
+      return term.brokers.unregister(image, brokerId).map(BrokerGone::new);
+    }
   }
 
   /** The result of {@link UnregisterBroker}. */
@@ -382,6 +509,17 @@ public final class Controller {
     @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new ProducerIdBlock(outcome, -1, 0));
+    }
+
+    @Override
+    public Optional<Proposal<Outcome>> checkHistory(ClusterImage image, long nowMs) {
+      return RollbackDecisions.checkBroker(image, brokerId, applied, nowMs);
+    }
+
+    @Override
+    public Proposal<ProducerIdBlock> decide(ClusterImage image, ControllerTerm term) {
+      return ProducerIds.allocate(image, brokerId, brokerEpoch)
+          .map(block -> new ProducerIdBlock(block.outcome(), block.first(), block.count()));
     }
   }
 
@@ -419,6 +557,17 @@ public final class Controller {
     public void refuse(Outcome outcome) {
       replyTo.tell(new NodeAnnounced(outcome));
     }
+
+    @Override
+    public Optional<Proposal<Outcome>> checkHistory(ClusterImage image, long nowMs) {
+      return RollbackDecisions.checkNode(image, node, applied, stored, nowMs);
+    }
+
+    @Override
+    public Proposal<NodeAnnounced> decide(ClusterImage image, ControllerTerm term) {
+      term.clocks.announced(node.id(), wallMs, term.steadyMs());
+      return term.liveness.announce(image, node, metadataVersion).map(NodeAnnounced::new);
+    }
   }
 
   /**
@@ -445,6 +594,11 @@ public final class Controller {
     @Override
     public void refuse(Outcome outcome) {
       replyTo.tell(new NodeEnded(outcome));
+    }
+
+    @Override
+    public Proposal<NodeEnded> decide(ClusterImage image, ControllerTerm term) {
+      return MembershipDecisions.gone(image, nodeId, uid).map(NodeEnded::new);
     }
   }
 
@@ -492,6 +646,14 @@ public final class Controller {
     public int since() {
       return FormatVersion.FIRST_ANNOUNCED;
     }
+
+    @Override
+    public Proposal<SettingsCompared> decide(ClusterImage image, ControllerTerm term) {
+      Map<String, String> different = new HashMap<>(term.settings.shared());
+      different.keySet().retainAll(settings.keySet());
+      different.entrySet().removeAll(settings.entrySet());
+      return Proposal.reply(new SettingsCompared(different));
+    }
   }
 
   /** The controller's values of the settings that differ. */
@@ -523,6 +685,13 @@ public final class Controller {
     @Override
     public int since() {
       return FormatVersion.WITH_SECURITY;
+    }
+
+    @Override
+    public Proposal<MutationsAdmitted> decide(ClusterImage image, ControllerTerm term) {
+      var admitted = term.quotas.take(limit, partitions, all, term.steadyMs());
+      return Proposal.reply(
+          new MutationsAdmitted(Outcome.SUCCESS, admitted.count(), admitted.pauseMs()));
     }
   }
 

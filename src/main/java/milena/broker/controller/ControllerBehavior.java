@@ -76,7 +76,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
           "The request changes too much metadata for one commit: split the request.");
 
   private final ActorContext<Command> context;
-  private final CommandDecisions decisions;
+  private final ControllerTerm term;
   private final ControllerCounts counts;
 
   private final Runnable onTaken;
@@ -90,19 +90,19 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
   private boolean hasRecordedTerm;
 
   ControllerBehavior(
-      long term,
+      long raftTerm,
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
-      CommandDecisions decisions,
+      ControllerTerm term,
       ControllerCounts counts,
       Runnable onTaken) {
-    super(PersistenceId.ofUniqueId(RaftJournal.persistenceId(term)), STOP_SILENTLY);
+    super(PersistenceId.ofUniqueId(RaftJournal.persistenceId(raftTerm)), STOP_SILENTLY);
     context.setLoggerName(Controller.class);
     this.context = context;
-    this.decisions = decisions;
+    this.term = term;
     this.counts = counts;
     this.onTaken = onTaken;
-    ControllerSettings settings = decisions.settings;
+    ControllerSettings settings = term.settings;
     Duration check = settings.session().dividedBy(CHECKS_PER_SESSION);
     timers.startTimerWithFixedDelay(Internal.CHECK_SESSIONS, check);
     settings
@@ -167,8 +167,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
         .onCommand(DecidingCommand.class, this::onCommand)
         .onCommand(SuspectNode.class, this::onSuspect)
         .onCommand(
-            Probed.class,
-            (image, probed) -> persist(image, decisions.liveness.probed(image, probed)))
+            Probed.class, (image, probed) -> persist(image, term.liveness.probed(image, probed)))
         .onCommand(Internal.class, this::onInternal);
     return handlers.build();
   }
@@ -189,7 +188,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
   /** Persists what a command proposes, then replies. */
   private Effect<MetadataEvent, ClusterImage> decide(
       ClusterImage image, DecidingCommand<?> command) {
-    Proposal<Runnable> proposal = decisions.decide(image, command);
+    Proposal<Runnable> proposal = term.decide(image, command);
     Outcome allowed = ReadableMetadata.check(image, proposal.events());
     List<List<MetadataEvent>> commits = CommitParts.of(proposal.events());
     if (!allowed.ok() || commits.isEmpty()) {
@@ -201,7 +200,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
 
   private Effect<MetadataEvent, ClusterImage> onSuspect(ClusterImage image, SuspectNode suspect) {
     long beganNanos = take();
-    decisions.liveness.suspect(image, suspect.uid());
+    term.liveness.suspect(image, suspect.uid());
     counts.handlingMicros.record(microsSince(beganNanos));
     return Effect().none();
   }
@@ -220,12 +219,11 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
     return switch (what) {
       case NAME_CLUSTER -> onNameCluster(image);
       case COMMIT_REST -> Effect().none();
-      case ELECT_MISSING -> persist(image, decisions.elections.electMissing(image));
-      case CHECK_SESSIONS -> persist(image, decisions.liveness.check(image));
+      case ELECT_MISSING -> persist(image, term.elections.electMissing(image));
+      case CHECK_SESSIONS -> persist(image, term.liveness.check(image));
       case BALANCE -> onBalance(image);
       case EXPIRE_DELETED_TOPICS ->
-          persist(
-              image, decisions.settings.deletionGrace().expire(image, System.currentTimeMillis()));
+          persist(image, term.settings.deletionGrace().expire(image, System.currentTimeMillis()));
       case EXPIRE_TOKENS -> onExpireTokens(image);
     };
   }
@@ -234,8 +232,8 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
     if (image.clusterId().isPresent()) {
       return Effect().none();
     }
-    ControllerSettings settings = decisions.settings;
-    String name = settings.clusterId().orElseGet(() -> RandomIds.next(decisions.random).toString());
+    ControllerSettings settings = term.settings;
+    String name = settings.clusterId().orElseGet(() -> RandomIds.next(term.random).toString());
     List<MetadataEvent> events = new ArrayList<>();
     events.add(new ClusterEvent.ClusterNamed(name));
     events.add(FeatureLevels.withGroupProtocols());
@@ -247,7 +245,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
   private Effect<MetadataEvent, ClusterImage> onBalance(ClusterImage image) {
     return persist(
         image,
-        decisions.elections.balance(image, ELECTIONS_PER_COMMIT),
+        term.elections.balance(image, ELECTIONS_PER_COMMIT),
         moved -> {
           if (moved > 0) {
             context.getLog().info("Elected {} preferred leaders", moved);
@@ -291,7 +289,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
         hasRecordedTerm
             ? commits
             : CommitParts.withInFirst(
-                commits, MetadataHistory.of(image).nextTerm(decisions.random.nextLong())));
+                commits, MetadataHistory.of(image).nextTerm(term.random.nextLong())));
     hasRecordedTerm = true;
     answer = whenCommitted;
     return commitNext(image);

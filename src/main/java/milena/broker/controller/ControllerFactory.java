@@ -16,7 +16,7 @@ public interface ControllerFactory {
   /**
    * @param formerLeader the previous controller's node id, -1 if unknown
    */
-  Behavior<Command> forTerm(long term, int formerLeader);
+  Behavior<Command> forTerm(long raftTerm, int formerLeader);
 
   /**
    * @param rules the settings' types and bounds
@@ -32,7 +32,7 @@ public interface ControllerFactory {
       RandomGenerator random,
       NodeProbe probe,
       ControllerCounts counts) {
-    return (term, formerLeader) ->
+    return (raftTerm, formerLeader) ->
         CommandQueue.create(
             counts,
             (context, taken, heartbeats) -> {
@@ -45,11 +45,9 @@ public interface ControllerFactory {
               LivenessDecisions liveness =
                   new LivenessDecisions(
                       settings, clockMs, formerLeader, counts, heartbeats, prober);
-              CommandDecisions decisions =
-                  new CommandDecisions(settings, rules, clockMs, random, liveness);
+              ControllerTerm term = new ControllerTerm(settings, rules, clockMs, random, liveness);
               return Behaviors.withTimers(
-                  timers ->
-                      new ControllerBehavior(term, context, timers, decisions, counts, taken));
+                  timers -> new ControllerBehavior(raftTerm, context, timers, term, counts, taken));
             });
   }
 }

@@ -5,7 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import milena.common.CborSerializable;
 import milena.common.Outcome;
+import milena.metadata.ClusterImage;
 import milena.metadata.FormatVersion;
+import milena.metadata.decision.MirrorDecisions;
+import milena.metadata.decision.Proposal;
+import milena.metadata.decision.SourceDecisions;
 import milena.metadata.mirror.AclDifference;
 import milena.metadata.mirror.MirrorOptions;
 import milena.metadata.mirror.SourceTopic;
@@ -30,38 +34,85 @@ public final class MirrorCommands {
   /** Adds a source, or replaces its options. */
   public record StartSource(
       String source, String clusterId, MirrorOptions options, ActorRef<MirrorsChanged> replyTo)
-      implements MirrorCommand {}
+      implements MirrorCommand {
+    @Override
+    public Proposal<MirrorsChanged> decide(ClusterImage image, ControllerTerm term) {
+      return SourceDecisions.start(
+              image, term.topics.rules(), source, clusterId, options, term.wallMs())
+          .map(MirrorsChanged::new);
+    }
+  }
 
   /** Removes a source that has no mirrors. */
   public record EndSource(String source, ActorRef<MirrorsChanged> replyTo)
-      implements MirrorCommand {}
+      implements MirrorCommand {
+    @Override
+    public Proposal<MirrorsChanged> decide(ClusterImage image, ControllerTerm term) {
+      return SourceDecisions.end(image, source).map(MirrorsChanged::new);
+    }
+  }
 
   /** Creates or updates the mirrors of these topics. The reply has the first failure. */
   public record ReconcileMirrors(
       String source, List<SourceTopic> topics, ActorRef<MirrorsChanged> replyTo)
-      implements MirrorCommand {}
+      implements MirrorCommand {
+    @Override
+    public Proposal<MirrorsChanged> decide(ClusterImage image, ControllerTerm term) {
+      return new MirrorDecisions(term.topics)
+          .reconcile(image, source, topics, term.wallMs(), term.random)
+          .map(MirrorsChanged::new);
+    }
+  }
 
   /** Adds and removes ACLs, if they are still copied from this source. */
   public record CopyAcls(String source, AclDifference difference, ActorRef<MirrorsChanged> replyTo)
-      implements MirrorCommand {}
+      implements MirrorCommand {
+    @Override
+    public Proposal<MirrorsChanged> decide(ClusterImage image, ControllerTerm term) {
+      return SourceDecisions.copyAcls(image, source, difference).map(MirrorsChanged::new);
+    }
+  }
 
   /** Turns existing topics into mirrors. */
   public record AdoptTopics(
       String source, List<SourceTopic> topics, ActorRef<MirrorsChanged> replyTo)
-      implements MirrorCommand {}
+      implements MirrorCommand {
+    @Override
+    public Proposal<MirrorsChanged> decide(ClusterImage image, ControllerTerm term) {
+      return new MirrorDecisions(term.topics)
+          .adopt(image, source, topics, term.wallMs())
+          .map(MirrorsChanged::new);
+    }
+  }
 
   /** Promotes the mirrors that match the pattern, or all mirrors if there is none. */
   public record PromoteMirrors(
       String source, Optional<String> pattern, ActorRef<MirrorsChanged> replyTo)
-      implements MirrorCommand {}
+      implements MirrorCommand {
+    @Override
+    public Proposal<MirrorsChanged> decide(ClusterImage image, ControllerTerm term) {
+      return MirrorDecisions.promote(image, source, pattern, term.wallMs())
+          .map(MirrorsChanged::new);
+    }
+  }
 
   /** Records that these compacted mirrors have caught up. */
   public record MarkCaughtUp(List<String> topics, ActorRef<MirrorsChanged> replyTo)
-      implements MirrorCommand {}
+      implements MirrorCommand {
+    @Override
+    public Proposal<MirrorsChanged> decide(ClusterImage image, ControllerTerm term) {
+      return MirrorDecisions.markCaughtUp(image, topics, term.wallMs()).map(MirrorsChanged::new);
+    }
+  }
 
   /** Stops partitions permanently. Reports from earlier leader epochs are ignored. */
   public record StopMirrors(List<StoppedPartition> partitions, ActorRef<MirrorsChanged> replyTo)
-      implements MirrorCommand {}
+      implements MirrorCommand {
+    @Override
+    public Proposal<MirrorsChanged> decide(ClusterImage image, ControllerTerm term) {
+      return MirrorDecisions.stop(image, partitions).map(MirrorsChanged::new);
+    }
+  }
 
   public record MirrorsChanged(Outcome outcome) implements CborSerializable {}
 }

@@ -4,8 +4,10 @@ import akka.actor.typed.ActorRef;
 import java.util.List;
 import milena.common.CborSerializable;
 import milena.common.Outcome;
+import milena.metadata.ClusterImage;
 import milena.metadata.FormatVersion;
 import milena.metadata.LogReport;
+import milena.metadata.decision.Proposal;
 
 /** Defines the controller's messages about replicas that have lost records. */
 public final class RecoveryCommands {
@@ -27,6 +29,13 @@ public final class RecoveryCommands {
     @Override
     public int since() {
       return FormatVersion.WITH_DATA_CHECKS;
+    }
+
+    @Override
+    public Proposal<LogsReported> decide(ClusterImage image, ControllerTerm term) {
+      return term.recovery
+          .report(image, brokerId, brokerEpoch, reports, term.logEndWaits)
+          .map(LogsReported::new);
     }
   }
 

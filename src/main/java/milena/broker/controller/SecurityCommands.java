@@ -5,15 +5,26 @@ import java.util.List;
 import milena.common.AddressRange;
 import milena.common.CborSerializable;
 import milena.common.Outcome;
+import milena.metadata.ClusterImage;
 import milena.metadata.DelegationToken;
 import milena.metadata.FormatVersion;
+import milena.metadata.decision.Proposal;
+import milena.metadata.decision.SecurityDecisions;
 import milena.metadata.decision.SecurityDecisions.QuotaChange;
 import milena.metadata.decision.SecurityDecisions.UserChange;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.protocol.Errors;
 
 /** Defines the controller's commands about ACLs, users, quotas and delegation tokens. */
 public final class SecurityCommands {
+  /** The most ACLs that one command deletes, since the reply lists them. */
+  private static final int MAX_DELETED_ACLS = 10_000;
+
+  private static final Outcome TOO_MANY_ACLS =
+      Outcome.of(
+          Errors.INVALID_REQUEST,
+          "The filters match more than %d ACLs: delete them in parts.".formatted(MAX_DELETED_ACLS));
 
   private SecurityCommands() {}
 
@@ -46,6 +57,11 @@ public final class SecurityCommands {
           ? FormatVersion.WITH_KAFKA_4_4
           : Change.super.since();
     }
+
+    @Override
+    public Proposal<Altered> decide(ClusterImage image, ControllerTerm term) {
+      return SecurityDecisions.createAcls(image, rules).map(Altered::all);
+    }
   }
 
   /** Removes the ACLs that the filters select. */
@@ -59,6 +75,14 @@ public final class SecurityCommands {
     public void refuse(Outcome outcome) {
       replyTo.tell(new AclsDeleted(outcome, List.of()));
     }
+
+    @Override
+    public Proposal<AclsDeleted> decide(ClusterImage image, ControllerTerm term) {
+      Proposal<List<List<AclBinding>>> proposal = SecurityDecisions.deleteAcls(image, filters);
+      return proposal.events().size() > MAX_DELETED_ACLS
+          ? Proposal.reply(new AclsDeleted(TOO_MANY_ACLS, List.of()))
+          : proposal.map(acls -> new AclsDeleted(Outcome.SUCCESS, acls));
+    }
   }
 
   /** The removed ACLs of each filter, in order; none at all after an error. */
@@ -70,6 +94,11 @@ public final class SecurityCommands {
     public AlterUsers {
       users = List.copyOf(users);
     }
+
+    @Override
+    public Proposal<Altered> decide(ClusterImage image, ControllerTerm term) {
+      return SecurityDecisions.alterUsers(image, users).map(Altered::new);
+    }
   }
 
   /** Changes the limits of users, client ids and addresses. */
@@ -77,17 +106,32 @@ public final class SecurityCommands {
     public AlterQuotas {
       quotas = List.copyOf(quotas);
     }
+
+    @Override
+    public Proposal<Altered> decide(ClusterImage image, ControllerTerm term) {
+      return SecurityDecisions.alterQuotas(image, quotas).map(Altered::all);
+    }
   }
 
   /** Adds a delegation token. */
-  public record CreateToken(DelegationToken token, ActorRef<Altered> replyTo) implements Change {}
+  public record CreateToken(DelegationToken token, ActorRef<Altered> replyTo) implements Change {
+    @Override
+    public Proposal<Altered> decide(ClusterImage image, ControllerTerm term) {
+      return SecurityDecisions.createToken(image, token).map(Altered::all);
+    }
+  }
 
   /**
    * Changes when a delegation token ends.
    *
    * @param expiryMs 0 to remove the token
    */
-  public record EndToken(String id, long expiryMs, ActorRef<Altered> replyTo) implements Change {}
+  public record EndToken(String id, long expiryMs, ActorRef<Altered> replyTo) implements Change {
+    @Override
+    public Proposal<Altered> decide(ClusterImage image, ControllerTerm term) {
+      return SecurityDecisions.endToken(image, id, expiryMs).map(Altered::all);
+    }
+  }
 
   /** One result for each item, in order, or a single one for all of them. */
   public record Altered(List<Outcome> outcomes) implements CborSerializable {

@@ -11,9 +11,10 @@
  *   <li>{@code CreateTopicsHandler} → {@code MutationAdmission} → {@code ControllerClient} → {@code
  *       ControllerGateway}. If the controller runs on another node, a {@code RemoteGateway}
  *       forwards the command to that node's gateway.
- *   <li>{@code CommandQueue} → {@code ControllerBehavior} → {@code CommandDecisions} → {@code
- *       TopicDecisions} → {@code PartitionPlans} → {@code ReplicaPlacement} → {@code MetadataDelta}
- *       → {@code Proposal}. The decision returns events and a reply, and changes nothing itself.
+ *   <li>{@code CommandQueue} → {@code ControllerBehavior} → {@code Controller.CreateTopics} →
+ *       {@code TopicDecisions} → {@code PartitionPlans} → {@code ReplicaPlacement} → {@code
+ *       MetadataDelta} → {@code Proposal}. The decision returns events and a reply, and changes
+ *       nothing itself.
  *   <li>{@code CommitParts} → {@code RaftJournal} → {@code RatisMetadataLog} → {@code LogEntry} →
  *       {@code EventCodec}. Raft commits the events as one entry, and only then is the reply sent.
  *   <li>{@code MetadataStateMachine} → {@code ClusterImage} → {@code MetadataSubscriber} → {@code

@@ -1,7 +1,6 @@
 package milena.broker.controller;
 
 import static org.junit.Assert.assertEquals;
-import static org.junit.Assert.assertNotNull;
 import static org.junit.Assert.assertTrue;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
@@ -27,15 +26,12 @@ import milena.broker.raft.QuorumState;
 import milena.broker.raft.RaftEndpoint;
 import milena.broker.raft.RaftRpc;
 import milena.common.CborSerializable;
-import milena.common.OutageLog;
 import milena.common.Outcome;
 import milena.common.TopicIdPartition;
 import milena.common.config.MirrorConfig;
-import milena.common.config.TestSettings;
 import milena.metadata.AlteredConfig;
 import milena.metadata.AssignedReplica;
 import milena.metadata.BrokerImage.Endpoint;
-import milena.metadata.ClusterEvent.ClusterNamed;
 import milena.metadata.ClusterImage;
 import milena.metadata.ConfigChange;
 import milena.metadata.CreatedTopic;
@@ -52,7 +48,6 @@ import milena.metadata.PreviousStop;
 import milena.metadata.ScramKeys;
 import milena.metadata.decision.ElectionDecisions.Elected;
 import milena.metadata.decision.ElectionDecisions.Named;
-import milena.metadata.decision.Policies;
 import milena.metadata.decision.SecurityDecisions.QuotaChange;
 import milena.metadata.decision.SecurityDecisions.UserChange;
 import milena.metadata.mirror.AclDifference;
@@ -430,29 +425,6 @@ public class MessagesCrossNodesTest extends JUnitSuite {
               .map(RecordComponent::getName)
               .collect(Collectors.toSet()),
           sent);
-    }
-  }
-
-  @Test
-  public void everyCommandHasADecision() {
-    ControllerSettings settings =
-        new ControllerSettings(
-            TestSettings.broker(Map.of()),
-            Optional.empty(),
-            List.of(),
-            Policies.NONE,
-            Map.of(),
-            OutageLog.WARNINGS);
-    LivenessDecisions liveness =
-        new LivenessDecisions(
-            settings, () -> 0, -1, new ControllerCounts(), new QueuedHeartbeats(), node -> {});
-    CommandDecisions decisions =
-        new CommandDecisions(settings, TestSettings.ANY_RULES, () -> 0, new Random(1), liveness);
-    ClusterImage image = ClusterImage.EMPTY.apply(new ClusterNamed("cluster"));
-    for (CborSerializable message : messages()) {
-      if (message instanceof DecidingCommand<?> command) {
-        assertNotNull(decisions.decide(image, command).reply());
-      }
     }
   }
 

@@ -30,7 +30,7 @@ public class SecurityCommandsTest extends JUnitSuite {
         IntStream.range(0, rules).mapToObj(SecurityCommandsTest::created).toList()) {
       image = image.apply(event);
     }
-    return CommandDecisions.deleteAcls(image, List.of(AclBindingFilter.ANY));
+    return new SecurityCommands.DeleteAcls(List.of(AclBindingFilter.ANY), null).decide(image, null);
   }
 
   private static AclCreated created(int topic) {
