@@ -566,7 +566,7 @@
                   <overWrite>true</overWrite></jar>
               </artifactItems>
               <includes>google/type/*.proto</includes>
-              <outputDirectory>${project.build.outputDirectory}/milena/schema/protobuf</outputDirectory>
+              <outputDirectory>${project.build.outputDirectory}/milena/schemas/core/protobuf</outputDirectory>
             </configuration>
           </execution>
           <execution>

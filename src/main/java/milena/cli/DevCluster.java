@@ -18,9 +18,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import milena.common.FileErrors;
+import milena.common.threads.Threads;
 import milena.node.CannotStart;
 import milena.node.LocalTimeouts;
-import milena.threads.Threads;
 
 /**
  * Runs a local cluster with one process per node, and prints each node's output prefixed with its

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
+import milena.common.threads.Threads;
 import milena.node.MilenaNode;
-import milena.threads.Threads;
 
 /** Runs a node as the only task of its process. */
 final class ProcessNode {

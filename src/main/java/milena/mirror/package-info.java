@@ -1,7 +1,8 @@
 /**
- * Makes the decisions of mirroring. A mirror's leader is an ordinary leader with a single producer,
- * which dictates the offsets. {@code MirrorState} decides what to fetch for a partition and what to
- * do with each response, {@code OverlapCheck} verifies that the source still has the records that
- * were copied last, and {@code CopiedBatches} turns fetched batches into the batches to append.
+ * Mirrors topics, committed offsets and ACLs from another cluster.
+ *
+ * <p>{@code core} decides, {@code runtime} fetches and reconciles, {@code api} defines the requests
+ * that {@code cli} and the console's page in {@code http} send, and {@code node} adds all this to a
+ * broker. What the controller stores is in {@code milena.metadata.mirror}.
  */
 package milena.mirror;

@@ -1,12 +1,6 @@
 package milena.node;
 
-import com.typesafe.config.ConfigException;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import milena.common.StartFailure;
-import milena.metadata.format.LaterReleaseException;
 
 /** A node can't start. The message tells an operator in one line why and what to do. */
 public final class CannotStart extends StartFailure {
@@ -16,44 +10,5 @@ public final class CannotStart extends StartFailure {
 
   public CannotStart(String message, Throwable cause) {
     super(message, cause);
-  }
-
-  /** Runs a step and converts its failure to this class, which applications expect. */
-  static <T> T around(Supplier<T> step) {
-    try {
-      return step.get();
-    } catch (StartFailure e) {
-      throw because(e);
-    }
-  }
-
-  /**
-   * Unwraps the exceptions of futures, and a wrong setting or later metadata from all that wrap it.
-   */
-  static CannotStart because(Throwable failure) {
-    if (failure instanceof CannotStart known) {
-      return known;
-    } else if (failure instanceof StartFailure ofPart) {
-      CannotStart same = new CannotStart(ofPart.getMessage(), ofPart.getCause());
-      same.setStackTrace(ofPart.getStackTrace());
-      return same;
-    }
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof LaterReleaseException) {
-        return new CannotStart("The node can't start: " + cause.getMessage() + ".");
-      } else if (cause instanceof ConfigException) {
-        return new CannotStart(cause.getMessage(), failure);
-      }
-    }
-    boolean wrapped =
-        failure instanceof ExecutionException || failure instanceof CompletionException;
-    if (wrapped && failure.getCause() != null) {
-      return because(failure.getCause());
-    }
-    String reason =
-        failure instanceof TimeoutException
-            ? "it did not join its cluster in time"
-            : failure.toString();
-    return new CannotStart("The node can't start: " + reason + ".", failure);
   }
 }

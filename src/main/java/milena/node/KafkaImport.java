@@ -48,7 +48,7 @@ public final class KafkaImport implements AutoCloseable {
       obstacles.addAll(review.obstacles());
       return new KafkaImport(node, obstacles, review.losses());
     } catch (StartFailure e) {
-      throw CannotStart.because(e);
+      throw StartFailures.because(e);
     } catch (IOException e) {
       Utils.closeQuietly(node, "log directories");
       throw new CannotStart(FileErrors.reason(e) + ".", e);

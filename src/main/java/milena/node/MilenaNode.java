@@ -226,7 +226,7 @@ public final class MilenaNode implements NodeHandle {
       LogbackLevels.quietRatis();
       // Read in parallel with this node's settings.
       StartupThread.run("defaults", NodeSystem::libraryDefaults);
-      return CannotStart.around(() -> new MilenaNode(NodeRuns.start(settings(), filter, onEnd)));
+      return StartFailures.around(() -> new MilenaNode(NodeRuns.start(settings(), filter, onEnd)));
     }
 
     /**
@@ -236,7 +236,7 @@ public final class MilenaNode implements NodeHandle {
      */
     public SettingsReport check() {
       Libraries.require();
-      return SettingsCheck.of(CannotStart.around(this::settings));
+      return SettingsCheck.of(StartFailures.around(this::settings));
     }
 
     private Settings settings() {

@@ -1,23 +1,29 @@
 package milena.node;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
-import milena.broker.tier.work.TierWork;
 import milena.client.BrokerClient;
 import milena.common.config.BrokerConfig;
 import milena.group.GroupPlugins;
+import milena.http.console.ConsolePage;
 import milena.kafka.api.ControllerClient;
 import milena.metadata.ClusterImage;
 import milena.metadata.decision.Policies;
+import milena.mirror.http.MirrorPage;
+import milena.mirror.node.NodeMirrors;
 import milena.node.actors.NodeFeature;
 import milena.node.actors.NodeGuardian;
 import milena.node.plugins.ControllerPolicies;
 import milena.node.plugins.NodeGroupPlugins;
 import milena.node.settings.NodeConfig;
-import milena.node.tier.TieredStorage;
+import milena.schemas.http.SchemasPage;
+import milena.schemas.node.LazyRegistry;
+import milena.tiering.node.TieredStorage;
+import milena.tiering.runtime.TierWork;
 
 /**
  * Opens the optional features of one run of a node. A new {@link NodeFeature} needs one line in
@@ -51,7 +57,19 @@ final class NodeFeatures {
     if (config.showsJmx()) {
       add(new JmxMetrics());
     }
-    return new NodeGuardian.Features(opened, policies, groupPlugins, tierWork);
+    return new NodeGuardian.Features(
+        opened,
+        policies,
+        groupPlugins,
+        tierWork,
+        (core, replicas) -> new LazyRegistry(core, replicas, config.schemaMaxBytes()));
+  }
+
+  /** Pages exist on every broker, so that one without the feature can say what it lacks. */
+  static Map<String, ConsolePage> consolePages() {
+    return Map.of(
+        "mirrors", (cluster, self, query) -> MirrorPage.of(cluster, self, query),
+        "topic/schemas", (cluster, self, query) -> SchemasPage.of(cluster, query));
   }
 
   private <F extends NodeFeature> F add(F feature) {

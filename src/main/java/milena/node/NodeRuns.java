@@ -10,6 +10,7 @@ import milena.metadata.BrokerImage.Endpoint;
 import milena.node.network.KafkaListeners;
 import milena.node.settings.HttpSettings;
 import milena.node.settings.Settings;
+import milena.schemas.node.NodeRest;
 import milena.streams.Brokers;
 import milena.streams.link.CurrentLink;
 import org.slf4j.Logger;
@@ -143,7 +144,7 @@ final class NodeRuns implements NodeHandle {
         RunningNode next = new RunningNode(settings, filter, this::ended, this::restart);
         starting = next;
         if (rest == null && next.config().rest().isPresent()) {
-          rest = new NodeRest(next.config().rest().get());
+          rest = StartFailures.around(() -> new NodeRest(next.config().rest().get()));
         }
         http.ifPresent(port -> port.starting(next));
         if (ended) {

@@ -17,7 +17,7 @@ import milena.broker.raft.QuorumWatch;
 import milena.common.Problem;
 import milena.common.TaggedField;
 import milena.common.config.TierConfig;
-import milena.interbroker.LinkCheck;
+import milena.kafka.interbroker.LinkCheck;
 import milena.kafka.server.limits.FailingClients;
 import milena.metadata.ClusterImage;
 import milena.metadata.HiddenConfig;

@@ -17,7 +17,6 @@ import milena.broker.membership.ActorAddresses;
 import milena.broker.raft.MetadataLog;
 import milena.broker.raft.RatisMetadataLog;
 import milena.broker.raft.StoredMetadata;
-import milena.broker.tier.work.TierWork;
 import milena.common.Problem;
 import milena.common.config.BrokerConfig;
 import milena.http.HttpHandler;
@@ -48,6 +47,7 @@ import milena.node.storage.DiskWatch;
 import milena.node.storage.EncryptedDisks;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.LocalBroker;
+import milena.tiering.runtime.TierWork;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -124,7 +124,7 @@ final class RunningNode implements NodeGuardian.EndListener {
       LOG.info("Node {} gives up its start. {}", config.broker().nodeId(), awaited);
       return new CannotStart("The start was given up. " + awaited, failure);
     }
-    CannotStart plain = CannotStart.because(failure);
+    CannotStart plain = StartFailures.because(failure);
     return failure instanceof TimeoutException
         ? new CannotStart(plain.getMessage() + " " + lastAwaited(), failure)
         : plain;
@@ -281,7 +281,8 @@ final class RunningNode implements NodeGuardian.EndListener {
 
   /** The web console; never completed on a node that is only a controller. */
   CompletionStage<HttpHandler> console(boolean mayWrite) {
-    return streams.thenApply(link -> NodeConsole.of(core, network.get(), link, mayWrite));
+    return streams.thenApply(
+        link -> NodeConsole.of(core, network.get(), link, mayWrite, NodeFeatures.consolePages()));
   }
 
   /** Why this node should get no clients yet; empty if it should. */

@@ -27,12 +27,12 @@ import milena.node.network.NodeSecurity;
 import milena.node.network.NodeSystem;
 import milena.node.plugins.ConfiguredPlugins;
 import milena.node.plugins.NodeAuthorizer;
-import milena.node.plugins.TierPlugins;
 import milena.node.settings.AclSettings;
 import milena.node.settings.NodeConfig;
 import milena.node.settings.Settings;
 import milena.node.settings.SettingsWarnings;
 import milena.node.storage.EncryptedDisks;
+import milena.tiering.node.TierPlugins;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**

@@ -29,7 +29,7 @@ public final class StoredUsers {
    */
   public static List<MetadataEvent> read(Path configFile, String clusterId) {
     BrokerConfig config =
-        CannotStart.around(() -> Settings.read(configFile, Map.of()).parse().config());
+        StartFailures.around(() -> Settings.read(configFile, Map.of()).parse().config());
     if (!config.isController()) {
       throw new CannotStart(configFile + " is not a controller's: only these have the users.");
     }

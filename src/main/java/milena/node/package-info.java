@@ -17,7 +17,7 @@
  * otherwise the node logs an error and shuts down.
  *
  * <p>Each of these subpackages depends only on those before it: {@code logging}, {@code storage},
- * {@code settings}, {@code network}, {@code actors}, {@code plugins}, {@code serving}, {@code
- * tier}.
+ * {@code settings}, {@code network}, {@code actors}, {@code plugins}, {@code serving}. The optional
+ * features have their own {@code node} packages, which depend on these.
  */
 package milena.node;

@@ -7,16 +7,18 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.junit.Assert.assertEquals;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import milena.client.CoordinatorLink;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -32,10 +34,13 @@ import org.scalatestplus.junit.JUnitSuite;
  */
 public class LayeringTest extends JUnitSuite {
 
-  /** From the lowest layer up; packages of one layer don't import each other. */
+  /**
+   * From the lowest layer up. The parts of one layer don't import each other. A part is one or more
+   * packages, so that each package of an optional feature belongs to the layer that it extends.
+   */
   private static final List<List<String>> LAYERS =
       List.of(
-          List.of("common", "threads"),
+          List.of("common"),
           List.of("record", "metrics"),
           List.of("log"),
           List.of(
@@ -46,35 +51,24 @@ public class LayeringTest extends JUnitSuite {
               "transaction",
               "access",
               "quota",
-              "schema",
-              "mirror",
-              "tier"),
-          List.of("store", "client"),
-          List.of("broker"),
-          List.of("kafka", "streams"),
-          List.of("interbroker", "keys", "lag", "restore"),
-          List.of("http"),
-          List.of("node"),
-          List.of("cli", "testkit"));
+              "mirror.core",
+              "schemas.core",
+              "tiering.core"),
+          List.of("tiering.store", "client"),
+          List.of("broker tiering.runtime"),
+          List.of("kafka mirror.api schemas.api", "streams"),
+          List.of("lag", "mirror.runtime", "encryption.runtime", "backup.restore"),
+          List.of("http mirror.http schemas.http"),
+          List.of("node mirror.node schemas.node tiering.node backup.node"),
+          List.of("cli mirror.cli schemas.cli encryption.cli backup.cli", "testkit"));
 
-  /** Below the Akka line: plain objects that a simulation can run by the thousand. */
-  private static final String[] BELOW_AKKA = {
-    "milena.common..",
-    "milena.record..",
-    "milena.log..",
-    "milena.metadata..",
-    "milena.replication..",
-    "milena.group..",
-    "milena.share..",
-    "milena.transaction..",
-    "milena.access..",
-    "milena.quota..",
-    "milena.schema..",
-    "milena.mirror..",
-    "milena.tier..",
-    "milena.metrics..",
-    "milena.streams.core.."
-  };
+  /** The layers below the Akka line: plain objects that a simulation can run by the thousand. */
+  private static final int PLAIN_LAYERS = 4;
+
+  private static final DescribedPredicate<JavaClass> BELOW_AKKA =
+      resideInAnyPackage(packagesOf(LAYERS.subList(0, PLAIN_LAYERS).stream().flatMap(List::stream)))
+          .and(DescribedPredicate.not(resideInAnyPackage("milena.common.threads")))
+          .or(resideInAnyPackage("milena.streams.core.."));
 
   private static JavaClasses classes;
 
@@ -94,22 +88,43 @@ public class LayeringTest extends JUnitSuite {
         if (hidden.length > 0) {
           noClasses()
               .that()
-              .resideInAPackage("milena." + name + "..")
+              .resideInAnyPackage(packagesOf(Stream.of(name)))
               .should()
               .dependOnClassesThat()
               .resideInAnyPackage(hidden)
               .because(
-                  "milena."
-                      + name
+                  name
                       + " is in layer "
                       + layer
                       + ": it must be usable, testable and readable without what is above and"
                       + " beside it; hand in what it needs as a value or an interface of its own")
-              .allowEmptyShould(true)
               .check(classes);
         }
       }
     }
+  }
+
+  @Test
+  public void everyClassIsInALayer() {
+    noClasses()
+        .that()
+        .haveNameNotMatching(".*package-info")
+        .should()
+        .resideOutsideOfPackages(packagesOf(LAYERS.stream().flatMap(List::stream)))
+        .check(classes);
+  }
+
+  @Test
+  public void fewClassesKnowTheMirror() {
+    assertEquals(
+        Set.of("Main", "NodeFeatures", "TopicChanges"),
+        classes.stream()
+            .filter(resideInAnyPackage("milena.mirror.."))
+            .flatMap(type -> type.getDirectDependenciesToSelf().stream())
+            .map(Dependency::getOriginClass)
+            .filter(resideInAnyPackage("milena.mirror..").negate())
+            .map(JavaClass::getSimpleName)
+            .collect(Collectors.toSet()));
   }
 
   @Test
@@ -139,8 +154,7 @@ public class LayeringTest extends JUnitSuite {
   @Test
   public void nothingBelowTheLineKnowsAkka() {
     noClasses()
-        .that()
-        .resideInAnyPackage(BELOW_AKKA)
+        .that(BELOW_AKKA)
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("akka..", "scala..", "io.netty..", "org.apache.ratis..")
@@ -163,7 +177,7 @@ public class LayeringTest extends JUnitSuite {
         .haveNameNotMatching(".*\\.(" + actors + ")")
         .should()
         .dependOnClassesThat()
-        .resideInAnyPackage("akka..", "scala..", "io.netty..", "milena.threads")
+        .resideInAnyPackage("akka..", "scala..", "io.netty..", "milena.common.threads")
         .because("the simulation runs these classes: use Recipient and ReplicaRuntime")
         .check(classes);
     noClasses()
@@ -203,23 +217,21 @@ public class LayeringTest extends JUnitSuite {
   @Test
   public void nothingBelowTheLineReadsAClockOrRollsADieOrStartsAThread() {
     noClasses()
-        .that()
-        .resideInAnyPackage(BELOW_AKKA)
+        .that(BELOW_AKKA)
         .should(callMethodWhere(isClockOrDie()))
         .because(
             "time and randomness come in as arguments, so that a failure found under a seed can be"
                 + " run again")
         .check(classes);
     noClasses()
-        .that()
-        .resideInAnyPackage(BELOW_AKKA)
+        .that(BELOW_AKKA)
         .should()
         .dependOnClassesThat(
             DescribedPredicate.describe(
                 "are threads, executors or sources of chance",
                 c ->
                     c.isAssignableTo(Thread.class)
-                        || c.getPackageName().equals("milena.threads")
+                        || c.getPackageName().equals("milena.common.threads")
                         || c.isAssignableTo(java.util.concurrent.Executor.class)
                         || c.isAssignableTo(java.util.Timer.class)
                         || c.isAssignableTo(java.util.Random.class)))
@@ -235,9 +247,10 @@ public class LayeringTest extends JUnitSuite {
         .and()
         .resideOutsideOfPackages(
             "milena.cli.client..",
+            "milena.*.cli",
             "milena.testkit..",
             "milena.client.network",
-            "milena.kafka.mirror..")
+            "milena.mirror.runtime..")
         .should()
         .dependOnClassesThat(
             resideInAnyPackage("org.apache.kafka.clients..")
@@ -271,7 +284,7 @@ public class LayeringTest extends JUnitSuite {
             "org.apache.kafka..",
             "milena.client..",
             "milena.common",
-            "milena.threads")
+            "milena.common.threads")
         .because("streams use it in applications that have only kafka-clients")
         .check(classes);
   }
@@ -280,7 +293,7 @@ public class LayeringTest extends JUnitSuite {
   public void onlyTheTransportsReadResponsesFromAConnection() {
     noClasses()
         .that()
-        .resideOutsideOfPackages("milena.client.network", "milena.interbroker")
+        .resideOutsideOfPackages("milena.client.network", "milena.kafka.interbroker")
         .should()
         .dependOnClassesThat()
         .haveNameMatching("org\\.apache\\.kafka\\..*\\.(NetworkClient|KafkaClient|Selector)")
@@ -329,7 +342,8 @@ public class LayeringTest extends JUnitSuite {
         .that()
         .resideInAPackage("milena..")
         .and()
-        .resideOutsideOfPackages("milena.streams..", "milena.cli.client..", "milena.testkit..")
+        .resideOutsideOfPackages(
+            "milena.streams..", "milena.cli.client..", "milena.*.cli", "milena.testkit..")
         .should()
         .dependOnClassesThat(isWhatStreamsShareWithClients())
         .because("what a user of the streams holds in hand is no way to talk inside")
@@ -357,15 +371,15 @@ public class LayeringTest extends JUnitSuite {
   }
 
   private static String[] hiddenFrom(int layer, String name) {
-    List<String> hidden = new ArrayList<>();
-    for (int other = layer; other < LAYERS.size(); other++) {
-      for (String neighbour : LAYERS.get(other)) {
-        if (!neighbour.equals(name)) {
-          hidden.add("milena." + neighbour + "..");
-        }
-      }
-    }
-    return hidden.toArray(String[]::new);
+    return packagesOf(
+        LAYERS.stream().skip(layer).flatMap(List::stream).filter(other -> !other.equals(name)));
+  }
+
+  private static String[] packagesOf(Stream<String> parts) {
+    return parts
+        .flatMap(part -> Stream.of(part.split(" ")))
+        .map(name -> "milena." + name + "..")
+        .toArray(String[]::new);
   }
 
   private static DescribedPredicate<JavaMethodCall> isClockOrDie() {

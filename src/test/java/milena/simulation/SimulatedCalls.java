@@ -9,23 +9,23 @@ import java.util.Random;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import milena.broker.tier.work.TierThreads;
-import milena.broker.tier.work.TierWork;
 import milena.common.Problems;
 import milena.common.config.TierConfig;
 import milena.log.ClosedSegment;
 import milena.log.segment.LeaderEpochs;
 import milena.log.segment.SegmentFile;
 import milena.simulation.SimulatedStore.Content;
-import milena.store.SegmentStore;
-import milena.store.StoreException;
-import milena.store.TransferThrottle;
-import milena.tier.Listing;
-import milena.tier.ObjectName;
-import milena.tier.SegmentTrailer;
-import milena.tier.StartNote;
-import milena.tier.StoredSegment;
-import milena.tier.TieredPartition;
+import milena.tiering.core.Listing;
+import milena.tiering.core.ObjectName;
+import milena.tiering.core.SegmentTrailer;
+import milena.tiering.core.StartNote;
+import milena.tiering.core.StoredSegment;
+import milena.tiering.core.TieredPartition;
+import milena.tiering.runtime.TierThreads;
+import milena.tiering.runtime.TierWork;
+import milena.tiering.store.SegmentStore;
+import milena.tiering.store.StoreException;
+import milena.tiering.store.TransferThrottle;
 
 /**
  * Connects a broker's production {@link TierWork} to a {@link SimulatedStore}. A call may wait long

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import milena.log.segment.LeaderEpochs;
-import milena.tier.Listing;
-import milena.tier.StartNote;
-import milena.tier.StoredSegment;
+import milena.tiering.core.Listing;
+import milena.tiering.core.StartNote;
+import milena.tiering.core.StoredSegment;
 
 /** A partition's objects in one store. Lists may show a put or a deletion late. */
 final class SimulatedStore {

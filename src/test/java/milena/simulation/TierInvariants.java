@@ -12,9 +12,9 @@ import milena.log.disk.LogFiles;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import milena.simulation.SimulatedStore.Content;
-import milena.tier.SegmentChain;
-import milena.tier.SegmentChain.Link;
-import milena.tier.StoredSegment;
+import milena.tiering.core.SegmentChain;
+import milena.tiering.core.SegmentChain.Link;
+import milena.tiering.core.StoredSegment;
 
 /** Adds the checks of a tiered partition to its {@link Invariants}. */
 final class TierInvariants {

@@ -2,7 +2,7 @@ package milena.simulation;
 
 import java.util.List;
 import java.util.Random;
-import milena.tier.StoredSegment;
+import milena.tiering.core.StoredSegment;
 
 /** An operator who deletes, shortens and corrupts remote objects, or wipes all replicas. */
 final class TierOperator {

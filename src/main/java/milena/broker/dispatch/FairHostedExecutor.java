@@ -7,7 +7,7 @@ import akka.dispatch.MonitorableThreadFactory;
 import akka.dispatch.ThreadPoolConfig;
 import com.typesafe.config.Config;
 import java.util.concurrent.ThreadFactory;
-import milena.threads.Threads;
+import milena.common.threads.Threads;
 
 /**
  * Works like {@link HostedExecutor}, and has the same settings, but its pools run actors in the

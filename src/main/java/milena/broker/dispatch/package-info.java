@@ -14,7 +14,7 @@
  * several log directories, replicas run on their directory's threads instead ({@link
  * milena.broker.dispatch.DirectoryMailbox}).
  *
- * <p>Rare work that may block gets {@link milena.threads.Threads}. Timers run on the {@link
+ * <p>Rare work that may block gets {@link milena.common.threads.Threads}. Timers run on the {@link
  * milena.broker.dispatch.TicklessScheduler}.
  */
 package milena.broker.dispatch;

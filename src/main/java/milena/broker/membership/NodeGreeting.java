@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.common.config.QuorumConfig.Address;
-import milena.threads.Threads;
+import milena.common.threads.Threads;
 
 /**
  * Requests a controller's name over a connection of its own, without SASL.

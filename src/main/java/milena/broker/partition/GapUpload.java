@@ -3,13 +3,13 @@ package milena.broker.partition;
 import java.io.IOException;
 import java.util.List;
 import milena.broker.partition.PartitionReplica.StoreAnswered;
-import milena.broker.tier.work.StoreCall;
-import milena.broker.tier.work.TierWork;
 import milena.common.OffsetRange;
 import milena.log.ClosedSegment;
 import milena.log.PartitionLog;
 import milena.replication.FollowerState;
-import milena.tier.TierResult;
+import milena.tiering.core.TierResult;
+import milena.tiering.runtime.StoreCall;
+import milena.tiering.runtime.TierWork;
 
 /**
  * Uploads a follower's segments that hold records which both remote storage and the leader lack.

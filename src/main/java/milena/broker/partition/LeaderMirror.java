@@ -7,11 +7,11 @@ import milena.common.config.MirrorConfig;
 import milena.log.PartitionLog;
 import milena.log.producer.AppendOutcome;
 import milena.metrics.ReplicaCount;
-import milena.mirror.MirrorAdmission;
 import milena.record.AppendOrigin;
 import milena.record.RecordBatch;
 import milena.record.RecordBatches;
 import milena.replication.LeaderState;
+import milena.replication.MirrorAdmission;
 import org.apache.kafka.common.protocol.Errors;
 
 /**

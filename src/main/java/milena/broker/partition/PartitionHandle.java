@@ -1,9 +1,9 @@
 package milena.broker.partition;
 
 import java.util.Optional;
-import milena.broker.tier.cache.TierCache;
 import milena.common.TopicIdPartition;
 import milena.metrics.ReplicaCounter;
+import milena.tiering.runtime.cache.TierCache;
 
 /**
  * Gives other threads access to a replica on this node: its actor, its published view, and change

@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import milena.broker.tier.cache.TierCache;
 import milena.common.TopicIdPartition;
+import milena.tiering.runtime.cache.TierCache;
 
 /**
  * Lists the replicas on this node. Replicas register themselves, and any thread may look them up.

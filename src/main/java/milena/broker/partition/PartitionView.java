@@ -3,7 +3,7 @@ package milena.broker.partition;
 import milena.common.OffsetAndEpoch;
 import milena.common.TopicIdPartition;
 import milena.log.LogView;
-import milena.tier.SegmentChain;
+import milena.tiering.core.SegmentChain;
 import org.apache.kafka.common.TopicPartition;
 
 /**

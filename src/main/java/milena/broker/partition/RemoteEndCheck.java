@@ -2,17 +2,17 @@ package milena.broker.partition;
 
 import java.io.IOException;
 import milena.broker.partition.PartitionReplica.StoreAnswered;
-import milena.broker.tier.work.StoreCall;
-import milena.broker.tier.work.TierAlerts;
-import milena.broker.tier.work.TierWork;
 import milena.common.OffsetRange;
 import milena.log.PartitionLog;
 import milena.log.UncheckedEnd;
-import milena.tier.Listing;
-import milena.tier.LocalLog;
-import milena.tier.Resumption;
-import milena.tier.StoredSegment;
-import milena.tier.TierResult;
+import milena.tiering.core.Listing;
+import milena.tiering.core.LocalLog;
+import milena.tiering.core.Resumption;
+import milena.tiering.core.StoredSegment;
+import milena.tiering.core.TierResult;
+import milena.tiering.runtime.StoreCall;
+import milena.tiering.runtime.TierAlerts;
+import milena.tiering.runtime.TierWork;
 
 /**
  * Compares a new leader's log with its first listing, and restarts the log after the remote data if

@@ -6,7 +6,7 @@ import java.util.function.ToLongFunction;
 import milena.metrics.Family;
 import milena.metrics.Metrics;
 import milena.metrics.Samples;
-import milena.tier.TierSizes;
+import milena.tiering.core.TierSizes;
 
 /**
  * Exposes the remote storage metrics of the partitions that a broker leads, as of their last ticks.

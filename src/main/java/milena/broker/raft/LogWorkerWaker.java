@@ -3,7 +3,7 @@ package milena.broker.raft;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
-import milena.threads.Threads;
+import milena.common.threads.Threads;
 
 /**
  * Saves a second when a node stops. Ratis's log worker notices the stop only when its wait for work

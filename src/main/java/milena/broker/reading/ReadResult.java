@@ -1,7 +1,7 @@
 package milena.broker.reading;
 
 import java.io.IOException;
-import milena.broker.tier.cache.NotLoadedException;
+import milena.tiering.runtime.cache.NotLoadedException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**

@@ -6,8 +6,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
-import milena.broker.tier.cache.NotLoadedException;
 import milena.log.segment.LogClosedException;
+import milena.tiering.runtime.cache.NotLoadedException;
 
 /**
  * Retries a read at a partition's leader until the remote data that it needs are downloaded. No

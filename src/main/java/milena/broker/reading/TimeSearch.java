@@ -7,9 +7,9 @@ import milena.log.LogSlice;
 import milena.log.LogView;
 import milena.log.LogView.TimestampAndOffset;
 import milena.log.segment.OffsetOutOfLogException;
-import milena.tier.SegmentChain.Link;
-import milena.tier.SegmentTrailer.Mark;
-import milena.tier.StoredSegment;
+import milena.tiering.core.SegmentChain.Link;
+import milena.tiering.core.SegmentTrailer.Mark;
+import milena.tiering.core.StoredSegment;
 
 /**
  * Finds the first record at or after a timestamp, first in remote storage and then on the local

@@ -6,17 +6,17 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
-import milena.broker.tier.cache.CachedLog;
-import milena.broker.tier.cache.NotLoadedException;
-import milena.broker.tier.cache.TierCache;
 import milena.log.LogSlice;
 import milena.log.LogView;
 import milena.log.LogView.TimestampAndOffset;
 import milena.log.segment.OffsetOutOfLogException;
 import milena.record.AbortedTransaction;
-import milena.tier.SegmentChain.Link;
-import milena.tier.SegmentTrailer;
-import milena.tier.TieredPartition;
+import milena.tiering.core.SegmentChain.Link;
+import milena.tiering.core.SegmentTrailer;
+import milena.tiering.core.TieredPartition;
+import milena.tiering.runtime.cache.CachedLog;
+import milena.tiering.runtime.cache.NotLoadedException;
+import milena.tiering.runtime.cache.TierCache;
 
 /**
  * Joins a partition's local and remote segments, as one view of its leader shows them. The methods

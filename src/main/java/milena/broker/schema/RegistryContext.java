@@ -23,7 +23,7 @@ import milena.metadata.NewPartitions;
 import milena.metadata.NewTopic;
 import milena.metadata.PartitionImage;
 import milena.metadata.decision.ReadableMetadata;
-import milena.schema.SchemaImage;
+import milena.schemas.core.SchemaImage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**

@@ -1,8 +1,8 @@
 package milena.broker.schema;
 
 import java.util.concurrent.TimeoutException;
-import milena.schema.RegistryError;
-import milena.schema.format.InvalidSchema;
+import milena.schemas.core.RegistryError;
+import milena.schemas.core.format.InvalidSchema;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

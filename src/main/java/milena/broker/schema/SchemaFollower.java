@@ -21,8 +21,8 @@ import milena.broker.schema.SchemaLog.Position;
 import milena.broker.schema.SchemaLog.Status;
 import milena.common.CborSerializable;
 import milena.common.Problem;
-import milena.schema.SchemaImage;
-import milena.schema.SchemaLoader;
+import milena.schemas.core.SchemaImage;
+import milena.schemas.core.SchemaLoader;
 
 /**
  * Fetches {@code _schemas} from its leader, and publishes this broker's image. It is idle until the

@@ -17,19 +17,19 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import milena.schema.ChangeResult;
-import milena.schema.RegistryError;
-import milena.schema.SchemaCache;
-import milena.schema.SchemaChange;
-import milena.schema.SchemaComparisons;
-import milena.schema.SchemaDecisions;
-import milena.schema.SchemaImage;
-import milena.schema.SchemaVersion;
-import milena.schema.Visibility;
-import milena.schema.format.InvalidSchema;
-import milena.schema.format.ParsedSchema;
-import milena.threads.ThreadFactories;
-import milena.threads.Threads;
+import milena.common.threads.ThreadFactories;
+import milena.common.threads.Threads;
+import milena.schemas.core.ChangeResult;
+import milena.schemas.core.RegistryError;
+import milena.schemas.core.SchemaCache;
+import milena.schemas.core.SchemaChange;
+import milena.schemas.core.SchemaComparisons;
+import milena.schemas.core.SchemaDecisions;
+import milena.schemas.core.SchemaImage;
+import milena.schemas.core.SchemaVersion;
+import milena.schemas.core.Visibility;
+import milena.schemas.core.format.InvalidSchema;
+import milena.schemas.core.format.ParsedSchema;
 
 /**
  * A broker's access to the schema registry. Thread-safe, and only {@link #parse} blocks. The

@@ -2,9 +2,9 @@ package milena.broker.throttle;
 
 import java.util.Map;
 import java.util.function.LongSupplier;
-import milena.common.ThrottledReplicas;
 import milena.common.TopicIdPartition;
 import milena.common.config.ThrottleConfig.Windows;
+import milena.common.config.ThrottledReplicas;
 import org.apache.kafka.common.Uuid;
 
 /**

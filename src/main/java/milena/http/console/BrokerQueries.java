@@ -30,7 +30,7 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Sends requests to brokers and waits for the responses, on the console's own threads. */
-final class BrokerQueries {
+public final class BrokerQueries {
   /** A page with a gap is better than one that comes late. */
   private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(3);
 
@@ -120,13 +120,13 @@ final class BrokerQueries {
     return one(LostDeadLetters.of(group, live(cluster.image()), impatient(cluster)));
   }
 
-  static BrokerClient impatient(ClusterAccess cluster) {
+  public static BrokerClient impatient(ClusterAccess cluster) {
     return cluster.withDefaultTimeout(SHORT_TIMEOUT);
   }
 
   /** Waits for one response, and fails with Kafka's reason. */
   @SuppressWarnings("unchecked")
-  static <R> R one(CompletionStage<?> answer) {
+  public static <R> R one(CompletionStage<?> answer) {
     try {
       return (R) answer.toCompletableFuture().copy().orTimeout(10, TimeUnit.SECONDS).join();
     } catch (CompletionException e) {

@@ -53,7 +53,7 @@ record ClusterSummary(
         image.brokers().size(),
         down,
         visible.size(),
-        !MirrorPage.sources(cluster).isEmpty(),
+        !VisibleMirrors.sources(cluster).isEmpty(),
         counts[PartitionHealth.NO_LEADER.ordinal()],
         counts[PartitionHealth.TOO_FEW_IN_SYNC.ordinal()],
         counts[PartitionHealth.BEHIND.ordinal()],

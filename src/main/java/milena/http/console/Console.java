@@ -15,6 +15,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import milena.access.Requester;
+import milena.common.threads.ThreadFactories;
+import milena.common.threads.Threads;
 import milena.http.HostNames;
 import milena.http.HttpAnswer;
 import milena.http.HttpHandler;
@@ -22,8 +24,6 @@ import milena.http.HttpRequest;
 import milena.http.login.LoginQueue;
 import milena.http.login.PasswordLogin;
 import milena.http.login.Sessions;
-import milena.threads.ThreadFactories;
-import milena.threads.Threads;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,17 +69,25 @@ public final class Console implements HttpHandler {
    * @param everything the cluster without limits, for what all users share
    * @param access the cluster as one user may see it
    * @param login empty if the cluster's clients don't log in
+   * @param featurePages by their paths after {@code /api/}
    */
   public Console(
       int self,
       boolean mayWrite,
       ClusterAccess everything,
       Function<Requester, ClusterAccess> access,
-      Optional<PasswordLogin> login) {
+      Optional<PasswordLogin> login,
+      Map<String, ConsolePage> featurePages) {
     this.cookieName = "milena-session-" + self;
     this.api =
         new ConsoleApi(
-            self, everything, mayWrite, threads, System::currentTimeMillis, System::nanoTime);
+            self,
+            everything,
+            mayWrite,
+            featurePages,
+            threads,
+            System::currentTimeMillis,
+            System::nanoTime);
     this.sessions =
         new Sessions(SESSIONS_MAX, System::nanoTime, name -> login.orElseThrow().passwords(name));
     this.everything = everything;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import milena.metadata.PartitionImage;
@@ -20,6 +21,7 @@ final class ConsoleApi {
 
   private final int self;
   private final boolean mayWrite;
+  private final Map<String, ConsolePage> featurePages;
   private final LongSupplier clockMs;
   private final DiskUse disks;
   private final Traffic traffic;
@@ -35,11 +37,13 @@ final class ConsoleApi {
       int self,
       ClusterAccess everything,
       boolean mayWrite,
+      Map<String, ConsolePage> featurePages,
       Executor executor,
       LongSupplier clockMs,
       LongSupplier nanos) {
     this.self = self;
     this.mayWrite = mayWrite;
+    this.featurePages = featurePages;
     this.clockMs = clockMs;
     this.disks = new DiskUse(everything, executor, nanos);
     this.traffic = new Traffic(everything, nanos);
@@ -65,16 +69,22 @@ final class ConsoleApi {
       case "topic/settings" ->
           SettingsPage.of(
               cluster, self, ConfigResource.Type.TOPIC, TopicList.find(cluster, name).name());
-      case "topic/schemas" -> SchemasPage.of(cluster, name, query);
       case "groups" -> GroupList.list(cluster, query);
       case "group" -> GroupPage.of(cluster, name, query, clockMs.getAsLong());
-      case "mirrors" -> MirrorPage.of(cluster, self, name, query);
       case "brokers" -> BrokerList.of(cluster);
       case "broker/settings" ->
           SettingsPage.of(cluster, broker(cluster, query), ConfigResource.Type.BROKER, name);
       case "access" -> AccessPage.of(cluster, self);
-      default -> throw new HttpFailure(404, "The console has no " + question + ".");
+      default -> featurePage(question).read(cluster, self, query);
     };
+  }
+
+  private ConsolePage featurePage(String path) {
+    ConsolePage page = featurePages.get(path);
+    if (page == null) {
+      throw new HttpFailure(404, "The console has no " + path + ".");
+    }
+    return page;
   }
 
   Object write(ClusterAccess cluster, String question, Query query, byte[] body) {

@@ -3,7 +3,7 @@ package milena.http.console;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Fails a console request with an error message for the user. */
-final class HttpFailure extends RuntimeException {
+public final class HttpFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   /** The cluster has no such thing. */
@@ -16,7 +16,7 @@ final class HttpFailure extends RuntimeException {
     this.status = status;
   }
 
-  static HttpFailure notFound(String what) {
+  public static HttpFailure notFound(String what) {
     return new HttpFailure(404, what + " doesn't exist, or you may not see it.");
   }
 

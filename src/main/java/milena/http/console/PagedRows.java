@@ -11,7 +11,7 @@ import java.util.Map;
  * @param total rows on all pages
  * @param page from 0
  */
-record PagedRows<T>(int total, int page, int pageSize, List<T> rows) {
+public record PagedRows<T>(int total, int page, int pageSize, List<T> rows) {
   static final int PAGE_SIZE = 50;
 
   /**
@@ -19,7 +19,7 @@ record PagedRows<T>(int total, int page, int pageSize, List<T> rows) {
    *
    * @param columns ascending; the first is the default
    */
-  static <T> PagedRows<T> of(
+  public static <T> PagedRows<T> of(
       List<T> all, Query query, Map<String, Comparator<T>> columns, String first) {
     Comparator<T> order = columns.get(query.text("sort", first));
     if (order == null) {

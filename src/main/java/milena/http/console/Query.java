@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /** Parses and validates the parameters of a request. */
-record Query(Map<String, String> values) {
-  String text(String name, String otherwise) {
+public record Query(Map<String, String> values) {
+  public String text(String name, String otherwise) {
     String value = values.get(name);
     return value == null || value.isEmpty() ? otherwise : value;
   }
 
-  long number(String name, long otherwise, long least, long most) {
+  public long number(String name, long otherwise, long least, long most) {
     String value = values.get(name);
     if (value == null || value.isEmpty()) {
       return otherwise;

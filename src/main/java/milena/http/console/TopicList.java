@@ -18,7 +18,7 @@ import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Builds the list of topics, straight from the image. */
-record TopicList(DiskUse disks) {
+public record TopicList(DiskUse disks) {
   /**
    * @param size bytes of one copy; null if unknown
    * @param health the health of the worst partition
@@ -108,7 +108,7 @@ record TopicList(DiskUse disks) {
     return new Row(
         topic.name(),
         Topic.isInternal(topic.name()),
-        MirrorPage.isMirror(cluster, topic.name()),
+        VisibleMirrors.isMirror(cluster, topic.name()),
         topic.partitions().size(),
         replicas,
         size,
@@ -139,7 +139,7 @@ record TopicList(DiskUse disks) {
   }
 
   /** Fails if the user may not see the topic, as if it didn't exist. */
-  static TopicImage find(ClusterAccess cluster, String name) {
+  public static TopicImage find(ClusterAccess cluster, String name) {
     TopicImage topic = cluster.image().topic(name);
     if (topic == null || !cluster.may(AclOperation.DESCRIBE, ResourceType.TOPIC, name)) {
       throw HttpFailure.notFound("The topic " + name);

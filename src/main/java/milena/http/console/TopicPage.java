@@ -125,7 +125,7 @@ record TopicPage(
             : null,
         seesSettings ? settings.minInSyncReplicas() : null,
         seesSettings ? settings.encryptionKey().orElse(null) : null,
-        MirrorPage.isMirror(cluster, name),
+        VisibleMirrors.isMirror(cluster, name),
         ends.entrySet().stream()
             .mapToLong(end -> end.getValue() - starts.getOrDefault(end.getKey(), end.getValue()))
             .sum(),

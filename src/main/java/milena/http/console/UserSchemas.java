@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.Optional;
 import milena.broker.schema.SchemaRegistry;
 import milena.record.RecordCursor;
-import milena.schema.SchemaImage;
-import milena.schema.SchemaVersion;
-import milena.schema.SubjectAccess;
-import milena.schema.Visibility;
-import milena.schema.format.Framing;
-import milena.schema.format.InvalidPayload;
-import milena.schema.format.InvalidSchema;
-import milena.schema.format.ParsedSchema;
-import milena.schema.view.RecordDecoder;
-import milena.schema.view.RecordEncoder;
+import milena.schemas.core.SchemaImage;
+import milena.schemas.core.SchemaVersion;
+import milena.schemas.core.SubjectAccess;
+import milena.schemas.core.Visibility;
+import milena.schemas.core.format.Framing;
+import milena.schemas.core.format.InvalidPayload;
+import milena.schemas.core.format.InvalidSchema;
+import milena.schemas.core.format.ParsedSchema;
+import milena.schemas.core.view.RecordDecoder;
+import milena.schemas.core.view.RecordEncoder;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -22,7 +22,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * Gives one console request the schemas that its user may read, under the same ACLs as the REST
  * API. The request waits for the registry only when it first needs a schema. Not thread-safe.
  */
-final class UserSchemas {
+public final class UserSchemas {
   private final ClusterAccess cluster;
   private final SchemaRegistry registry;
   private final RecordDecoder decoder = new RecordDecoder(this::lookUp);
@@ -34,7 +34,7 @@ final class UserSchemas {
   }
 
   /** Returns nothing if the cluster has no schemas. */
-  static Optional<UserSchemas> of(ClusterAccess cluster) {
+  public static Optional<UserSchemas> of(ClusterAccess cluster) {
     Optional<SchemaRegistry> registry = cluster.schemas();
     return registry.isEmpty()
         ? Optional.empty()
@@ -42,7 +42,7 @@ final class UserSchemas {
   }
 
   /** Without a leader for the registry's topic, returns what this node already has. */
-  SchemaImage image() {
+  public SchemaImage image() {
     if (image == null) {
       image = registry.freshImage().exceptionally(failure -> registry.image()).join();
     }
@@ -56,7 +56,7 @@ final class UserSchemas {
   }
 
   /** Returns the live versions of a subject or of its alias's target, oldest first. */
-  List<SchemaVersion> versions(String subject) {
+  public List<SchemaVersion> versions(String subject) {
     String target = image().resolveAlias(subject);
     return mayRead(target) ? image().findVersions(target, Visibility.LIVE) : List.of();
   }

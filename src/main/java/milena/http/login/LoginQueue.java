@@ -7,9 +7,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import milena.common.threads.ThreadFactories;
+import milena.common.threads.Threads;
 import milena.quota.LoginFailures;
-import milena.threads.ThreadFactories;
-import milena.threads.Threads;
 
 /**
  * Checks one password at a time on a separate thread, because hashing is expensive and needs no

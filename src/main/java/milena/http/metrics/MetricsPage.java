@@ -11,12 +11,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Predicate;
+import milena.common.threads.ThreadFactories;
+import milena.common.threads.Threads;
 import milena.http.HttpAnswer;
 import milena.http.HttpHandler;
 import milena.http.HttpRequest;
 import milena.metrics.Metrics;
-import milena.threads.ThreadFactories;
-import milena.threads.Threads;
 
 /**
  * Serves Prometheus scrapes. Per-partition series are included only on request: {@code

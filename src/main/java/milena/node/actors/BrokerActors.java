@@ -34,9 +34,8 @@ import milena.broker.throttle.ReplicationThrottles;
 import milena.common.Cordon;
 import milena.common.config.BrokerConfig;
 import milena.common.config.ThrottleConfig;
-import milena.group.GroupPlugins;
-import milena.keys.KeyWatch;
-import milena.keys.NodeKeys;
+import milena.encryption.runtime.KeyWatch;
+import milena.encryption.runtime.NodeKeys;
 import milena.metadata.AnnouncedLogDirs;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
@@ -67,7 +66,7 @@ public final class BrokerActors {
   private final ActorContext<NodeGuardian.Command> context;
   private final NodeConfig config;
   private final Directories directories;
-  private final GroupPlugins groupPlugins;
+  private final NodeGuardian.Features features;
   private final PartitionRegistry registry = new PartitionRegistry();
   private final ReplicationServices replication;
   private final UpkeepSettings upkeep;
@@ -89,7 +88,7 @@ public final class BrokerActors {
     this.context = context;
     this.config = setup.config();
     this.directories = setup.directories();
-    this.groupPlugins = setup.features().groupPlugins();
+    this.features = setup.features();
     BrokerConfig broker = config.broker();
     this.replication = new ReplicationServices(broker.replication().maxLagMs());
     this.upkeep = new UpkeepSettings(broker.upkeep());
@@ -127,7 +126,8 @@ public final class BrokerActors {
   /** Called when the controller's gateway, the images and the listeners exist. */
   void begin(NodeCore present, Endpoints shown) {
     core = present;
-    coordinators = CoordinatorActors.of(core, registry, groupPlugins, registration.lease());
+    coordinators =
+        CoordinatorActors.of(core, registry, features.groupPlugins(), registration.lease());
     host.settings().follow(core.images(), core.settings());
     host.settings().confirmBy(registration.lease());
     core.metrics().add(host.counters());
@@ -277,7 +277,7 @@ public final class BrokerActors {
         coordinators,
         loaded.directories(),
         keys,
-        new LazyRegistry(core, registry, config.schemaMaxBytes()),
+        features.schemas().apply(core, registry),
         registration,
         lifecycle,
         reconciler);

@@ -11,9 +11,9 @@ import milena.broker.partition.ReplicaDirectory;
 import milena.broker.reconciler.ReplicaReconciler;
 import milena.broker.schema.SchemaRegistry;
 import milena.broker.throttle.ReplicationThrottle;
-import milena.keys.KeyScan;
-import milena.keys.NodeKeys;
-import milena.store.SegmentStore;
+import milena.encryption.runtime.KeyScan;
+import milena.encryption.runtime.NodeKeys;
+import milena.tiering.store.SegmentStore;
 
 /**
  * Holds the components of a running broker.

@@ -20,12 +20,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import milena.broker.membership.ClusterMember;
 import milena.broker.membership.FastGossip;
 import milena.broker.membership.PeerWatch;
 import milena.broker.membership.UnreachablePorts;
+import milena.broker.partition.PartitionRegistry;
 import milena.broker.raft.MetadataLog;
-import milena.broker.tier.work.TierWork;
+import milena.broker.schema.SchemaRegistry;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.group.GroupPlugins;
@@ -44,6 +47,7 @@ import milena.streams.link.MemberLink;
 import milena.streams.link.PendingAnswers;
 import milena.streams.link.StreamGateway;
 import milena.streams.link.StreamLink;
+import milena.tiering.runtime.TierWork;
 
 /**
  * This actor is the root of a node's actors. It starts each child when its dependencies exist, and
@@ -137,12 +141,14 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
    * Lists a node's open features, and the services that they provide to its actors.
    *
    * @param tierWork empty without tiered storage
+   * @param schemas gives a running broker its schema registry, which starts on first use
    */
   public record Features(
       List<NodeFeature> all,
       Policies policies,
       GroupPlugins groupPlugins,
-      Optional<TierWork> tierWork) {}
+      Optional<TierWork> tierWork,
+      BiFunction<NodeCore, PartitionRegistry, Supplier<SchemaRegistry>> schemas) {}
 
   /**
    * Holds the dependencies of a run's actors.

@@ -22,14 +22,14 @@ import milena.common.config.NetworkConfig;
 import milena.common.config.QuorumConfig.Address;
 import milena.common.config.SettingsException;
 import milena.common.config.ThrottleConfig;
-import milena.interbroker.NodeDialer;
+import milena.common.threads.ThreadFactories;
 import milena.kafka.api.ApiRegistry;
+import milena.kafka.interbroker.NodeDialer;
 import milena.kafka.server.KafkaServer;
 import milena.kafka.server.NodeConnections;
 import milena.kafka.server.ServerConfig;
 import milena.node.settings.NodeConfig;
 import milena.node.settings.Remoting;
-import milena.threads.ThreadFactories;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**

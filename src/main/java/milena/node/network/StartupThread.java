@@ -3,7 +3,7 @@ package milena.node.network;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import milena.threads.Threads;
+import milena.common.threads.Threads;
 
 /** Runs a task of a node's start on its own thread. */
 public final class StartupThread {

@@ -112,7 +112,7 @@ public final class ConfiguredPlugins {
   }
 
   /** For a plugin that only brokers have, which Kafka's metrics name without a role. */
-  static void showMetrics(Object plugin, String setting) {
+  public static void showMetrics(Object plugin, String setting) {
     if (plugin instanceof Monitorable) {
       Plugin.wrapInstance(plugin, shownByJmx(), setting);
     }

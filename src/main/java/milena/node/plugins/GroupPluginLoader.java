@@ -12,11 +12,11 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
+import milena.common.threads.GuardedCalls;
+import milena.common.threads.ThreadFactories;
+import milena.common.threads.Threads;
 import milena.group.modern.AssignorFailure;
 import milena.group.modern.Assignors;
-import milena.threads.GuardedCalls;
-import milena.threads.ThreadFactories;
-import milena.threads.Threads;
 import org.apache.kafka.common.utils.Utils;
 
 /**

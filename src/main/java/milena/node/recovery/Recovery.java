@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import milena.backup.restore.LivenessCheck;
 import milena.broker.raft.FoundingLog;
 import milena.broker.raft.RaftSettings;
 import milena.broker.raft.RatisMetadataLog;
@@ -34,7 +35,6 @@ import milena.node.settings.NodeConfig;
 import milena.node.settings.Settings;
 import milena.node.storage.Directories;
 import milena.node.storage.EncryptedDisks;
-import milena.restore.LivenessCheck;
 import org.apache.kafka.common.utils.Utils;
 
 /**

@@ -21,13 +21,13 @@ import milena.common.Problems;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.common.config.SettingsException;
-import milena.interbroker.BrokerConnections;
-import milena.interbroker.LinkCheck;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.NodeIdentityCheck;
 import milena.kafka.api.wiring.ApiTable;
 import milena.kafka.authentication.InterBrokerSecurity;
 import milena.kafka.authentication.SecureListener;
+import milena.kafka.interbroker.BrokerConnections;
+import milena.kafka.interbroker.LinkCheck;
 import milena.kafka.server.KafkaServer;
 import milena.lag.LagMetrics;
 import milena.lag.TopicMetrics;
@@ -268,7 +268,7 @@ public final class BrokerNetwork {
   }
 
   /** The authorizer; empty if none is configured, or before the node is up. */
-  Optional<Authorizer> authorizer() {
+  public Optional<Authorizer> authorizer() {
     return started;
   }
 
@@ -282,7 +282,7 @@ public final class BrokerNetwork {
   }
 
   /** An event loop for in-process requests, which have no connection. */
-  ScheduledExecutorService eventLoop() {
+  public ScheduledExecutorService eventLoop() {
     return server().eventLoops().iterator().next();
   }
 

@@ -19,7 +19,7 @@ import milena.kafka.api.permission.Access;
 import milena.kafka.api.wiring.ApiTable;
 import milena.metadata.ClusterImage;
 import milena.node.actors.NodeCore;
-import milena.schema.SchemaImage;
+import milena.schemas.core.SchemaImage;
 import milena.streams.core.Chunk;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.ReadRequest;

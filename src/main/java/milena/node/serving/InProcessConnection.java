@@ -22,7 +22,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * @param id also names the client's software
  * @param closed its owner completes it on the event loop, if ever
  */
-record InProcessConnection(
+public record InProcessConnection(
     String id,
     String listenerName,
     Requester requester,
@@ -30,7 +30,7 @@ record InProcessConnection(
     CompletableFuture<Void> closed)
     implements Connection {
 
-  InProcessConnection(
+  public InProcessConnection(
       String id, String listenerName, Requester requester, ScheduledExecutorService eventLoop) {
     this(id, listenerName, requester, eventLoop, new CompletableFuture<>());
   }
@@ -72,7 +72,7 @@ record InProcessConnection(
     return Calls.within(timeout, send(handlers, id, version, request));
   }
 
-  RequestContext context(ApiKeys api, short version, String clientId) {
+  public RequestContext context(ApiKeys api, short version, String clientId) {
     return new RequestContext(this, api, version, 0, clientId, System.nanoTime(), RequestBody.NONE);
   }
 

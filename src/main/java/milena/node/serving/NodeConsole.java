@@ -1,5 +1,6 @@
 package milena.node.serving;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
@@ -9,6 +10,7 @@ import milena.common.config.ListenersConfig;
 import milena.common.config.ListenersConfig.Listener;
 import milena.http.HttpHandler;
 import milena.http.console.Console;
+import milena.http.console.ConsolePage;
 import milena.http.console.ReachableImage;
 import milena.http.login.PasswordLogin;
 import milena.node.actors.NodeCore;
@@ -20,7 +22,11 @@ public final class NodeConsole {
   private NodeConsole() {}
 
   public static HttpHandler of(
-      NodeCore core, BrokerNetwork network, BrokerLink link, boolean mayWrite) {
+      NodeCore core,
+      BrokerNetwork network,
+      BrokerLink link,
+      boolean mayWrite,
+      Map<String, ConsolePage> featurePages) {
     Optional<ListenerSecurity> withPasswords = withPasswords(core);
     Optional<Authorizer> authorizer = network.authorizer();
     if (isClosed(core, network)) {
@@ -52,11 +58,12 @@ public final class NodeConsole {
                 new PasswordLogin(
                     network.server().security(each.listener()),
                     network.server().failingClients(),
-                    "the console")));
+                    "the console")),
+        featurePages);
   }
 
   /** Returns the listener whose users the console serves, and by default the schema registry. */
-  static String listener(NodeCore core, BrokerNetwork network) {
+  public static String listener(NodeCore core, BrokerNetwork network) {
     return (isClosed(core, network) ? authenticating(core).findFirst() : withPasswords(core))
         .map(ListenerSecurity::listener)
         .orElseGet(() -> forClients(core.config().listeners()));

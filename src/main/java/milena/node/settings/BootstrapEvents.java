@@ -3,11 +3,11 @@ package milena.node.settings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import milena.broker.tier.upkeep.StoredImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
 import milena.node.storage.FormattedDirectory;
-import milena.tier.upkeep.StorageOwner;
+import milena.tiering.core.upkeep.StorageOwner;
+import milena.tiering.runtime.upkeep.StoredImage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -12,7 +12,7 @@ import milena.common.Problems;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.common.config.QuorumConfig.Voter;
-import milena.keys.KeySettings;
+import milena.encryption.runtime.KeySettings;
 import milena.metadata.SecurityEvent.ScramKeysSet;
 import milena.metadata.mirror.MirrorSource;
 import org.slf4j.Logger;

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
-import milena.http.registry.AllowedOrigins;
+import milena.schemas.http.AllowedOrigins;
 
 /**
  * Holds the settings of the schema registry's port.

@@ -13,7 +13,7 @@ import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
 import milena.lag.GroupDescription;
 import milena.metadata.TopicImage;
-import milena.schema.SchemaImage;
+import milena.schemas.core.SchemaImage;
 import milena.testkit.Contents;
 import milena.testkit.TopicRecord;
 import milena.testkit.inside.Wait.NotYet;

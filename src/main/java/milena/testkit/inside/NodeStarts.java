@@ -11,10 +11,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import milena.common.Seconds;
+import milena.common.threads.Threads;
 import milena.node.LocalTimeouts;
 import milena.testkit.Nodes.Plan;
 import milena.testkit.process.ChildJvm;
-import milena.threads.Threads;
 
 /**
  * Starts the nodes of one broker or cluster in parallel, since they wait for one another. If one

@@ -11,7 +11,7 @@ import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
 import milena.metadata.TopicImage;
 import milena.node.actors.NodeCore;
-import milena.schema.SchemaImage;
+import milena.schemas.core.SchemaImage;
 import milena.testkit.inside.Wait.NotYet;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.config.ConfigResource;

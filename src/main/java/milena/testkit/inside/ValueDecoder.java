@@ -3,10 +3,10 @@ package milena.testkit.inside;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import milena.broker.schema.SchemaRegistry;
-import milena.schema.SchemaImage;
-import milena.schema.format.Framing;
-import milena.schema.format.ParsedSchema;
-import milena.schema.view.RecordDecoder;
+import milena.schemas.core.SchemaImage;
+import milena.schemas.core.format.Framing;
+import milena.schemas.core.format.ParsedSchema;
+import milena.schemas.core.view.RecordDecoder;
 import milena.testkit.inside.Wait.NotYet;
 import org.apache.kafka.common.record.internal.Record;
 

@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import milena.broker.tier.cache.TierCache;
 import milena.common.OffsetAndEpoch;
 import milena.common.TopicIdPartition;
 import milena.log.ClosedSegment;
@@ -32,7 +31,8 @@ import milena.record.AbortedTransaction;
 import milena.record.BatchBuilder;
 import milena.record.RecordBatch;
 import milena.record.VerificationGuard;
-import milena.tier.SegmentChain;
+import milena.tiering.core.SegmentChain;
+import milena.tiering.runtime.cache.TierCache;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 

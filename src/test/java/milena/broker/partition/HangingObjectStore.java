@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Semaphore;
-import milena.store.ObjectStore;
-import milena.store.StoreException;
-import milena.tier.ObjectName;
+import milena.tiering.core.ObjectName;
+import milena.tiering.store.ObjectStore;
+import milena.tiering.store.StoreException;
 
 /** Puts of segments and deletions can hang, and all calls can fail. */
 final class HangingObjectStore implements ObjectStore {

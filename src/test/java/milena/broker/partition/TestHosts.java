@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import milena.broker.tier.work.TierWork;
 import milena.common.config.BrokerConfig.Upkeep;
 import milena.common.config.ConfigLayers;
 import milena.record.KeySource;
+import milena.tiering.runtime.TierWork;
 
 /** Hosts for replicas without a node. */
 public final class TestHosts {

@@ -2,9 +2,9 @@ package milena.broker.partition;
 
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import milena.broker.tier.cache.TierCache;
 import milena.common.TopicIdPartition;
 import milena.metrics.ReplicaCounter;
+import milena.tiering.runtime.cache.TierCache;
 
 /** A replica without an actor or a log; it shows the view that a test publishes. */
 public final class TestReplica implements PartitionHandle {

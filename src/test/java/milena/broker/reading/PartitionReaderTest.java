@@ -23,7 +23,7 @@ import milena.log.segment.DamagedLogException;
 import milena.record.AbortedTransaction;
 import milena.record.Keys;
 import milena.record.RecordBatch;
-import milena.tier.SegmentChain;
+import milena.tiering.core.SegmentChain;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.After;

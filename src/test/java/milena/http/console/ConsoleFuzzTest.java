@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import milena.http.HttpRequest;
+import milena.schemas.http.SchemasPage;
 import milena.testing.Fuzzer;
 import milena.testing.SeedRule;
 import org.junit.Rule;
@@ -21,7 +22,14 @@ public class ConsoleFuzzTest extends JUnitSuite {
   @Rule public final SeedRule seeds = new SeedRule();
 
   private final FakeCluster cluster = new FakeCluster();
-  private final Console console = new Console(1, true, cluster, user -> cluster, Optional.empty());
+  private final Console console =
+      new Console(
+          1,
+          true,
+          cluster,
+          user -> cluster,
+          Optional.empty(),
+          Map.of("topic/schemas", (access, self, query) -> SchemasPage.of(access, query)));
 
   public ConsoleFuzzTest() {
     cluster.create("t", 1, 1);

@@ -58,7 +58,8 @@ public class ConsoleTest extends JUnitSuite {
   }
 
   private void serve(boolean mayWrite) {
-    server.serve("/", new Console(1, mayWrite, cluster, user -> cluster, Optional.empty()));
+    server.serve(
+        "/", new Console(1, mayWrite, cluster, user -> cluster, Optional.empty(), Map.of()));
   }
 
   @After
@@ -182,7 +183,7 @@ public class ConsoleTest extends JUnitSuite {
   /** On a port that isn't loopback, the server passes every name on. */
   @Test
   public void withoutALoginForeignNamesAreRefused() {
-    Console console = new Console(1, true, cluster, user -> cluster, Optional.empty());
+    Console console = new Console(1, true, cluster, user -> cluster, Optional.empty(), Map.of());
     for (String path : List.of("/", "/api/topics", "/api/live/topics")) {
       assertEquals(path, 421, status(console, path, "foreign.example"));
       assertEquals(path, 200, status(console, path, "broker-2.example"));

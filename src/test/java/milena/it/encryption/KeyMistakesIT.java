@@ -1,8 +1,8 @@
 package milena.it.encryption;
 
 import static milena.common.config.LogConfig.ENCRYPTION_KEY;
+import static milena.encryption.runtime.KeySettings.KEY_FILE;
 import static milena.it.encryption.KeysIT.milena;
-import static milena.keys.KeySettings.KEY_FILE;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertNotEquals;
@@ -15,9 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import milena.encryption.runtime.TestKeys;
 import milena.it.fixture.Await;
 import milena.it.fixture.StockTool;
-import milena.keys.TestKeys;
 import milena.node.MilenaNode;
 import milena.node.Warnings;
 import milena.testing.S3Server;

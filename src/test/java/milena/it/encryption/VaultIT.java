@@ -1,9 +1,9 @@
 package milena.it.encryption;
 
 import static milena.common.config.LogConfig.ENCRYPTION_KEY;
-import static milena.keys.KeySettings.KEY_FILE;
-import static milena.keys.KeySettings.TOKEN_FILE;
-import static milena.keys.KeySettings.UNWRAP;
+import static milena.encryption.runtime.KeySettings.KEY_FILE;
+import static milena.encryption.runtime.KeySettings.TOKEN_FILE;
+import static milena.encryption.runtime.KeySettings.UNWRAP;
 import static org.junit.Assert.assertArrayEquals;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
@@ -21,9 +21,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import milena.encryption.runtime.TestKeys;
 import milena.it.fixture.Await;
 import milena.it.fixture.Installed;
-import milena.keys.TestKeys;
 import milena.node.MilenaNode;
 import milena.node.Warnings;
 import milena.testing.Slow;

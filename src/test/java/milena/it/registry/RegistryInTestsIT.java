@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import milena.it.fixture.Await;
-import milena.schema.format.Framing;
+import milena.schemas.core.format.Framing;
 import milena.testing.JupiterRun;
 import milena.testing.Slow;
 import milena.testkit.MilenaCluster;

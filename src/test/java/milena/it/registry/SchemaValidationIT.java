@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import milena.it.fixture.Await;
 import milena.it.fixture.RegistryNode;
 import milena.metadata.ownership.TopicOwnership;
-import milena.schema.format.Framing;
+import milena.schemas.core.format.Framing;
 import milena.streams.ProducerSettings;
 import milena.streams.javadsl.Producer;
 import milena.testing.Slow;

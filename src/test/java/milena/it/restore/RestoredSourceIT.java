@@ -14,7 +14,7 @@ import milena.it.mirror.MirrorSide;
 import milena.it.mirror.StoredBatches;
 import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
-import milena.tier.upkeep.SnapshotObject;
+import milena.tiering.core.upkeep.SnapshotObject;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.Rule;
 import org.junit.Test;

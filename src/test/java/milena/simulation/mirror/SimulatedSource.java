@@ -9,7 +9,7 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import milena.mirror.FetchedBatches;
+import milena.mirror.core.FetchedBatches;
 import milena.record.AbortedTransaction;
 import milena.record.BatchBuilder;
 import milena.record.ControlRecord;

@@ -20,7 +20,7 @@ import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import milena.it.fixture.Await;
 import milena.it.registry.RegistryCalls;
-import milena.schema.format.Framing;
+import milena.schemas.core.format.Framing;
 import milena.testing.Slow;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;

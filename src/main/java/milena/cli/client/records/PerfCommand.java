@@ -18,7 +18,7 @@ import milena.cli.client.CommandFailure;
 import milena.cli.client.Numbers;
 import milena.cli.client.OffsetQueries;
 import milena.cli.client.UsageError;
-import milena.threads.Threads;
+import milena.common.threads.Threads;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;

@@ -10,17 +10,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import milena.common.TopicIdPartition;
-import milena.keys.BatchHeads;
-import milena.keys.RemoteBatches;
+import milena.encryption.runtime.BatchHeads;
+import milena.encryption.runtime.RemoteBatches;
 import milena.log.segment.DamagedLogException;
-import milena.store.BucketSegments;
-import milena.store.DirectoryObjects;
-import milena.store.ObjectStore;
-import milena.store.SegmentStore;
-import milena.store.StoreException;
-import milena.tier.ObjectName;
-import milena.tier.StoredSegment;
-import milena.tier.TieredPartition;
+import milena.tiering.core.ObjectName;
+import milena.tiering.core.StoredSegment;
+import milena.tiering.core.TieredPartition;
+import milena.tiering.store.BucketSegments;
+import milena.tiering.store.DirectoryObjects;
+import milena.tiering.store.ObjectStore;
+import milena.tiering.store.SegmentStore;
+import milena.tiering.store.StoreException;
 
 /** Adds the segments in a bucket, or in a directory that is remote storage, to a {@link KeyUse}. */
 final class RemoteKeyUse {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import milena.broker.reading.RemoteGaps;
 import milena.common.TaggedField;
-import milena.kafka.api.mirror.MirrorMessages;
+import milena.mirror.api.MirrorMessages;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;

@@ -8,12 +8,12 @@ import milena.common.config.BrokerConfig;
 import milena.kafka.api.ApiSpec;
 import milena.kafka.api.changes.TopicChanges;
 import milena.kafka.api.permission.DataPermissions;
-import milena.kafka.api.validation.CheckedAppends;
-import milena.kafka.api.validation.ValidationFailures;
-import milena.kafka.api.validation.ValidationFailuresQuery;
 import milena.kafka.api.wiring.Api;
 import milena.kafka.api.wiring.ApiParts;
 import milena.kafka.transaction.TransactionVerifier;
+import milena.schemas.api.CheckedAppends;
+import milena.schemas.api.ValidationFailures;
+import milena.schemas.api.ValidationFailuresQuery;
 import org.apache.kafka.common.replica.ReplicaSelector;
 
 /** Wires the APIs that read and write the records of this broker's partitions. */

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
 import milena.broker.reading.ReadAhead;
-import milena.broker.tier.cache.TierCache;
+import milena.tiering.runtime.cache.TierCache;
 
 /**
  * Runs one Fetch request. If the first read yields too few bytes, the call watches its partitions,

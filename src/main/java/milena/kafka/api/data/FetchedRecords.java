@@ -8,9 +8,9 @@ import milena.broker.reading.ReadAhead;
 import milena.broker.reading.ReadRecords;
 import milena.broker.reading.ReadResult;
 import milena.broker.reading.ReadResult.Loading;
-import milena.broker.tier.cache.TierCache;
 import milena.common.MessageLimits;
 import milena.record.RecordBatch;
+import milena.tiering.runtime.cache.TierCache;
 
 /**
  * Applies the byte limits of one fetch to its reads from {@link PartitionReader}, and tracks the

@@ -8,8 +8,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import milena.threads.ThreadFactories;
-import milena.threads.Threads;
+import milena.common.threads.ThreadFactories;
+import milena.common.threads.Threads;
 
 /**
  * Tracks the unauthenticated connections of all listeners. Their requests have a small separate

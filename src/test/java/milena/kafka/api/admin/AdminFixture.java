@@ -64,7 +64,7 @@ import milena.metadata.decision.TopicDecisions.TopicDefaults;
 import milena.quota.MutationQuotas;
 import milena.quota.RequestQuota;
 import milena.testing.CombinedNode;
-import milena.tier.SegmentChain;
+import milena.tiering.core.SegmentChain;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ApiMessageType;

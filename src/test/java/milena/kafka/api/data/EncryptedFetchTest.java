@@ -20,7 +20,7 @@ import milena.log.KeyedLog;
 import milena.log.LogSlice;
 import milena.record.EncryptedBatch;
 import milena.record.Keys;
-import milena.tier.SegmentChain;
+import milena.tiering.core.SegmentChain;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;

@@ -19,7 +19,7 @@ import milena.it.fixture.Await;
 import milena.kafka.api.RequestContexts;
 import milena.record.ControlRecord;
 import milena.testing.ShownMetrics;
-import milena.tier.SegmentChain;
+import milena.tiering.core.SegmentChain;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;

@@ -22,7 +22,7 @@ import milena.common.TopicIdPartition;
 import milena.kafka.api.RequestContexts;
 import milena.log.TieredHistory;
 import milena.log.TieredLog;
-import milena.tier.SegmentChain;
+import milena.tiering.core.SegmentChain;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;

@@ -27,7 +27,7 @@ import milena.quota.RequestQuota;
 import milena.record.BatchBuilder;
 import milena.share.delivery.Acknowledgement.Type;
 import milena.share.delivery.ShareSettings;
-import milena.tier.SegmentChain;
+import milena.tiering.core.SegmentChain;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;

@@ -1,5 +1,0 @@
-/**
- * Implements {@code milena backup}, which copies a running cluster into a directory with the layout
- * of a log directory.
- */
-package milena.cli.client.backup;

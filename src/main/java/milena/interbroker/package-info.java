@@ -1,6 +1,0 @@
-/**
- * Connects a node to other nodes, with Netty and the security of its own listeners. {@link
- * milena.interbroker.BrokerConnections} carries the fetches of this node's followers, and {@link
- * milena.interbroker.BrokerRequests} is the {@link milena.client.BrokerClient} for other APIs.
- */
-package milena.interbroker;

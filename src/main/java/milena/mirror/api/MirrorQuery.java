@@ -1,0 +1,47 @@
+package milena.mirror.api;
+
+/**
+ * Requests information about mirrors. It needs DESCRIBE on the cluster.
+ *
+ * @param subject a pattern of topics, or the name of a group
+ * @param sourceTimeoutMs how long a report waits for the source; 0 to omit the source's offsets
+ * @param showsLosses whether a report has the timestamps of the last copied records, and the
+ *     partitions that a promotion has left at the source
+ */
+public record MirrorQuery(
+    Type type, String source, String subject, int sourceTimeoutMs, boolean showsLosses) {
+  public static final String ALL_TOPICS = ".*";
+
+  /** The longest wait for a source that may be down. */
+  public static final int BRIEF_TIMEOUT_MS = 2_000;
+
+  /** The queries, and their results. */
+  public enum Type {
+    /** The names of all sources. */
+    SOURCES,
+    /** A {@code MirrorReport}. */
+    REPORT,
+    /** The names of the groups that consume the source's topics in this cluster. */
+    MOVED_GROUPS,
+    /** A group's {@code GroupProgress}. The periodic copy of its offsets runs early for this. */
+    GROUP,
+    /** The errors of copying the offsets of all groups now; none if they are copied. */
+    OFFSETS,
+    /** Between brokers: the report's partitions that the receiver leads. */
+    LED_PARTITIONS,
+    /** Between brokers: the objection to adopting each led partition; empty if there is none. */
+    ADOPTION
+  }
+
+  public static MirrorQuery of(Type type, String source, String subject) {
+    return new MirrorQuery(type, source, subject, 0, false);
+  }
+
+  public static MirrorQuery report(String source, String topics, int sourceTimeoutMs) {
+    return new MirrorQuery(Type.REPORT, source, topics, sourceTimeoutMs, false);
+  }
+
+  public MirrorQuery withLosses() {
+    return new MirrorQuery(type, source, subject, sourceTimeoutMs, true);
+  }
+}

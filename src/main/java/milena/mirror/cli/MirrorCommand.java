@@ -1,0 +1,85 @@
+package milena.mirror.cli;
+
+import java.util.List;
+import java.util.Map;
+import milena.cli.client.ClusterCommandGroup;
+import milena.cli.client.Confirmation;
+import milena.mirror.api.MirrorChange;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Groups the commands for mirrors and their sources. */
+@Command(
+    name = "mirror",
+    description =
+        "Keeps read-only copies of another cluster's topics, with the same offsets, until they are"
+            + " promoted. Every broker needs SOURCE.properties in the directory milena.mirror.sources.",
+    synopsisSubcommandLabel = "(start | describe | wait | promote | adopt | end)",
+    footer = {
+      "",
+      "Examples:",
+      "  milena mirror start old --topics 'orders.*'",
+      "  milena mirror describe",
+      "  milena mirror wait old --group billing",
+      "  milena mirror promote old --all",
+      "  milena mirror end old"
+    },
+    subcommands = {
+      MirrorStartCommand.class,
+      MirrorDescribeCommand.class,
+      MirrorWaitCommand.class,
+      PromoteCommand.class,
+      MirrorCommand.Adopt.class,
+      MirrorCommand.End.class
+    })
+public final class MirrorCommand extends ClusterCommandGroup {
+  @Command(
+      name = "adopt",
+      description =
+          "Turns existing topics into mirrors, to move back after a promotion. The source must have"
+              + " their last records, at the same offsets.")
+  static final class Adopt extends MirrorSubcommand {
+    @Parameters(paramLabel = "SOURCE", description = "The source's name.")
+    private String source;
+
+    @Option(
+        names = "--topics",
+        required = true,
+        paramLabel = "REGEX",
+        description = "The topics to adopt.")
+    private String topics;
+
+    @Mixin private Confirmation confirmation;
+
+    @Override
+    void execute() {
+      confirmation.askAtTerminal(
+          ("The topics that match '%s' become read-only, and lose the records that the source"
+                  + " has deleted or compacted.")
+              .formatted(topics),
+          source);
+      List<String> adopted =
+          change(MirrorChange.of(MirrorChange.Action.ADOPT, source, pattern("--topics", topics)));
+      tell(
+          "Now mirroring %s from the source '%s'.".formatted(String.join(", ", adopted), source),
+          Map.of("source", source, "adopted", adopted));
+    }
+  }
+
+  @Command(
+      name = "end",
+      description =
+          "Removes a source whose mirrors are all promoted, and stops copying its committed offsets.")
+  static final class End extends MirrorSubcommand {
+    @Parameters(paramLabel = "SOURCE", description = "The source's name.")
+    private String source;
+
+    @Override
+    void execute() {
+      change(MirrorChange.of(MirrorChange.Action.END, source, ""));
+      tell("Removed the source '" + source + "'.", Map.of("ended", source));
+    }
+  }
+}

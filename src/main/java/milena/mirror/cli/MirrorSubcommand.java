@@ -1,0 +1,112 @@
+package milena.mirror.cli;
+
+import java.util.List;
+import java.util.function.Supplier;
+import milena.cli.client.ClientCommand;
+import milena.cli.client.CommandFailure;
+import milena.cli.client.DirectBrokerClient;
+import milena.cli.client.UsageError;
+import milena.common.PatternLimits;
+import milena.mirror.api.MirrorChange;
+import milena.mirror.api.MirrorMessages;
+import milena.mirror.api.MirrorQuery;
+import milena.mirror.core.MirrorReport;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AlterPartitionReassignmentsRequest;
+import org.apache.kafka.common.requests.DescribeLogDirsRequest;
+import org.apache.kafka.common.utils.Time;
+
+/** Sends a command's queries and changes to one broker, and to another one after a failure. */
+abstract class MirrorSubcommand extends ClientCommand {
+  private static final long POLL_MS = 250;
+  private static final int WAIT_SECONDS = 60;
+
+  /** A broker may wait for the source, and only its response explains the failure. */
+  private static final int RESPONSE_MIN_MS = 30_000;
+
+  private DirectBrokerClient client;
+
+  /** Null before the first request and after a failed one. */
+  private Node broker;
+
+  abstract void execute() throws InterruptedException;
+
+  @Override
+  protected final void run() throws InterruptedException {
+    try (DirectBrokerClient opened = new DirectBrokerClient(cluster.properties())) {
+      client = opened;
+      execute();
+    } catch (UnsupportedVersionException e) {
+      throw new CommandFailure("UNSUPPORTED_VERSION: " + e.getMessage());
+    }
+  }
+
+  final <T> T query(MirrorQuery query, Class<T> type) {
+    return send(new DescribeLogDirsRequest.Builder(MirrorMessages.request(query)), type);
+  }
+
+  final List<String> list(MirrorQuery.Type type, String source) {
+    return List.of(query(MirrorQuery.of(type, source, ""), String[].class));
+  }
+
+  final MirrorReport report(String source, String topics, int sourceTimeoutMs) {
+    return query(MirrorQuery.report(source, topics, sourceTimeoutMs), MirrorReport.class);
+  }
+
+  final List<String> change(MirrorChange change) {
+    return List.of(
+        send(
+            new AlterPartitionReassignmentsRequest.Builder(MirrorMessages.request(change)),
+            String[].class));
+  }
+
+  private <T> T send(AbstractRequest.Builder<?> request, Class<T> type) {
+    Node target = broker == null ? client.first() : broker;
+    broker = null;
+    ApiMessage response =
+        client.ask(target, request, Math.max(client.timeoutMs(), RESPONSE_MIN_MS)).data();
+    broker = target;
+    return MirrorMessages.resultIn(response, type);
+  }
+
+  /**
+   * Repeats a check until it finds no obstacle. After the timeout, it fails with the last obstacles
+   * in place of {@code %s}.
+   */
+  final void await(Supplier<List<String>> check, String failure) throws InterruptedException {
+    long deadlineMs = Time.SYSTEM.hiResClockMs() + 1000L * cluster.timeoutSeconds(WAIT_SECONDS);
+    while (true) {
+      List<String> obstacles;
+      try {
+        obstacles = check.get();
+      } catch (RetriableException e) {
+        obstacles = List.of(e.getMessage());
+      }
+      if (obstacles.isEmpty()) {
+        return;
+      }
+      if (Time.SYSTEM.hiResClockMs() >= deadlineMs) {
+        throw new CommandFailure(failure.formatted(String.join("; ", obstacles)));
+      }
+      Thread.sleep(POLL_MS);
+    }
+  }
+
+  /** Returns an option's pattern, or throws a usage error if it is invalid. */
+  static String pattern(String option, String pattern) {
+    String fault = PatternLimits.fault(pattern);
+    if (fault != null) {
+      throw new UsageError("%s is not a valid regular expression: %s.".formatted(option, fault));
+    }
+    return pattern;
+  }
+
+  /** Converts a number of a report to a table cell. */
+  static Long known(long number) {
+    return number < 0 ? null : number;
+  }
+}

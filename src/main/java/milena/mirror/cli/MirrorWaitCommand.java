@@ -1,0 +1,50 @@
+package milena.mirror.cli;
+
+import java.util.List;
+import java.util.Map;
+import milena.common.Amounts;
+import milena.mirror.api.MirrorQuery;
+import milena.mirror.runtime.offsets.GroupProgress;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Waits until a consumer group can move to this cluster. */
+@Command(
+    name = "wait",
+    description =
+        "Waits until a group has no members at the source, and its last commits are copied. After"
+            + " --timeout (here 60 s by default), it exits with 1.")
+final class MirrorWaitCommand extends MirrorSubcommand {
+  @Parameters(paramLabel = "SOURCE", description = "The source's name.")
+  private String source;
+
+  @Option(
+      names = "--group",
+      required = true,
+      paramLabel = "GROUP",
+      description = "The group to move.")
+  private String group;
+
+  private GroupProgress progress;
+
+  @Override
+  void execute() throws InterruptedException {
+    await(this::obstacles, "The group cannot move yet: %s.");
+    String message =
+        progress.hasOffsets()
+            ? "The last commits of the group %s are copied. Start its consumers in this cluster."
+            : "The group %s has no members and no offsets of mirrored topics at the source. Check its name: here, it would start at auto.offset.reset.";
+    tell(
+        message.formatted(group),
+        Map.of("source", source, "group", group, "has_offsets", progress.hasOffsets()));
+  }
+
+  private List<String> obstacles() {
+    progress = query(MirrorQuery.of(MirrorQuery.Type.GROUP, source, group), GroupProgress.class);
+    if (progress.hasMembers()) {
+      return List.of(group + " still has members at the source");
+    }
+    return progress.pending().isEmpty() ? List.of() : List.of(Amounts.firstOf(progress.pending()));
+  }
+}

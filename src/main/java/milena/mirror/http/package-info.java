@@ -1,0 +1,2 @@
+/** Adds the mirrors' page to the console. */
+package milena.mirror.http;

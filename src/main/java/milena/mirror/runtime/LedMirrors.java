@@ -1,0 +1,116 @@
+package milena.mirror.runtime;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import milena.broker.partition.PartitionHandle;
+import milena.broker.partition.PartitionView;
+import milena.common.TopicIdPartition;
+import milena.common.config.MirrorConfig;
+import milena.metadata.ClusterImage;
+import milena.metadata.TopicImage;
+import milena.metadata.mirror.MirrorOptions;
+import milena.metadata.mirror.MirrorSource;
+import milena.metadata.mirror.MirrorTopic;
+import milena.mirror.api.MirrorQuery;
+import milena.mirror.core.MirrorReport.Partition;
+import milena.mirror.core.MirrorReport.State;
+import milena.mirror.core.MirrorStatus;
+import milena.mirror.runtime.source.AdoptionCheck;
+import milena.mirror.runtime.source.MirrorReads;
+import milena.mirror.runtime.source.MirrorResponses;
+import org.apache.kafka.common.TopicPartition;
+
+/** Serves other brokers' queries about the partitions that this broker leads. It may block. */
+record LedMirrors(MirrorContext context, RunningSource running) {
+  /** Limits the memory of the fetches that check an adoption. */
+  private static final int CHECKS_AT_ONCE = 16;
+
+  List<Partition> describe(MirrorQuery query) {
+    ClusterImage image = context.image();
+    Map<TopicPartition, MirrorStatus> statuses = running.status();
+    List<CompletableFuture<Partition>> described = new ArrayList<>();
+    for (MirrorTopic mirror :
+        MirrorSource.require(image, query.source()).topics(image, query.subject())) {
+      led(mirror.topic())
+          .forEach(
+              replica ->
+                  described.add(
+                      describe(
+                          mirror.config(),
+                          replica,
+                          statuses.get(replica.view().name()),
+                          query.showsLosses())));
+    }
+    return described.stream().map(MirrorResponses::await).toList();
+  }
+
+  /**
+   * @param status null if the fetchers have not found the partition yet, or no longer copy it
+   */
+  private CompletableFuture<Partition> describe(
+      MirrorConfig config, PartitionHandle replica, MirrorStatus status, boolean readsLastRecord) {
+    PartitionView view = replica.view();
+    int index = view.id().partition();
+    State state = State.CHECKING;
+    String reason = "";
+    long end = view.highWatermark();
+    long lagMs = -1;
+    if (config.isPromoted()) {
+      long promotionOffset = view.promotionOffset();
+      state = promotionOffset < 0 ? State.PROMOTING : State.PROMOTED;
+      end = promotionOffset < 0 ? end : promotionOffset;
+      reason = config.stopped().containsKey(index) ? config.stopped().get(index).text() : "";
+    } else if (status != null) {
+      state = State.valueOf(status.state().name());
+      reason = status.reason();
+      lagMs = Math.max(0, System.currentTimeMillis() - status.caughtUpMs());
+    }
+    Partition partition =
+        new Partition(view.name().topic(), index, state, reason, end, lagMs, -1, -1, -1);
+    return readsLastRecord
+        ? MirrorReads.lastTimestampBefore(replica, end, context.blocking())
+            .thenApply(partition::withLastRecord)
+        : CompletableFuture.completedFuture(partition);
+  }
+
+  /** The objection to adopting a partition; empty if there is none. */
+  record Verdict(String topic, int index, String objection) {}
+
+  List<Verdict> checkAdoption(String pattern) {
+    List<CompletableFuture<Verdict>> checks = new ArrayList<>();
+    for (PartitionHandle replica :
+        adoptable(context.image(), pattern).stream().flatMap(this::led).toList()) {
+      if (checks.size() >= CHECKS_AT_ONCE) {
+        MirrorResponses.await(checks.get(checks.size() - CHECKS_AT_ONCE));
+      }
+      TopicPartition name = replica.view().name();
+      checks.add(
+          AdoptionCheck.run(running.client(), replica, context.blocking())
+              .thenApply(
+                  objection -> new Verdict(name.topic(), name.partition(), objection.orElse(""))));
+    }
+    return checks.stream().map(MirrorResponses::await).toList();
+  }
+
+  /** The matching topics that are neither internal nor mirrors. */
+  static List<TopicImage> adoptable(ClusterImage image, String pattern) {
+    return image.topicIds().keySet().stream()
+        .filter(MirrorOptions.topicFilter(pattern))
+        .filter(
+            name ->
+                MirrorTopic.find(image, name).map(each -> each.config().isPromoted()).orElse(true))
+        .sorted()
+        .map(image::topic)
+        .toList();
+  }
+
+  private Stream<PartitionHandle> led(TopicImage topic) {
+    return IntStream.range(0, topic.partitions().size())
+        .mapToObj(index -> context.replicas().find(new TopicIdPartition(topic.id(), index)))
+        .filter(replica -> replica != null && replica.view().leading());
+  }
+}

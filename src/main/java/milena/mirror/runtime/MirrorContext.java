@@ -1,0 +1,70 @@
+package milena.mirror.runtime;
+
+import static milena.mirror.runtime.source.MirrorResponses.TIMEOUT_MS;
+import static milena.mirror.runtime.source.MirrorResponses.await;
+
+import akka.actor.typed.ActorRef;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import milena.broker.controller.Controller;
+import milena.broker.controller.MirrorCommands.MirrorsChanged;
+import milena.broker.partition.PartitionRegistry;
+import milena.client.BrokerClient;
+import milena.common.Problems;
+import milena.kafka.api.ControllerClient;
+import milena.metadata.ClusterImage;
+import milena.metadata.ImageSource;
+import milena.metadata.PartitionImage;
+import milena.metadata.TopicImage;
+import milena.mirror.api.MirrorMessages;
+import milena.mirror.api.MirrorQuery;
+
+/**
+ * Holds the broker's components that mirroring uses.
+ *
+ * @param brokers reaches all brokers, without authorization
+ * @param blocking reads local logs
+ */
+public record MirrorContext(
+    int nodeId,
+    ImageSource images,
+    PartitionRegistry replicas,
+    ControllerClient controller,
+    BrokerClient brokers,
+    Problems problems,
+    Executor blocking) {
+  ClusterImage image() {
+    return images.current();
+  }
+
+  /** Blocks until the controller has committed a command, and throws if it was rejected. */
+  void commit(Function<ActorRef<MirrorsChanged>, Controller.Command> command) {
+    await(controller.ask(TIMEOUT_MS, command)).outcome().requireOk();
+  }
+
+  /** Sends a query to the leaders of these topics. Omits the brokers that fail. */
+  <T> List<T> askLeaders(Stream<TopicImage> topics, MirrorQuery query, Class<T> type) {
+    List<CompletionStage<T>> results =
+        topics
+            .flatMap(topic -> topic.partitions().stream())
+            .filter(PartitionImage::hasLeader)
+            .map(PartitionImage::leader)
+            .distinct()
+            .map(
+                id ->
+                    brokers
+                        .call(id, MirrorMessages.request(query), MirrorMessages.QUERY_VERSION)
+                        .thenApplyAsync(
+                            response -> MirrorMessages.resultIn(response, type), blocking)
+                        .exceptionally(failure -> null))
+            .toList();
+    return results.stream()
+        .map(result -> await(result, 2 * TIMEOUT_MS))
+        .filter(Objects::nonNull)
+        .toList();
+  }
+}

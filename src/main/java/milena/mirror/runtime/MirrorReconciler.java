@@ -1,0 +1,225 @@
+package milena.mirror.runtime;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import milena.broker.controller.MirrorCommands;
+import milena.common.Problem;
+import milena.metadata.ClusterImage;
+import milena.metadata.mirror.AclDifference;
+import milena.metadata.mirror.MirrorSource;
+import milena.metadata.mirror.MirrorTopic;
+import milena.metadata.mirror.SourceTopic;
+import milena.mirror.api.MirrorQuery;
+import milena.mirror.core.MirrorHealth;
+import milena.mirror.core.MirrorReport.Partition;
+import milena.mirror.core.MirrorReport.State;
+import milena.mirror.runtime.source.MirrorResponses;
+import milena.mirror.runtime.source.SourceClient;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Makes topics, partitions, settings and ACLs follow one source, and reports what cannot follow.
+ * Each round compares both clusters from scratch, and the controller checks each change again, so
+ * two brokers may run rounds at once. The class is single-threaded, and blocks.
+ */
+final class MirrorReconciler {
+  /** Keeps a command's events within one commit, unless a single topic is larger. */
+  private static final int PARTITIONS_PER_COMMAND = 1_000;
+
+  private final MirrorContext context;
+  private final SourceClient client;
+  private final MirrorHealth health;
+  private long reachedMs = System.currentTimeMillis();
+
+  /** A busy mirror is never at the source's current end, so it is compared with earlier ends. */
+  private final Map<TopicPartition, Long> earlierEnds = new HashMap<>();
+
+  MirrorReconciler(MirrorContext context, SourceClient client, MirrorHealth health) {
+    this.context = context;
+    this.client = client;
+    this.health = health;
+  }
+
+  void reconcile(MirrorSource source) {
+    long nowMs = System.currentTimeMillis();
+    List<MirrorTopic> mirrors = source.topics(context.image());
+    health.warnAbout(
+        "tombstones",
+        names(mirrors, mirror -> mirror.mayLackTombstones(nowMs)),
+        "deletions may be missing in %s: the mirror was behind for longer than delete.retention.ms. Before the promotion, delete the topic to copy it again.");
+    try {
+      SourceQueries queries = SourceQueries.open(client, MirrorResponses.TIMEOUT_MS);
+      reachedMs = nowMs;
+      if (source.options().acls()) {
+        attempt("ACLs", () -> copyAcls(source, queries));
+      }
+      attempt("topics", () -> reconcileTopics(source, queries));
+      attempt("end offsets", () -> compareEnds(source, mirrors, nowMs));
+    } catch (KafkaException e) {
+      if (nowMs - reachedMs >= MirrorHealth.OUTAGE_MS) {
+        health.add(
+            Problem.Kind.MIRROR_WARNING,
+            "the connection",
+            "unavailable: %s. If the move is complete, run 'milena mirror end %s'."
+                .formatted(e.getMessage(), source.name()));
+      }
+    }
+  }
+
+  /** Notes that another broker reconciles, so that a later outage is measured from now. */
+  void skipRound() {
+    reachedMs = System.currentTimeMillis();
+    earlierEnds.clear();
+  }
+
+  private void attempt(String subject, Runnable step) {
+    try {
+      step.run();
+    } catch (KafkaException e) {
+      health.add(
+          Problem.Kind.MIRROR_WARNING,
+          subject,
+          "cannot follow its " + subject + ": " + e.getMessage());
+    }
+  }
+
+  private void copyAcls(MirrorSource source, SourceQueries queries) {
+    AclDifference difference = AclDifference.of(context.image(), queries.acls());
+    if (difference.size() > 0) {
+      context.commit(replyTo -> new MirrorCommands.CopyAcls(source.name(), difference, replyTo));
+    }
+  }
+
+  private void reconcileTopics(MirrorSource source, SourceQueries queries) {
+    ClusterImage image = context.image();
+    List<SourceTopic> all = queries.topics();
+    health.warnAbout(
+        "existing topics",
+        all.stream().map(SourceTopic::name).filter(source.conflictsIn(image)).toList(),
+        "not mirrored, because the name already exists in this cluster: %s. Delete or adopt the topic, or exclude it with --except.");
+    Predicate<String> isMissing = source.missingIn(image);
+    List<SourceTopic> followed =
+        queries.withSettings(
+            all.stream()
+                .filter(
+                    topic ->
+                        source
+                            .topic(image, topic.name())
+                            .map(mirror -> !mirror.config().isPromoted())
+                            .orElseGet(() -> isMissing.test(topic.name())))
+                .toList());
+    health.warnAbout(
+        "topic settings",
+        followed.stream()
+            .filter(topic -> topic.settings().isEmpty())
+            .map(SourceTopic::name)
+            .toList(),
+        "cannot read the settings of %s, so new mirrors get no retention and no compaction. Grant DESCRIBE_CONFIGS on the source's topics.");
+    List<SourceTopic> changed =
+        followed.stream()
+            .filter(
+                topic ->
+                    source
+                        .topic(image, topic.name())
+                        .map(mirror -> mirror.needsUpdate(topic))
+                        .orElse(true))
+            .toList();
+    send(source, withVerifiedSettings(source, changed));
+  }
+
+  /**
+   * Without a topic id, only the records show that a topic was recreated. Until the leaders have
+   * compared them, the settings may be another topic's, and could compact the mirror.
+   */
+  private List<SourceTopic> withVerifiedSettings(MirrorSource source, List<SourceTopic> changed) {
+    Set<String> unverified =
+        names(
+            changed.stream()
+                .flatMap(topic -> source.topic(context.image(), topic.name()).stream())
+                .toList(),
+            mirror -> mirror.config().sourceTopicId().equals(Uuid.ZERO_UUID));
+    if (unverified.isEmpty()) {
+      return changed;
+    }
+    unverified.retainAll(
+        survey(source).stream()
+            .filter(each -> each.state() != State.PENDING)
+            .filter(each -> each.state() != State.FOLLOWING || each.sourceEnd() < each.copiedEnd())
+            .map(Partition::topic)
+            .collect(Collectors.toSet()));
+    health.warnAbout(
+        "unverified settings",
+        unverified,
+        "the changed settings of %s are not copied until all partitions follow the source, which may have recreated the topic.");
+    return changed.stream()
+        .map(topic -> unverified.contains(topic.name()) ? topic.withSettings(Map.of()) : topic)
+        .toList();
+  }
+
+  private List<Partition> survey(MirrorSource source) {
+    MirrorQuery query =
+        MirrorQuery.report(source.name(), MirrorQuery.ALL_TOPICS, MirrorQuery.BRIEF_TIMEOUT_MS);
+    return new MirrorSurvey(context, query).run(client).partitions();
+  }
+
+  private void send(MirrorSource source, List<SourceTopic> changed) {
+    int from = 0;
+    int partitions = 0;
+    for (int to = 1; to <= changed.size(); to++) {
+      partitions += changed.get(to - 1).partitions();
+      if (partitions >= PARTITIONS_PER_COMMAND || to == changed.size()) {
+        List<SourceTopic> batch = List.copyOf(changed.subList(from, to));
+        attempt(
+            "topics",
+            () ->
+                context.commit(
+                    replyTo -> new MirrorCommands.ReconcileMirrors(source.name(), batch, replyTo)));
+        from = to;
+        partitions = 0;
+      }
+    }
+  }
+
+  private void compareEnds(MirrorSource source, List<MirrorTopic> mirrors, long nowMs) {
+    Set<String> caughtUp = names(mirrors, mirror -> mirror.needsCaughtUpMark(nowMs));
+    if (caughtUp.isEmpty() && source.promoted().isEmpty()) {
+      earlierEnds.clear();
+      return;
+    }
+    List<Partition> partitions = survey(source);
+    health.warnAbout(
+        "late writes",
+        partitions.stream()
+            .filter(each -> each.state() == State.PROMOTED && each.missing() > 0)
+            .map(Partition::name)
+            .toList(),
+        "the source has records past the promotion offset of %s, which are not copied. Look for a producer that still writes there.");
+    for (Partition partition : partitions) {
+      Long target = earlierEnds.put(partition.name(), partition.sourceStableEnd());
+      if (partition.state() != State.FOLLOWING
+          || target == null
+          || target < 0
+          || partition.copiedEnd() < target) {
+        caughtUp.remove(partition.topic());
+      }
+    }
+    if (!caughtUp.isEmpty()) {
+      List<String> batch = caughtUp.stream().limit(PARTITIONS_PER_COMMAND).toList();
+      context.commit(replyTo -> new MirrorCommands.MarkCaughtUp(batch, replyTo));
+    }
+  }
+
+  private static Set<String> names(List<MirrorTopic> mirrors, Predicate<MirrorTopic> condition) {
+    return mirrors.stream()
+        .filter(condition)
+        .map(MirrorTopic::name)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+}

@@ -1,0 +1,154 @@
+package milena.mirror.runtime.offsets;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import milena.client.CoordinatorLink;
+import milena.metadata.mirror.MirrorTopic;
+import milena.mirror.runtime.source.MirrorResponses;
+import milena.mirror.runtime.source.SourceClient;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeGroupsRequest;
+import org.apache.kafka.common.requests.DescribeGroupsResponse;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
+import org.apache.kafka.common.requests.ListGroupsRequest;
+import org.apache.kafka.common.requests.ListGroupsResponse;
+import org.apache.kafka.common.requests.OffsetFetchRequest;
+import org.apache.kafka.common.requests.OffsetFetchResponse;
+
+/** Reads groups and their committed offsets from a source. */
+record SourceGroups(SourceClient client, CopyFailures failures) {
+  private static final int GROUPS_PER_REQUEST = 100;
+
+  /** Passes on the offsets of the selected groups that the broker coordinates, in batches. */
+  void forEachBatch(
+      Node broker, Predicate<String> isSelected, Consumer<List<OffsetFetchResponseGroup>> action) {
+    List<OffsetFetchRequestGroup> groups =
+        list(broker).stream()
+            .filter(
+                group -> !group.protocolType().equals("share") && isSelected.test(group.groupId()))
+            .map(group -> new OffsetFetchRequestGroup().setGroupId(group.groupId()).setTopics(null))
+            .toList();
+    for (int from = 0; from < groups.size(); from += GROUPS_PER_REQUEST) {
+      action.accept(
+          offsets(
+              broker,
+              groups.subList(from, Math.min(groups.size(), from + GROUPS_PER_REQUEST)),
+              false));
+    }
+  }
+
+  Node coordinator(String group) {
+    try {
+      return MirrorResponses.await(
+          new CoordinatorLink(client.to(List.of()), CoordinatorType.GROUP, group).find());
+    } catch (KafkaException e) {
+      throw new KafkaException(
+          "finding the coordinator of group " + group + " at the source failed: " + e.getMessage(),
+          e);
+    }
+  }
+
+  /** ListGroups has the state of every type of group, but only since Kafka 2.6. */
+  boolean hasMembers(Node coordinator, String group) {
+    String state =
+        list(coordinator).stream()
+            .filter(each -> each.groupId().equals(group))
+            .map(ListedGroup::groupState)
+            .findAny()
+            .orElse("");
+    if (!state.isEmpty()) {
+      return !state.equalsIgnoreCase("Empty") && !state.equalsIgnoreCase("Dead");
+    }
+    DescribeGroupsRequestData request = new DescribeGroupsRequestData().setGroups(List.of(group));
+    DescribeGroupsResponse response =
+        MirrorResponses.await(client.send(coordinator, new DescribeGroupsRequest.Builder(request)));
+    var described = response.data().groups().get(0);
+    return exists(group, described.errorCode()) && !described.members().isEmpty();
+  }
+
+  /** Whether an open transaction may still commit an offset of the group in these topics. */
+  boolean hasOpenCommit(Node coordinator, String group, Collection<MirrorTopic> topics) {
+    // The partitions are named, because a request for all omits those without an earlier commit.
+    OffsetFetchRequestGroup request = new OffsetFetchRequestGroup().setGroupId(group);
+    for (MirrorTopic each : topics) {
+      List<Integer> partitions =
+          IntStream.range(0, each.topic().partitions().size()).boxed().toList();
+      request
+          .topics()
+          .add(new OffsetFetchRequestTopics().setName(each.name()).setPartitionIndexes(partitions));
+    }
+    return offsets(coordinator, List.of(request), true).stream()
+        .flatMap(each -> each.topics().stream())
+        .flatMap(topic -> topic.partitions().stream())
+        .anyMatch(partition -> partition.errorCode() == Errors.UNSTABLE_OFFSET_COMMIT.code());
+  }
+
+  List<OffsetFetchResponseGroup> offsets(Node coordinator, String group) {
+    return offsets(
+        coordinator,
+        List.of(new OffsetFetchRequestGroup().setGroupId(group).setTopics(null)),
+        false);
+  }
+
+  private List<OffsetFetchResponseGroup> offsets(
+      Node broker, List<OffsetFetchRequestGroup> groups, boolean requireStable) {
+    return failures.await(fetch(broker, groups, requireStable)).orElse(List.of()).stream()
+        .filter(group -> exists(group.groupId(), group.errorCode()))
+        .toList();
+  }
+
+  private CompletableFuture<List<OffsetFetchResponseGroup>> fetch(
+      Node broker, List<OffsetFetchRequestGroup> groups, boolean requireStable) {
+    OffsetFetchRequestData request =
+        new OffsetFetchRequestData().setGroups(groups).setRequireStable(requireStable);
+    return client
+        .<OffsetFetchResponse>send(broker, OffsetFetchRequest.Builder.forTopicNames(request, false))
+        .thenApply(
+            response -> groups.stream().map(group -> response.group(group.groupId())).toList())
+        .exceptionallyCompose(
+            failure -> {
+              if (groups.size() == 1
+                  || !(failure.getCause() instanceof UnsupportedVersionException)) {
+                return CompletableFuture.failedFuture(failure);
+              }
+              // Before Kafka 3.0, a request has only one group.
+              var singles =
+                  groups.stream()
+                      .map(group -> fetch(broker, List.of(group), requireStable))
+                      .toList();
+              return CompletableFuture.allOf(singles.toArray(CompletableFuture<?>[]::new))
+                  .thenApply(done -> singles.stream().map(single -> single.join().get(0)).toList());
+            });
+  }
+
+  private List<ListedGroup> list(Node broker) {
+    return failures
+        .await(
+            client.<ListGroupsResponse>send(
+                broker, new ListGroupsRequest.Builder(new ListGroupsRequestData())))
+        .map(ListGroupsResponse::data)
+        .filter(response -> failures.check(response.errorCode(), "listing the source's groups"))
+        .map(ListGroupsResponseData::groups)
+        .orElse(List.of());
+  }
+
+  private boolean exists(String group, short errorCode) {
+    return errorCode != Errors.GROUP_ID_NOT_FOUND.code()
+        && failures.check(errorCode, "reading group " + group + " at the source");
+  }
+}

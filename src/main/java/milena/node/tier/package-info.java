@@ -1,2 +1,0 @@
-/** Runs tiered storage as an optional feature of a node. */
-package milena.node.tier;

@@ -1,8 +1,0 @@
-package milena.schema.format;
-
-/** The schema formats, with the names and in the order that the REST API uses. */
-public enum SchemaType {
-  JSON,
-  PROTOBUF,
-  AVRO
-}

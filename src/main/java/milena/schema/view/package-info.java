@@ -1,2 +1,0 @@
-/** Presents records and schemas to people, for the command line, the console and the test kit. */
-package milena.schema.view;

@@ -1,0 +1,107 @@
+package milena.schemas.core;
+
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import milena.schemas.core.format.InvalidSchema;
+import milena.schemas.core.format.ParsedSchema;
+import milena.schemas.core.format.SchemaSource;
+import milena.schemas.core.format.SchemaType;
+
+/**
+ * Resolves references and parses schemas, and keeps the most recently used results. It is keyed by
+ * text, so it stays correct for every image. Thread-safe.
+ */
+public final class SchemaCache {
+
+  public static final int MAX_REFERENCES = 1000;
+
+  /** A parsed schema takes about this many bytes of heap per character of its text. */
+  private static final int BYTES_PER_CHAR = 16;
+
+  private static final int ENTRY_BYTES = 2048;
+
+  private final long maxBytes = Runtime.getRuntime().maxMemory() / 10;
+  private final Map<SchemaSource, ParsedSchema> parsed = new LinkedHashMap<>(16, 0.75f, true);
+  private long bytes;
+
+  /**
+   * Returns a stored schema in parsed form. Do not call this on an event loop.
+   *
+   * @throws InvalidSchema if it is invalid, or one of its references no longer exists
+   */
+  public ParsedSchema parse(SchemaImage image, SchemaVersion version) {
+    return parse(image, version.definition());
+  }
+
+  ParsedSchema parse(SchemaImage image, SchemaDefinition definition) {
+    SchemaSource source = sourceOf(image, definition);
+    ParsedSchema schema = get(source);
+    if (schema == null) {
+      schema = Formats.parseStored(source);
+      put(source, schema);
+    }
+    return schema;
+  }
+
+  static SchemaSource sourceOf(SchemaImage image, SchemaDefinition definition) {
+    Map<String, String> texts = new LinkedHashMap<>();
+    collect(image, definition, new HashSet<>(), texts);
+    return new SchemaSource(definition.type(), definition.text(), texts);
+  }
+
+  /** Visits each name once, which also ends the cycles that an import can create. */
+  private static void collect(
+      SchemaImage image, SchemaDefinition from, Set<String> visited, Map<String, String> texts) {
+    for (SchemaReference reference : from.references()) {
+      if (visited.add(reference.name())) {
+        if (visited.size() > MAX_REFERENCES) {
+          throw new InvalidSchema(
+              "its direct and indirect references exceed the limit of 1,000 schemas");
+        }
+        SchemaDefinition target =
+            resolve(image, from.type(), reference, Visibility.ALL).definition();
+        collect(image, target, visited, texts);
+        texts.put(reference.name(), target.text());
+      }
+    }
+  }
+
+  static SchemaVersion resolve(
+      SchemaImage image, SchemaType type, SchemaReference reference, Visibility visibility) {
+    SchemaVersion target =
+        image.findVersion(reference.subject(), reference.version(), visibility).orElse(null);
+    if (target == null || target.definition().type() != type) {
+      throw new InvalidSchema(
+          "the reference '%s' names version %d of subject '%s', which %s"
+              .formatted(
+                  reference.name(),
+                  reference.version(),
+                  reference.subject(),
+                  target == null ? "does not exist. Register it first" : "is not of type " + type));
+    }
+    return target;
+  }
+
+  private synchronized ParsedSchema get(SchemaSource source) {
+    return parsed.get(source);
+  }
+
+  private synchronized void put(SchemaSource source, ParsedSchema schema) {
+    if (parsed.put(source, schema) == null) {
+      bytes += sizeBytesOf(source);
+    }
+    Iterator<SchemaSource> oldest = parsed.keySet().iterator();
+    while (bytes > maxBytes && parsed.size() > 1) {
+      bytes -= sizeBytesOf(oldest.next());
+      oldest.remove();
+    }
+  }
+
+  private static long sizeBytesOf(SchemaSource source) {
+    long referencedChars = source.references().values().stream().mapToLong(String::length).sum();
+    return ENTRY_BYTES + BYTES_PER_CHAR * (source.text().length() + referencedChars);
+  }
+}

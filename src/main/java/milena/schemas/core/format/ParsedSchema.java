@@ -1,0 +1,67 @@
+package milena.schemas.core.format;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * A parsed and linked schema. It is immutable and thread-safe. Its methods can take long, so they
+ * must not run on an event loop.
+ *
+ * <p>A <i>payload</i> is what follows the schema id in a record (see {@link Framing}). For
+ * Protobuf, it starts with the message indexes. No method moves a payload's position.
+ */
+public interface ParsedSchema {
+
+  SchemaType type();
+
+  /** Returns the text that the registry stores, compares and returns. */
+  String canonicalText();
+
+  /** Returns the text for {@code normalize=true}, which also ignores meaningless orderings. */
+  String normalizedText();
+
+  /** Returns the text for {@code format=serialized}: for Protobuf, a descriptor in Base64. */
+  default String serializedText() {
+    return canonicalText();
+  }
+
+  /**
+   * Returns the reasons why this schema cannot read the writer's data, or none if it can. Each
+   * reason has the path of its field.
+   *
+   * @param lenient whether a JSON Schema may add and remove optional properties
+   * @throws InvalidSchema if the comparison exceeds its limits
+   */
+  List<String> whyCannotRead(ParsedSchema writer, boolean lenient);
+
+  /** Returns the likely mistakes in this schema that the registry accepts. */
+  default List<String> warnings() {
+    return List.of();
+  }
+
+  /** Returns the changes since an earlier version that are compatible, but alter what data mean. */
+  default List<String> warningsSince(ParsedSchema earlier) {
+    return List.of();
+  }
+
+  /**
+   * Checks that the payload is exactly one value of this schema.
+   *
+   * @throws InvalidPayload if it is not
+   */
+  void validate(ByteBuffer payload);
+
+  /**
+   * Decodes a payload into one line of plain JSON.
+   *
+   * @throws InvalidPayload if the payload cannot be decoded
+   */
+  String toJson(ByteBuffer payload);
+
+  /**
+   * Encodes plain JSON as a payload. Protobuf uses the schema's first message.
+   *
+   * @throws InvalidPayload if the JSON does not match this schema
+   */
+  byte[] fromJson(String json);
+}

@@ -1,0 +1,201 @@
+package milena.schemas.core.json;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.networknt.schema.SpecificationVersion;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import milena.schemas.core.format.InvalidSchema;
+import milena.schemas.core.format.Nesting;
+
+/**
+ * Resolves each {@code $ref} within a schema, its references and the meta-schemas, and rewrites the
+ * trees into a {@link LinkedJson}. A dynamic reference is resolved like a static one.
+ */
+final class JsonLinker {
+
+  private static final List<String> REF_KEYWORDS = List.of("$ref", "$dynamicRef", "$recursiveRef");
+  private static final List<String> ID_KEYWORDS =
+      List.of("$schema", "$id", "id", "$anchor", "$dynamicAnchor", "$recursiveAnchor");
+  private static final Set<String> HAS_SCHEMAS_BY_NAME =
+      Set.of(
+          "properties patternProperties dependencies dependentSchemas definitions $defs"
+              .split(" "));
+  private static final Set<String> HAS_SCHEMAS =
+      Set.of(
+          ("allOf anyOf oneOf not if then else items prefixItems additionalItems unevaluatedItems"
+                  + " contains additionalProperties unevaluatedProperties propertyNames")
+              .split(" "));
+
+  /** Each nested id and anchor repeats the URI around it. */
+  private static final int MAX_URI_CHARS = 1000;
+
+  /** The resource is the closest enclosing schema with a URI. A fragment is relative to it. */
+  private record Scope(String uri, JsonNode resource, SpecificationVersion draft) {}
+
+  private record Ref(ObjectNode holder, String text, Scope scope) {}
+
+  private final Map<String, Scope> resources = new HashMap<>();
+  private final Map<String, JsonNode> anchors = new HashMap<>();
+  private final Map<JsonNode, Scope> scopes = new IdentityHashMap<>();
+  private final List<Ref> refs = new ArrayList<>();
+  private final JsonPatterns patterns = new JsonPatterns();
+
+  private JsonLinker() {}
+
+  static LinkedJson link(JsonNode root, Map<String, JsonNode> references) {
+    JsonLinker linker = new JsonLinker();
+    references.forEach(linker::addDocument);
+    linker.addDocument("", root);
+    return linker.rewrite(root);
+  }
+
+  private Scope addDocument(String name, JsonNode document) {
+    Scope scope = new Scope(name, document, Drafts.of(document));
+    scan(document, scope, 0);
+    resources.put(name, scopes.getOrDefault(document, scope));
+    return resources.get(name);
+  }
+
+  private void scan(JsonNode node, Scope outer, int depth) {
+    if (node.isArray()) {
+      node.forEach(item -> scan(item, outer, depth));
+    }
+    if (!(node instanceof ObjectNode schema) || scopes.containsKey(node)) {
+      return;
+    }
+    if (depth > Nesting.MAX_SCHEMA_DEPTH) {
+      throw Nesting.tooDeep();
+    }
+    Scope scope = declare(schema, outer);
+    scopes.put(schema, scope);
+    REF_KEYWORDS.stream()
+        .filter(schema::has)
+        .findFirst()
+        .ifPresent(keyword -> refs.add(new Ref(schema, schema.get(keyword).asText(), scope)));
+    schema.remove(REF_KEYWORDS).remove(ID_KEYWORDS);
+    schema.path("patternProperties").fieldNames().forEachRemaining(patterns::add);
+    if (schema.has("pattern") && !patterns.add(schema.get("pattern").asText())) {
+      schema.set(LinkedJson.UNENFORCED_PATTERN, schema.remove("pattern"));
+    }
+    for (Map.Entry<String, JsonNode> member : schema.properties()) {
+      if (HAS_SCHEMAS.contains(member.getKey())) {
+        scan(member.getValue(), scope, depth + 1);
+      } else if (HAS_SCHEMAS_BY_NAME.contains(member.getKey())) {
+        member.getValue().forEach(child -> scan(child, scope, depth + 1));
+      }
+    }
+  }
+
+  /** Registers a schema's id and anchors, and returns the scope inside it. */
+  private Scope declare(ObjectNode schema, Scope outer) {
+    String id = schema.path(outer.draft == SpecificationVersion.DRAFT_4 ? "id" : "$id").asText();
+    Scope scope = outer;
+    if (!addressOf(id).isEmpty()) {
+      scope =
+          new Scope(
+              absolute(outer, addressOf(id)),
+              schema,
+              schema.has("$schema") ? Drafts.of(schema) : outer.draft);
+      resources.put(scope.uri, scope);
+    }
+    if (scope.uri.length() > MAX_URI_CHARS) {
+      throw new InvalidSchema("an $id is longer than " + MAX_URI_CHARS + " characters");
+    }
+    for (String anchor :
+        List.of(
+            fragmentOf(id),
+            schema.path("$anchor").asText(),
+            schema.path("$dynamicAnchor").asText())) {
+      if (!anchor.isEmpty()) {
+        anchors.put(scope.uri + "#" + anchor, schema);
+      }
+    }
+    return scope;
+  }
+
+  private LinkedJson rewrite(JsonNode root) {
+    Map<JsonNode, String> keys = new IdentityHashMap<>();
+    // Resolving a reference can discover more of them.
+    for (int i = 0; i < refs.size(); i++) {
+      Ref ref = refs.get(i);
+      ref.holder.put(
+          "$ref", keys.computeIfAbsent(resolve(ref), target -> "urn:milena:" + keys.size()));
+    }
+    // Up to draft 7, the keywords next to a $ref constrain nothing.
+    refs.stream()
+        .filter(ref -> ref.scope.draft.getOrder() <= SpecificationVersion.DRAFT_7.getOrder())
+        .forEach(ref -> ref.holder.retain("$ref", "default"));
+    Map<String, JsonNode> targets = new HashMap<>();
+    keys.forEach((target, key) -> targets.put(key, withDraft(target)));
+    return new LinkedJson(withDraft(root), targets, patterns);
+  }
+
+  private JsonNode withDraft(JsonNode schema) {
+    return schema instanceof ObjectNode object
+        ? object.put("$schema", scopes.get(schema).draft.getDialectId())
+        : schema;
+  }
+
+  private JsonNode resolve(Ref ref) {
+    Scope scope = resourceOf(ref);
+    String fragment = fragmentOf(ref.text);
+    JsonNode target =
+        fragment.isEmpty() || fragment.startsWith("/")
+            ? scope.resource.at(
+                URLDecoder.decode(fragment.replace("+", "%2B"), StandardCharsets.UTF_8))
+            : anchors.get(scope.uri + "#" + fragment);
+    if (target == null || target == ref.holder || !(target.isObject() || target.isBoolean())) {
+      throw new InvalidSchema("the $ref '" + ref.text + "' does not point to another schema");
+    }
+    scan(target, scope, 0);
+    return target;
+  }
+
+  private Scope resourceOf(Ref ref) {
+    String address = addressOf(ref.text);
+    if (address.isEmpty()) {
+      return ref.scope;
+    }
+    String uri = absolute(ref.scope, address);
+    return Stream.of(uri, address, address.replaceFirst("^\\./", ""))
+        .map(resources::get)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .or(() -> Drafts.metaSchema(uri).map(document -> addDocument(uri, document)))
+        .orElseThrow(
+            () ->
+                new InvalidSchema(
+                    "the $ref '"
+                        + ref.text
+                        + "' is not in the schema or its references, and is never fetched;"
+                        + " register it and add a reference with that name"));
+  }
+
+  private static String absolute(Scope base, String address) {
+    try {
+      return new URI(base.uri).resolve(new URI(address)).toString();
+    } catch (URISyntaxException e) {
+      // A reference's name can be any text.
+      return address;
+    }
+  }
+
+  private static String addressOf(String uri) {
+    return uri.contains("#") ? uri.substring(0, uri.indexOf('#')) : uri;
+  }
+
+  private static String fragmentOf(String uri) {
+    return uri.contains("#") ? uri.substring(uri.indexOf('#') + 1) : "";
+  }
+}

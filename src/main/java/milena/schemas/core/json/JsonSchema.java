@@ -1,0 +1,109 @@
+package milena.schemas.core.json;
+
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.networknt.schema.SchemaException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import milena.schemas.core.format.ComparisonBudget;
+import milena.schemas.core.format.ExactJson;
+import milena.schemas.core.format.InvalidPayload;
+import milena.schemas.core.format.InvalidSchema;
+import milena.schemas.core.format.ParsedSchema;
+import milena.schemas.core.format.SchemaType;
+import org.apache.kafka.common.utils.Utils;
+
+/** A parsed JSON Schema. Its payloads are JSON in UTF-8. */
+final class JsonSchema implements ParsedSchema {
+
+  private final String canonicalText;
+  private final LinkedJson linked;
+
+  /** Most schemas are only compared, so this is built on first use. A race builds it twice. */
+  private volatile JsonValidator validator;
+
+  JsonSchema(String canonicalText, LinkedJson linked) {
+    this.canonicalText = canonicalText;
+    this.linked = linked;
+  }
+
+  @Override
+  public SchemaType type() {
+    return SchemaType.JSON;
+  }
+
+  @Override
+  public String canonicalText() {
+    return canonicalText;
+  }
+
+  @Override
+  public String normalizedText() {
+    return ExactJson.sorted(ExactJson.read(canonicalText, InvalidSchema::new)).toString();
+  }
+
+  @Override
+  public List<String> whyCannotRead(ParsedSchema writer, boolean lenient) {
+    return ComparisonBudget.compare(
+        this,
+        writer,
+        budget ->
+            new JsonCompatibility(budget, lenient).reasons(linked, ((JsonSchema) writer).linked));
+  }
+
+  @Override
+  public List<String> warnings() {
+    return linked.patterns().unsupported().stream()
+        .map(
+            pattern ->
+                "the pattern "
+                    + pattern
+                    + " is too large or not supported by RE2/J, so brokers do not enforce it")
+        .toList();
+  }
+
+  @Override
+  public void validate(ByteBuffer payload) {
+    JsonNode value = read(payload);
+    try {
+      if (validator == null) {
+        validator = new JsonValidator(linked);
+      }
+      validator.validate(value, payload.remaining());
+    } catch (SchemaException e) {
+      throw new InvalidPayload("the stored schema is not a valid JSON Schema");
+    }
+  }
+
+  @Override
+  public String toJson(ByteBuffer payload) {
+    return read(payload).toString();
+  }
+
+  @Override
+  public byte[] fromJson(String json) {
+    byte[] payload =
+        ExactJson.read(json, InvalidPayload::new).toString().getBytes(StandardCharsets.UTF_8);
+    validate(ByteBuffer.wrap(payload));
+    return payload;
+  }
+
+  private static JsonNode read(ByteBuffer payload) {
+    byte[] bytes = Utils.toArray(payload.slice());
+    // Jackson would take a leading zero as a sign of UTF-16 or UTF-32.
+    if (bytes.length > 1 && (bytes[0] <= 0 || bytes[1] == 0)) {
+      throw new InvalidPayload("the data is not plain JSON in UTF-8");
+    }
+    try {
+      return ExactJson.READER.readValue(bytes);
+    } catch (StreamConstraintsException | NumberFormatException e) {
+      throw new InvalidPayload(
+          "the JSON is nested too deeply, or has too many values or too large a number");
+    } catch (IOException e) {
+      // Jackson's message would quote the data.
+      throw new InvalidPayload("the data is not exactly one well-formed JSON value");
+    }
+  }
+}

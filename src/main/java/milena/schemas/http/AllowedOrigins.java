@@ -1,0 +1,41 @@
+package milena.schemas.http;
+
+import io.netty.handler.codec.http.HttpHeaderNames;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import milena.http.HttpAnswer;
+import milena.http.HttpHandler;
+import milena.http.HttpRequest;
+
+/**
+ * Rejects requests that a browser sends for a web page, unless the page's origin is listed. Any
+ * site could otherwise reach the registry through its visitors. Listed origins get the CORS
+ * headers.
+ */
+public record AllowedOrigins(List<String> origins, HttpHandler handler) implements HttpHandler {
+  public static final String SETTING = "milena.rest.origins";
+
+  @Override
+  public CompletionStage<HttpAnswer> answer(HttpRequest request) {
+    String origin = request.headers().get(HttpHeaderNames.ORIGIN);
+    if (origin == null) {
+      return handler.answer(request);
+    }
+    if (origins.stream().noneMatch(origin::equalsIgnoreCase)) {
+      return CompletableFuture.completedFuture(
+          RegistryResponses.error(403, "This origin is not listed in " + SETTING + "."));
+    }
+    CompletionStage<HttpAnswer> response =
+        request.method().equals("OPTIONS") ? preflight() : handler.answer(request);
+    return response.thenApply(
+        each -> each.with("Access-Control-Allow-Origin", origin).with("Vary", "Origin"));
+  }
+
+  private static CompletionStage<HttpAnswer> preflight() {
+    return CompletableFuture.completedFuture(
+        RegistryResponses.text("{}")
+            .with("Access-Control-Allow-Methods", "GET, POST, PUT, DELETE")
+            .with("Access-Control-Allow-Headers", "Authorization, *"));
+  }
+}

@@ -1,0 +1,265 @@
+package milena.schemas.http;
+
+import static milena.schemas.http.RegistryResponses.json;
+import static milena.schemas.http.RegistryResponses.text;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import milena.broker.schema.SchemaRegistry;
+import milena.http.HttpAnswer;
+import milena.schemas.core.RegistryError;
+import milena.schemas.core.SchemaImage;
+import milena.schemas.core.SchemaVersion;
+import milena.schemas.core.SubjectAccess;
+import milena.schemas.core.format.SchemaType;
+import org.apache.kafka.common.acl.AclOperation;
+
+/**
+ * Handles the requests that change nothing. Responses contain only subjects that the user may read.
+ */
+record RegistryReads(SchemaRegistry registry) {
+  CompletionStage<HttpAnswer> subjects(RegistryRequest request) {
+    return list(request, image -> subjects(image, request));
+  }
+
+  CompletionStage<HttpAnswer> versions(RegistryRequest request) {
+    return list(
+        request,
+        image ->
+            image.versions(subject(image, request), request.visibility()).stream()
+                .map(SchemaVersion::version));
+  }
+
+  CompletionStage<HttpAnswer> version(RegistryRequest request) {
+    return registry.read(image -> json(entity(image, version(image, request), request)));
+  }
+
+  CompletionStage<HttpAnswer> versionText(RegistryRequest request) {
+    return registry.read(image -> text(schemaText(image, version(image, request), request)));
+  }
+
+  CompletionStage<HttpAnswer> referencedBy(RegistryRequest request) {
+    return list(
+        request,
+        image -> {
+          SchemaVersion target = version(image, request);
+          List<SchemaVersion> referencing = image.referencing(target.subject(), target.version());
+          return request.user().subjects(image).readable(referencing).stream()
+              .map(SchemaVersion::id)
+              .distinct()
+              .sorted();
+        });
+  }
+
+  CompletionStage<HttpAnswer> latestWithMetadata(RegistryRequest request) {
+    return registry.read(
+        image -> {
+          SchemaVersion found =
+              image.latestWith(subject(image, request), request.properties(), request.visibility());
+          return json(entity(image, found, request));
+        });
+  }
+
+  CompletionStage<HttpAnswer> lookUp(RegistryRequest request) {
+    return withSchema(
+            request,
+            (subject, body) ->
+                registry.lookUp(subject, body, request.flag("normalize"), request.visibility()))
+        .thenApplyAsync(
+            found -> json(entity(registry.image(), found, request)), registry.executor());
+  }
+
+  CompletionStage<HttpAnswer> compatibility(RegistryRequest request) {
+    return withSchema(
+            request, (subject, body) -> registry.whyIncompatible(subject, request.version(), body))
+        .thenApply(
+            reasons -> {
+              ObjectNode result =
+                  JsonNodeFactory.instance.objectNode().put("is_compatible", reasons.isEmpty());
+              return json(request.flag("verbose") ? result.putPOJO("messages", reasons) : result);
+            });
+  }
+
+  CompletionStage<HttpAnswer> schemas(RegistryRequest request) {
+    return registry.read(
+        image -> {
+          Stream<SchemaVersion> all =
+              subjects(image, request)
+                  .map(subject -> image.findVersions(subject, request.visibility()))
+                  .flatMap(
+                      versions ->
+                          versions.stream()
+                              .skip(request.flag("latestOnly") ? versions.size() - 1 : 0));
+          return json(
+              request.page(all).stream().map(version -> entity(image, version, request)).toList());
+        });
+  }
+
+  CompletionStage<HttpAnswer> schema(RegistryRequest request) {
+    return readById(
+        request,
+        image -> {
+          ObjectNode entity = entity(image, preferredUse(image, request), request);
+          return json(request.flag("fetchMaxId") ? entity.put("maxId", image.maxId()) : entity);
+        });
+  }
+
+  CompletionStage<HttpAnswer> schemaText(RegistryRequest request) {
+    return readById(
+        request, image -> text(schemaText(image, preferredUse(image, request), request)));
+  }
+
+  CompletionStage<HttpAnswer> subjectsOfId(RegistryRequest request) {
+    return list(
+        request, image -> visibleUses(image, request).map(SchemaVersion::subject).distinct());
+  }
+
+  CompletionStage<HttpAnswer> versionsOfId(RegistryRequest request) {
+    return list(
+        request,
+        image -> visibleUses(image, request).map(use -> use.toJson().retain("subject", "version")));
+  }
+
+  CompletionStage<HttpAnswer> idsOfGuid(RegistryRequest request) {
+    return list(
+        request,
+        image ->
+            uses(image, request)
+                .map(SchemaVersion::id)
+                .distinct()
+                .sorted()
+                .map(
+                    id -> JsonNodeFactory.instance.objectNode().put("context", ".").put("id", id)));
+  }
+
+  CompletionStage<HttpAnswer> config(RegistryRequest request) {
+    return registry.read(
+        image -> json(image.config(scope(image, request), request.flag("defaultToGlobal"))));
+  }
+
+  CompletionStage<HttpAnswer> mode(RegistryRequest request) {
+    return registry.read(
+        image -> json(image.mode(scope(image, request), request.flag("defaultToGlobal"))));
+  }
+
+  private CompletionStage<HttpAnswer> list(
+      RegistryRequest request, Function<SchemaImage, Stream<?>> items) {
+    return registry.read(image -> json(request.page(items.apply(image))));
+  }
+
+  private <T> CompletionStage<T> withSchema(
+      RegistryRequest request, BiFunction<String, JsonNode, CompletionStage<T>> query) {
+    return registry
+        .read(image -> query.apply(subject(image, request), request.schemaBody(image)))
+        .thenCompose(Function.identity());
+  }
+
+  /** The schema of an id never changes, so the event loop can usually respond at once. */
+  private CompletionStage<HttpAnswer> readById(
+      RegistryRequest request, Function<SchemaImage, HttpAnswer> query) {
+    if (request.flag("fetchMaxId")) {
+      return registry.read(query);
+    }
+    return request.serializes(SchemaType.PROTOBUF)
+        ? registry.compute(() -> registry.readKnown(query)).thenCompose(Function.identity())
+        : registry.readKnown(query);
+  }
+
+  private static Stream<String> subjects(SchemaImage image, RegistryRequest request) {
+    return image.subjects(request.parameter("subjectPrefix"), request.visibility()).stream()
+        .filter(request.user().subjects(image)::mayRead);
+  }
+
+  /** Returns the path's subject or the target of its alias, if the user may read that. */
+  private static String subject(SchemaImage image, RegistryRequest request) {
+    String subject = image.resolveAlias(request.subject());
+    request.user().requireRead(image, subject);
+    return subject;
+  }
+
+  /**
+   * Returns the subject of a config or mode; null for the global one, which every user may read.
+   */
+  private static String scope(SchemaImage image, RegistryRequest request) {
+    if (request.subject() != null) {
+      request.user().requireRead(image, request.subject());
+    }
+    return request.subject();
+  }
+
+  private static SchemaVersion version(SchemaImage image, RegistryRequest request) {
+    int number = request.version().orElseThrow();
+    return image.version(subject(image, request), number, request.visibility());
+  }
+
+  /**
+   * Returns the versions in all subjects that have the path's id or GUID; there is at least one.
+   */
+  private static List<SchemaVersion> allUses(SchemaImage image, RegistryRequest request) {
+    String guid = request.variables().get("{guid}");
+    return guid == null
+        ? image.withId(image.byId(id(request)).id())
+        : image.withGuid(image.byGuid(guid).guid());
+  }
+
+  private static Stream<SchemaVersion> uses(SchemaImage image, RegistryRequest request) {
+    List<SchemaVersion> readable = request.user().subjects(image).readable(allUses(image, request));
+    if (readable.isEmpty()) {
+      throw denied(request);
+    }
+    return readable.stream();
+  }
+
+  private static RegistryError denied(RegistryRequest request) {
+    return request.user().denied(AclOperation.DESCRIBE, "a topic with this schema");
+  }
+
+  private static Stream<SchemaVersion> visibleUses(SchemaImage image, RegistryRequest request) {
+    return uses(image, request)
+        .filter(use -> request.flag("deleted") || !use.isDeleted())
+        .sorted(Comparator.comparing(SchemaVersion::subject).thenComparing(SchemaVersion::version));
+  }
+
+  /**
+   * Prefers the subject that the query names, and then a live version. Thousands of subjects can
+   * share an id, so authorization stops at the first that passes.
+   */
+  private static SchemaVersion preferredUse(SchemaImage image, RegistryRequest request) {
+    String subject = request.parameter("subject");
+    Comparator<SchemaVersion> bySubject =
+        Comparator.comparing(use -> !use.subject().equals(subject));
+    SubjectAccess access = request.user().subjects(image);
+    return allUses(image, request).stream()
+        .sorted(bySubject.thenComparing(SchemaVersion::isDeleted))
+        .filter(use -> access.mayRead(use.subject()))
+        .findFirst()
+        .orElseThrow(() -> denied(request));
+  }
+
+  private static int id(RegistryRequest request) {
+    String id = request.variables().get("{id}");
+    try {
+      return Integer.parseInt(id);
+    } catch (NumberFormatException e) {
+      throw new RegistryError(
+          RegistryError.SCHEMA_NOT_FOUND, "Schema " + id + " not found. An id is a number.");
+    }
+  }
+
+  private ObjectNode entity(SchemaImage image, SchemaVersion version, RegistryRequest request) {
+    return version.toJson().put("schema", schemaText(image, version, request));
+  }
+
+  private String schemaText(SchemaImage image, SchemaVersion version, RegistryRequest request) {
+    return request.serializes(version.definition().type())
+        ? registry.parse(image, version).serializedText()
+        : version.definition().text();
+  }
+}

@@ -1,0 +1,183 @@
+package milena.schemas.http;
+
+import static org.apache.kafka.common.acl.AclOperation.ALTER_CONFIGS;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import milena.broker.schema.SchemaRegistry;
+import milena.http.HttpAnswer;
+import milena.kafka.api.RequestContext;
+import milena.kafka.api.changes.ChangeLog;
+import milena.schemas.core.RegistryError;
+import milena.schemas.core.SchemaChange;
+import milena.schemas.core.SchemaImage;
+import milena.schemas.core.format.SchemaType;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Authorizes the requests that change the registry, and writes each change to the audit log. */
+record RegistryWrites(SchemaRegistry registry) {
+  /**
+   * A change that the user may make.
+   *
+   * @param description returns the text for the audit log, given the response
+   */
+  private record Authorized(SchemaChange change, Function<JsonNode, String> description) {}
+
+  CompletionStage<HttpAnswer> register(RegistryRequest request) {
+    return commit(
+            request,
+            image -> {
+              String subject = subject(image, request, AclOperation.WRITE);
+              return new Authorized(
+                  SchemaChange.register(
+                      subject, request.schemaBody(image), request.flag("normalize")),
+                  added ->
+                      "registered the schema %s as version %s of the subject %s"
+                          .formatted(added.get("id"), added.get("version"), subject));
+            })
+        .thenCompose(added -> inRequestedFormat(added, request))
+        .thenApply(RegistryResponses::json);
+  }
+
+  private CompletionStage<JsonNode> inRequestedFormat(JsonNode added, RegistryRequest request) {
+    if (!request.serializes(SchemaType.valueOf(added.get("schemaType").asText()))) {
+      return CompletableFuture.completedFuture(added);
+    }
+    return registry.read(
+        image -> {
+          String descriptor =
+              registry.parse(image, image.byId(added.get("id").asInt())).serializedText();
+          return added.<ObjectNode>deepCopy().put("schema", descriptor);
+        });
+  }
+
+  CompletionStage<HttpAnswer> delete(RegistryRequest request) {
+    return respond(
+        request,
+        image -> {
+          String subject = subject(image, request, AclOperation.DELETE);
+          boolean isPermanent = request.flag("permanent");
+          String verb = isPermanent ? "permanently deleted" : "soft-deleted";
+          OptionalInt version = request.version();
+          return version.isEmpty()
+              ? new Authorized(
+                  SchemaChange.deleteSubject(subject, isPermanent),
+                  versions -> verb + " the subject " + subject)
+              : new Authorized(
+                  SchemaChange.deleteVersion(subject, version.getAsInt(), isPermanent),
+                  number -> verb + " version " + number + " of the subject " + subject);
+        });
+  }
+
+  CompletionStage<HttpAnswer> setConfig(RegistryRequest request) {
+    return respond(
+        request,
+        image -> {
+          JsonNode body = request.body();
+          requireAlter(
+              request, body.hasNonNull("alias") || body.has("alias") && isAlias(image, request));
+          return new Authorized(
+              SchemaChange.setConfig(request.subject(), body),
+              config -> "set the config of " + scope(request) + " to %.1000s".formatted(config));
+        });
+  }
+
+  CompletionStage<HttpAnswer> deleteConfig(RegistryRequest request) {
+    return respond(
+        request,
+        image -> {
+          requireAlter(request, isAlias(image, request));
+          return new Authorized(
+              SchemaChange.deleteConfig(request.subject()),
+              former -> "deleted the config of " + scope(request));
+        });
+  }
+
+  CompletionStage<HttpAnswer> setMode(RegistryRequest request) {
+    return respond(
+        request,
+        image -> {
+          JsonNode body = request.body();
+          requireAlter(request, body.path("mode").asText().equalsIgnoreCase("IMPORT"));
+          return new Authorized(
+              SchemaChange.setMode(request.subject(), body, request.flag("force")),
+              mode -> "set the mode of " + scope(request) + " to " + mode.path("mode").asText());
+        });
+  }
+
+  CompletionStage<HttpAnswer> deleteMode(RegistryRequest request) {
+    return respond(
+        request,
+        image -> {
+          requireAlter(request, false);
+          return new Authorized(
+              SchemaChange.deleteMode(request.subject()),
+              former -> "deleted the mode of " + scope(request));
+        });
+  }
+
+  private CompletionStage<HttpAnswer> respond(
+      RegistryRequest request, Function<SchemaImage, Authorized> authorize) {
+    return commit(request, authorize).thenApply(RegistryResponses::json);
+  }
+
+  private CompletionStage<JsonNode> commit(
+      RegistryRequest request, Function<SchemaImage, Authorized> authorize) {
+    return registry.read(authorize).thenCompose(authorized -> commit(request, authorized));
+  }
+
+  private CompletionStage<JsonNode> commit(RegistryRequest request, Authorized authorized) {
+    RequestContext user = request.user().context();
+    return registry
+        .change(authorized.change())
+        .whenComplete(
+            (result, failure) -> {
+              if (failure == null && result.isWritten()) {
+                ChangeLog.log(user, authorized.description().apply(result.response()));
+              } else if (Errors.maybeUnwrapException(failure) instanceof RegistryError error
+                  && error.code() == RegistryError.TIMED_OUT) {
+                ChangeLog.log(
+                    user,
+                    "sent %s %s, which timed out and may still take effect"
+                        .formatted(request.http().method(), request.http().path()));
+              }
+            })
+        .thenApply(result -> result.response());
+  }
+
+  /**
+   * Returns the path's subject or the target of its alias, if the user has the permission on that.
+   */
+  private static String subject(
+      SchemaImage image, RegistryRequest request, AclOperation operation) {
+    String subject = image.resolveAlias(request.subject());
+    request.user().require(operation, subject);
+    return subject;
+  }
+
+  /**
+   * @param affectsOthers whether the change reaches beyond its subject, as aliases and imported ids
+   *     do
+   */
+  private static void requireAlter(RegistryRequest request, boolean affectsOthers) {
+    if (request.subject() == null || affectsOthers) {
+      request.user().requireOnCluster(ALTER_CONFIGS);
+    } else {
+      request.user().require(ALTER_CONFIGS, request.subject());
+    }
+  }
+
+  private static boolean isAlias(SchemaImage image, RegistryRequest request) {
+    return request.subject() != null
+        && !image.resolveAlias(request.subject()).equals(request.subject());
+  }
+
+  private static String scope(RegistryRequest request) {
+    return request.subject() == null ? "the schema registry" : "the subject " + request.subject();
+  }
+}

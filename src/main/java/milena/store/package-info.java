@@ -1,6 +1,0 @@
-/**
- * Provides the clients of remote storage. Brokers use a {@link milena.store.SegmentStore}. The
- * built-in implementation keeps segments in an {@link milena.store.ObjectStore}, which is a
- * directory or an S3 bucket. All calls block.
- */
-package milena.store;

@@ -1,2 +1,0 @@
-/** Creates the threads and thread pools that Milena runs outside Akka's dispatchers. */
-package milena.threads;

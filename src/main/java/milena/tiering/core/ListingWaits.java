@@ -1,0 +1,48 @@
+package milena.tiering.core;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Tracks the followers that are about to discard their logs because remote storage has the records.
+ * Each waits for a new listing, since it may have the last copy of an object that was lost after
+ * the previous one. This class is thread-safe.
+ */
+public final class ListingWaits {
+  /** Remote storage that is slow or down must not keep a follower out of the ISR for longer. */
+  static final long WAIT_MS_MAX = 10_000;
+
+  /** A follower that asks again after this time waits for another listing. */
+  static final long VALID_MS = 60_000;
+
+  private final Map<Integer, Long> askedMs = new HashMap<>();
+  private long listedAsOfMs = Long.MIN_VALUE;
+  private long succeededAsOfMs = Long.MIN_VALUE;
+
+  /** Whether the follower must keep its log for now. */
+  public synchronized boolean mustWait(int follower, long nowMs) {
+    askedMs.values().removeIf(asked -> Math.abs(nowMs - asked) > VALID_MS);
+    return waits(askedMs.computeIfAbsent(follower, first -> nowMs), nowMs);
+  }
+
+  public synchronized boolean isListingAwaited(long nowMs) {
+    return askedMs.values().stream().anyMatch(asked -> waits(asked, nowMs));
+  }
+
+  /** A listing that began at this time has failed, or its result is published. */
+  public synchronized void onListingEnded(long beganMs, boolean hasSucceeded) {
+    listedAsOfMs = beganMs;
+    succeededAsOfMs = hasSucceeded ? beganMs : succeededAsOfMs;
+  }
+
+  /**
+   * Whether a listing has succeeded since the follower's request. Otherwise it sets its log aside.
+   */
+  public synchronized boolean isListedFor(int follower) {
+    return succeededAsOfMs >= askedMs.getOrDefault(follower, Long.MAX_VALUE);
+  }
+
+  private boolean waits(long asked, long nowMs) {
+    return listedAsOfMs < asked && Math.abs(nowMs - asked) < WAIT_MS_MAX;
+  }
+}

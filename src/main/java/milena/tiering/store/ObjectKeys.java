@@ -1,0 +1,34 @@
+package milena.tiering.store;
+
+/**
+ * Validates object keys, so that no key escapes the object store's root. Each check returns its
+ * argument.
+ */
+final class ObjectKeys {
+  private ObjectKeys() {}
+
+  /**
+   * @throws IllegalArgumentException if a part is empty, "." or "..", or has a backslash
+   */
+  static String object(String key) {
+    for (String part : key.split("/", -1)) {
+      if (part.isEmpty() || part.equals(".") || part.equals("..") || part.contains("\\")) {
+        throw new IllegalArgumentException("No object can have the key " + key);
+      }
+    }
+    return key;
+  }
+
+  /**
+   * @throws IllegalArgumentException unless it is empty, or a key and a "/"
+   */
+  static String folder(String folder) {
+    if (!folder.isEmpty()) {
+      if (!folder.endsWith("/")) {
+        throw new IllegalArgumentException("A directory's name ends with a slash: " + folder);
+      }
+      object(folder.substring(0, folder.length() - 1));
+    }
+    return folder;
+  }
+}
