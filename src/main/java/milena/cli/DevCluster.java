@@ -34,7 +34,7 @@ final class DevCluster {
   /** More nodes would need the controllers' ports. */
   static final int NODES_MAX = CONTROLLERS_ABOVE;
 
-  private static final long STOP_PATIENCE_S = 60;
+  private static final long STOP_TIMEOUT_S = 60;
 
   /** A node's log line with the port that its console has got. */
   private static final Pattern CONSOLE = Pattern.compile(".* the console are on \\S+:(\\d+)\\.");
@@ -256,7 +256,7 @@ final class DevCluster {
     boolean clean = true;
     try {
       for (Process process : all) {
-        clean &= process.waitFor(STOP_PATIENCE_S, TimeUnit.SECONDS) && process.exitValue() == 0;
+        clean &= process.waitFor(STOP_TIMEOUT_S, TimeUnit.SECONDS) && process.exitValue() == 0;
       }
       allRead.await(1, TimeUnit.SECONDS);
     } catch (InterruptedException e) {

@@ -88,7 +88,7 @@ final class DevCommand implements Callable<Integer> {
             "--set " + name + " would give all nodes the same value; use --port and --data.");
       }
     }
-    data = folder();
+    data = directory();
     if (isTiered) {
       settings.computeIfAbsent(TierConfig.STORE, name -> createStore().toString());
       QUICK_TIERING.forEach(settings::putIfAbsent);
@@ -121,19 +121,19 @@ final class DevCommand implements Callable<Integer> {
   }
 
   /** The data directory. Clusters of different sizes can't share one, so each size has its own. */
-  private Path folder() {
-    Path folder = data == null ? Path.of("data") : data;
-    int present = DevCluster.nodesIn(folder);
+  private Path directory() {
+    Path directory = data == null ? Path.of("data") : data;
+    int present = DevCluster.nodesIn(directory);
     if (data == null && nodes > 1 && present != nodes) {
       return Path.of("data-" + nodes + "-nodes");
     }
     if (present > 0 && present != nodes) {
       throw new CannotStart(
           "The directory %s holds the data of %s: use --nodes %d, or another directory"
-                  .formatted(folder, present == 1 ? "one node" : present + " nodes", present)
+                  .formatted(directory, present == 1 ? "one node" : present + " nodes", present)
               + " with --data.");
     }
-    return folder;
+    return directory;
   }
 
   private Path createStore() {

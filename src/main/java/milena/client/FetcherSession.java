@@ -81,7 +81,7 @@ public final class FetcherSession {
   }
 
   /** Continues the session as the broker's response says. */
-  public void answered(FetchResponseData response) {
+  public void responded(FetchResponseData response) {
     if (isNew()) {
       id = response.sessionId();
     }

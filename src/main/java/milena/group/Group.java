@@ -29,7 +29,7 @@ import milena.group.message.GroupResponse.Described;
 import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.OffsetsDeleted;
 import milena.group.message.GroupResponse.OffsetsFetched;
-import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupResponse.Rejected;
 import milena.group.message.GroupTopics;
 import milena.group.message.GroupTurn;
 import milena.group.message.GroupType;
@@ -157,13 +157,13 @@ public final class Group<A> {
     begin(turn);
     if (request instanceof CommitOffsets commit) {
       Errors error = check(commit, false, turn);
-      turn.reply(from, error == Errors.NONE ? offsets.commit(commit, turn) : refused(error));
+      turn.reply(from, error == Errors.NONE ? offsets.commit(commit, turn) : rejected(error));
     } else if (request instanceof CommitInTransaction pending) {
       Errors error = check(pending.commit(), true, turn);
-      turn.reply(from, error == Errors.NONE ? offsets.commit(pending, turn) : refused(error));
+      turn.reply(from, error == Errors.NONE ? offsets.commit(pending, turn) : rejected(error));
     } else if (request instanceof FetchOffsets fetch) {
       Errors error = members.checkFetch(fetch);
-      turn.reply(from, error == Errors.NONE ? fetch(fetch) : new Refused(error));
+      turn.reply(from, error == Errors.NONE ? fetch(fetch) : new Rejected(error));
     } else if (request instanceof Describe describe
         && describe.type() == GroupType.CLASSIC
         && !isClassic()) {
@@ -255,7 +255,7 @@ public final class Group<A> {
   private void upgrade(ClassicGroup<A> classic, GroupRequest join, A from, GroupTurn<A> turn) {
     List<GroupEvent> inherited = Upgrade.of(classic.current(), config.consumer(), turn.topics());
     if (inherited.isEmpty()) {
-      turn.reply(from, new Refused(Errors.GROUP_ID_NOT_FOUND, "The group can't be upgraded."));
+      turn.reply(from, new Rejected(Errors.GROUP_ID_NOT_FOUND, "The group can't be upgraded."));
       return;
     }
     GroupMembers<A> joined = newMembers(GroupType.CONSUMER);
@@ -279,13 +279,13 @@ public final class Group<A> {
     return members.checkCommit(commit, inTransaction, turn);
   }
 
-  private static OffsetsCommitted refused(Errors error) {
+  private static OffsetsCommitted rejected(Errors error) {
     return new OffsetsCommitted(error, List.of());
   }
 
   private OffsetsCommitted copyOffsets(CopyOffsets copy, GroupTurn<A> turn) {
     if (members.type() == GroupType.SHARE) {
-      return refused(Errors.INCONSISTENT_GROUP_PROTOCOL);
+      return rejected(Errors.INCONSISTENT_GROUP_PROTOCOL);
     }
     Predicate<String> isInUse = topic -> hasMembers() && members.isSubscribedTo(topic);
     return new CopiedOffsets(config.offsets(), offsets, decidedOffsets(), isInUse)

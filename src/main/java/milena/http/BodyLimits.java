@@ -93,7 +93,7 @@ final class BodyLimits extends ChannelDuplexHandler {
   }
 
   private HttpResponse error(int status, String message) {
-    HttpAnswer answer = profile.errors().apply(status, message);
-    return HttpConnection.response(answer, ((HttpAnswer.Whole) answer.body()).bytes());
+    HttpReply response = profile.errors().apply(status, message);
+    return HttpConnection.response(response, ((HttpReply.Whole) response.body()).bytes());
   }
 }

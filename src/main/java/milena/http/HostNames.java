@@ -16,7 +16,7 @@ public final class HostNames {
   /** The setting that lists further names. */
   public static final String SETTING = "milena.http.names";
 
-  static final String REFUSAL =
+  static final String REJECTION =
       "This node doesn't accept that host name. Use its IP address, or list the name in "
           + SETTING
           + ".";
@@ -31,8 +31,8 @@ public final class HostNames {
   }
 
   /** The response to a request with a foreign name. */
-  public static HttpAnswer refusal() {
-    return HttpAnswer.text(421, REFUSAL);
+  public static HttpReply rejection() {
+    return HttpReply.text(421, REJECTION);
   }
 
   /**

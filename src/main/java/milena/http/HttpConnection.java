@@ -45,7 +45,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
   /**
    * A client that takes longer for a response is cut off, so that the response's memory is freed.
    */
-  private static final int ANSWER_S = 20;
+  private static final int RESPONSE_S = 20;
 
   private final Routes routes;
   private final HostNames names;
@@ -80,15 +80,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     ctx.channel().config().setAutoRead(false); // until this one is answered
     takesChunks = request.protocolVersion().isKeepAliveDefault();
     String line = request.method() + " " + request.uri();
-    answer(ctx, request)
+    respond(ctx, request)
         .whenComplete(
-            (answer, failure) -> {
+            (response, failure) -> {
               if (failure != null) {
                 LOG.warn("{} has failed", line, failure);
               }
-              HttpAnswer sent =
+              HttpReply sent =
                   failure == null
-                      ? answer
+                      ? response
                       : profile
                           .errors()
                           .apply(500, "The request has failed. The node's log says why.");
@@ -96,16 +96,16 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             });
   }
 
-  private CompletionStage<HttpAnswer> answer(ChannelHandlerContext ctx, FullHttpRequest request) {
+  private CompletionStage<HttpReply> respond(ChannelHandlerContext ctx, FullHttpRequest request) {
     if (!request.decoderResult().isSuccess()) {
-      return refuse(400, "This is not an HTTP request.");
+      return reject(400, "This is not an HTTP request.");
     }
     InetSocketAddress own = (InetSocketAddress) ctx.channel().localAddress();
     InetSocketAddress peer = (InetSocketAddress) ctx.channel().remoteAddress();
     Optional<String> foreignHost = names.foreign(request.headers().get(HOST));
     // Elsewhere, Prometheus and load balancers come by any name, and only the console refuses.
     if (own.getAddress().isLoopbackAddress() && foreignHost.isPresent()) {
-      return refuse(421, HostNames.REFUSAL);
+      return reject(421, HostNames.REJECTION);
     }
     HttpRequest whole;
     try {
@@ -121,48 +121,48 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
               Optional.ofNullable(ctx.pipeline().get(SslHandler.class))
                   .map(tls -> tls.engine().getSession()));
     } catch (IllegalArgumentException e) {
-      return refuse(400, "The path or the query is wrong: " + e.getMessage());
+      return reject(400, "The path or the query is wrong: " + e.getMessage());
     }
     try {
       return routes
           .find(whole.path())
-          .map(handler -> handler.answer(whole))
-          .orElseGet(() -> refuse(404, "There is nothing at " + whole.path() + "."));
+          .map(handler -> handler.respond(whole))
+          .orElseGet(() -> reject(404, "There is nothing at " + whole.path() + "."));
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
-  private CompletionStage<HttpAnswer> refuse(int status, String reason) {
+  private CompletionStage<HttpReply> reject(int status, String reason) {
     return CompletableFuture.completedFuture(profile.errors().apply(status, reason));
   }
 
-  private void send(ChannelHandlerContext ctx, HttpAnswer answer) {
-    HttpAnswer.Body body = answer.body();
-    if (body instanceof HttpAnswer.Whole whole) {
-      readOn(ctx, ctx.writeAndFlush(response(answer, whole.bytes())));
-    } else if (body instanceof HttpAnswer.Pieces pieces) {
-      sendPieces(ctx, answer, pieces.source());
-    } else if (body instanceof HttpAnswer.Events events) {
-      ctx.writeAndFlush(beginning(answer));
+  private void send(ChannelHandlerContext ctx, HttpReply response) {
+    HttpReply.Body body = response.body();
+    if (body instanceof HttpReply.Whole whole) {
+      readOn(ctx, ctx.writeAndFlush(response(response, whole.bytes())));
+    } else if (body instanceof HttpReply.Pieces pieces) {
+      sendPieces(ctx, response, pieces.source());
+    } else if (body instanceof HttpReply.Events events) {
+      ctx.writeAndFlush(beginning(response));
       sendEvents(ctx, events.begin());
     }
   }
 
-  static HttpResponse response(HttpAnswer answer, ByteBuf body) {
+  static HttpResponse response(HttpReply response, ByteBuf body) {
     HttpResponse whole =
         new DefaultFullHttpResponse(
-            HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()), body);
+            HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(response.status()), body);
     whole.headers().set(CONTENT_LENGTH, body.readableBytes());
-    addHeaders(whole, answer);
+    addHeaders(whole, response);
     return whole;
   }
 
   private void sendPieces(
-      ChannelHandlerContext ctx, HttpAnswer answer, ChunkedInput<ByteBuf> source) {
+      ChannelHandlerContext ctx, HttpReply response, ChunkedInput<ByteBuf> source) {
     HttpChunkedInput pieces = new HttpChunkedInput(source);
     if (ctx.channel().isActive()) {
-      ctx.write(beginning(answer));
+      ctx.write(beginning(response));
       readOn(ctx, ctx.writeAndFlush(pieces));
     } else {
       closeUnsent(pieces);
@@ -178,26 +178,27 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
   }
 
   /** Reads the next request when the response is sent. */
-  private static void readOn(ChannelHandlerContext ctx, ChannelFuture answer) {
-    var deadline = ctx.executor().schedule(() -> ctx.close(), ANSWER_S, TimeUnit.SECONDS);
-    answer
+  private static void readOn(ChannelHandlerContext ctx, ChannelFuture response) {
+    var deadline = ctx.executor().schedule(() -> ctx.close(), RESPONSE_S, TimeUnit.SECONDS);
+    response
         .addListener(sent -> deadline.cancel(false))
         .addListener(ChannelFutureListener.CLOSE_ON_FAILURE)
         .addListener(sent -> ctx.channel().config().setAutoRead(true));
   }
 
   /** The headers of a response whose length isn't known yet. */
-  private HttpResponse beginning(HttpAnswer answer) {
+  private HttpResponse beginning(HttpReply response) {
     HttpResponse head =
-        new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()));
+        new DefaultHttpResponse(
+            HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(response.status()));
     HttpUtil.setTransferEncodingChunked(head, takesChunks);
-    addHeaders(head, answer);
+    addHeaders(head, response);
     return head;
   }
 
-  private static void addHeaders(HttpResponse response, HttpAnswer answer) {
+  private static void addHeaders(HttpResponse response, HttpReply reply) {
     response.headers().set("X-Content-Type-Options", "nosniff");
-    answer.headers().forEach(response.headers()::set);
+    reply.headers().forEach(response.headers()::set);
   }
 
   private void sendEvents(ChannelHandlerContext ctx, Function<EventStream, Runnable> begin) {

@@ -17,7 +17,7 @@ public record HttpProfile(
     String threadName,
     int threads,
     int connectionsMax,
-    BiFunction<Integer, String, HttpAnswer> errors,
+    BiFunction<Integer, String, HttpReply> errors,
     Function<Channel, CompletionStage<?>> prepare) {
   /** The port for health checks, metrics and the console. */
   public static final HttpProfile MONITORING =
@@ -25,6 +25,6 @@ public record HttpProfile(
           "milena-http",
           1,
           256,
-          HttpAnswer::text,
+          HttpReply::text,
           channel -> CompletableFuture.completedFuture(null));
 }

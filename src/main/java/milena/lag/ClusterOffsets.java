@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import milena.client.BrokerClient;
-import milena.kafka.api.Answers;
+import milena.kafka.api.Responses;
 import milena.kafka.api.data.ConsumerStats;
 import milena.kafka.api.data.ConsumerStatsRequest;
 import milena.metadata.ClusterImage;
@@ -198,7 +198,7 @@ public final class ClusterOffsets {
     return ask(
         partitions,
         partition -> new ListOffsetsPartition().setTimestamp(timestampMs),
-        answer -> Optional.of(answer.offset()));
+        response -> Optional.of(response.offset()));
   }
 
   /** Fetches the leaders' measurements of consumers. Earlier releases return none. */
@@ -216,7 +216,7 @@ public final class ClusterOffsets {
 
   private <T> CompletionStage<Map<TopicPartition, T>> ask(
       Collection<TopicPartition> partitions,
-      Function<TopicPartition, ListOffsetsPartition> question,
+      Function<TopicPartition, ListOffsetsPartition> request,
       Function<ListOffsetsPartitionResponse, Optional<T>> read) {
     Map<Integer, Map<String, ListOffsetsTopic>> byLeader = new HashMap<>();
     ToIntFunction<TopicPartition> leaderOf = leaders.get();
@@ -227,7 +227,7 @@ public final class ClusterOffsets {
             .computeIfAbsent(leader, any -> new HashMap<>())
             .computeIfAbsent(partition.topic(), name -> new ListOffsetsTopic().setName(name))
             .partitions()
-            .add(question.apply(partition).setPartitionIndex(partition.partition()));
+            .add(request.apply(partition).setPartitionIndex(partition.partition()));
       }
     }
     return askEach(byLeader, (leader, topics) -> ask(leader, topics.values(), read));
@@ -274,10 +274,10 @@ public final class ClusterOffsets {
 
   /** Sends all requests at once, each to its broker, and merges the responses. */
   static <A, Q, K, V> CompletionStage<Map<K, V>> askEach(
-      Map<A, Q> questions, BiFunction<A, Q, CompletionStage<Map<K, V>>> ask) {
-    List<CompletionStage<Map<K, V>>> answers = new ArrayList<>();
-    questions.forEach((addressee, question) -> answers.add(ask.apply(addressee, question)));
-    return Answers.all(answers)
+      Map<A, Q> requests, BiFunction<A, Q, CompletionStage<Map<K, V>>> ask) {
+    List<CompletionStage<Map<K, V>>> responses = new ArrayList<>();
+    requests.forEach((addressee, request) -> responses.add(ask.apply(addressee, request)));
+    return Responses.all(responses)
         .thenApply(
             all -> {
               Map<K, V> merged = new HashMap<>();

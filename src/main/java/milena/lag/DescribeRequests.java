@@ -41,21 +41,24 @@ record DescribeRequests(BrokerClient brokers, int coordinator) {
       case CLASSIC ->
           send(new DescribeGroupsRequestData().setGroups(names), 5)
               .thenApply(
-                  answer -> each(((DescribeGroupsResponseData) answer).groups(), this::classic));
+                  response ->
+                      each(((DescribeGroupsResponseData) response).groups(), this::classic));
       case CONSUMER ->
           send(new ConsumerGroupDescribeRequestData().setGroupIds(names), 1)
               .thenApply(
-                  answer ->
-                      each(((ConsumerGroupDescribeResponseData) answer).groups(), this::consumer));
+                  response ->
+                      each(
+                          ((ConsumerGroupDescribeResponseData) response).groups(), this::consumer));
       case SHARE ->
           send(new ShareGroupDescribeRequestData().setGroupIds(names), 1)
               .thenApply(
-                  answer -> each(((ShareGroupDescribeResponseData) answer).groups(), this::share));
+                  response ->
+                      each(((ShareGroupDescribeResponseData) response).groups(), this::share));
       case STREAMS ->
           send(new StreamsGroupDescribeRequestData().setGroupIds(names), 0)
               .thenApply(
-                  answer ->
-                      each(((StreamsGroupDescribeResponseData) answer).groups(), this::streams));
+                  response ->
+                      each(((StreamsGroupDescribeResponseData) response).groups(), this::streams));
       case UNKNOWN -> CompletableFuture.completedFuture(List.of());
     };
   }

@@ -22,7 +22,7 @@ import org.apache.kafka.common.TopicPartition;
  * Holds a group's lag and consumer for each partition, and the cause of the lag. The console, the
  * command line and the metrics all show this value.
  *
- * <p>A new value has only offsets. The partition leaders respond to its {@link #questions}, and
+ * <p>A new value has only offsets. The partition leaders respond to its {@link #requests}, and
  * {@link #with} adds the timestamps and measurements that they return.
  */
 public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
@@ -100,14 +100,14 @@ public record GroupLag(GroupListing group, List<PartitionLag> partitions) {
   }
 
   /** Returns the queries for the leaders of the partitions with the largest lag. */
-  public Map<TopicPartition, ConsumerStatsRequest> questions() {
+  public Map<TopicPartition, ConsumerStatsRequest> requests() {
     return behind()
         .sorted(Comparator.comparing(PartitionLag::records).reversed())
         .limit(MEASURED_MAX)
-        .collect(Collectors.toMap(PartitionLag::name, this::question));
+        .collect(Collectors.toMap(PartitionLag::name, this::request));
   }
 
-  private ConsumerStatsRequest question(PartitionLag partition) {
+  private ConsumerStatsRequest request(PartitionLag partition) {
     Member reader = reader(partition);
     return reader == null
         ? new ConsumerStatsRequest(partition.position(), null, null)

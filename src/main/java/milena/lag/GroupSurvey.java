@@ -47,8 +47,8 @@ public record GroupSurvey(BrokerClient brokers, ClusterOffsets offsets) {
     return brokers
         .call(coordinator, new ListGroupsRequestData(), LIST_VERSION)
         .thenApply(
-            answer ->
-                ((ListGroupsResponseData) answer)
+            response ->
+                ((ListGroupsResponseData) response)
                     .groups().stream().map(group -> listing(group, coordinator)).toList());
   }
 
@@ -159,7 +159,7 @@ public record GroupSurvey(BrokerClient brokers, ClusterOffsets offsets) {
 
   /** Adds what the leaders know of the partitions with the largest lag. */
   public CompletionStage<GroupLag> measure(GroupLag lag) {
-    return offsets.paces(lag.questions()).thenApply(lag::with);
+    return offsets.paces(lag.requests()).thenApply(lag::with);
   }
 
   /** The offsets from which groups go on, by name. A group whose request fails is left out. */

@@ -25,7 +25,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class LagSurvey {
   /** The times of further committed offsets stay unknown until others are found. */
-  private static final int MOST_QUESTIONS = 1000;
+  private static final int MAX_REQUESTS = 1000;
 
   /** A survey that is older says too little about the records since. */
   private static final long RECENT_MS = 60_000;
@@ -96,7 +96,7 @@ final class LagSurvey {
               known.containsKey(position) ? known.get(position) : estimate(each, nowMs);
           if (time != null) {
             found.put(position, time);
-          } else if (unknown.size() < MOST_QUESTIONS) {
+          } else if (unknown.size() < MAX_REQUESTS) {
             unknown.add(position);
           }
         }
@@ -124,23 +124,23 @@ final class LagSurvey {
     if (positions.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
-    Map<TopicPartition, ConsumerStatsRequest> questions = new HashMap<>();
+    Map<TopicPartition, ConsumerStatsRequest> requests = new HashMap<>();
     List<Position> later = new ArrayList<>();
     for (Position position : positions) {
-      ConsumerStatsRequest question = new ConsumerStatsRequest(position.offset(), null, null);
-      if (questions.putIfAbsent(position.partition(), question) != null) {
+      ConsumerStatsRequest request = new ConsumerStatsRequest(position.offset(), null, null);
+      if (requests.putIfAbsent(position.partition(), request) != null) {
         later.add(position);
       }
     }
     return offsets
-        .paces(questions)
+        .paces(requests)
         .thenCompose(
-            answers -> {
-              answers.forEach(
-                  (partition, answer) -> {
-                    if (answer.recordMs() >= 0) {
+            responses -> {
+              responses.forEach(
+                  (partition, response) -> {
+                    if (response.recordMs() >= 0) {
                       found.put(
-                          new Position(partition, questions.get(partition).position()), answer);
+                          new Position(partition, requests.get(partition).position()), response);
                     }
                   });
               return ask(later, found);

@@ -79,11 +79,11 @@ public record RetentionDefaults(Map<String, String> values) {
     SortedMap<String, String> overrides = new TreeMap<>();
     Set<?> policy = policy(now.get(POLICY));
     if (!own.containsKey(POLICY)) {
-      boolean mayCompactAnew =
+      boolean mayRecompact =
           policy.contains(TopicConfig.CLEANUP_POLICY_COMPACT) && !isClusterWide(POLICY, broker);
       String before =
           values.getOrDefault(
-              POLICY, mayCompactAnew ? TopicConfig.CLEANUP_POLICY_DELETE : now.get(POLICY));
+              POLICY, mayRecompact ? TopicConfig.CLEANUP_POLICY_DELETE : now.get(POLICY));
       if (!policy(before).equals(policy)) {
         overrides.put(POLICY, before);
         policy = policy(before);

@@ -35,7 +35,7 @@ public final class ReplicaCounter {
   }
 
   /** Counts an append that was rejected. */
-  public void refused(Errors error, int bytes) {
+  public void rejected(Errors error, int bytes) {
     if (!EXPECTED.contains(error)) {
       one(ReplicaCount.PRODUCE_FAILED);
     } else if (error == Errors.MESSAGE_TOO_LARGE) {

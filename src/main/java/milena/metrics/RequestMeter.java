@@ -17,7 +17,7 @@ public final class RequestMeter {
   final Distribution local = new Distribution();
   final Distribution remote = new Distribution();
   final Distribution throttled = new Distribution();
-  final Distribution answered = new Distribution();
+  final Distribution responded = new Distribution();
   final Distribution sending = new Distribution();
 
   RequestMeter(ApiKeys api) {
@@ -43,7 +43,7 @@ public final class RequestMeter {
    *     System.nanoTime}
    * @param startedNanos when its handler began
    * @param localNanos when this broker's own work was done, apart from waiting
-   * @param answeredNanos when the response was ready
+   * @param responseNanos when the response was ready
    * @param writtenNanos when its turn on the connection came
    * @param sentNanos when the system had taken the response's last byte
    */
@@ -51,13 +51,13 @@ public final class RequestMeter {
       long receivedNanos,
       long startedNanos,
       long localNanos,
-      long answeredNanos,
+      long responseNanos,
       long writtenNanos,
       long sentNanos) {
     queued.record((startedNanos - receivedNanos) / 1000);
     local.record((localNanos - startedNanos) / 1000);
-    remote.record((answeredNanos - localNanos) / 1000);
-    answered.record((writtenNanos - answeredNanos) / 1000);
+    remote.record((responseNanos - localNanos) / 1000);
+    responded.record((writtenNanos - responseNanos) / 1000);
     sending.record((sentNanos - writtenNanos) / 1000);
     total.record((sentNanos - receivedNanos) / 1000);
   }

@@ -34,7 +34,7 @@ public final class RequestMeters implements Metrics.Source {
           "RequestChannel",
           "RequestQueueSize",
           "Average number of requests waiting for a handler.");
-  private static final Family ANSWERED =
+  private static final Family RESPONDED =
       Family.gauge(
           GROUP,
           "RequestChannel",
@@ -54,7 +54,7 @@ public final class RequestMeters implements Metrics.Source {
               "Time that a request waits for replication or records.",
               m -> m.remote),
           time("ThrottleTimeMs", "Time for which a quota throttles the client.", m -> m.throttled),
-          time("ResponseQueueTimeMs", "Time that a response waits to be sent.", m -> m.answered),
+          time("ResponseQueueTimeMs", "Time that a response waits to be sent.", m -> m.responded),
           time("ResponseSendTimeMs", "Time to send a response.", m -> m.sending),
           figure("RequestBytes", "Size of requests.", 1, m -> m.bytes));
 
@@ -87,7 +87,7 @@ public final class RequestMeters implements Metrics.Source {
         shown.stream().flatMap(each -> each.meters.stream()).distinct().toList();
     List<RequestMeter> fetches = List.of(of(ApiKeys.FETCH), fetchOfFollowers);
     metrics.add(new WaitingRequests(all, m -> m.queued, clockMs, QUEUED));
-    metrics.add(new WaitingRequests(all, m -> m.answered, clockMs, ANSWERED));
+    metrics.add(new WaitingRequests(all, m -> m.responded, clockMs, RESPONDED));
     metrics.add(new WaitingRequests(fetches, m -> m.remote, clockMs, PARKED, "Fetch"));
     metrics.add(
         new WaitingRequests(
@@ -141,8 +141,8 @@ public final class RequestMeters implements Metrics.Source {
     void read(Samples samples) {
       boolean isUsed = ALWAYS_SHOWN.contains(request);
       for (int version = 0; version < meters.get(0).versions(); version++) {
-        int asked = version;
-        long requests = sum(meter -> meter.requests(asked));
+        int requested = version;
+        long requests = sum(meter -> meter.requests(requested));
         if (requests > 0) {
           isUsed = true;
           samples.add(REQUESTS, requests, request, Integer.toString(version));

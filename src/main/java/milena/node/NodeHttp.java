@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import milena.http.HttpAnswer;
 import milena.http.HttpHandler;
 import milena.http.HttpProfile;
+import milena.http.HttpReply;
 import milena.http.HttpRequest;
 import milena.http.HttpServer;
 import milena.http.metrics.MetricsPage;
@@ -110,10 +110,10 @@ final class NodeHttp implements AutoCloseable {
     return current == null ? Optional.of(whyStarting()) : current.obstacle();
   }
 
-  private CompletionStage<HttpAnswer> noConsole(HttpRequest request) {
+  private CompletionStage<HttpReply> noConsole(HttpRequest request) {
     String why = run == null ? whyStarting() : "it is starting, or it isn't a broker";
     return CompletableFuture.completedFuture(
-        HttpAnswer.text(503, "This node has no console: " + why));
+        HttpReply.text(503, "This node has no console: " + why));
   }
 
   private String whyStarting() {
@@ -124,11 +124,11 @@ final class NodeHttp implements AutoCloseable {
             .orElse("");
   }
 
-  private static CompletionStage<HttpAnswer> health(Supplier<Optional<String>> obstacle) {
+  private static CompletionStage<HttpReply> health(Supplier<Optional<String>> obstacle) {
     return CompletableFuture.completedFuture(
         obstacle
             .get()
-            .map(reason -> HttpAnswer.text(503, "no: " + reason))
-            .orElseGet(() -> HttpAnswer.text(200, "yes")));
+            .map(reason -> HttpReply.text(503, "no: " + reason))
+            .orElseGet(() -> HttpReply.text(200, "yes")));
   }
 }

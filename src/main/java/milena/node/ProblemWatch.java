@@ -57,7 +57,7 @@ final class ProblemWatch {
   private final Optional<BrokerParts> broker;
   private final Optional<StorageWatch> storage;
   private final Set<Path> directories = new HashSet<>();
-  private CompletableFuture<Void> diskLook = CompletableFuture.completedFuture(null);
+  private CompletableFuture<Void> diskCheck = CompletableFuture.completedFuture(null);
   private Object checkedSettings;
   private boolean hasFailed;
   private volatile long checkedMs = Time.SYSTEM.hiResClockMs();
@@ -96,7 +96,7 @@ final class ProblemWatch {
   }
 
   void start() {
-    core.every(INTERVAL, this::look);
+    core.every(INTERVAL, this::check);
     core.metrics().add(voters);
   }
 
@@ -111,7 +111,7 @@ final class ProblemWatch {
         : Optional.empty();
   }
 
-  private synchronized void look() {
+  private synchronized void check() {
     try {
       if (state.isRunning()) {
         checkedMs = Time.SYSTEM.hiResClockMs();
@@ -134,24 +134,24 @@ final class ProblemWatch {
                 .registration()
                 .lease()
                 .ignoreClockJump(
-                    clock.look(System.currentTimeMillis(), Time.SYSTEM.hiResClockMs())));
+                    clock.check(System.currentTimeMillis(), Time.SYSTEM.hiResClockMs())));
     broker.ifPresent(parts -> clock.reportAhead(parts.registration().lease().clockAheadMs()));
     ClusterImage image = core.images().current();
     checkQuorum(image);
-    links.ifPresent(each -> each.look(image));
+    links.ifPresent(each -> each.check(image));
     clients.forEach(each -> each.report(core.problems()));
     features.forEach(feature -> feature.check(image));
     if (!core.config().tier().isEnabled() && image.configs() != checkedSettings) {
       checkedSettings = image.configs();
-      lookForTieredTopics(image);
+      checkForTieredTopics(image);
     }
     if (broker.isPresent()
         && features.stream()
             .noneMatch(each -> each.taggedHandlers().containsKey(TaggedField.MIRROR_QUERY))) {
-      lookForMirrorSources(image);
+      checkForMirrorSources(image);
     }
-    if (diskLook.isDone()) { // a disk that hangs gets one thread at most
-      diskLook = CompletableFuture.runAsync(this::lookAtDisks, core.blocking());
+    if (diskCheck.isDone()) { // a disk that hangs gets one thread at most
+      diskCheck = CompletableFuture.runAsync(this::checkDisks, core.blocking());
     }
   }
 
@@ -166,17 +166,17 @@ final class ProblemWatch {
         id -> image.membership().nodes().containsKey(id) && !silent.contains(id),
         Time.SYSTEM.hiResClockMs());
     if (stalledMs == 0) { // frozen metadata says nothing about other nodes
-      absences.look(image, quorum.leader(), silent, Set.copyOf(core.refusing()));
+      absences.check(image, quorum.leader(), silent, Set.copyOf(core.refusing()));
     }
   }
 
-  private void lookAtDisks() {
-    disks.look(directories);
-    storage.ifPresent(watch -> watch.look(core.images().current(), System.currentTimeMillis()));
+  private void checkDisks() {
+    disks.check(directories);
+    storage.ifPresent(watch -> watch.check(core.images().current(), System.currentTimeMillis()));
   }
 
   /** Only the controller's store is checked when a topic becomes tiered. */
-  private void lookForTieredTopics(ClusterImage image) {
+  private void checkForTieredTopics(ClusterImage image) {
     int nodeId = core.config().nodeId();
     // With plugins, a controller has only the enabling setting, and remote storage has no seal.
     boolean needsNone =
@@ -190,7 +190,7 @@ final class ProblemWatch {
   }
 
   /** Only the broker that serves {@code milena mirror start} is checked when a source is added. */
-  private void lookForMirrorSources(ClusterImage image) {
+  private void checkForMirrorSources(ClusterImage image) {
     if (HiddenConfig.MIRROR_SOURCES.in(image).isEmpty()) {
       core.problems().end(NO_SOURCES, null);
     } else {

@@ -95,7 +95,7 @@ final class SettingsCheck {
         }
       }
     } catch (SettingsException e) {
-      throw KafkaListeners.refusal(config, e);
+      throw KafkaListeners.rejection(config, e);
     }
   }
 
@@ -188,7 +188,7 @@ final class SettingsCheck {
           security
               .exchange(login.mechanism(), InetAddress.getLoopbackAddress(), null)
               .evaluate(login.first());
-      if (outcome instanceof SaslOutcome.Refused) {
+      if (outcome instanceof SaslOutcome.Rejected) {
         warnings.add(
             ("Listener %s rejects this broker's own user and password, and so will other"
                     + " brokers with the same users. Compare username and password with the user_"

@@ -55,11 +55,11 @@ public final class BatchValidator implements AutoCloseable {
       long maxTimestamp,
       long appendTimeMs) {
 
-    private static Outcome refused(Errors error, String message) {
+    private static Outcome rejected(Errors error, String message) {
       return new Outcome(error, null, message, List.of(), null, 0, -1, -1);
     }
 
-    private static Outcome refused(Flaw flaw, String message) {
+    private static Outcome rejected(Flaw flaw, String message) {
       return new Outcome(Errors.INVALID_RECORD, flaw, message, List.of(), null, 0, -1, -1);
     }
 
@@ -85,9 +85,9 @@ public final class BatchValidator implements AutoCloseable {
     try {
       return check(records, config, origin, nowMs);
     } catch (InvalidRecordException e) {
-      return Outcome.refused(Errors.INVALID_RECORD, e.getMessage());
+      return Outcome.rejected(Errors.INVALID_RECORD, e.getMessage());
     } catch (CodecUnavailableException e) {
-      return Outcome.refused(Errors.KAFKA_STORAGE_ERROR, e.getMessage());
+      return Outcome.rejected(Errors.KAFKA_STORAGE_ERROR, e.getMessage());
     } finally {
       walk.close();
       cursor.release();
@@ -104,24 +104,24 @@ public final class BatchValidator implements AutoCloseable {
     while (batches.next()) {
       RecordBatch batch = batches.batch();
       if (origin instanceof AppendOrigin.Client && end > from) {
-        return Outcome.refused(
+        return Outcome.rejected(
             Errors.INVALID_RECORD, "A produce request has one record batch for each partition");
       }
-      Outcome refusal = checkHeader(batch, config, origin);
-      if (refusal != null) {
-        return refusal;
+      Outcome rejection = checkHeader(batch, config, origin);
+      if (rejection != null) {
+        return rejection;
       }
       if (!batch.isControl()) {
-        refusal = checkRecords(batch, config, nowMs);
-        if (refusal != null) {
-          return refusal;
+        rejection = checkRecords(batch, config, nowMs);
+        if (rejection != null) {
+          return rejection;
         }
       } else {
         maxTimestamp = batch.maxTimestamp();
         consecutive = true;
       }
       int sizeBefore = batch.sizeInBytes();
-      ByteBuffer made = madeAnew(batch, config, origin, nowMs);
+      ByteBuffer made = recreated(batch, config, origin, nowMs);
       if (made == null) {
         stamp(batch, config, nowMs);
         if (rebuilt != null) {
@@ -144,9 +144,9 @@ public final class BatchValidator implements AutoCloseable {
       newest = Math.max(newest, maxTimestamp);
       end = batches.position() + sizeBefore;
     }
-    Outcome refusal = checkEnding(records, end == from);
-    if (refusal != null) {
-      return refusal;
+    Outcome rejection = checkEnding(records, end == from);
+    if (rejection != null) {
+      return rejection;
     }
     boolean stamped = config.batches().timestampType() == TimestampType.LOG_APPEND_TIME;
     return new Outcome(
@@ -165,18 +165,18 @@ public final class BatchValidator implements AutoCloseable {
     if (batches.ending() == RecordBatches.Ending.MALFORMED) {
       byte magic = records.get(batches.position() + RecordBatch.MAGIC);
       return magic == 0 || magic == 1
-          ? Outcome.refused(Flaw.VERSION, "Record batches must be of version 2, not " + magic)
-          : Outcome.refused(Errors.CORRUPT_MESSAGE, "The data is not a record batch");
+          ? Outcome.rejected(Flaw.VERSION, "Record batches must be of version 2, not " + magic)
+          : Outcome.rejected(Errors.CORRUPT_MESSAGE, "The data is not a record batch");
     }
     return nothingWhole
-        ? Outcome.refused(Errors.INVALID_RECORD, "The record batch is incomplete")
+        ? Outcome.rejected(Errors.INVALID_RECORD, "The record batch is incomplete")
         : null;
   }
 
   private static Outcome checkHeader(RecordBatch batch, LogConfig config, AppendOrigin origin) {
     boolean client = origin instanceof AppendOrigin.Client;
     if (client && batch.baseOffset() != 0) {
-      return Outcome.refused(
+      return Outcome.rejected(
           Flaw.OFFSETS_OR_SEQUENCE,
           "A producer's batch has the base offset 0, not " + batch.baseOffset());
     }
@@ -184,34 +184,34 @@ public final class BatchValidator implements AutoCloseable {
       return tooLarge(batch.sizeInBytes(), config);
     }
     if (!batch.isCrcValid()) {
-      return Outcome.refused(
+      return Outcome.rejected(
           Errors.CORRUPT_MESSAGE,
           "The batch's checksum is " + batch.computeCrc() + ", not " + batch.crc());
     }
     if (batch.isEncrypted()) {
-      return Outcome.refused(Errors.INVALID_RECORD, "Attribute bit 15 is reserved for the broker");
+      return Outcome.rejected(Errors.INVALID_RECORD, "Attribute bit 15 is reserved for the broker");
     }
     if (batch.compressionId() > CompressionType.ZSTD.id) {
-      return Outcome.refused(
+      return Outcome.rejected(
           Errors.UNSUPPORTED_COMPRESSION_TYPE,
           "There is no compression type " + batch.compressionId());
     }
     if (client) {
       int count = batch.recordCount();
       if (count <= 0) {
-        return Outcome.refused(
+        return Outcome.rejected(
             Flaw.OFFSETS_OR_SEQUENCE, "A batch can't have " + count + " records");
       }
       if (batch.lastOffsetDelta() != count - 1) {
-        return Outcome.refused(
+        return Outcome.rejected(
             Flaw.OFFSETS_OR_SEQUENCE,
             count + " records do not end at offset delta " + batch.lastOffsetDelta());
       }
       if (batch.isControl()) {
-        return Outcome.refused(Errors.INVALID_RECORD, "Clients can't write control records");
+        return Outcome.rejected(Errors.INVALID_RECORD, "Clients can't write control records");
       }
       if (batch.hasProducerId() && batch.baseSequence() < 0) {
-        return Outcome.refused(
+        return Outcome.rejected(
             Flaw.OFFSETS_OR_SEQUENCE,
             "An idempotent producer's batch can't begin at sequence " + batch.baseSequence());
       }
@@ -220,7 +220,7 @@ public final class BatchValidator implements AutoCloseable {
   }
 
   private static Outcome tooLarge(int size, LogConfig config) {
-    return Outcome.refused(
+    return Outcome.rejected(
         Errors.MESSAGE_TOO_LARGE,
         "The batch has " + size + " bytes, more than the topic's " + config.batches().maxBytes());
   }
@@ -238,13 +238,13 @@ public final class BatchValidator implements AutoCloseable {
     for (int i = 0; walk.next(); i++) {
       long timestamp = walk.timestampMs();
       if (config.compaction().enabled() && !walk.hasKey()) {
-        refuse(i, Errors.INVALID_RECORD, "A compacted topic can't accept a record without a key");
+        reject(i, Errors.INVALID_RECORD, "A compacted topic can't accept a record without a key");
       } else if (createTime && timestamp != RecordBatch.NO_TIMESTAMP) {
         if (isOutOfRange(timestamp, config, nowMs)) {
-          refuse(i, Errors.INVALID_TIMESTAMP, outOfRange(timestamp, config, nowMs));
+          reject(i, Errors.INVALID_TIMESTAMP, outOfRange(timestamp, config, nowMs));
         }
       } else if (stampedBySender) {
-        refuse(i, Errors.INVALID_TIMESTAMP, "A producer can't stamp records with an append time");
+        reject(i, Errors.INVALID_TIMESTAMP, "A producer can't stamp records with an append time");
       }
       consecutive &= walk.offset() == baseOffset + i;
       if (timestamp > maxTimestamp) {
@@ -288,7 +288,7 @@ public final class BatchValidator implements AutoCloseable {
         + nowMs;
   }
 
-  private void refuse(int index, Errors error, String message) {
+  private void reject(int index, Errors error, String message) {
     if (invalid == null) {
       invalid = new ArrayList<>();
     }
@@ -309,7 +309,7 @@ public final class BatchValidator implements AutoCloseable {
   }
 
   /** Rebuilds the batch as the topic requires; null if it is fine as it is. */
-  private ByteBuffer madeAnew(
+  private ByteBuffer recreated(
       RecordBatch batch, LogConfig config, AppendOrigin origin, long nowMs) {
     CompressionType has = batch.compressionType();
     Compression wanted =

@@ -49,7 +49,7 @@ public final class FollowerState {
    * @param moved null unless only remote storage has the records at the follower's log end
    * @param gap the highest offsets that neither remote storage nor the leader has; null for none
    */
-  public record Answer(
+  public record Response(
       long highWatermark,
       long logStart,
       OffsetAndEpoch diverging,
@@ -58,7 +58,8 @@ public final class FollowerState {
       TieredHistory moved,
       OffsetRange gap) {
     /** The response for a topic without tiering. */
-    public Answer(long highWatermark, long logStart, OffsetAndEpoch diverging, boolean outOfRange) {
+    public Response(
+        long highWatermark, long logStart, OffsetAndEpoch diverging, boolean outOfRange) {
       this(highWatermark, logStart, diverging, outOfRange, -1, null, null);
     }
   }
@@ -86,25 +87,25 @@ public final class FollowerState {
    * @param endOfEpoch finds the largest epoch of this log at or below the given one, and its end
    *     offset; epoch -1 when there is none
    */
-  public Step onAnswer(Answer answer, long logEnd, IntFunction<OffsetAndEpoch> endOfEpoch) {
+  public Step onResponse(Response response, long logEnd, IntFunction<OffsetAndEpoch> endOfEpoch) {
     forgetTieredEnd();
-    if (answer.moved() != null) {
-      gap = answer.gap();
-      if (gap != null && answer.moved().epochs().epochOf(logEnd - 1) >= 0) {
+    if (response.moved() != null) {
+      gap = response.gap();
+      if (gap != null && response.moved().epochs().epochOf(logEnd - 1) >= 0) {
         // The log agrees with the leader's, and only committed records may fill the gap.
-        onTaken(answer.highWatermark(), logEnd);
+        onTaken(response.highWatermark(), logEnd);
       }
-      return new StartBehind(answer.moved());
+      return new StartBehind(response.moved());
     }
-    if (answer.outOfRange()) {
-      return new StartAt(answer.logStart());
+    if (response.outOfRange()) {
+      return new StartAt(response.logStart());
     }
-    if (answer.diverging() == null) {
-      tieredEnd = answer.tieredEnd();
-      gap = answer.gap();
+    if (response.diverging() == null) {
+      tieredEnd = response.tieredEnd();
+      gap = response.gap();
       return Take.RECORDS;
     }
-    OffsetAndEpoch leaders = answer.diverging();
+    OffsetAndEpoch leaders = response.diverging();
     OffsetAndEpoch own = endOfEpoch.apply(leaders.leaderEpoch());
     // If both logs have the epoch, they agree up to the nearer end. Otherwise the leader has
     // none of the records after the follower's older epoch.

@@ -255,7 +255,7 @@ public final class LeaderState {
    *
    * @param proposedAt the proposal's partition epoch
    */
-  public void onRefused(int proposedAt, Errors error, long nowMs) {
+  public void onRejected(int proposedAt, Errors error, long nowMs) {
     if (!inSync.isPending() || proposedAt != partitionEpoch) {
       return; // a later decision has replaced it
     }

@@ -63,12 +63,14 @@ public final class RefetchCheck {
   }
 
   /** Takes the response to a fetch from the next offset, or from an earlier one. */
-  public Result onAnswer(FollowerState.Answer answer, ByteBuffer records) {
-    boolean isDeleted = answer.logStart() > nextOffset;
-    if (!skipTo(answer.logStart())) {
+  public Result onResponse(FollowerState.Response response, ByteBuffer records) {
+    boolean isDeleted = response.logStart() > nextOffset;
+    if (!skipTo(response.logStart())) {
       return Result.KEEP_LOG;
     }
-    if (answer.diverging() != null || answer.moved() != null || answer.outOfRange() && !isDeleted) {
+    if (response.diverging() != null
+        || response.moved() != null
+        || response.outOfRange() && !isDeleted) {
       return Result.REFETCH;
     }
     for (RecordBatches batches = new RecordBatches().wrap(records);
@@ -78,7 +80,9 @@ public final class RefetchCheck {
         return result;
       }
     }
-    return nextOffset < Math.min(logEnd, answer.highWatermark()) ? Result.CONTINUE : Result.REFETCH;
+    return nextOffset < Math.min(logEnd, response.highWatermark())
+        ? Result.CONTINUE
+        : Result.REFETCH;
   }
 
   private Result onBatch(RecordBatch batch) {

@@ -209,8 +209,8 @@ public final class MilenaClient implements AutoCloseable {
     }
 
     /** Sets the timeout for joining. */
-    public Builder timeout(Duration patience) {
-      this.timeout = patience;
+    public Builder timeout(Duration timeout) {
+      this.timeout = timeout;
       return this;
     }
 

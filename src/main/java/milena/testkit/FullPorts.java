@@ -13,7 +13,7 @@ import java.util.List;
  * dropped, as in a cut network.
  */
 final class FullPorts {
-  private static final int PATIENCE_MS = 100;
+  private static final int TIMEOUT_MS = 100;
 
   /** Longer queues ({@code socket.listen.backlog.size}) are not filled. */
   private static final int LONGEST_QUEUE = 1_000;
@@ -32,7 +32,7 @@ final class FullPorts {
     for (int i = 0; i < LONGEST_QUEUE; i++) {
       Socket next = new Socket();
       try {
-        next.connect(here, PATIENCE_MS);
+        next.connect(here, TIMEOUT_MS);
         waiting.add(next);
       } catch (IOException full) {
         close(next);

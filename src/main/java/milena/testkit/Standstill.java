@@ -30,7 +30,7 @@ public final class Standstill {
           "50");
 
   /** Time for busy threads to finish their present task. */
-  private static final long PATIENCE_SECONDS = 5;
+  private static final long TIMEOUT_SECONDS = 5;
 
   private final CountDownLatch over = new CountDownLatch(1);
   private FullPorts closed = new FullPorts(List.of());
@@ -125,8 +125,8 @@ public final class Standstill {
 
     /** The first thread determines the number of threads. */
     void await() throws InterruptedException {
-      if (held.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS) && threads > 1) {
-        held.tryAcquire(threads - 1, PATIENCE_SECONDS, TimeUnit.SECONDS);
+      if (held.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS) && threads > 1) {
+        held.tryAcquire(threads - 1, TIMEOUT_SECONDS, TimeUnit.SECONDS);
       }
     }
   }

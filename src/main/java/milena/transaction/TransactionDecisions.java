@@ -24,7 +24,7 @@ import milena.transaction.message.TransactionResponse.Described;
 import milena.transaction.message.TransactionResponse.Done;
 import milena.transaction.message.TransactionResponse.Identity;
 import milena.transaction.message.TransactionResponse.NeedsProducerId;
-import milena.transaction.message.TransactionResponse.Refused;
+import milena.transaction.message.TransactionResponse.Rejected;
 import milena.transaction.message.TransactionResponse.Verified;
 import milena.transaction.message.TransactionState;
 import org.apache.kafka.common.TopicPartition;
@@ -112,18 +112,18 @@ public final class TransactionDecisions {
     if (request instanceof Expire expire && state.hasBeenIdleFor(expire.expirationMs(), nowMs)) {
       return new TransactionDecision(null, true, new Done());
     }
-    return answer(request instanceof Describe ? new Described(state) : new Done());
+    return respond(request instanceof Describe ? new Described(state) : new Done());
   }
 
   private TransactionDecision decideOnUnknown(TransactionRequest request) {
     if (request instanceof Describe) {
-      return refuse(Errors.TRANSACTIONAL_ID_NOT_FOUND);
+      return reject(Errors.TRANSACTIONAL_ID_NOT_FOUND);
     }
     boolean fromProducer =
         request instanceof AddPartitions
             || request instanceof VerifyPartitions
             || request instanceof End;
-    return fromProducer ? refuse(Errors.INVALID_PRODUCER_ID_MAPPING) : answer(new Done());
+    return fromProducer ? reject(Errors.INVALID_PRODUCER_ID_MAPPING) : respond(new Done());
   }
 
   private TransactionDecision init(Init request) {
@@ -131,7 +131,7 @@ public final class TransactionDecisions {
       return initWithFreshId(request);
     }
     if (state.state().isPrepared()) {
-      return refuse(Errors.CONCURRENT_TRANSACTIONS);
+      return reject(Errors.CONCURRENT_TRANSACTIONS);
     }
     boolean takesOver = request.producer().equals(ProducerIdAndEpoch.NONE);
     if (!takesOver && request.producer().equals(state.lastProducer())) {
@@ -139,14 +139,14 @@ public final class TransactionDecisions {
       return init(request, state.producer());
     }
     if (!takesOver && !request.producer().equals(state.producer())) {
-      return refuse(Errors.PRODUCER_FENCED);
+      return reject(Errors.PRODUCER_FENCED);
     }
     if (state.state() == TransactionState.ONGOING) {
       return close(
           false,
           EPOCH_PER_TRANSACTION,
           request.producer(),
-          aborted -> new Refused(Errors.CONCURRENT_TRANSACTIONS));
+          aborted -> new Rejected(Errors.CONCURRENT_TRANSACTIONS));
     }
     return isExhausted(state.producer())
         ? initWithFreshId(request)
@@ -155,7 +155,7 @@ public final class TransactionDecisions {
 
   private TransactionDecision initWithFreshId(Init request) {
     return freshProducerId == NO_PRODUCER_ID
-        ? answer(new NeedsProducerId())
+        ? respond(new NeedsProducerId())
         : init(request, new ProducerIdAndEpoch(freshProducerId, (short) 0));
   }
 
@@ -177,15 +177,15 @@ public final class TransactionDecisions {
   private TransactionDecision addPartitions(AddPartitions request) {
     // First, since the producer may already use the identity that follows.
     if (state.state().isPrepared()) {
-      return refuse(Errors.CONCURRENT_TRANSACTIONS);
+      return reject(Errors.CONCURRENT_TRANSACTIONS);
     }
     Errors fenced = fenced(request.producer());
     if (fenced != Errors.NONE) {
-      return refuse(fenced);
+      return reject(fenced);
     }
     boolean open = state.state() == TransactionState.ONGOING;
     if (open && state.partitions().containsAll(request.partitions())) {
-      return answer(new Done());
+      return respond(new Done());
     }
     Set<TopicPartition> partitions = new LinkedHashSet<>(state.partitions());
     partitions.addAll(request.partitions());
@@ -206,54 +206,54 @@ public final class TransactionDecisions {
   private TransactionDecision verifyPartitions(VerifyPartitions request) {
     Errors fenced = fenced(request.producer());
     if (fenced != Errors.NONE) {
-      return refuse(fenced);
+      return reject(fenced);
     }
     if (state.state().isPrepared()) {
-      return refuse(Errors.CONCURRENT_TRANSACTIONS);
+      return reject(Errors.CONCURRENT_TRANSACTIONS);
     }
     Set<TopicPartition> missing = new LinkedHashSet<>(request.partitions());
     missing.removeAll(state.partitions());
-    return answer(new Verified(missing));
+    return respond(new Verified(missing));
   }
 
   /** EndTxn up to v4: the producer keeps its epoch, so a repeated request looks like a new one. */
   private TransactionDecision endInSameEpoch(End request) {
     Errors fenced = fenced(request.producer());
     if (fenced != Errors.NONE) {
-      return refuse(fenced);
+      return reject(fenced);
     }
     if (state.state().isPrepared()) {
-      return refuse(Errors.CONCURRENT_TRANSACTIONS);
+      return reject(Errors.CONCURRENT_TRANSACTIONS);
     }
-    return state.state() == TransactionState.ONGOING ? close(request) : answerRepeated(request);
+    return state.state() == TransactionState.ONGOING ? close(request) : respondToRepeated(request);
   }
 
   /** EndTxn from v5 on: a repeated request has the epoch before. */
   private TransactionDecision end(End request) {
     if (state.state().isPrepared()) {
-      return refuse(Errors.CONCURRENT_TRANSACTIONS);
+      return reject(Errors.CONCURRENT_TRANSACTIONS);
     }
     if (request.producer().equals(state.lastProducer())) {
       return state.state() == TransactionState.EMPTY
-          ? refuse(Errors.PRODUCER_FENCED)
-          : answerRepeated(request);
+          ? reject(Errors.PRODUCER_FENCED)
+          : respondToRepeated(request);
     }
     Errors fenced = fenced(request.producer());
     if (fenced != Errors.NONE) {
-      return refuse(fenced);
+      return reject(fenced);
     }
     // The client may not know whether its records opened a transaction: then it aborts.
     return state.state() == TransactionState.ONGOING || !request.commit()
         ? close(request)
-        : refuse(Errors.INVALID_TXN_STATE);
+        : reject(Errors.INVALID_TXN_STATE);
   }
 
-  private TransactionDecision answerRepeated(End request) {
+  private TransactionDecision respondToRepeated(End request) {
     TransactionState completed =
         request.commit() ? TransactionState.COMPLETE_COMMIT : TransactionState.COMPLETE_ABORT;
     return state.state() == completed
-        ? answer(new Identity(state.producer()))
-        : refuse(Errors.INVALID_TXN_STATE);
+        ? respond(new Identity(state.producer()))
+        : reject(Errors.INVALID_TXN_STATE);
   }
 
   private TransactionDecision close(End request) {
@@ -277,7 +277,7 @@ public final class TransactionDecisions {
     boolean newEpoch = transactionVersion >= EPOCH_PER_TRANSACTION;
     boolean needsId = newEpoch && isExhausted(state.producer());
     if (needsId && freshProducerId == NO_PRODUCER_ID) {
-      return answer(new NeedsProducerId());
+      return respond(new NeedsProducerId());
     }
     TransactionMetadata prepared =
         new TransactionMetadata(
@@ -296,7 +296,7 @@ public final class TransactionDecisions {
 
   private TransactionDecision markersWritten(MarkersWritten request) {
     if (!state.state().isPrepared() || request.preparedMs() != state.updatedMs()) {
-      return answer(new Done());
+      return respond(new Done());
     }
     Set<TopicPartition> remaining = new LinkedHashSet<>(state.partitions());
     remaining.removeAll(request.partitions());
@@ -341,11 +341,11 @@ public final class TransactionDecisions {
     return new TransactionDecision(next, true, response);
   }
 
-  private TransactionDecision refuse(Errors error) {
-    return answer(new Refused(error));
+  private TransactionDecision reject(Errors error) {
+    return respond(new Rejected(error));
   }
 
-  private TransactionDecision answer(TransactionResponse response) {
+  private TransactionDecision respond(TransactionResponse response) {
     return new TransactionDecision(state, false, response);
   }
 }

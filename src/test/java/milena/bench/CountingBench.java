@@ -37,7 +37,7 @@ public class CountingBench {
     long started = System.nanoTime();
     long returned = System.nanoTime();
     long written = System.nanoTime();
-    long answered = System.nanoTime();
+    long responded = System.nanoTime();
     long taken = System.nanoTime();
     long sent = System.nanoTime();
     topic.one(ReplicaCount.PRODUCED);
@@ -46,6 +46,6 @@ public class CountingBench {
     requests.request((short) 12, 250);
     requests.throttled(0);
     requests.error((short) 0);
-    requests.times(started, returned, written, answered, taken, sent);
+    requests.times(started, returned, written, responded, taken, sent);
   }
 }

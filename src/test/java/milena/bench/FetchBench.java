@@ -94,9 +94,9 @@ public class FetchBench {
             Optional.empty());
     FetchRequestData first = request().setSessionEpoch(0);
     first.topics().add(new FetchTopic().setTopic("t").setPartitions(all));
-    FetchResult answer = answer(first);
-    session = answer.sessionId();
-    answer.close();
+    FetchResult response = respond(first);
+    session = response.sessionId();
+    response.close();
   }
 
   @TearDown
@@ -109,16 +109,16 @@ public class FetchBench {
     return new FetchRequestData().setMaxWaitMs(0).setMinBytes(1).setMaxBytes(50 << 20);
   }
 
-  private FetchResult answer(FetchRequestData request) {
+  private FetchResult respond(FetchRequestData request) {
     return (FetchResult) handler.handle(context, request).toCompletableFuture().join();
   }
 
   /** An incremental fetch of a session: one partition has a batch, the others are idle. */
   @Benchmark
   public int plan() {
-    FetchResult answer = answer(request().setSessionId(session).setSessionEpoch(epoch++));
-    answer.close();
-    return answer.responses().size();
+    FetchResult response = respond(request().setSessionId(session).setSessionEpoch(epoch++));
+    response.close();
+    return response.responses().size();
   }
 
   /** From an offset to the bytes of its batch, by the index and the headers behind it. */

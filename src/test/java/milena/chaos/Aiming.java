@@ -45,13 +45,13 @@ final class Aiming implements Faults.Aim {
         });
   }
 
-  private interface Question {
+  private interface Request {
     int ask() throws ExecutionException, InterruptedException, TimeoutException;
   }
 
-  private static int ask(Question question) {
+  private static int ask(Request request) {
     try {
-      return question.ask();
+      return request.ask();
     } catch (ExecutionException | TimeoutException e) {
       return -1;
     } catch (InterruptedException e) {

@@ -50,9 +50,9 @@ abstract class Changes {
    *
    * @return what stood in the way; null when the change was made
    */
-  final Throwable failure(KafkaFuture<?> answer) throws InterruptedException {
+  final Throwable failure(KafkaFuture<?> response) throws InterruptedException {
     try {
-      answer.get();
+      response.get();
       return null;
     } catch (ExecutionException e) {
       diary.accept("  admin: " + e.getCause());

@@ -65,10 +65,10 @@ import org.scalatestplus.junit.JUnitSuite;
 public class ClientProgramsIT extends JUnitSuite {
   private static final long SOON_MS = 4_000;
 
-  private static final int PATIENCE_SECONDS = 180;
+  private static final int TIMEOUT_SECONDS = 180;
 
   /** Beyond all patience: who dies is known by a port that is refused, or never. */
-  private static final int SESSION_SECONDS = 2 * PATIENCE_SECONDS;
+  private static final int SESSION_SECONDS = 2 * TIMEOUT_SECONDS;
 
   private static Path home;
   private static ProcessCluster cluster;
@@ -125,7 +125,7 @@ public class ClientProgramsIT extends JUnitSuite {
     assertTrue(
         "all nodes are up",
         ProcessCluster.await(
-            PATIENCE_SECONDS, () -> cluster.nodes().stream().allMatch(NodeProcess::isUp)));
+            TIMEOUT_SECONDS, () -> cluster.nodes().stream().allMatch(NodeProcess::isUp)));
   }
 
   @After
@@ -301,13 +301,13 @@ public class ClientProgramsIT extends JUnitSuite {
 
   private void stopWriting() throws Exception {
     stopWriting.shutdown();
-    written.toCompletableFuture().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    written.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   private void assertExactlyTheAcknowledgedArrive() throws Exception {
     stopWriting();
     until("all is read", () -> seen.size() >= acknowledged.size());
-    reading.shutdown().toCompletableFuture().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    reading.shutdown().toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     assertEquals(List.copyOf(acknowledged), seen.stream().sorted().toList());
   }
 
@@ -326,7 +326,7 @@ public class ClientProgramsIT extends JUnitSuite {
   private void until(String what, BooleanSupplier holds) {
     boolean held =
         ProcessCluster.await(
-            PATIENCE_SECONDS,
+            TIMEOUT_SECONDS,
             () -> {
               if (written != null && written.toCompletableFuture().isCompletedExceptionally()) {
                 written.toCompletableFuture().join();

@@ -162,8 +162,8 @@ final class EncryptedTopics extends Changes {
         }
       }
     }
-    String folder = file.getParent().getFileName().toString();
-    if (kinds.contains(false) && ALWAYS.stream().anyMatch(t -> folder.startsWith(t + "-"))) {
+    String directory = file.getParent().getFileName().toString();
+    if (kinds.contains(false) && ALWAYS.stream().anyMatch(t -> directory.startsWith(t + "-"))) {
       history.found(Kind.IN_CLEAR, "a plain batch is in " + file);
     }
     if (kinds.size() > 1) {

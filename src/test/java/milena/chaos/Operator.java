@@ -78,7 +78,7 @@ final class Operator {
     boolean require(String what, BooleanSupplier condition) {
       boolean holds =
           ProcessCluster.await(
-              PATIENCE_SECONDS,
+              TIMEOUT_SECONDS,
               () -> {
                 faults.noticeTheDead();
                 return condition.getAsBoolean();
@@ -91,7 +91,7 @@ final class Operator {
     }
   }
 
-  private static final int PATIENCE_SECONDS = 240;
+  private static final int TIMEOUT_SECONDS = 240;
 
   private final Scene scene;
   private final Set<Action> wanted;

@@ -80,8 +80,8 @@ final class Rereaders {
         try {
           read(consumer, known, "rereader-" + turn);
           reads.merge(topic, 1, Integer::sum);
-        } catch (OffsetOutOfRangeException refusal) {
-          refusal.offsetOutOfRangePartitions().forEach(this::refused);
+        } catch (OffsetOutOfRangeException rejection) {
+          rejection.offsetOutOfRangePartitions().forEach(this::rejected);
         } catch (TimeoutException | ExecutionException fault) {
           // The next read starts over.
         }
@@ -92,7 +92,7 @@ final class Rereaders {
     }
   }
 
-  private void refused(TopicPartition at, long offset) {
+  private void rejected(TopicPartition at, long offset) {
     if (offset >= history.deletable(at)) {
       history.found(Kind.RESET, at + " has no offset " + offset);
     }

@@ -90,10 +90,10 @@ public class RollingRestartIT extends JUnitSuite {
   }
 
   private static List<Path> releases() {
-    String folders = System.getProperty("rolling.releases");
-    return folders == null
+    String directories = System.getProperty("rolling.releases");
+    return directories == null
         ? List.of(NodeProcess.PROJECT, NodeProcess.PROJECT)
-        : Arrays.stream(folders.split(",")).map(NodeProcess.PROJECT::resolve).toList();
+        : Arrays.stream(directories.split(",")).map(NodeProcess.PROJECT::resolve).toList();
   }
 
   private static Path home() throws IOException {

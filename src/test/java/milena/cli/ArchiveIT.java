@@ -40,7 +40,7 @@ public class ArchiveIT extends JUnitSuite {
 
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 
-  @Rule public final Timeout patience = Timeout.seconds(600);
+  @Rule public final Timeout timeout = Timeout.seconds(600);
 
   private Path home;
   private String server;
@@ -188,9 +188,9 @@ public class ArchiveIT extends JUnitSuite {
     }
   }
 
-  private URLClassLoader librariesIn(String... folders) throws Exception {
+  private URLClassLoader librariesIn(String... directories) throws Exception {
     List<URL> jars = new ArrayList<>();
-    for (String name : folders) {
+    for (String name : directories) {
       try (Stream<Path> files = Files.list(home.resolve(name))) {
         for (Path jar : files.filter(Files::isRegularFile).toList()) {
           jars.add(jar.toUri().toURL());

@@ -35,12 +35,12 @@ public class CommandLineIT extends JUnitSuite {
       Path.of(System.getProperty("basedir", System.getProperty("user.dir")), "bin", "milena");
 
   /** Enough for six starts of a JVM on a busy machine. */
-  private static final int PATIENCE_SECONDS = 600;
+  private static final int TIMEOUT_SECONDS = 600;
 
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 
   /** For a process that runs on without the expected output. */
-  @Rule public final Timeout patience = Timeout.seconds(PATIENCE_SECONDS);
+  @Rule public final Timeout timeout = Timeout.seconds(TIMEOUT_SECONDS);
 
   private final List<Process> started = new ArrayList<>();
 
@@ -58,7 +58,7 @@ public class CommandLineIT extends JUnitSuite {
     SampleRequests.exchange("127.0.0.1:" + port, 1);
     assertTrue("bin/milena becomes the node", node.info().command().orElse("").endsWith("java"));
     node.destroy();
-    assertTrue(node.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS));
+    assertTrue(node.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     assertEquals(0, node.exitValue());
     Process again = milena("start", "--config", properties(port).toString());
     awaitLine(again, " is up ");
@@ -81,7 +81,7 @@ public class CommandLineIT extends JUnitSuite {
       Thread.onSpinWait();
     }
     node.destroy();
-    assertTrue(node.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS));
+    assertTrue(node.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     assertEquals(0, node.exitValue());
   }
 
@@ -105,7 +105,7 @@ public class CommandLineIT extends JUnitSuite {
     awaitLine(node, "bin/milena consume greetings -b 127.0.0.1:" + port);
     assertTrue(Files.isDirectory(folder.getRoot().toPath().resolve("data")));
     node.destroy();
-    assertTrue(node.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS));
+    assertTrue(node.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     assertEquals(0, node.exitValue());
     Process cluster = milena("dev", "--nodes", "2", "--data", "data");
     awaitLine(cluster, "milena: The directory data holds the data of one node");
@@ -124,7 +124,7 @@ public class CommandLineIT extends JUnitSuite {
     SampleRequests.exchange("127.0.0.1:" + (port + 2), 1);
     assertTrue(Files.isDirectory(folder.getRoot().toPath().resolve("data-3-nodes")));
     nodes.destroy();
-    assertTrue(nodes.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS));
+    assertTrue(nodes.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     assertEquals(0, nodes.exitValue());
   }
 
@@ -170,7 +170,7 @@ public class CommandLineIT extends JUnitSuite {
   @Test
   public void theClassArchiveIsGivenUpWhenItsNodeExits() throws Exception {
     Path java = folder.newFolder("jdk", "bin").toPath().resolve("java");
-    Files.writeString(java, "#!/bin/sh\necho dumping\nexec sleep " + PATIENCE_SECONDS + "\n");
+    Files.writeString(java, "#!/bin/sh\necho dumping\nexec sleep " + TIMEOUT_SECONDS + "\n");
     assertTrue(java.toFile().setExecutable(true));
     Path classes = folder.newFile().toPath();
     String javaHome = "JAVA_HOME=" + java.getParent().getParent();
@@ -190,7 +190,7 @@ public class CommandLineIT extends JUnitSuite {
       Process nodes = milena("dev", "--nodes", "3", "--port", "" + port);
       awaitLine(nodes, ":" + taken.getLocalPort());
       awaitLine(nodes, "milena: A node could not start");
-      assertTrue(nodes.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS));
+      assertTrue(nodes.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS));
       assertEquals(1, nodes.exitValue());
     }
   }
@@ -199,22 +199,22 @@ public class CommandLineIT extends JUnitSuite {
   public void startErrorsAreOneLine() throws Exception {
     int port = freePort();
     Path properties = properties(port);
-    refuses("num.partitions", "--config", properties.toString(), "--set", "num.partitions=none");
-    refuses("/nowhere/x.properties", "--config", "/nowhere/x.properties");
+    rejects("num.partitions", "--config", properties.toString(), "--set", "num.partitions=none");
+    rejects("/nowhere/x.properties", "--config", "/nowhere/x.properties");
     try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getByName("127.0.0.1"))) {
-      refuses(":" + taken.getLocalPort(), "--config", properties.toString());
+      rejects(":" + taken.getLocalPort(), "--config", properties.toString());
     }
     Process node = milena("start", "--config", properties.toString());
     awaitLine(node, " is up ");
-    refuses(
+    rejects(
         folder.getRoot().toPath().resolve("logs").toString(),
         "--config",
         properties.toString(),
         "--set",
         "listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0");
     node.destroy();
-    assertTrue(node.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS));
-    refuses(
+    assertTrue(node.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+    rejects(
         "belongs to node 1",
         "--config",
         properties.toString(),
@@ -224,7 +224,7 @@ public class CommandLineIT extends JUnitSuite {
         "controller.quorum.voters=2@127.0.0.1:1");
   }
 
-  private void refuses(String because, String... arguments) throws Exception {
+  private void rejects(String because, String... arguments) throws Exception {
     List<String> command = new ArrayList<>(List.of("start"));
     command.addAll(List.of(arguments));
     Process node = milena(command.toArray(String[]::new));
@@ -234,7 +234,7 @@ public class CommandLineIT extends JUnitSuite {
         complaints.add(line);
       }
     }
-    assertTrue(node.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS));
+    assertTrue(node.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     assertEquals(1, node.exitValue());
     assertEquals(complaints.toString(), 1, complaints.size());
     assertTrue(complaints.get(0), complaints.get(0).contains(because));

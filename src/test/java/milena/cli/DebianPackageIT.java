@@ -89,7 +89,7 @@ public class DebianPackageIT extends JUnitSuite {
   }
 
   @Test
-  public void theFirstPackageIsUpgradedWithoutAQuestion() throws Exception {
+  public void theFirstPackageIsUpgradedWithoutARequest() throws Exception {
     dpkg("--install", firstPackage());
     Files.writeString(settings, "node.id=7\n");
     Files.createFile(root.resolve("run/systemd/enabled"));

@@ -159,10 +159,10 @@ public final class NodeStory {
       long savedStart = directory.readCheckpoint(Checkpoint.LOG_START).getOrDefault(NAME, 0L);
       assertTrue("deleted records are back", savedStart >= start);
       var found = directory.partitions().stream().filter(each -> each.name().equals(NAME));
-      var folder = found.findAny().orElseThrow();
+      var dir = found.findAny().orElseThrow();
       var unknown = new PartitionLog.OpenOptions(0, 0, 0, false, Integer.MAX_VALUE);
       try (PartitionLog log =
-          PartitionLog.open(folder.path(), NAME, folder.topicId(), LogConfig.DEFAULT, unknown, 0)) {
+          PartitionLog.open(dir.path(), NAME, dir.topicId(), LogConfig.DEFAULT, unknown, 0)) {
         assertTrue("records are lost", log.logEndOffset() >= end);
       }
     }

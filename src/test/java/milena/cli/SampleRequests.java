@@ -96,15 +96,15 @@ final class SampleRequests implements AutoCloseable {
   }
 
   private long producerId() throws IOException {
-    ByteBufferAccessor answer =
+    ByteBufferAccessor response =
         new ByteBufferAccessor(
             ask(
                 ApiKeys.INIT_PRODUCER_ID,
                 4,
                 new InitProducerIdRequestData().setTransactionalId(null)));
     short headerVersion = ApiKeys.INIT_PRODUCER_ID.responseHeaderVersion((short) 4);
-    new ResponseHeaderData(answer, headerVersion);
-    return new InitProducerIdResponseData(answer, (short) 4).producerId();
+    new ResponseHeaderData(response, headerVersion);
+    return new InitProducerIdResponseData(response, (short) 4).producerId();
   }
 
   private static ProduceRequestData produce(long producer, int sequence) {
@@ -153,9 +153,9 @@ final class SampleRequests implements AutoCloseable {
     frame.putInt(head.remaining() + body.remaining()).put(head).put(body);
     socket.getOutputStream().write(frame.array());
     DataInputStream in = new DataInputStream(socket.getInputStream());
-    byte[] answer = new byte[in.readInt()];
-    in.readFully(answer);
-    return ByteBuffer.wrap(answer);
+    byte[] response = new byte[in.readInt()];
+    in.readFully(response);
+    return ByteBuffer.wrap(response);
   }
 
   @Override

@@ -39,9 +39,9 @@ final class Shell {
   }
 
   /** The file in {@code target/} whose name matches. */
-  static Path built(String folder, String glob) throws IOException {
+  static Path built(String directory, String glob) throws IOException {
     try (DirectoryStream<Path> files =
-        Files.newDirectoryStream(PROJECT.resolve("target").resolve(folder), glob)) {
+        Files.newDirectoryStream(PROJECT.resolve("target").resolve(directory), glob)) {
       return files.iterator().next();
     }
   }

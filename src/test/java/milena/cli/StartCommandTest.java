@@ -46,7 +46,7 @@ public class StartCommandTest extends JUnitSuite {
   }
 
   @Test
-  public void withoutTheScriptItFindsTheApplicationConfOfItsFolder() throws Exception {
+  public void withoutTheScriptItFindsTheApplicationConfOfItsDirectory() throws Exception {
     Path home = folder.getRoot().toPath();
     Files.writeString(
         home.resolve("application.conf"),

@@ -34,7 +34,7 @@ import milena.metadata.BrokerImage.Endpoint;
 import milena.mirror.runtime.source.SourceClient;
 import milena.streams.link.LocalBroker;
 import milena.streams.link.MemberLink;
-import milena.streams.link.PendingAnswers;
+import milena.streams.link.PendingResponses;
 import milena.streams.link.StreamGateway;
 import milena.streams.link.StreamLink;
 import milena.streams.link.StreamMessage;
@@ -305,7 +305,7 @@ public class BrokerClientContractTest extends JUnitSuite {
               return Behaviors.same();
             }),
         StreamGateway.NAME);
-    PendingAnswers pending = new PendingAnswers();
+    PendingResponses pending = new PendingResponses();
     closeClient = system::terminate;
     return new MemberLink(
         Adapter.spawnAnonymous(system, StreamLink.create(pending)), pending, null, "test");

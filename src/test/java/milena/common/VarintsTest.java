@@ -31,7 +31,7 @@ public class VarintsTest extends JUnitSuite {
   }
 
   @Test
-  public void aNumberWithoutEndIsRefused() {
+  public void aNumberWithoutEndIsRejected() {
     byte[] eleven = {-1, -1, -1, -1, -1, -1, -1, -1, -1, -1, 0};
     Assert.assertThrows(
         IllegalArgumentException.class, () -> Varints.readLong(ByteBuffer.wrap(eleven)));

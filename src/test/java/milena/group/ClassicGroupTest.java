@@ -16,7 +16,7 @@ import milena.group.message.GroupRequest.Join;
 import milena.group.message.GroupRequest.Sync;
 import milena.group.message.GroupResponse.Deleted;
 import milena.group.message.GroupResponse.Described;
-import milena.group.message.GroupResponse.HeartbeatAnswered;
+import milena.group.message.GroupResponse.HeartbeatAccepted;
 import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.Left;
 import org.apache.kafka.common.message.JoinGroupResponseData.JoinGroupResponseMember;
@@ -38,21 +38,21 @@ public class ClassicGroupTest extends JUnitSuite {
   public void emptyToPreparing_aNewMemberJoins() {
     GroupDriver patient = new GroupDriver(GroupDriver.configured(3_000, 10));
     int join = patient.send(patient.newMember());
-    assertFalse(patient.isAnswered(join));
+    assertFalse(patient.hasResponse(join));
     assertEquals("PreparingRebalance", patient.group().view().state());
   }
 
   @Test
-  public void empty_refusesMembersRequests() {
+  public void empty_rejectsMembersRequests() {
     assertEquals(
         Errors.UNKNOWN_MEMBER_ID,
-        g.answer(g.send(new Heartbeat("m", null, 1)), HeartbeatAnswered.class).error());
+        g.respond(g.send(new Heartbeat("m", null, 1)), HeartbeatAccepted.class).error());
     assertEquals(
         Errors.UNKNOWN_MEMBER_ID,
         g.synced(g.send(new Sync("m", null, 1, null, null, Map.of()))).error());
     assertEquals(
         Errors.UNKNOWN_MEMBER_ID.code(),
-        g.answer(g.leave("m"), Left.class).members().get(0).errorCode());
+        g.respond(g.leave("m"), Left.class).members().get(0).errorCode());
     assertEquals(Errors.UNKNOWN_MEMBER_ID, g.joined(g.send(g.join("m", null))).error());
     assertFalse(g.group().exists());
   }
@@ -94,7 +94,7 @@ public class ClassicGroupTest extends JUnitSuite {
     Joined alone = g.stableAlone();
     Joined expected = g.joined(g.send(GroupDriver.twoStep(g.newMember())));
     int again = g.send(g.join(alone.memberId(), null));
-    assertFalse(g.isAnswered(again));
+    assertFalse(g.hasResponse(again));
     g.send(g.join(expected.memberId(), null));
     assertEquals(2, g.joined(again).members().size());
   }
@@ -108,7 +108,7 @@ public class ClassicGroupTest extends JUnitSuite {
     patient.pass(2_000);
     int second = patient.send(patient.newMember());
     patient.pass(1_500);
-    assertFalse("a newcomer prolongs the delay", patient.isAnswered(first));
+    assertFalse("a newcomer prolongs the delay", patient.hasResponse(first));
     patient.pass(2_500);
     assertEquals(2, patient.joined(first).members().size());
     assertEquals(List.of(), patient.joined(second).members());
@@ -167,7 +167,7 @@ public class ClassicGroupTest extends JUnitSuite {
     int one = g.send(g.join(alone.memberId(), null));
     int two = g.send(g.join(alone.memberId(), null));
     assertEquals(Errors.REBALANCE_IN_PROGRESS, g.joined(one).error());
-    assertFalse(g.isAnswered(two));
+    assertFalse(g.hasResponse(two));
   }
 
   @Test
@@ -186,7 +186,7 @@ public class ClassicGroupTest extends JUnitSuite {
     Joined expected = g.joined(g.send(GroupDriver.twoStep(g.newMember())));
     int again = g.send(g.join(alone.memberId(), null));
     g.pass(GroupDriver.SESSION_MS - 1);
-    assertFalse(g.isAnswered(again));
+    assertFalse(g.hasResponse(again));
     g.pass(1);
     assertEquals(Errors.NONE, g.joined(again).error());
     assertNotEquals(expected.memberId(), g.joined(again).leader());
@@ -201,7 +201,7 @@ public class ClassicGroupTest extends JUnitSuite {
     Joined leader = g.joined(g.send(g.join(alone.memberId(), null)));
     Joined follower = g.joined(second);
     int waiting = g.sync(follower, Map.of());
-    assertFalse(g.isAnswered(waiting));
+    assertFalse(g.hasResponse(waiting));
     int leading = g.sync(leader, Map.of(follower.memberId(), new byte[] {9}));
     assertEquals("Stable", state());
     assertArrayEquals(new byte[] {9}, g.synced(waiting).assignment());
@@ -264,7 +264,7 @@ public class ClassicGroupTest extends JUnitSuite {
   }
 
   @Test
-  public void completing_repeatsTheAnswerToAJoin() {
+  public void completing_repeatsTheResponseToAJoin() {
     Joined first = g.joined(g.send(g.newMember()));
     Joined again = g.joined(g.send(g.join(first.memberId(), null)));
     assertEquals(first.generation(), again.generation());
@@ -295,7 +295,7 @@ public class ClassicGroupTest extends JUnitSuite {
   public void stableToPreparing_theLeaderRejoins() {
     List<Joined> pair = g.stablePair();
     int again = g.send(g.join(pair.get(0).memberId(), null));
-    assertFalse(g.isAnswered(again));
+    assertFalse(g.hasResponse(again));
     assertEquals(Errors.REBALANCE_IN_PROGRESS, g.heartbeat(pair.get(1)));
   }
 
@@ -354,7 +354,7 @@ public class ClassicGroupTest extends JUnitSuite {
   }
 
   @Test
-  public void stable_repeatsTheAnswerToAnUnchangedFollower() {
+  public void stable_repeatsTheResponseToAnUnchangedFollower() {
     List<Joined> pair = g.stablePair();
     Joined again = g.joined(g.send(g.join(pair.get(1).memberId(), null)));
     assertEquals(pair.get(1).generation(), again.generation());
@@ -363,11 +363,11 @@ public class ClassicGroupTest extends JUnitSuite {
   }
 
   @Test
-  public void stable_refusesOldGenerationsAndUnknownMembers() {
+  public void stable_rejectsOldGenerationsAndUnknownMembers() {
     Joined alone = g.stableAlone();
     assertEquals(
         Errors.ILLEGAL_GENERATION,
-        g.answer(g.send(new Heartbeat(alone.memberId(), null, 99)), HeartbeatAnswered.class)
+        g.respond(g.send(new Heartbeat(alone.memberId(), null, 99)), HeartbeatAccepted.class)
             .error());
     assertEquals(Errors.ILLEGAL_GENERATION, g.commit(alone.memberId(), 99, "t", 1).error());
     assertEquals(Errors.UNKNOWN_MEMBER_ID, g.commit("stranger", 1, "t", 1).error());
@@ -396,7 +396,7 @@ public class ClassicGroupTest extends JUnitSuite {
   // Limits, administration, restart
 
   @Test
-  public void aFullGroupRefusesNewMembers() {
+  public void aFullGroupRejectsNewMembers() {
     GroupDriver small = new GroupDriver(GroupDriver.configured(0, 1));
     Joined alone = small.stableAlone();
     assertEquals(
@@ -419,21 +419,21 @@ public class ClassicGroupTest extends JUnitSuite {
   public void describesItsMembers() {
     GroupDriver other = GroupDriver.withoutDelay();
     Joined alone = g.stableAlone();
-    Described described = g.answer(g.send(new Describe()), Described.class);
+    Described described = g.respond(g.send(new Describe()), Described.class);
     assertEquals("Stable", described.state());
     assertEquals("range", described.protocolName());
     assertEquals(alone.memberId(), described.members().get(0).memberId());
     assertArrayEquals(new byte[] {7}, described.members().get(0).memberAssignment());
     assertEquals(
         Errors.GROUP_ID_NOT_FOUND,
-        other.answer(other.send(new Describe()), Described.class).error());
+        other.respond(other.send(new Describe()), Described.class).error());
   }
 
   @Test
   public void namesTheMembersForWhomARebalanceWaits() {
     Joined slow = g.stableAlone();
     g.send(g.newMember());
-    Described described = g.answer(g.send(new Describe()), Described.class);
+    Described described = g.respond(g.send(new Describe()), Described.class);
     assertEquals("PreparingRebalance", described.state());
     assertEquals(
         List.of(slow.memberId()),
@@ -445,11 +445,11 @@ public class ClassicGroupTest extends JUnitSuite {
 
   @Test
   public void onlyAnEmptyGroupIsDeleted() {
-    assertEquals(Errors.GROUP_ID_NOT_FOUND, g.answer(g.send(new Delete()), Deleted.class).error());
+    assertEquals(Errors.GROUP_ID_NOT_FOUND, g.respond(g.send(new Delete()), Deleted.class).error());
     Joined alone = g.stableAlone();
-    assertEquals(Errors.NON_EMPTY_GROUP, g.answer(g.send(new Delete()), Deleted.class).error());
+    assertEquals(Errors.NON_EMPTY_GROUP, g.respond(g.send(new Delete()), Deleted.class).error());
     g.leave(alone.memberId());
-    assertEquals(Errors.NONE, g.answer(g.send(new Delete()), Deleted.class).error());
+    assertEquals(Errors.NONE, g.respond(g.send(new Delete()), Deleted.class).error());
     assertFalse(g.group().exists());
     g.restart();
     assertFalse(g.group().exists());

@@ -12,7 +12,7 @@ import milena.group.message.GroupRequest.Heartbeat;
 import milena.group.message.GroupRequest.Join;
 import milena.group.message.GroupRequest.Leave;
 import milena.group.message.GroupRequest.Leave.Leaver;
-import milena.group.message.GroupResponse.HeartbeatAnswered;
+import milena.group.message.GroupResponse.HeartbeatAccepted;
 import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.Left;
 import org.apache.kafka.common.protocol.Errors;
@@ -41,9 +41,9 @@ public class ClassicStaticMembersTest extends JUnitSuite {
     assertArrayEquals(new byte[] {7}, g.synced(g.sync(reborn, Map.of())).assignment());
     assertEquals(
         Errors.FENCED_INSTANCE_ID,
-        g.answer(
+        g.respond(
                 g.send(new Heartbeat(first.memberId(), "i1", first.generation())),
-                HeartbeatAnswered.class)
+                HeartbeatAccepted.class)
             .error());
     g.restart();
     assertEquals("its new id is stored", Errors.NONE, g.heartbeat(reborn));
@@ -120,7 +120,7 @@ public class ClassicStaticMembersTest extends JUnitSuite {
     Joined first = g.joined(g.send(g.join("", "i1")));
     g.sync(first, Map.of());
     Left left =
-        g.answer(
+        g.respond(
             g.send(new Leave(List.of(new Leaver("", "i2"), new Leaver("", "i1")))), Left.class);
     assertEquals(Errors.UNKNOWN_MEMBER_ID.code(), left.members().get(0).errorCode());
     assertEquals(Errors.NONE.code(), left.members().get(1).errorCode());

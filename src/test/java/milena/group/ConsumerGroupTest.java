@@ -70,7 +70,7 @@ public class ConsumerGroupTest extends JUnitSuite {
   }
 
   @Test
-  public void aLostAnswerIsRepeatedAndOtherEpochsAreFenced() {
+  public void aLostResponseIsRepeatedAndOtherEpochsAreFenced() {
     pair()
         .play(
             "a at 2 has t0 t1           -> 3 t0 t1",
@@ -243,7 +243,7 @@ public class ConsumerGroupTest extends JUnitSuite {
   }
 
   @Test
-  public void aPatternThatWouldFillTheMemoryIsRefused() {
+  public void aPatternThatWouldFillTheMemoryIsRejected() {
     assertNull(PatternLimits.fault("a|b.+"));
     assertNull(PatternLimits.fault("(\\d{1,3}\\.){3}\\d{1,3}|([a-z]{1,100}-){5}"));
     assertNull(PatternLimits.fault("topic|".repeat(5_000)));
@@ -255,7 +255,7 @@ public class ConsumerGroupTest extends JUnitSuite {
   }
 
   @Test
-  public void aPatternThatWouldFillTheStackIsRefused() {
+  public void aPatternThatWouldFillTheStackIsRejected() {
     assertNotNull(PatternLimits.fault("a?".repeat(16_000) + "x"));
     assertNotNull(PatternLimits.fault("a*".repeat(16_000)));
     assertNotNull(PatternLimits.fault("a{0,1}".repeat(5_000)));
@@ -269,7 +269,7 @@ public class ConsumerGroupTest extends JUnitSuite {
   }
 
   @Test(timeout = 60_000)
-  public void aPatternThatWouldTakeForEverIsRefused() {
+  public void aPatternThatWouldTakeForEverIsRejected() {
     for (String pattern : List.of("(?i)\u1c80", "(?si:[B-\\x{ffff}])", "\\pL|".repeat(8_000))) {
       assertNotNull(PatternLimits.fault(pattern));
       Assert.assertThrows(

@@ -17,7 +17,7 @@ import milena.group.consumer.ConsumerResponse;
 import milena.group.consumer.TopicPatterns;
 import milena.group.message.GroupRequest.FetchOffsets;
 import milena.group.message.GroupResponse;
-import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupResponse.Rejected;
 
 /**
  * Plays scenes of a consumer group. Each line is an action and, after an arrow, what comes of it:
@@ -109,9 +109,9 @@ final class ConsumerScript {
   }
 
   private String read(String id, int epoch) {
-    GroupResponse answer =
-        driver.answer(driver.send(new FetchOffsets(null, false, id, epoch)), GroupResponse.class);
-    return answer instanceof Refused refused ? refused.error().toString() : "NONE";
+    GroupResponse response =
+        driver.respond(driver.send(new FetchOffsets(null, false, id, epoch)), GroupResponse.class);
+    return response instanceof Rejected rejected ? rejected.error().toString() : "NONE";
   }
 
   private String beat(String id, List<String> words) {
@@ -150,11 +150,11 @@ final class ConsumerScript {
             pattern,
             null,
             owned);
-    GroupResponse answer = driver.answer(driver.send(heartbeat), GroupResponse.class);
-    if (answer instanceof Refused refused) {
-      return refused.error().toString();
+    GroupResponse response = driver.respond(driver.send(heartbeat), GroupResponse.class);
+    if (response instanceof Rejected rejected) {
+      return rejected.error().toString();
     }
-    ConsumerResponse.Heartbeat beat = (ConsumerResponse.Heartbeat) answer;
+    ConsumerResponse.Heartbeat beat = (ConsumerResponse.Heartbeat) response;
     if (!beat.unmatched().isEmpty()) {
       unmatched = beat.unmatched();
     }

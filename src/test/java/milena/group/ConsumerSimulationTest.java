@@ -85,9 +85,9 @@ public class ConsumerSimulationTest extends JUnitSuite {
       if (random.nextInt(50) == 0) {
         disturb();
       }
-      boolean mayRefuse = driver.refuseNext;
+      boolean mayReject = driver.rejectNext;
       consumers.get(random.nextInt(consumers.size())).step(true);
-      if (mayRefuse && !driver.refuseNext) {
+      if (mayReject && !driver.rejectNext) {
         consumers.forEach(SimulatedMember::lostTheCoordinator);
       }
       checkOwners();
@@ -108,7 +108,7 @@ public class ConsumerSimulationTest extends JUnitSuite {
         assertEquals("any older records may be missing", before, state());
         consumers.forEach(SimulatedMember::lostTheCoordinator);
       }
-      case 2 -> driver.refuseNext = true;
+      case 2 -> driver.rejectNext = true;
       default -> {
         GroupTopic topic = driver.topics.find(random.nextBoolean() ? "t" : "u");
         driver.topics.with(topic.name(), topic.partitions() + 1);
@@ -118,20 +118,20 @@ public class ConsumerSimulationTest extends JUnitSuite {
 
   private String state() {
     return driver
-        .answer(driver.send(new Describe(GroupType.CONSUMER)), GroupResponse.class)
+        .respond(driver.send(new Describe(GroupType.CONSUMER)), GroupResponse.class)
         .toString();
   }
 
   private void checkOwners() {
     Set<String> members = new HashSet<>();
     GroupResponse classic =
-        driver.answer(driver.send(new GroupRequest.Describe()), GroupResponse.class);
+        driver.respond(driver.send(new GroupRequest.Describe()), GroupResponse.class);
     ((GroupResponse.Described) classic).members().forEach(each -> members.add(each.memberId()));
-    GroupResponse answer =
-        driver.answer(driver.send(new Describe(GroupType.CONSUMER)), GroupResponse.class);
+    GroupResponse response =
+        driver.respond(driver.send(new Describe(GroupType.CONSUMER)), GroupResponse.class);
     Map<TopicIdPartition, String> assigned = new HashMap<>();
     List<DescribedMember<ConsumerMember, TopicIdPartition>> described =
-        answer instanceof Described group ? group.description().members() : List.of();
+        response instanceof Described group ? group.description().members() : List.of();
     for (DescribedMember<ConsumerMember, TopicIdPartition> member : described) {
       members.add(member.memberId());
       for (TopicIdPartition partition : member.assignment().held()) {
@@ -151,7 +151,7 @@ public class ConsumerSimulationTest extends JUnitSuite {
   }
 
   private void comeToRest() {
-    driver.refuseNext = false;
+    driver.rejectNext = false;
     for (int round = 0; round < 40; round++) {
       driver.pass(3000);
       for (SimulatedMember consumer : consumers) {

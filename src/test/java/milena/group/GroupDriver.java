@@ -29,7 +29,7 @@ import milena.group.message.GroupRequest.Leave.Leaver;
 import milena.group.message.GroupRequest.Protocol;
 import milena.group.message.GroupRequest.Sync;
 import milena.group.message.GroupResponse;
-import milena.group.message.GroupResponse.HeartbeatAnswered;
+import milena.group.message.GroupResponse.HeartbeatAccepted;
 import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.OffsetsFetched;
@@ -49,7 +49,7 @@ final class GroupDriver {
 
   private GroupsConfig config;
   private final List<GroupEvent> journal = new ArrayList<>();
-  private final Map<Integer, GroupResponse> answers = new HashMap<>();
+  private final Map<Integer, GroupResponse> responses = new HashMap<>();
   private int nextTicket;
   private int nextId;
   private Group<Integer> group;
@@ -63,7 +63,7 @@ final class GroupDriver {
   final Map<String, Object> settings = new HashMap<>(Map.of(GroupDefaults.STREAMS_TAGS, List.of()));
 
   /** Whether the next events can't be stored. */
-  boolean refuseNext;
+  boolean rejectNext;
 
   long nowMs = 1_000_000;
   private long wallStepMs;
@@ -127,25 +127,25 @@ final class GroupDriver {
   }
 
   /** Sends a request whose events can't be stored. */
-  void sendRefused(GroupRequest request) {
+  void sendRejected(GroupRequest request) {
     GroupTurn<Integer> turn = newTurn();
     group.decide(request, nextTicket++, turn);
     assertFalse("Nothing to store: " + request, turn.events().isEmpty());
-    refuse(turn);
+    reject(turn);
   }
 
-  /** The answer to a request; null if {@link #refuseNext} has kept its events from being stored. */
+  /** The answer to a request; null if {@link #rejectNext} has kept its events from being stored. */
   GroupResponse ask(GroupRequest request) {
     int ticket = nextTicket++;
     GroupTurn<Integer> turn = newTurn();
     group.decide(request, ticket, turn);
-    if (refuseNext && !turn.events().isEmpty()) {
-      refuseNext = false;
-      refuse(turn);
+    if (rejectNext && !turn.events().isEmpty()) {
+      rejectNext = false;
+      reject(turn);
       return null;
     }
     finish(turn);
-    return answer(ticket, GroupResponse.class);
+    return respond(ticket, GroupResponse.class);
   }
 
   /** Removes some of the events that newer ones with the same key have replaced. */
@@ -163,7 +163,7 @@ final class GroupDriver {
     journal.addAll(kept);
   }
 
-  private void refuse(GroupTurn<Integer> turn) {
+  private void reject(GroupTurn<Integer> turn) {
     group.writing(turn);
     group.notWritten(turn);
     restore();
@@ -189,7 +189,7 @@ final class GroupDriver {
     group.written(turn, journal.size());
     journal.addAll(turn.events());
     for (GroupTurn.Reply<Integer> reply : turn.replies()) {
-      if (answers.putIfAbsent(reply.to(), reply.response()) != null) {
+      if (responses.putIfAbsent(reply.to(), reply.response()) != null) {
         throw new AssertionError("Answered twice: " + reply);
       }
     }
@@ -207,24 +207,24 @@ final class GroupDriver {
     nowMs = until;
   }
 
-  boolean isAnswered(int ticket) {
-    return answers.containsKey(ticket);
+  boolean hasResponse(int ticket) {
+    return responses.containsKey(ticket);
   }
 
-  <R extends GroupResponse> R answer(int ticket, Class<R> type) {
-    GroupResponse answer = answers.get(ticket);
-    if (answer == null) {
+  <R extends GroupResponse> R respond(int ticket, Class<R> type) {
+    GroupResponse response = responses.get(ticket);
+    if (response == null) {
       throw new AssertionError("Request " + ticket + " is still parked");
     }
-    return type.cast(answer);
+    return type.cast(response);
   }
 
   Joined joined(int ticket) {
-    return answer(ticket, Joined.class);
+    return respond(ticket, Joined.class);
   }
 
   Synced synced(int ticket) {
-    return answer(ticket, Synced.class);
+    return respond(ticket, Synced.class);
   }
 
   // What members say ------------------------------------------------------------------------
@@ -272,8 +272,8 @@ final class GroupDriver {
   }
 
   Errors heartbeat(Joined as) {
-    return answer(
-            send(new Heartbeat(as.memberId(), null, as.generation())), HeartbeatAnswered.class)
+    return respond(
+            send(new Heartbeat(as.memberId(), null, as.generation())), HeartbeatAccepted.class)
         .error();
   }
 
@@ -287,7 +287,7 @@ final class GroupDriver {
 
   OffsetsCommitted commit(
       String memberId, String instanceId, int generation, String topic, long offset) {
-    return answer(
+    return respond(
         send(
             new CommitOffsets(
                 memberId,
@@ -300,7 +300,7 @@ final class GroupDriver {
   }
 
   long committed(String topic) {
-    return answer(
+    return respond(
             send(
                 new FetchOffsets(
                     List.of(new OffsetQuery(Uuid.ZERO_UUID, topic, 0)), false, null, -1)),

@@ -14,7 +14,7 @@ import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Deleted;
 import milena.group.message.GroupResponse.Described;
-import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupResponse.Rejected;
 import milena.group.message.GroupType;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.Before;
@@ -50,7 +50,7 @@ public class GroupKindsTest extends JUnitSuite {
   }
 
   private <R extends GroupResponse> R ask(GroupRequest request, Class<R> type) {
-    return g.answer(g.send(request), type);
+    return g.respond(g.send(request), type);
   }
 
   private GroupType type() {
@@ -78,7 +78,7 @@ public class GroupKindsTest extends JUnitSuite {
   @Test
   public void eachKindHidesFromTheRequestsOfOthers() {
     assertEquals(
-        Errors.GROUP_ID_NOT_FOUND, ask(new Describe(GroupType.CONSUMER), Refused.class).error());
+        Errors.GROUP_ID_NOT_FOUND, ask(new Describe(GroupType.CONSUMER), Rejected.class).error());
     ask(beat("m", 0), ConsumerResponse.Heartbeat.class);
     assertEquals(Errors.GROUP_ID_NOT_FOUND, ask(new Describe(), Described.class).error());
   }

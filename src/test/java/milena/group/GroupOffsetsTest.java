@@ -47,10 +47,10 @@ public class GroupOffsetsTest extends JUnitSuite {
   }
 
   @Test
-  public void aGenerationOfAnUnknownGroupIsRefused() {
+  public void aGenerationOfAnUnknownGroupIsRejected() {
     assertEquals(Errors.GROUP_ID_NOT_FOUND, g.commit("m", 3, "t", 5).error());
     CommitOffsets old = new CommitOffsets("m", null, 3, -1, List.of(), false);
-    assertEquals(Errors.ILLEGAL_GENERATION, g.answer(g.send(old), OffsetsCommitted.class).error());
+    assertEquals(Errors.ILLEGAL_GENERATION, g.respond(g.send(old), OffsetsCommitted.class).error());
   }
 
   @Test
@@ -64,7 +64,7 @@ public class GroupOffsetsTest extends JUnitSuite {
   }
 
   @Test
-  public void tooMuchMetadataIsRefusedForItsPartitionOnly() {
+  public void tooMuchMetadataIsRejectedForItsPartitionOnly() {
     CommitOffsets commit =
         new CommitOffsets(
             "",
@@ -77,9 +77,9 @@ public class GroupOffsetsTest extends JUnitSuite {
             true);
     assertEquals(
         List.of(Errors.OFFSET_METADATA_TOO_LARGE, Errors.NONE),
-        g.answer(g.send(commit), OffsetsCommitted.class).partitions());
+        g.respond(g.send(commit), OffsetsCommitted.class).partitions());
     OffsetsFetched all =
-        g.answer(g.send(new FetchOffsets(null, false, null, -1)), OffsetsFetched.class);
+        g.respond(g.send(new FetchOffsets(null, false, null, -1)), OffsetsFetched.class);
     assertEquals(1, all.offsets().size());
     assertEquals(4, all.offsets().get(0).leaderEpoch());
   }
@@ -97,7 +97,7 @@ public class GroupOffsetsTest extends JUnitSuite {
   }
 
   private long fetched(Uuid topicId) {
-    return g.answer(
+    return g.respond(
             g.send(new FetchOffsets(List.of(new OffsetQuery(topicId, "t", 0)), false, null, -1)),
             OffsetsFetched.class)
         .offsets()
@@ -112,7 +112,7 @@ public class GroupOffsetsTest extends JUnitSuite {
     g.commit(member.memberId(), 1, "read", 1);
     g.commit(member.memberId(), 1, "left", 2);
     OffsetsDeleted deleted =
-        g.answer(
+        g.respond(
             g.send(
                 new DeleteOffsets(
                     List.of(new TopicPartition("read", 0), new TopicPartition("left", 0)))),
@@ -142,12 +142,12 @@ public class GroupOffsetsTest extends JUnitSuite {
                     false)));
     g.sync(member, Map.of());
     DeleteOffsets delete = new DeleteOffsets(List.of(new TopicPartition("t", 0)));
-    assertEquals(Errors.NON_EMPTY_GROUP, g.answer(g.send(delete), OffsetsDeleted.class).error());
+    assertEquals(Errors.NON_EMPTY_GROUP, g.respond(g.send(delete), OffsetsDeleted.class).error());
     g.leave(member.memberId());
-    assertEquals(Errors.NONE, g.answer(g.send(delete), OffsetsDeleted.class).error());
+    assertEquals(Errors.NONE, g.respond(g.send(delete), OffsetsDeleted.class).error());
     GroupDriver none = GroupDriver.withoutDelay();
     assertEquals(
-        Errors.GROUP_ID_NOT_FOUND, none.answer(none.send(delete), OffsetsDeleted.class).error());
+        Errors.GROUP_ID_NOT_FOUND, none.respond(none.send(delete), OffsetsDeleted.class).error());
   }
 
   @Test

@@ -30,9 +30,9 @@ public class GroupRestoredTest extends JUnitSuite {
 
   @Test
   public void aNewGroupIsGone() {
-    refuse(COMMIT);
+    reject(COMMIT);
     Joined first = g.joined(g.send(g.newMember()));
-    refuse(assignment(first));
+    reject(assignment(first));
     assertEquals("GROUP_ID_NOT_FOUND", state().get(0));
   }
 
@@ -44,7 +44,7 @@ public class GroupRestoredTest extends JUnitSuite {
     g.commit(leader.memberId(), leader.generation(), "u", 5);
     int again = g.send(g.join(leader.memberId(), null));
     g.send(g.join(pair.get(1).memberId(), null));
-    refuse(assignment(g.joined(again)));
+    reject(assignment(g.joined(again)));
     assertEquals("Stable", g.group().view().state());
     assertEquals(5, g.committed("u"));
   }
@@ -53,10 +53,10 @@ public class GroupRestoredTest extends JUnitSuite {
   public void aGroupThatCouldNotBeDeletedStays() {
     g.leave(g.stableAlone().memberId());
     g.send(COMMIT);
-    refuse(new Delete());
+    reject(new Delete());
     assertEquals(9, g.committed("t"));
     g.send(new Delete());
-    refuse(COMMIT);
+    reject(COMMIT);
   }
 
   private static Sync assignment(Joined leader) {
@@ -69,15 +69,15 @@ public class GroupRestoredTest extends JUnitSuite {
         Map.of(leader.memberId(), new byte[] {9}));
   }
 
-  private void refuse(GroupRequest request) {
-    g.sendRefused(request);
+  private void reject(GroupRequest request) {
+    g.sendRejected(request);
     List<String> restored = state();
     g.restart();
     assertEquals(state(), restored);
   }
 
   private List<String> state() {
-    Described described = g.answer(g.send(new Describe()), Described.class);
+    Described described = g.respond(g.send(new Describe()), Described.class);
     return List.of(
         described.error().toString(),
         g.group().view().toString(),
@@ -86,7 +86,7 @@ public class GroupRestoredTest extends JUnitSuite {
             .map(m -> m.memberId() + Arrays.toString(m.memberAssignment()))
             .toList()
             .toString(),
-        g.answer(g.send(new FetchOffsets(null, false, null, -1)), OffsetsFetched.class).toString(),
+        g.respond(g.send(new FetchOffsets(null, false, null, -1)), OffsetsFetched.class).toString(),
         g.group().openTransactions().toString(),
         String.valueOf(g.group().nextDeadlineMs()));
   }

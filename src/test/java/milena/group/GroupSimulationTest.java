@@ -15,7 +15,7 @@ import milena.group.message.GroupRequest.Heartbeat;
 import milena.group.message.GroupRequest.Leave;
 import milena.group.message.GroupRequest.Leave.Leaver;
 import milena.group.message.GroupRequest.Sync;
-import milena.group.message.GroupResponse.HeartbeatAnswered;
+import milena.group.message.GroupResponse.HeartbeatAccepted;
 import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.Synced;
@@ -164,8 +164,8 @@ public class GroupSimulationTest extends JUnitSuite {
         return;
       }
       if (pending >= 0) {
-        if (driver.isAnswered(pending)) {
-          answered();
+        if (driver.hasResponse(pending)) {
+          responded();
         }
       } else if (assignment == null) {
         join();
@@ -208,7 +208,7 @@ public class GroupSimulationTest extends JUnitSuite {
       pending = driver.send(GroupDriver.twoStep(driver.join(memberId, instanceId, protocols)));
     }
 
-    private void answered() {
+    private void responded() {
       int ticket = pending;
       pending = -1;
       if (syncing) {
@@ -290,9 +290,9 @@ public class GroupSimulationTest extends JUnitSuite {
       } else {
         rejoin(
             driver
-                .answer(
+                .respond(
                     driver.send(new Heartbeat(memberId, instanceId, generation)),
-                    HeartbeatAnswered.class)
+                    HeartbeatAccepted.class)
                 .error());
       }
     }

@@ -88,7 +88,7 @@ public class GroupTransactionsTest extends JUnitSuite {
     assertEquals(1, g.committed("t"));
     assertEquals(-1, g.committed("new"));
     OffsetsFetched all =
-        g.answer(g.send(new FetchOffsets(null, true, null, -1)), OffsetsFetched.class);
+        g.respond(g.send(new FetchOffsets(null, true, null, -1)), OffsetsFetched.class);
     assertEquals(List.of(stable("other"), unstable("t")), all.offsets());
     g.end(PRODUCER, true);
     assertEquals("the other transaction is open", unstable("t"), stable("t"));
@@ -130,7 +130,7 @@ public class GroupTransactionsTest extends JUnitSuite {
     g.commit("", -1, "a", 1);
     commit(PRODUCER, "a", 5);
     commit(PRODUCER, "b", 5);
-    assertEquals(Errors.NONE, g.answer(g.send(new Delete()), Deleted.class).error());
+    assertEquals(Errors.NONE, g.respond(g.send(new Delete()), Deleted.class).error());
     g.restart();
     g.end(PRODUCER, true);
     assertFalse(g.group().exists());
@@ -185,7 +185,7 @@ public class GroupTransactionsTest extends JUnitSuite {
   }
 
   @Test
-  public void aRebalanceDoesNotRefuseATransactionsOffsets() {
+  public void aRebalanceDoesNotRejectATransactionsOffsets() {
     Joined leader = g.joined(g.send(g.newMember()));
     assertEquals(
         Errors.REBALANCE_IN_PROGRESS,
@@ -198,7 +198,7 @@ public class GroupTransactionsTest extends JUnitSuite {
   }
 
   @Test
-  public void aGenerationOfAnUnknownGroupIsRefused() {
+  public void aGenerationOfAnUnknownGroupIsRejected() {
     assertEquals(Errors.ILLEGAL_GENERATION, commit("m", null, 3));
     assertFalse(g.group().exists());
     assertEquals(Errors.NONE, commit("", null, -1));
@@ -247,7 +247,7 @@ public class GroupTransactionsTest extends JUnitSuite {
   }
 
   private FetchedOffset stable(String topic) {
-    return g.answer(
+    return g.respond(
             g.send(
                 new FetchOffsets(
                     List.of(new OffsetQuery(Uuid.ZERO_UUID, topic, 0)), true, null, -1)),
@@ -278,7 +278,7 @@ public class GroupTransactionsTest extends JUnitSuite {
     OffsetToCommit toCommit = new OffsetToCommit(Uuid.ZERO_UUID, topic, 0, offset, -1, "");
     CommitOffsets commit =
         new CommitOffsets(memberId, instanceId, generation, -1, List.of(toCommit), false);
-    return g.answer(
+    return g.respond(
             g.send(new CommitInTransaction(producerId, (short) 0, null, commit)),
             OffsetsCommitted.class)
         .error();

@@ -15,7 +15,7 @@ import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Deleted;
 import milena.group.message.GroupResponse.Joined;
-import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupResponse.Rejected;
 import milena.group.message.GroupType;
 import milena.group.sharemembers.ShareRequest.DeleteStates;
 import milena.group.sharemembers.ShareRequest.Heartbeat;
@@ -141,9 +141,9 @@ public class ShareGroupTest extends JUnitSuite {
     group.restart();
     group.topics.with("t", 5);
     group.topics.with("other", 1);
-    Initialization asked = join("b", "t", "other").initialization();
-    assertEquals(2, asked.partitions().size());
-    assertEquals(partitions("t", 4), asked.added());
+    Initialization requested = join("b", "t", "other").initialization();
+    assertEquals(2, requested.partitions().size());
+    assertEquals(partitions("t", 4), requested.added());
   }
 
   @Test
@@ -167,13 +167,13 @@ public class ShareGroupTest extends JUnitSuite {
   @Test
   public void epochsAreChecked() {
     joinWithStates("a", "t");
-    assertEquals(Errors.FENCED_MEMBER_EPOCH, refusal(heartbeat("a", 9, null)));
+    assertEquals(Errors.FENCED_MEMBER_EPOCH, rejection(heartbeat("a", 9, null)));
     assertEquals("a lost answer", 2, live("a", 1).epoch());
     join("b", "t");
     live("a", 2);
-    assertEquals(Errors.FENCED_MEMBER_EPOCH, refusal(heartbeat("a", 1, null)));
+    assertEquals(Errors.FENCED_MEMBER_EPOCH, rejection(heartbeat("a", 1, null)));
     assertEquals(3, join("a", "t").epoch());
-    assertEquals(Errors.UNKNOWN_MEMBER_ID, refusal(heartbeat("c", 3, null)));
+    assertEquals(Errors.UNKNOWN_MEMBER_ID, rejection(heartbeat("c", 3, null)));
   }
 
   @Test
@@ -201,8 +201,8 @@ public class ShareGroupTest extends JUnitSuite {
   public void offsetsAreOnlyResetWithoutMembers() {
     joinWithStates("a", "t");
     ResetOffsets reset = new ResetOffsets(partitions("t", 1));
-    assertEquals(Errors.NON_EMPTY_GROUP, refusal(reset));
-    assertEquals(Errors.NON_EMPTY_GROUP, refusal(new DeleteStates(null)));
+    assertEquals(Errors.NON_EMPTY_GROUP, rejection(reset));
+    assertEquals(Errors.NON_EMPTY_GROUP, rejection(new DeleteStates(null)));
     leave("a");
     assertEquals(
         new Initialization(3, partitions("t", 1), Set.of()), ask(reset, Initialization.class));
@@ -237,13 +237,13 @@ public class ShareGroupTest extends JUnitSuite {
   /** Its members would wait for records of partitions without a state. */
   @Test
   public void aStateThatWasDeletedMeanwhileDoesntCount() {
-    Set<TopicIdPartition> asked = join("a", "t").initialization().partitions();
+    Set<TopicIdPartition> requested = join("a", "t").initialization().partitions();
     leave("a");
     ask(new DeleteStates(null), Deletion.class);
-    group.send(new StatesCreated(asked));
+    group.send(new StatesCreated(requested));
     ShareResponse.Heartbeat joined = join("b", "t");
     assertEquals(Set.of(), joined.assignment());
-    assertEquals(asked, joined.initialization().partitions());
+    assertEquals(requested, joined.initialization().partitions());
   }
 
   @Test
@@ -269,13 +269,13 @@ public class ShareGroupTest extends JUnitSuite {
   }
 
   @Test
-  public void otherKindsOfMembersAreRefused() {
+  public void otherKindsOfMembersAreRejected() {
     joinWithStates("a", "t");
     assertEquals(Errors.INCONSISTENT_GROUP_PROTOCOL, ask(group.newMember(), Joined.class).error());
     GroupDriver classic = GroupDriver.withoutDelay();
     classic.stableAlone();
     int ticket = classic.send(heartbeat("a", 0, List.of("t")));
-    assertEquals(Errors.GROUP_ID_NOT_FOUND, classic.answer(ticket, Refused.class).error());
+    assertEquals(Errors.GROUP_ID_NOT_FOUND, classic.respond(ticket, Rejected.class).error());
   }
 
   // What members and administrators say -------------------------------------------------------
@@ -302,12 +302,12 @@ public class ShareGroupTest extends JUnitSuite {
     assertEquals(2, live(id, 1).epoch());
   }
 
-  private <R extends GroupResponse> R ask(GroupRequest request, Class<R> answer) {
-    return group.answer(group.send(request), answer);
+  private <R extends GroupResponse> R ask(GroupRequest request, Class<R> response) {
+    return group.respond(group.send(request), response);
   }
 
-  private Errors refusal(GroupRequest request) {
-    return ask(request, Refused.class).error();
+  private Errors rejection(GroupRequest request) {
+    return ask(request, Rejected.class).error();
   }
 
   private Set<TopicIdPartition> partitions(String topic, int... indexes) {

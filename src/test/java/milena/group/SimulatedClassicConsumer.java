@@ -19,7 +19,7 @@ import milena.group.message.GroupRequest.Leave.Leaver;
 import milena.group.message.GroupRequest.Protocol;
 import milena.group.message.GroupRequest.Sync;
 import milena.group.message.GroupResponse;
-import milena.group.message.GroupResponse.HeartbeatAnswered;
+import milena.group.message.GroupResponse.HeartbeatAccepted;
 import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.Synced;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Assignment;
@@ -91,10 +91,10 @@ final class SimulatedClassicConsumer implements SimulatedMember {
       }
     }
     if (pending >= 0) {
-      if (driver.isAnswered(pending)) {
-        GroupResponse answer = driver.answer(pending, GroupResponse.class);
+      if (driver.hasResponse(pending)) {
+        GroupResponse response = driver.respond(pending, GroupResponse.class);
         pending = -1;
-        answered(answer);
+        responded(response);
       }
     } else if (mustJoin || isLeader && plannedVersion != driver.topics.version()) {
       join();
@@ -105,7 +105,7 @@ final class SimulatedClassicConsumer implements SimulatedMember {
 
   Errors heartbeat() {
     int ticket = driver.send(new Heartbeat(memberId, null, generation));
-    return driver.answer(ticket, HeartbeatAnswered.class).error();
+    return driver.respond(ticket, HeartbeatAccepted.class).error();
   }
 
   @Override
@@ -147,8 +147,8 @@ final class SimulatedClassicConsumer implements SimulatedMember {
     return bytes;
   }
 
-  private void answered(GroupResponse answer) {
-    if (answer instanceof Joined joined) {
+  private void responded(GroupResponse response) {
+    if (response instanceof Joined joined) {
       if (joined.error() == Errors.MEMBER_ID_REQUIRED) {
         memberId = joined.memberId();
       } else if (joined.error() != Errors.NONE) {
@@ -162,7 +162,7 @@ final class SimulatedClassicConsumer implements SimulatedMember {
         Map<String, byte[]> plan = isLeader ? plan(joined) : Map.of();
         pending = driver.send(new Sync(memberId, null, generation, null, null, plan));
       }
-    } else if (answer instanceof Synced synced) {
+    } else if (response instanceof Synced synced) {
       if (synced.error() != Errors.NONE) {
         onError(synced.error());
       } else {

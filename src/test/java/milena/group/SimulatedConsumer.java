@@ -15,7 +15,7 @@ import milena.group.consumer.ConsumerResponse;
 import milena.group.consumer.PatternStored;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupResponse;
-import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupResponse.Rejected;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -93,18 +93,18 @@ final class SimulatedConsumer implements SimulatedMember {
       owned = new HashSet<>(assigned); // the program has let go of what it must
       hasNews = true;
     }
-    GroupResponse answer = send(epoch);
-    if (answer instanceof ConsumerResponse.Heartbeat beat) {
+    GroupResponse response = send(epoch);
+    if (response instanceof ConsumerResponse.Heartbeat beat) {
       match(beat.unmatched());
     }
-    if (answer == null || mayFail && random.nextInt(10) == 0) {
+    if (response == null || mayFail && random.nextInt(10) == 0) {
       isUnsure = true; // the answer is lost
       return;
     }
-    if (answer instanceof Refused refused) {
-      onError(refused.error());
+    if (response instanceof Rejected rejected) {
+      onError(rejected.error());
     } else {
-      ConsumerResponse.Heartbeat beat = (ConsumerResponse.Heartbeat) answer;
+      ConsumerResponse.Heartbeat beat = (ConsumerResponse.Heartbeat) response;
       isUnsure = false;
       hasNews = false;
       epoch = beat.epoch();

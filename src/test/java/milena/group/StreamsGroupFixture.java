@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupResponse;
-import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupResponse.Rejected;
 import milena.group.message.GroupType;
 import milena.group.streams.GroupStatus;
 import milena.group.streams.StreamsMember.Endpoint;
@@ -119,7 +119,7 @@ public abstract class StreamsGroupFixture extends JUnitSuite {
     }
 
     GroupResponse ask(Topology topology, Set<Task> owned, boolean ends) {
-      return answer(request(topology, owned, ends));
+      return respond(request(topology, owned, ends));
     }
 
     GroupRequest request(Topology topology, Set<Task> owned, boolean ends) {
@@ -167,8 +167,8 @@ public abstract class StreamsGroupFixture extends JUnitSuite {
     }
   }
 
-  GroupResponse answer(GroupRequest request) {
-    return driver.answer(driver.send(request), GroupResponse.class);
+  GroupResponse respond(GroupRequest request) {
+    return driver.respond(driver.send(request), GroupResponse.class);
   }
 
   Instance joined(String id, String process) {
@@ -188,12 +188,12 @@ public abstract class StreamsGroupFixture extends JUnitSuite {
     return all;
   }
 
-  static Errors refused(GroupResponse response) {
-    return ((Refused) response).error();
+  static Errors rejected(GroupResponse response) {
+    return ((Rejected) response).error();
   }
 
   Described describe() {
-    return (Described) answer(new Describe(GroupType.STREAMS));
+    return (Described) respond(new Describe(GroupType.STREAMS));
   }
 
   Instance named(String instanceId, String id, String process) {

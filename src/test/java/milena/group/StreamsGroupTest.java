@@ -22,7 +22,7 @@ import milena.group.message.GroupRequest.Leave.Leaver;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Deleted;
 import milena.group.message.GroupResponse.OffsetsCommitted;
-import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupResponse.Rejected;
 import milena.group.message.GroupTurn;
 import milena.group.message.GroupType;
 import milena.group.modern.ModernEvent.TargetStored;
@@ -79,7 +79,7 @@ public class StreamsGroupTest extends StreamsGroupFixture {
     both.addAll(two.tasks);
     assertEquals(all(), both);
     assertEquals(
-        "Stable", ((Described) answer(new Describe(GroupType.STREAMS))).description().state());
+        "Stable", ((Described) respond(new Describe(GroupType.STREAMS))).description().state());
 
     driver.restart();
     assertNull("the next coordinator changes nothing", two.beat().assigned());
@@ -159,20 +159,20 @@ public class StreamsGroupTest extends StreamsGroupFixture {
   }
 
   @Test
-  public void whatIsWrongIsRefused() {
+  public void whatIsWrongIsRejected() {
     createTopics();
     Instance one = joined("one", "p1");
     assertEquals(
         Errors.INCONSISTENT_GROUP_PROTOCOL,
-        driver.answer(driver.send(driver.newMember()), Refused.class).error());
+        driver.respond(driver.send(driver.newMember()), Rejected.class).error());
     assertEquals(
         "a classic member may join again",
         Errors.UNKNOWN_MEMBER_ID,
-        refused(driver.ask(new GroupRequest.Heartbeat("classic", null, 1))));
-    assertEquals(Errors.UNKNOWN_MEMBER_ID, refused(new Instance("x", "p1").beatAt(1)));
-    assertEquals(Errors.FENCED_MEMBER_EPOCH, refused(one.beatAt(one.epoch + 1)));
+        rejected(driver.ask(new GroupRequest.Heartbeat("classic", null, 1))));
+    assertEquals(Errors.UNKNOWN_MEMBER_ID, rejected(new Instance("x", "p1").beatAt(1)));
+    assertEquals(Errors.FENCED_MEMBER_EPOCH, rejected(one.beatAt(one.epoch + 1)));
     assertEquals(
-        Errors.INVALID_REQUEST, refused(new Instance("x", "p1").ask(SHORTER, Set.of(), false)));
+        Errors.INVALID_REQUEST, rejected(new Instance("x", "p1").ask(SHORTER, Set.of(), false)));
     assertEquals(Errors.NONE, commit(one, one.epoch));
     assertEquals(Errors.STALE_MEMBER_EPOCH, commit(one, one.epoch - 1));
     one.join();
@@ -182,7 +182,7 @@ public class StreamsGroupTest extends StreamsGroupFixture {
   private Errors commit(Instance member, int epoch) {
     OffsetToCommit offset = new OffsetToCommit(Uuid.ZERO_UUID, "lines", 0, 4, -1, "");
     CommitOffsets commit = new CommitOffsets(member.id, null, epoch, -1, List.of(offset), true);
-    return driver.answer(driver.send(commit), OffsetsCommitted.class).error();
+    return driver.respond(driver.send(commit), OffsetsCommitted.class).error();
   }
 
   @Test
@@ -201,7 +201,7 @@ public class StreamsGroupTest extends StreamsGroupFixture {
     GroupResponse.Joined classic = driver.joined(driver.send(driver.newMember()));
     driver.sync(classic, Map.of());
     driver.commit(classic.memberId(), classic.generation(), "lines", 4);
-    assertEquals(Errors.GROUP_ID_NOT_FOUND, refused(new Instance("one", "p1").joinAnyway()));
+    assertEquals(Errors.GROUP_ID_NOT_FOUND, rejected(new Instance("one", "p1").joinAnyway()));
     driver.send(new GroupRequest.Leave(List.of(new Leaver(classic.memberId(), null))));
     Instance one = joined("one", "p1");
     assertEquals(all(), one.tasks);
@@ -242,7 +242,7 @@ public class StreamsGroupTest extends StreamsGroupFixture {
     assertEquals(both, describe().offsets());
     assertEquals(stored, driver.journal().size());
 
-    driver.refuseNext = true;
+    driver.rejectNext = true;
     assertNull(driver.ask(new Instance("two", "p2").request(WORD_COUNT, Set.of(), false)));
     assertEquals("another member's write has failed", both, describe().offsets());
 

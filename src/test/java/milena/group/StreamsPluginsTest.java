@@ -86,16 +86,16 @@ public class StreamsPluginsTest extends JUnitSuite {
             id.equals("one") ? new Endpoint("host", 80) : null,
             null,
             false);
-    Heartbeat answer = (Heartbeat) driver.ask(request);
-    memberEpoch = id.equals("one") ? answer.epoch() : memberEpoch;
-    return answer;
+    Heartbeat response = (Heartbeat) driver.ask(request);
+    memberEpoch = id.equals("one") ? response.epoch() : memberEpoch;
+    return response;
   }
 
   private Heartbeat join(int topologyEpoch) {
     return send(1, "one", 0, topology(topologyEpoch));
   }
 
-  private boolean isAskedAfter(long ms) {
+  private boolean isRequestedAfter(long ms) {
     driver.pass(ms);
     return send(1, "one", memberEpoch, null).asksForDescription();
   }
@@ -124,11 +124,11 @@ public class StreamsPluginsTest extends JUnitSuite {
   }
 
   @Test
-  public void thePausesBetweenQuestionsDoubleUpToAnHour() {
+  public void thePausesBetweenRequestsDoubleUpToAnHour() {
     assertTrue(join(0).asksForDescription());
     for (long seconds : new long[] {30, 60, 120, 240, 480, 960, 1_920, 3_600, 3_600}) {
-      assertFalse(isAskedAfter(seconds * 800 - 1));
-      assertTrue(isAskedAfter(seconds * 400 + 1));
+      assertFalse(isRequestedAfter(seconds * 800 - 1));
+      assertTrue(isRequestedAfter(seconds * 400 + 1));
     }
   }
 
@@ -136,7 +136,7 @@ public class StreamsPluginsTest extends JUnitSuite {
   public void oldAndStaleMembersAreNotAsked() {
     assertFalse(send(0, "one", 0, topology(1)).asksForDescription());
     assertFalse(send(1, "two", 0, topology(0)).asksForDescription());
-    assertTrue(isAskedAfter(0));
+    assertTrue(isRequestedAfter(0));
   }
 
   @Test
@@ -147,12 +147,12 @@ public class StreamsPluginsTest extends JUnitSuite {
     assertEquals(events, driver.journal().size());
     driver.restore();
     assertEquals(new Found(0), driver.ask(new Find()));
-    assertFalse(isAskedAfter(60_000));
+    assertFalse(isRequestedAfter(60_000));
     driver.restart();
-    assertTrue(isAskedAfter(0));
+    assertTrue(isRequestedAfter(0));
     store(0, null);
     driver.ask(new Gone());
-    assertTrue("it has made room for others", isAskedAfter(0));
+    assertTrue("it has made room for others", isRequestedAfter(0));
     store(0, null);
     send(1, "one", -1, null);
     assertTrue(join(1).asksForDescription());
@@ -160,23 +160,23 @@ public class StreamsPluginsTest extends JUnitSuite {
   }
 
   @Test
-  public void aDescriptionTooLargeToKeepIsRefusedForGood() {
+  public void aDescriptionTooLargeToKeepIsRejectedForGood() {
     join(0);
     store(0, new Failure(true, "too large"));
-    assertFalse(isAskedAfter(60_000));
+    assertFalse(isRequestedAfter(60_000));
   }
 
   @Test
-  public void whatThePluginHasOrRefusesIsStoredWithoutARebalance() {
+  public void whatThePluginHasOrRejectsIsStoredWithoutARebalance() {
     useDescriptionPlugin();
     int epoch = join(0).epoch();
     store(0, new Failure(false, "later"));
-    assertFalse(isAskedAfter(0));
-    assertTrue(isAskedAfter(36_000));
+    assertFalse(isRequestedAfter(0));
+    assertTrue(isRequestedAfter(36_000));
     store(0, new Failure(true, "never"));
     assertEquals(List.of(-2, 0), storedTags());
     driver.restart();
-    assertFalse(isAskedAfter(60_000));
+    assertFalse(isRequestedAfter(60_000));
     assertEquals(epoch, memberEpoch);
 
     send(1, "one", -1, null);
@@ -184,9 +184,9 @@ public class StreamsPluginsTest extends JUnitSuite {
     store(1, null);
     assertEquals(List.of(1, -1), storedTags());
     driver.restart();
-    assertFalse(isAskedAfter(60_000));
+    assertFalse(isRequestedAfter(60_000));
     driver.ask(new Gone());
-    assertTrue("the plugin has lost it", isAskedAfter(0));
+    assertTrue("the plugin has lost it", isRequestedAfter(0));
   }
 
   /** Tags 2 and 3 of the last record, as they are read back. */
@@ -197,7 +197,7 @@ public class StreamsPluginsTest extends JUnitSuite {
             .orElseThrow()
             .event();
     StreamsInputs inputs = (StreamsInputs) ((EpochStored) read).value().inputs();
-    return List.of(inputs.storedDescription(), inputs.refusedDescription());
+    return List.of(inputs.storedDescription(), inputs.rejectedDescription());
   }
 
   @Test
@@ -234,7 +234,7 @@ public class StreamsPluginsTest extends JUnitSuite {
     join(0);
     send(1, "odd", 0, topology(0));
     for (int i = 0; i < 4; i++) {
-      Assert.assertThrows(AssignorFailure.class, () -> isAskedAfter(10_000));
+      Assert.assertThrows(AssignorFailure.class, () -> isRequestedAfter(10_000));
       driver.restore();
     }
     driver.pass(10_000);
@@ -251,6 +251,6 @@ public class StreamsPluginsTest extends JUnitSuite {
     driver.settings.put("streams.initial.rebalance.delay.ms", 3_000);
     join(0);
     driver.pass(3_000);
-    Assert.assertThrows(AssignorFailure.class, () -> isAskedAfter(0));
+    Assert.assertThrows(AssignorFailure.class, () -> isRequestedAfter(0));
   }
 }

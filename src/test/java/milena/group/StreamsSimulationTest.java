@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupResponse;
-import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupResponse.Rejected;
 import milena.group.message.GroupType;
 import milena.group.modern.ModernDescription.DescribedMember;
 import milena.group.streams.StreamsRequest;
@@ -135,12 +135,12 @@ public class StreamsSimulationTest extends JUnitSuite {
     return List.copyOf(alive.values()).get(random.nextInt(alive.size()));
   }
 
-  private void beat(Thread member, boolean isAnswerLost) {
+  private void beat(Thread member, boolean isResponseLost) {
     boolean joins = member.epoch == 0;
     boolean isNew = !member.has.equals(member.said);
     Task onDisk = Task.active("0", random.nextInt(PARTITIONS + 1));
     GroupResponse response =
-        driver.answer(
+        driver.respond(
             driver.send(
                 new StreamsRequest.Heartbeat(
                     1,
@@ -160,9 +160,9 @@ public class StreamsSimulationTest extends JUnitSuite {
                     null,
                     false)),
             GroupResponse.class);
-    if (isAnswerLost) {
+    if (isResponseLost) {
       member.said = null;
-    } else if (response instanceof Refused) {
+    } else if (response instanceof Rejected) {
       forget(member);
     } else {
       Heartbeat heartbeat = (Heartbeat) response;
@@ -239,6 +239,6 @@ public class StreamsSimulationTest extends JUnitSuite {
 
   private Described describe() {
     return (Described)
-        driver.answer(driver.send(new Describe(GroupType.STREAMS)), GroupResponse.class);
+        driver.respond(driver.send(new Describe(GroupType.STREAMS)), GroupResponse.class);
   }
 }

@@ -25,18 +25,18 @@ public class StreamsStaticMembersTest extends StreamsGroupFixture {
     Instance next = named("first", "next", "p1");
     next.host = "/127.0.0.2";
     next.endpoint = null;
-    assertEquals(Errors.UNRELEASED_INSTANCE_ID, refused(next.joinAnyway()));
+    assertEquals(Errors.UNRELEASED_INSTANCE_ID, rejected(next.joinAnyway()));
 
     assertEquals(-2, ((Heartbeat) one.leaveForAWhile()).epoch());
     driver.restart();
     assertNull(two.beat().assigned());
-    assertEquals(Errors.GROUP_MAX_SIZE_REACHED, refused(named("x", "x", "p3").joinAnyway()));
+    assertEquals(Errors.GROUP_MAX_SIZE_REACHED, rejected(named("x", "x", "p3").joinAnyway()));
     assertEquals("it has no endpoint any more", 1, next.join().endpoints().size());
     assertEquals(one.tasks, next.tasks);
     assertEquals(epoch, describe().description().epoch());
-    assertEquals(Errors.FENCED_INSTANCE_ID, refused(one.beatAt(epoch)));
-    assertEquals(Errors.FENCED_INSTANCE_ID, refused(one.leaveForAWhile()));
-    assertEquals(Errors.UNKNOWN_MEMBER_ID, refused(named("x", "two", "p2").beatAt(epoch)));
+    assertEquals(Errors.FENCED_INSTANCE_ID, rejected(one.beatAt(epoch)));
+    assertEquals(Errors.FENCED_INSTANCE_ID, rejected(one.leaveForAWhile()));
+    assertEquals(Errors.UNKNOWN_MEMBER_ID, rejected(named("x", "two", "p2").beatAt(epoch)));
   }
 
   @Test

@@ -47,7 +47,7 @@ public class BodyLimitsTest extends JUnitSuite {
 
   private int respond(int bytes) {
     channel.writeOutbound(
-        HttpConnection.response(HttpAnswer.text(200, ""), Unpooled.wrappedBuffer(new byte[bytes])));
+        HttpConnection.response(HttpReply.text(200, ""), Unpooled.wrappedBuffer(new byte[bytes])));
     return status();
   }
 

@@ -77,7 +77,7 @@ public class HttpServerTest extends JUnitSuite {
         "/",
         request -> {
           seen.complete(request);
-          return CompletableFuture.completedFuture(HttpAnswer.json(200, "{}"));
+          return CompletableFuture.completedFuture(HttpReply.json(200, "{}"));
         });
     byte[] body = "ä".repeat(100_000).getBytes(StandardCharsets.UTF_8);
     client.send(
@@ -95,16 +95,16 @@ public class HttpServerTest extends JUnitSuite {
   }
 
   @Test
-  public void aBodyAboveTheLimitIsRefused() throws Exception {
+  public void aBodyAboveTheLimitIsRejected() throws Exception {
     server.serve("/", HttpHandler.text(200, "taken"));
-    HttpResponse<Void> refused =
+    HttpResponse<Void> rejected =
         client.send(
             to("/")
                 .POST(BodyPublishers.ofByteArray(new byte[HttpServer.MAX_BODY_BYTES + 1]))
                 .expectContinue(true)
                 .build(),
             BodyHandlers.discarding());
-    assertEquals(413, refused.statusCode());
+    assertEquals(413, rejected.statusCode());
   }
 
   /** A browser that a page has led to 127.0.0.1 by another name sends that name. */
@@ -127,7 +127,7 @@ public class HttpServerTest extends JUnitSuite {
         "/events",
         request ->
             CompletableFuture.completedFuture(
-                HttpAnswer.events(
+                HttpReply.events(
                     stream -> {
                       events.complete(stream);
                       return () -> stopped.complete(null);
@@ -149,7 +149,7 @@ public class HttpServerTest extends JUnitSuite {
         "/long",
         request ->
             CompletableFuture.completedFuture(
-                HttpAnswer.pieces(
+                HttpReply.pieces(
                     "text/plain",
                     new ChunkedStream(
                         new ByteArrayInputStream(body) {

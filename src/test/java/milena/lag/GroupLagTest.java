@@ -34,7 +34,7 @@ public class GroupLagTest extends JUnitSuite {
   @Test
   public void anAssignorMayGiveAPartitionToSeveralMembers() {
     GroupLag lag = lag(GroupType.CLASSIC, Map.of(PARTITION, 5L), member("a"), member("b"));
-    assertEquals("a", lag.questions().get(PARTITION).clientId());
+    assertEquals("a", lag.requests().get(PARTITION).clientId());
     assertEquals("counts once", 4, lag.records());
   }
 

@@ -41,10 +41,10 @@ public class GroupSizesTest extends JUnitSuite {
               group("idle", "classic", "Empty"),
               group("busy", "consumer", "Stable"));
       return CompletableFuture.completedFuture(new ListGroupsResponseData().setGroups(groups));
-    } else if (request instanceof ConsumerGroupDescribeRequestData asked) {
+    } else if (request instanceof ConsumerGroupDescribeRequestData requested) {
       DescribedGroup group =
           new DescribedGroup()
-              .setGroupId(asked.groupIds().get(0))
+              .setGroupId(requested.groupIds().get(0))
               .setMembers(Collections.nCopies(3, new Member()));
       return CompletableFuture.completedFuture(
           new ConsumerGroupDescribeResponseData().setGroups(List.of(group)));

@@ -30,12 +30,12 @@ public class GroupSurveyTest extends JUnitSuite {
   }
 
   /** Asks a broker that has only the APIs of these answers. */
-  private static GroupDescription find(ApiMessage... answers) {
+  private static GroupDescription find(ApiMessage... responses) {
     BrokerClient broker =
         (id, request, version, timeout) -> {
-          for (ApiMessage answer : answers) {
-            if (answer.apiKey() == request.apiKey()) {
-              return CompletableFuture.completedFuture(answer);
+          for (ApiMessage response : responses) {
+            if (response.apiKey() == request.apiKey()) {
+              return CompletableFuture.completedFuture(response);
             }
           }
           return CompletableFuture.failedFuture(Errors.UNSUPPORTED_VERSION.exception());

@@ -112,19 +112,19 @@ public class LagSurveyTest extends JUnitSuite {
 
   private ListOffsetsResponseData offsets(int broker, ListOffsetsRequestData request) {
     ListOffsetsTopicResponse topic = new ListOffsetsTopicResponse().setName(TOPIC);
-    for (var asked : request.topics().get(0).partitions()) {
-      assertEquals("asks the leader", broker, asked.partitionIndex() + 1);
-      List<Long> times = records.get(asked.partitionIndex());
-      ListOffsetsPartitionResponse answer =
+    for (var requested : request.topics().get(0).partitions()) {
+      assertEquals("asks the leader", broker, requested.partitionIndex() + 1);
+      List<Long> times = records.get(requested.partitionIndex());
+      ListOffsetsPartitionResponse response =
           new ListOffsetsPartitionResponse()
-              .setPartitionIndex(asked.partitionIndex())
+              .setPartitionIndex(requested.partitionIndex())
               .setOffset(times.size());
-      ConsumerStatsRequest.in(asked)
+      ConsumerStatsRequest.in(requested)
           .ifPresent(
-              question ->
-                  ConsumerStats.unmeasured(broker, times.get((int) question.position()))
-                      .addTo(answer));
-      topic.partitions().add(answer);
+              query ->
+                  ConsumerStats.unmeasured(broker, times.get((int) query.position()))
+                      .addTo(response));
+      topic.partitions().add(response);
     }
     return new ListOffsetsResponseData().setTopics(List.of(topic));
   }

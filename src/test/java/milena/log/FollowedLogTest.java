@@ -10,7 +10,7 @@ import milena.common.config.LogConfig;
 import milena.log.PartitionLog.OpenOptions;
 import milena.log.producer.AppendOutcome;
 import milena.log.producer.AppendOutcome.Appended;
-import milena.log.producer.AppendOutcome.Refused;
+import milena.log.producer.AppendOutcome.Rejected;
 import milena.record.RecordBatch;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -95,39 +95,39 @@ public class FollowedLogTest extends JUnitSuite {
       take(log, 5, batch(0, 5, "a", "b"));
       take(log, 5, batch(0, 5, "a", "b"));
       assertEquals(List.of("a", "b"), values(log));
-      assertRefused(Errors.CORRUPT_MESSAGE, take(log, 5, batch(1, 5, "other", "records")));
+      assertRejected(Errors.CORRUPT_MESSAGE, take(log, 5, batch(1, 5, "other", "records")));
     }
   }
 
   /** A deposed leader's file may contain the next leader's batches when it is read. */
   @Test
-  public void batchesOfOtherEpochsAreRefused() throws Exception {
+  public void batchesOfOtherEpochsAreRejected() throws Exception {
     try (PartitionLog log = open(OpenOptions.NEW)) {
       take(log, 5, batch(0, 4, "a"));
       ByteBuffer both = ByteBuffer.allocate(1024);
       both.put(batch(1, 5, "b")).put(batch(2, 6, "later")).flip();
-      assertRefused(Errors.FENCED_LEADER_EPOCH, take(log, 5, both));
-      assertRefused(Errors.FENCED_LEADER_EPOCH, take(log, 5, batch(1, 3, "earlier")));
+      assertRejected(Errors.FENCED_LEADER_EPOCH, take(log, 5, both));
+      assertRejected(Errors.FENCED_LEADER_EPOCH, take(log, 5, batch(1, 3, "earlier")));
       ByteBuffer damaged = batch(1, 5, "b");
       damaged.put(damaged.limit() - 2, (byte) 'x');
-      assertRefused(Errors.CORRUPT_MESSAGE, take(log, 5, damaged));
+      assertRejected(Errors.CORRUPT_MESSAGE, take(log, 5, damaged));
       assertEquals(List.of("a"), values(log));
       assertEquals(new Appended(1, 1), take(log, 5, batch(1, 5, "b")));
     }
   }
 
   @Test
-  public void batchesThatOverlapEachOtherAreRefused() throws Exception {
+  public void batchesThatOverlapEachOtherAreRejected() throws Exception {
     try (PartitionLog log = open(OpenOptions.NEW)) {
       ByteBuffer both = ByteBuffer.allocate(1024);
       both.put(batch(0, 5, "a", "b")).put(batch(1, 5, "other", "records")).flip();
-      assertRefused(Errors.CORRUPT_MESSAGE, take(log, 5, both));
+      assertRejected(Errors.CORRUPT_MESSAGE, take(log, 5, both));
       assertEquals(0, log.logEndOffset());
     }
   }
 
-  private static void assertRefused(Errors error, AppendOutcome outcome) {
-    assertEquals(error, ((Refused) outcome).error());
+  private static void assertRejected(Errors error, AppendOutcome outcome) {
+    assertEquals(error, ((Rejected) outcome).error());
   }
 
   /** Followers find the point of divergence by these epochs. */

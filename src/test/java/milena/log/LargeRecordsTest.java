@@ -29,7 +29,7 @@ public class LargeRecordsTest extends JUnitSuite {
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 
   @Test
-  public void searchesSkipItAndCompactionRefusesIt() throws Exception {
+  public void searchesSkipItAndCompactionRejectsIt() throws Exception {
     long mebibytes = Runtime.getRuntime().maxMemory() / 8 / MEBIBYTE + 1;
     Assume.assumeTrue(mebibytes < 2047);
     try (PartitionLog log =

@@ -152,9 +152,9 @@ public final class LogStory {
   }
 
   private static PartitionLog open(LogDirectory directory, LogConfig config) throws IOException {
-    Path folder = directory.partitionPath(NAME);
-    if (LogFiles.readTopicId(folder) == null) {
-      Files.deleteIfExists(folder.resolve(LogFiles.PARTITION_METADATA)); // it was never flushed
+    Path dir = directory.partitionPath(NAME);
+    if (LogFiles.readTopicId(dir) == null) {
+      Files.deleteIfExists(dir.resolve(LogFiles.PARTITION_METADATA)); // it was never flushed
     }
     var options =
         new PartitionLog.OpenOptions(
@@ -163,7 +163,7 @@ public final class LogStory {
             checkpoint(directory, Checkpoint.CLEANED_UP_TO),
             directory.takeCleanShutdownMark().isPresent(),
             Integer.MAX_VALUE);
-    return PartitionLog.open(folder, NAME, TOPIC, config, options, NOW);
+    return PartitionLog.open(dir, NAME, TOPIC, config, options, NOW);
   }
 
   private static long checkpoint(LogDirectory directory, Checkpoint which) throws IOException {
@@ -308,12 +308,13 @@ public final class LogStory {
   }
 
   /** Without its epochs a log is read whole at the start, and without an index at each fetch. */
-  private static void requireQuickStart(Path folder) throws IOException {
-    assertNotNull("the epochs are lost", LeaderEpochs.read(folder.resolve(LogFiles.LEADER_EPOCHS)));
-    for (String name : LogFiles.namesIn(folder)) {
+  private static void requireQuickStart(Path directory) throws IOException {
+    assertNotNull(
+        "the epochs are lost", LeaderEpochs.read(directory.resolve(LogFiles.LEADER_EPOCHS)));
+    for (String name : LogFiles.namesIn(directory)) {
       long base = LogFiles.offsetOf(name, LogFiles.LOG);
-      if (base >= 0 && Files.size(folder.resolve(name)) > SEGMENT_BYTES / 2) {
-        Path index = LogFiles.path(folder, base, LogFiles.OFFSET_INDEX);
+      if (base >= 0 && Files.size(directory.resolve(name)) > SEGMENT_BYTES / 2) {
+        Path index = LogFiles.path(directory, base, LogFiles.OFFSET_INDEX);
         assertTrue(index + " is lost", Files.size(index) > 0);
       }
     }

@@ -52,7 +52,7 @@ public class ProducerChecksTest extends JUnitSuite {
     if (outcome instanceof AppendOutcome.Duplicate duplicate) {
       return "duplicate " + duplicate.baseOffset() + " to " + duplicate.lastOffset();
     }
-    return ((AppendOutcome.Refused) outcome).error().name();
+    return ((AppendOutcome.Rejected) outcome).error().name();
   }
 
   @Test
@@ -87,7 +87,7 @@ public class ProducerChecksTest extends JUnitSuite {
   }
 
   @Test
-  public void gapsAndOldEpochsAreRefused() throws Exception {
+  public void gapsAndOldEpochsAreRejected() throws Exception {
     append(TestBatches.of(7, 3, 0, "a"));
     assertEquals("OUT_OF_ORDER_SEQUENCE_NUMBER", append(TestBatches.of(7, 3, 2, "c")));
     assertEquals("INVALID_PRODUCER_EPOCH", append(TestBatches.of(7, 2, 1, "b")));
@@ -98,7 +98,7 @@ public class ProducerChecksTest extends JUnitSuite {
 
   /** The second batch arrives first. If it were accepted, the first could never follow. */
   @Test
-  public void aNewProducersSecondBatchIsRefusedBeforeItsFirst() throws Exception {
+  public void aNewProducersSecondBatchIsRejectedBeforeItsFirst() throws Exception {
     assertEquals("NOT_LEADER_OR_FOLLOWER", append(TestBatches.of(7, 0, 1, "b")));
     assertEquals("NOT_LEADER_OR_FOLLOWER", append(TestBatches.of(7, 0, 2, "c")));
     assertEquals("appended 0 to 0", append(TestBatches.of(7, 0, 0, "a")));

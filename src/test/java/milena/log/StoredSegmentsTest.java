@@ -59,7 +59,7 @@ public class StoredSegmentsTest extends JUnitSuite {
   @Before
   public void write() throws Exception {
     Path root = folder.newFolder("store").toPath();
-    objects = root.resolve(ObjectName.folder("cluster", PARTITION));
+    objects = root.resolve(ObjectName.directory("cluster", PARTITION));
     store = new BucketSegments(new DirectoryObjects(root), () -> "cluster");
     log =
         PartitionLog.open(

@@ -48,7 +48,7 @@ public class TieredHistoryTest extends JUnitSuite {
   }
 
   @Test
-  public void wrongBytesAreRefusedWithoutAnException() {
+  public void wrongBytesAreRejectedWithoutAnException() {
     byte[] bytes = new TieredHistory(5, 100, EPOCHS, producers(2)).toBytes();
     assertEquals(EPOCHS, TieredHistory.parse(bytes).orElseThrow().epochs());
     for (int i = 0; i < bytes.length; i++) {

@@ -25,10 +25,10 @@ public final class TieredStory {
   private TieredStory() {}
 
   public static void run(Disk disk, Random random) throws Exception {
-    Path leaderFolder = disk.root().resolve("leader");
+    Path leaderDirectory = disk.root().resolve("leader");
     TieredHistory at500;
     TieredHistory at700;
-    try (TieredLog leader = new TieredLog(leaderFolder)) {
+    try (TieredLog leader = new TieredLog(leaderDirectory)) {
       fill(leader, 710);
       at500 = leader.log.view().historyUpTo(500);
       at700 = leader.log.view().historyUpTo(700);

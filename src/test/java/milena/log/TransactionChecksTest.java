@@ -63,7 +63,7 @@ public class TransactionChecksTest extends JUnitSuite {
   }
 
   private static String told(AppendOutcome outcome) {
-    return outcome instanceof AppendOutcome.Refused refused ? refused.error().name() : APPENDED;
+    return outcome instanceof AppendOutcome.Rejected rejected ? rejected.error().name() : APPENDED;
   }
 
   @Test
@@ -80,7 +80,7 @@ public class TransactionChecksTest extends JUnitSuite {
   }
 
   @Test
-  public void anAnswerFromBeforeTheMarkerOpensNoTransaction() throws Exception {
+  public void aResponseFromBeforeTheMarkerOpensNoTransaction() throws Exception {
     VerificationGuard old = guard(1, 0, 0);
     assertEquals(APPENDED, mark(1, 0, 1));
     assertEquals("INVALID_TXN_STATE", append(old, 0, 0));

@@ -14,7 +14,7 @@ public class UnopenedLogTest extends JUnitSuite {
   private final LogView view = LogView.unopened();
 
   @Test
-  public void everyQuestionFindsNothing() throws IOException {
+  public void everyRequestFindsNothing() throws IOException {
     assertEquals(0, view.sizeInBytes());
     assertEquals(0, view.segmentCount());
     try (LogSlice slice = view.read(0, 10, 100, true)) {

@@ -103,7 +103,7 @@ public class ClusterImageTest extends JUnitSuite {
   }
 
   @Test
-  public void eventsThatDoNotFitTheImageAreRefused() {
+  public void eventsThatDoNotFitTheImageAreRejected() {
     ClusterImage image = Images.withTopic(Images.brokers(1), "t", Images.partition(1));
     Uuid topic = Images.topicId("t");
     List<MetadataEvent> impossible =

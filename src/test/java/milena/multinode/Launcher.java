@@ -19,7 +19,7 @@ final class Launcher {
       Path.of(System.getProperty("basedir", System.getProperty("user.dir")), "target/multi-node");
   private static final String HOST = "127.0.0.1";
   private static final int JVMS = 4;
-  private static final long PATIENCE_SECONDS = 900;
+  private static final long TIMEOUT_SECONDS = 900;
 
   private final Path output;
   private final List<String> command;
@@ -46,7 +46,7 @@ final class Launcher {
       for (int index = 0; index < JVMS; index++) {
         jvms.add(new Launcher(test, index, command(test, index, ports, directory)));
       }
-      long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+      long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
       while (jvms.stream().anyMatch(Launcher::isRunning)) {
         for (Launcher jvm : jvms) {
           jvm.look(jvms, System.nanoTime() < deadline);

@@ -52,7 +52,7 @@ final class Program implements AutoCloseable {
   private static final int A_SECOND = 500;
 
   /** That of a machine which does much else, too. */
-  private static final long PATIENCE_SECONDS = 240;
+  private static final long TIMEOUT_SECONDS = 240;
 
   final Admin admin;
   private final ActorSystem system =
@@ -84,7 +84,7 @@ final class Program implements AutoCloseable {
                 new NewTopic(PARTITION.topic(), Map.of(0, replicas)),
                 new NewTopic(OTHER, Map.of(0, replicas))))
         .all()
-        .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   /** Begins to write as many numbers, and to read; returns when the first have come through. */
@@ -162,7 +162,7 @@ final class Program implements AutoCloseable {
    * once, the group has read all, and committed all.
    */
   void finish() throws Exception {
-    writing.toCompletableFuture().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    writing.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     until("all is read", () -> size(read) >= expected.size());
     until("the group has read all", () -> readByGroup.size() >= expected.size());
     await(reading.shutdown());
@@ -173,7 +173,7 @@ final class Program implements AutoCloseable {
         admin
             .listConsumerGroupOffsets(GROUP)
             .partitionsToOffsetAndMetadata()
-            .get(PATIENCE_SECONDS, TimeUnit.SECONDS)
+            .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
             .get(PARTITION)
             .offset();
     assertEquals("committed", expected.size(), committed);
@@ -185,7 +185,7 @@ final class Program implements AutoCloseable {
   }
 
   private static void await(CompletionStage<Done> stage) throws Exception {
-    stage.toCompletableFuture().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    stage.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   int leader() throws Exception {
@@ -197,7 +197,7 @@ final class Program implements AutoCloseable {
         .describeConsumerGroups(List.of(GROUP))
         .describedGroups()
         .get(GROUP)
-        .get(PATIENCE_SECONDS, TimeUnit.SECONDS)
+        .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .coordinator()
         .id();
   }
@@ -206,7 +206,7 @@ final class Program implements AutoCloseable {
     return admin
         .describeMetadataQuorum()
         .quorumInfo()
-        .get(PATIENCE_SECONDS, TimeUnit.SECONDS)
+        .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .leaderId();
   }
 
@@ -224,7 +224,7 @@ final class Program implements AutoCloseable {
     return admin
         .describeTopics(List.of(PARTITION.topic()))
         .allTopicNames()
-        .get(PATIENCE_SECONDS, TimeUnit.SECONDS)
+        .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .get(PARTITION.topic())
         .partitions()
         .get(0);
@@ -235,7 +235,7 @@ final class Program implements AutoCloseable {
   }
 
   private static void until(String what, Condition condition) throws Exception {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     while (!condition.holds()) {
       if (System.nanoTime() > deadline) {
         throw new AssertionError("It never came to this: " + what);

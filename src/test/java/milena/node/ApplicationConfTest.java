@@ -119,10 +119,10 @@ public class ApplicationConfTest extends JUnitSuite {
             "milena.raft-dispatcher.throughput = many",
             "akka.loglevel = LOUD")) {
       Files.writeString(conf, "# The first line.\n" + wrong);
-      String refusal =
+      String rejection =
           Assert.assertThrows(StartFailure.class, () -> Settings.read(conf, installed))
               .getMessage();
-      assertTrue(refusal, refusal.matches(".*application.conf: 2: .*"));
+      assertTrue(rejection, rejection.matches(".*application.conf: 2: .*"));
     }
     for (String wrong :
         List.of(

@@ -31,9 +31,10 @@ public class CredentialsCheckTest extends JUnitSuite {
 
   @BeforeClass
   public static void makeKeys() {
-    Path folder = FILES.getRoot().toPath();
-    keys = TestKeys.make(folder.resolve("own.p12"), "CN=broker", "ip:127.0.0.1", "dns:*.shop.test");
-    trusted = TestKeys.trust(folder.resolve("trusted.p12"), keys);
+    Path directory = FILES.getRoot().toPath();
+    keys =
+        TestKeys.make(directory.resolve("own.p12"), "CN=broker", "ip:127.0.0.1", "dns:*.shop.test");
+    trusted = TestKeys.trust(directory.resolve("trusted.p12"), keys);
   }
 
   public CredentialsCheckTest() {
@@ -76,7 +77,7 @@ public class CredentialsCheckTest extends JUnitSuite {
   }
 
   @Test
-  public void refusesSuperUsersWithoutTheBroker() {
+  public void rejectsSuperUsersWithoutTheBroker() {
     settings.put("super.users", "User:admin");
     assertOne(check().problems(), "as User:broker, which super.users doesn't name");
     settings.put("allow.everyone.if.no.acl.found", "true");
@@ -84,7 +85,7 @@ public class CredentialsCheckTest extends JUnitSuite {
   }
 
   @Test
-  public void refusesACertificateForAnotherHost() {
+  public void rejectsACertificateForAnotherHost() {
     settings.put("advertised.listeners", "CLIENTS://a.b.shop.test:9092");
     assertOne(
         check().problems(),
@@ -118,7 +119,7 @@ public class CredentialsCheckTest extends JUnitSuite {
   }
 
   @Test
-  public void warnsOfAPasswordThatItsOwnListenerRefuses() {
+  public void warnsOfAPasswordThatItsOwnListenerRejects() {
     settings.put(JAAS, LOGIN + "mistyped;");
     assertOne(check().warnings(), "rejects this broker's own user and password");
   }

@@ -48,11 +48,11 @@ public class DamagedMetadataIT extends JUnitSuite {
       cluster.killNode(damaged);
       Path log = root.resolve(damaged + "/" + RaftSettings.DIRECTORY);
       damage(log);
-      CannotStart refusal =
+      CannotStart rejection =
           Assert.assertThrows(CannotStart.class, () -> cluster.startNode(damaged));
       assertTrue(
-          refusal.getMessage(), refusal.getMessage().contains("The metadata log is damaged"));
-      assertEquals(refusal.getMessage(), 1, refusal.getMessage().lines().count());
+          rejection.getMessage(), rejection.getMessage().contains("The metadata log is damaged"));
+      assertEquals(rejection.getMessage(), 1, rejection.getMessage().lines().count());
       make(admin, "without");
 
       delete(log);

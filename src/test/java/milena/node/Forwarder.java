@@ -46,7 +46,7 @@ public final class Forwarder implements AutoCloseable {
         Socket to = new Socket(InetAddress.getLoopbackAddress(), port)) {
       start(() -> copy(to, from));
       copy(from, to);
-    } catch (IOException refused) {
+    } catch (IOException rejected) {
       // The client notices the end of its connection.
     }
   }

@@ -25,7 +25,7 @@ import org.scalatestplus.junit.JUnitSuite;
 /** A node that still waits for its controllers. */
 @Category(Slow.class)
 public class GivenUpStartIT extends JUnitSuite {
-  private static final int PATIENCE_SECONDS = 180;
+  private static final int TIMEOUT_SECONDS = 180;
 
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 
@@ -36,7 +36,7 @@ public class GivenUpStartIT extends JUnitSuite {
     node.giveUp();
     ExecutionException failure =
         Assert.assertThrows(
-            ExecutionException.class, () -> started.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
+            ExecutionException.class, () -> started.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     assertTrue(failure.toString(), failure.getCause() instanceof CannotStart);
     assertTrue(failure.toString(), failure.getMessage().contains("stopped while it was starting"));
   }
@@ -55,7 +55,7 @@ public class GivenUpStartIT extends JUnitSuite {
           "the actor system starts", () -> runs(NodeSystem.class) || runs(StartupWait.class));
       starter.interrupt();
       Assert.assertThrows(
-          ExecutionException.class, () -> start.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
+          ExecutionException.class, () -> start.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     } finally {
       System.setErr(before);
     }
@@ -126,7 +126,7 @@ public class GivenUpStartIT extends JUnitSuite {
                 "controller.listener.names", "CONTROLLER",
                 "controller.quorum.voters", "1@127.0.0.1:" + nobodyListens,
                 // The broker would wait this long.
-                "initial.broker.registration.timeout.ms", "" + 20_000 * PATIENCE_SECONDS,
+                "initial.broker.registration.timeout.ms", "" + 20_000 * TIMEOUT_SECONDS,
                 "log.dirs", folder.getRoot().getPath())),
         ClientFilter.NONE,
         () -> {},

@@ -67,8 +67,8 @@ public class HostNamesIT extends JUnitSuite {
         builder(BROKER, "127.0.0.1")
             .config("listeners", "PLAINTEXT://127.0.0.1:0")
             .dataDir(folder.newFolder().toPath());
-    String refusal = Assert.assertThrows(CannotStart.class, twin::start).getMessage();
-    Assert.assertTrue(refusal, refusal.contains("node.id 4 is in use"));
+    String rejection = Assert.assertThrows(CannotStart.class, twin::start).getMessage();
+    Assert.assertTrue(rejection, rejection.contains("node.id 4 is in use"));
   }
 
   private void awaitAllNodesApply(Admin admin, String topic) throws Exception {

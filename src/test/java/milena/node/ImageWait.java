@@ -9,7 +9,7 @@ import milena.metadata.ImageSource;
 
 /** Waits for a change in a node's image. */
 final class ImageWait {
-  private static final int PATIENCE_SECONDS = 180;
+  private static final int TIMEOUT_SECONDS = 180;
 
   private ImageWait() {}
 
@@ -25,7 +25,7 @@ final class ImageWait {
               }
             });
     try {
-      return met.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      return met.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
       throw new AssertionError("It never came to that; it is " + images.current(), e);
     } finally {

@@ -97,7 +97,7 @@ public class KafkaImportTest extends JUnitSuite {
           "Replicas of orders are being moved",
           "orders-0 has records in the format of Kafka 0.10",
           "tiered has segments in tiered storage, which only Kafka's plugins can read");
-      refuses(found::run, "was not closed cleanly");
+      rejects(found::run, "was not closed cleanly");
     }
     assertFalse(Files.exists(data.resolve(RaftSettings.DIRECTORY)));
   }
@@ -136,18 +136,18 @@ public class KafkaImportTest extends JUnitSuite {
   }
 
   @Test
-  public void whatIsNotThisNodesIsRefused() throws IOException {
+  public void whatIsNotThisNodesIsRejected() throws IOException {
     identify(2);
-    refuses(() -> open(ALONE), "belongs to node 2, and node.id is 1");
+    rejects(() -> open(ALONE), "belongs to node 2, and node.id is 1");
     identify(1);
     try (LogDirectory running = LogDirectory.open(data)) {
       assertEquals(data, running.path());
-      refuses(() -> open(ALONE), "is in use: stop the node first");
+      rejects(() -> open(ALONE), "is in use: stop the node first");
     }
     Files.delete(data.resolve("__cluster_metadata-0/00000000000000000000.log"));
-    refuses(() -> open(ALONE), "There is no metadata log of Apache Kafka");
+    rejects(() -> open(ALONE), "There is no metadata log of Apache Kafka");
     Files.delete(data.resolve("meta.properties"));
-    refuses(() -> open(ALONE), "holds no data of Apache Kafka");
+    rejects(() -> open(ALONE), "holds no data of Apache Kafka");
   }
 
   /** Which of them counts is settled when all have started. */
@@ -160,14 +160,14 @@ public class KafkaImportTest extends JUnitSuite {
     assertEquals(new OffsetAndEpoch(36, 3), log.end());
     assertEquals(ImportedLog.UNKNOWN, log.founder());
     assertTrue(Files.exists(data.resolve("__cluster_metadata-0.kafka")));
-    refuses(() -> open(THREE), "There is no metadata log of Apache Kafka");
+    rejects(() -> open(THREE), "There is no metadata log of Apache Kafka");
 
     log.settle(2, 1);
     assertEquals(2, ImportedLog.find(data).orElseThrow().founder());
     assertEquals("only that", 1, log.directory().toFile().list().length);
   }
 
-  private static void refuses(org.junit.function.ThrowingRunnable attempt, String why) {
+  private static void rejects(org.junit.function.ThrowingRunnable attempt, String why) {
     String said = Assert.assertThrows(CannotStart.class, attempt).getMessage();
     assertTrue(said, said.contains(why));
   }

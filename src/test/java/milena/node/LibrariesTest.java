@@ -36,12 +36,12 @@ public class LibrariesTest extends JUnitSuite {
           {"4.2.0", "4.2.20.Final"},
           {"4.3.1", "4.1.128.Final"}
         }) {
-      CannotStart refused =
+      CannotStart rejected =
           Assert.assertThrows(CannotStart.class, () -> Libraries.require(others[0], others[1]));
-      assertTrue(refused.getMessage(), refused.getMessage().contains("chosen " + others[0]));
-      assertTrue(refused.getMessage(), refused.getMessage().contains("4.4.0 or 4.3.1"));
-      assertTrue(refused.getMessage(), refused.getMessage().contains("netty.version"));
-      assertTrue(refused.getMessage(), refused.getMessage().contains("milena-test"));
+      assertTrue(rejected.getMessage(), rejected.getMessage().contains("chosen " + others[0]));
+      assertTrue(rejected.getMessage(), rejected.getMessage().contains("4.4.0 or 4.3.1"));
+      assertTrue(rejected.getMessage(), rejected.getMessage().contains("netty.version"));
+      assertTrue(rejected.getMessage(), rejected.getMessage().contains("milena-test"));
     }
   }
 

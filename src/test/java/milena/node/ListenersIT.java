@@ -25,7 +25,7 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** A node's ports are open exactly while it can serve clients. */
 public class ListenersIT extends JUnitSuite {
-  private static final int PATIENCE_SECONDS = 180;
+  private static final int TIMEOUT_SECONDS = 180;
   private static final String HOST = "127.0.0.1";
 
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
@@ -86,7 +86,7 @@ public class ListenersIT extends JUnitSuite {
     await("clients are refused", () -> !accepts(ports.get(0)));
     node.giveUp();
     assertTrue(
-        started.handle((up, failure) -> failure != null).get(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        started.handle((up, failure) -> failure != null).get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
   }
 
   private static Admin admin(int port) {
@@ -109,13 +109,13 @@ public class ListenersIT extends JUnitSuite {
   private static boolean accepts(int port) throws IOException {
     try (Socket socket = new Socket(HOST, port)) {
       return socket.isConnected();
-    } catch (ConnectException refused) {
+    } catch (ConnectException rejected) {
       return false;
     }
   }
 
   private static void await(String what, Callable<Boolean> condition) throws Exception {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     while (!condition.call()) {
       assertTrue("Timed out waiting until " + what, System.nanoTime() < deadline);
       Thread.sleep(20);

@@ -75,26 +75,26 @@ public class NodeConfigTest extends JUnitSuite {
   }
 
   @Test
-  public void refusesRolesThatDoNotFitTheListenersOrTheVoters() {
+  public void rejectsRolesThatDoNotFitTheListenersOrTheVoters() {
     Map<String, String> listens = brokerOnly();
     listens.put("listeners", "PLAINTEXT://:9092,CONTROLLER://:9093");
-    refuses(listens, "only a broker");
+    rejects(listens, "only a broker");
     Map<String, String> votes = brokerOnly();
     votes.put("controller.quorum.voters", "1@h:9093");
-    refuses(votes, "does not make it a controller");
+    rejects(votes, "does not make it a controller");
     Map<String, String> unnamed = brokerOnly();
     unnamed.remove("controller.listener.names");
-    refuses(unnamed, "controller.listener.names");
-    refuses("process.roles", "controller", "only a controller");
-    refuses("process.roles", "", "process.roles");
+    rejects(unnamed, "controller.listener.names");
+    rejects("process.roles", "controller", "only a controller");
+    rejects("process.roles", "", "process.roles");
   }
 
   @Test
   public void bootstrapServersServeBrokersAndASingleControllerWithoutAFormat() {
     String name = "controller.quorum.bootstrap.servers";
     NodeConfig.of(Settings.of(with(name, "127.0.0.1:9093")));
-    refuses(name, "a:9093,b:9093,c:9093", "names 3 controllers");
-    refuses(name, "localhost:9999", "names another node");
+    rejects(name, "a:9093,b:9093,c:9093", "names 3 controllers");
+    rejects(name, "localhost:9999", "names another node");
     Map<String, String> follower = brokerOnly();
     follower.remove("controller.quorum.voters");
     follower.put(name, "elsewhere:9093");
@@ -108,7 +108,7 @@ public class NodeConfigTest extends JUnitSuite {
     // With --no-initial-controllers, the format names no voters.
     folder.newFile("bootstrap.checkpoint");
     Map<String, String> settings = with("log.dirs", folder.getRoot().toString());
-    refuses(settings, "names only itself");
+    rejects(settings, "names only itself");
 
     Map<String, String> beside = new HashMap<>(settings);
     beside.put("listeners", "PLAINTEXT://127.0.0.2:9092,CONTROLLER://127.0.0.2:9093");
@@ -162,24 +162,24 @@ public class NodeConfigTest extends JUnitSuite {
     return settings;
   }
 
-  private static void refuses(Map<String, String> settings, String because) {
-    StartFailure refusal =
+  private static void rejects(Map<String, String> settings, String because) {
+    StartFailure rejection =
         Assert.assertThrows(StartFailure.class, () -> NodeConfig.of(Settings.of(settings)));
-    assertTrue(refusal.getMessage(), refusal.getMessage().contains(because));
-    assertTrue(refusal.getMessage(), !refusal.getMessage().contains("\n"));
+    assertTrue(rejection.getMessage(), rejection.getMessage().contains(because));
+    assertTrue(rejection.getMessage(), !rejection.getMessage().contains("\n"));
   }
 
   @Test
-  public void refusesInOneLineWhatIsWrongOrNotServed() {
-    refuses("process.roles", "king", "process.roles");
-    refuses("node.id", "x", "node.id");
-    refuses("listeners", "PLAINTEXT:9092,CONTROLLER://:9093", "PLAINTEXT:9092");
-    refuses("controller.quorum.voters", "2@h:9093,3@h:9093", "must be among the voters");
-    refuses("num.partitions", "0", "num.partitions");
+  public void rejectsInOneLineWhatIsWrongOrNotServed() {
+    rejects("process.roles", "king", "process.roles");
+    rejects("node.id", "x", "node.id");
+    rejects("listeners", "PLAINTEXT:9092,CONTROLLER://:9093", "PLAINTEXT:9092");
+    rejects("controller.quorum.voters", "2@h:9093,3@h:9093", "must be among the voters");
+    rejects("num.partitions", "0", "num.partitions");
   }
 
   @Test
-  public void aLoginThatNodesCannotUseIsRefusedWithWhatToWrite() {
+  public void aLoginThatNodesCannotUseIsRejectedWithWhatToWrite() {
     Map<String, String> settings =
         with("listener.security.protocol.map", "CONTROLLER:SASL_PLAINTEXT,PLAINTEXT:PLAINTEXT");
     for (String mechanism : List.of("GSSAPI", "SCRAM-SHA-256", "OAUTHBEARER", "DIGEST-MD5")) {
@@ -203,8 +203,8 @@ public class NodeConfigTest extends JUnitSuite {
             .problems());
   }
 
-  private static void refuses(String name, String value, String because) {
-    refuses(with(name, value), because);
+  private static void rejects(String name, String value, String because) {
+    rejects(with(name, value), because);
   }
 
   private static Map<String, String> with(String name, String value) {

@@ -48,7 +48,7 @@ public class NodeLeavesNothingIT extends JUnitSuite {
     Set<Thread> before = OwnThreads.now();
     try (MilenaNode owner = MilenaNode.builder().dataDir(folder.newFolder().toPath()).start()) {
       int taken = Integer.parseInt(owner.bootstrapServers().split(":")[1]);
-      CannotStart refusal =
+      CannotStart rejection =
           org.junit.Assert.assertThrows(
               CannotStart.class,
               () ->
@@ -56,7 +56,7 @@ public class NodeLeavesNothingIT extends JUnitSuite {
                       .port(taken)
                       .dataDir(folder.getRoot().toPath().resolve("second"))
                       .start());
-      assertEquals(refusal.getMessage(), -1, refusal.getMessage().indexOf('\n'));
+      assertEquals(rejection.getMessage(), -1, rejection.getMessage().indexOf('\n'));
     }
     assertNothingIsLeft(before);
   }

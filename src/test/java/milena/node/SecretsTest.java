@@ -38,7 +38,7 @@ public class SecretsTest extends JUnitSuite {
 
   /** What stands at a wrong place may be a part of a password. */
   @Test
-  public void refusalsDontRepeatTheText() {
+  public void rejectionsDontRepeatTheText() {
     String module = "org.apache.kafka.common.security.plain.PlainLoginModule";
     String users = InitialUsers.SETTING;
     String jaas = "listener.name.plaintext.plain.sasl.jaas.config";
@@ -73,7 +73,7 @@ public class SecretsTest extends JUnitSuite {
   }
 
   @Test
-  public void refusalsHaveReferencesInsteadOfTheirValues() throws Exception {
+  public void rejectionsHaveReferencesInsteadOfTheirValues() throws Exception {
     Path file = Files.writeString(folder.newFile().toPath(), "some=hush\nmore=hush,1");
     for (String name : List.of("num.partitions", "process.roles", "milena.stop-timeout")) {
       String reference =
@@ -91,8 +91,9 @@ public class SecretsTest extends JUnitSuite {
       String problem = SettingsCheck.of(settings).problems().get(0);
       assertTrue(problem, problem.contains(name) && problem.contains(reference));
       assertFalse(problem, problem.contains("hush"));
-      StartFailure refusal = Assert.assertThrows(StartFailure.class, () -> NodeConfig.of(settings));
-      assertFalse(refusal.getMessage(), refusal.getMessage().contains("hush"));
+      StartFailure rejection =
+          Assert.assertThrows(StartFailure.class, () -> NodeConfig.of(settings));
+      assertFalse(rejection.getMessage(), rejection.getMessage().contains("hush"));
     }
   }
 

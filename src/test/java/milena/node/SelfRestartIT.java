@@ -29,7 +29,7 @@ import org.scalatestplus.junit.JUnitSuite;
 /** A node that is removed from its cluster or stopped at the worst moment of a start. */
 @Category(Slow.class)
 public class SelfRestartIT extends JUnitSuite {
-  private static final int PATIENCE_SECONDS = 120;
+  private static final int TIMEOUT_SECONDS = 120;
 
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 
@@ -90,8 +90,8 @@ public class SelfRestartIT extends JUnitSuite {
           told.countDown();
         });
     first.removed();
-    assertTrue("it never restarts", told.await(PATIENCE_SECONDS, TimeUnit.SECONDS));
-    stopped.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    assertTrue("it never restarts", told.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+    stopped.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     Assert.assertSame("no other run has taken its place", first, runs.current());
     assertFalse("a requested stop is not reported", ended.get());
     // Its directory is unlocked.
@@ -124,10 +124,10 @@ public class SelfRestartIT extends JUnitSuite {
       awaitWaiting(starting, run.state()); // it serves, but is not yet marked as started
       run.removed();
     }
-    ExecutionException refused =
+    ExecutionException rejected =
         Assert.assertThrows(
-            ExecutionException.class, () -> started.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
-    assertTrue(refused.toString(), refused.getCause() instanceof CannotStart);
+            ExecutionException.class, () -> started.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+    assertTrue(rejected.toString(), rejected.getCause() instanceof CannotStart);
     assertTrue("the next run may start", run.isRemoved());
     assertFalse("the failed start is the only report", restarted.get());
     assertFalse(ended.get());
@@ -136,7 +136,7 @@ public class SelfRestartIT extends JUnitSuite {
 
   /** Returns when the thread waits for an object's monitor. */
   private static void awaitWaiting(Thread thread, Object monitor) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     while (true) {
       ThreadInfo now = ManagementFactory.getThreadMXBean().getThreadInfo(thread.getId());
       if (now != null

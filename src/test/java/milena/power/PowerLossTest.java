@@ -25,7 +25,7 @@ import milena.log.disk.DurableFiles;
 import milena.power.Outage.Loss;
 import milena.testing.SeedRule;
 import milena.testing.Slow;
-import milena.tiering.store.FolderStory;
+import milena.tiering.store.DirectoryStory;
 import org.junit.AfterClass;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
@@ -55,7 +55,7 @@ public class PowerLossTest extends JUnitSuite {
   private static final Story FOLLOWING = VoterStory::following;
   private static final Story SERVED = NodeStory::served;
   private static final Story IMPORTED = NodeStory::imported;
-  private static final Story STORED = FolderStory::run;
+  private static final Story STORED = DirectoryStory::run;
   private static final Story BACKED_UP = BackupStory::run;
 
   /**
@@ -135,7 +135,7 @@ public class PowerLossTest extends JUnitSuite {
   }
 
   @Test
-  public void aFolderKeepsItsObjectsWhole() throws Exception {
+  public void aDirectoryKeepsItsObjectsWhole() throws Exception {
     check(steps(STORED, 0), 60 * EFFORT);
   }
 

@@ -30,7 +30,7 @@ import milena.record.BatchBuilder;
 import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import milena.testkit.TopicRecord;
-import milena.tiering.store.FolderStory;
+import milena.tiering.store.DirectoryStory;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -131,7 +131,7 @@ public class WindowsTest extends JUnitSuite {
   @Test
   public void votersCopiesAndTieredLogsWork() throws Exception {
     List<Story> stories =
-        List.of(VoterStory::following, LogStory::ofACopy, TieredStory::run, FolderStory::run);
+        List.of(VoterStory::following, LogStory::ofACopy, TieredStory::run, DirectoryStory::run);
     for (Story story : stories) {
       Disk.record(story, 0, folder.newFolder().toPath());
     }

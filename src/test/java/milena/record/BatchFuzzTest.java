@@ -41,7 +41,7 @@ public class BatchFuzzTest extends JUnitSuite {
   }
 
   @Test
-  public void aBatchIsRefusedOrCanBeRead() {
+  public void aBatchIsRejectedOrCanBeRead() {
     try (BatchValidator validator = new BatchValidator()) {
       new Fuzzer(seeds.random(), 10_000)
           .bytes(

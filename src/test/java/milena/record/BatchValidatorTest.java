@@ -53,28 +53,28 @@ public class BatchValidatorTest extends JUnitSuite {
   @Test
   public void theHeaderMustFitTheRecords() {
     for (Compression codec : Golden.CODECS) {
-      refused(Errors.INVALID_RECORD, codec, b -> b.putInt(RecordBatch.RECORD_COUNT, 0));
-      refused(Errors.INVALID_RECORD, codec, b -> b.putInt(RecordBatch.RECORD_COUNT, -1));
-      refused(Errors.INVALID_RECORD, codec, b -> b.putInt(RecordBatch.RECORD_COUNT, 3));
-      refused(Errors.INVALID_RECORD, codec, b -> b.putInt(RecordBatch.LAST_OFFSET_DELTA, -3));
-      refused(Errors.INVALID_RECORD, codec, b -> b.putInt(RecordBatch.LAST_OFFSET_DELTA, 2));
+      rejected(Errors.INVALID_RECORD, codec, b -> b.putInt(RecordBatch.RECORD_COUNT, 0));
+      rejected(Errors.INVALID_RECORD, codec, b -> b.putInt(RecordBatch.RECORD_COUNT, -1));
+      rejected(Errors.INVALID_RECORD, codec, b -> b.putInt(RecordBatch.RECORD_COUNT, 3));
+      rejected(Errors.INVALID_RECORD, codec, b -> b.putInt(RecordBatch.LAST_OFFSET_DELTA, -3));
+      rejected(Errors.INVALID_RECORD, codec, b -> b.putInt(RecordBatch.LAST_OFFSET_DELTA, 2));
       for (int wrong : new int[] {1, 3, 1000}) {
-        refused(
+        rejected(
             Errors.INVALID_RECORD,
             codec,
             b ->
                 b.putInt(RecordBatch.RECORD_COUNT, wrong)
                     .putInt(RecordBatch.LAST_OFFSET_DELTA, wrong - 1));
       }
-      refused(Errors.INVALID_RECORD, codec, b -> b.putLong(RecordBatch.BASE_OFFSET, 1));
-      refused(Errors.INVALID_RECORD, codec, b -> flag(b, RecordBatch.CONTROL_FLAG));
-      refused(Errors.INVALID_RECORD, codec, b -> b.putLong(RecordBatch.PRODUCER_ID, 4));
-      refused(Errors.UNSUPPORTED_COMPRESSION_TYPE, codec, b -> flag(b, 7));
+      rejected(Errors.INVALID_RECORD, codec, b -> b.putLong(RecordBatch.BASE_OFFSET, 1));
+      rejected(Errors.INVALID_RECORD, codec, b -> flag(b, RecordBatch.CONTROL_FLAG));
+      rejected(Errors.INVALID_RECORD, codec, b -> b.putLong(RecordBatch.PRODUCER_ID, 4));
+      rejected(Errors.UNSUPPORTED_COMPRESSION_TYPE, codec, b -> flag(b, 7));
     }
   }
 
   @Test
-  public void corruptBytesAreRefused() {
+  public void corruptBytesAreRejected() {
     ByteBuffer batch = two(Compression.NONE);
     batch.put(70, (byte) (batch.get(70) ^ 1));
     assertEquals(Errors.CORRUPT_MESSAGE, check(batch).error());
@@ -92,7 +92,7 @@ public class BatchValidatorTest extends JUnitSuite {
   }
 
   @Test
-  public void garbledRecordsWithAValidChecksumAreRefusedOrHarmless() {
+  public void garbledRecordsWithAValidChecksumAreRejectedOrHarmless() {
     Random random = seeds.random();
     for (int round = 0; round < 3000; round++) {
       Compression codec = Golden.CODECS.get(random.nextInt(5));
@@ -153,7 +153,7 @@ public class BatchValidatorTest extends JUnitSuite {
   }
 
   @Test
-  public void tooLargeBatchesAreRefused() {
+  public void tooLargeBatchesAreRejected() {
     ByteBuffer batch = two(Compression.NONE);
     LogConfig config = TestSettings.topic(Map.of("max.message.bytes", batch.remaining()));
     assertEquals(Errors.NONE, validator.validate(batch, config, AppendOrigin.CLIENT, NOW).error());
@@ -182,7 +182,7 @@ public class BatchValidatorTest extends JUnitSuite {
   }
 
   @Test
-  public void timestampsOutOfRangeAreRefused() {
+  public void timestampsOutOfRangeAreRejected() {
     LogConfig config =
         TestSettings.topic(
             Map.of("message.timestamp.before.max.ms", 1000, "message.timestamp.after.max.ms", 10));
@@ -294,7 +294,7 @@ public class BatchValidatorTest extends JUnitSuite {
     return validator.validate(batch, DEFAULT, AppendOrigin.CLIENT, NOW);
   }
 
-  private void refused(Errors error, Compression codec, Consumer<ByteBuffer> damage) {
+  private void rejected(Errors error, Compression codec, Consumer<ByteBuffer> damage) {
     ByteBuffer batch = two(codec);
     damage.accept(batch);
     RecordBatch.at(batch, 0).renewCrc();

@@ -187,7 +187,7 @@ public class RecordBatchTest extends JUnitSuite {
   }
 
   @Test
-  public void randomBytesAreRefused() {
+  public void randomBytesAreRejected() {
     Random random = seeds.random();
     try (RecordCursor records = new RecordCursor()) {
       for (int round = 0; round < 3000; round++) {

@@ -5,7 +5,7 @@ import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import milena.common.OffsetAndEpoch;
-import milena.replication.FollowerState.Answer;
+import milena.replication.FollowerState.Response;
 import milena.replication.FollowerState.StartAt;
 import milena.replication.FollowerState.Take;
 import milena.replication.FollowerState.TruncateTo;
@@ -25,15 +25,15 @@ public class FollowerStateTest extends JUnitSuite {
   }
 
   private FollowerState.Step diverging(int epoch, long end) {
-    Answer answer = new Answer(10, 0, new OffsetAndEpoch(end, epoch), false);
-    return follower.onAnswer(answer, 30, FollowerStateTest::endOfEpoch);
+    Response response = new Response(10, 0, new OffsetAndEpoch(end, epoch), false);
+    return follower.onResponse(response, 30, FollowerStateTest::endOfEpoch);
   }
 
   @Test
   public void appendsRecordsWhereTheLogsAgree() {
     assertEquals(
         Take.RECORDS,
-        follower.onAnswer(new Answer(10, 0, null, false), 30, FollowerStateTest::endOfEpoch));
+        follower.onResponse(new Response(10, 0, null, false), 30, FollowerStateTest::endOfEpoch));
   }
 
   @Test
@@ -58,7 +58,7 @@ public class FollowerStateTest extends JUnitSuite {
   public void restartsTheLogWhenOutOfTheLeadersRange() {
     assertEquals(
         new StartAt(50),
-        follower.onAnswer(new Answer(90, 50, null, true), 30, FollowerStateTest::endOfEpoch));
+        follower.onResponse(new Response(90, 50, null, true), 30, FollowerStateTest::endOfEpoch));
   }
 
   @Test
@@ -73,13 +73,13 @@ public class FollowerStateTest extends JUnitSuite {
 
   @Test
   public void theTieredEndCountsOnlyForCommittedRecordsOfALogThatAgrees() {
-    follower.onAnswer(
-        new Answer(30, 0, null, false, 20, null, null), 30, FollowerStateTest::endOfEpoch);
+    follower.onResponse(
+        new Response(30, 0, null, false, 20, null, null), 30, FollowerStateTest::endOfEpoch);
     assertEquals(10, follower.tieredEnd());
     follower.onTaken(30, 30);
     assertEquals(20, follower.tieredEnd());
-    Answer diverging = new Answer(30, 0, new OffsetAndEpoch(5, 0), false, 20, null, null);
-    follower.onAnswer(diverging, 30, FollowerStateTest::endOfEpoch);
+    Response diverging = new Response(30, 0, new OffsetAndEpoch(5, 0), false, 20, null, null);
+    follower.onResponse(diverging, 30, FollowerStateTest::endOfEpoch);
     assertEquals(-1, follower.tieredEnd());
   }
 }

@@ -85,24 +85,24 @@ public class InSyncProposalsTest extends JUnitSuite {
   }
 
   @Test
-  public void aRefusalOfTheOnlyRequestIsFinal() {
+  public void aRejectionOfTheOnlyRequestIsFinal() {
     LeaderState leader = leader(1, 2);
     leader.onFollowerFetched(3, 23, 10, 6);
     leader.propose(6);
-    leader.onRefused(7, Errors.INELIGIBLE_REPLICA, 8);
+    leader.onRejected(7, Errors.INELIGIBLE_REPLICA, 8);
     assertEquals(Set.of(1, 2), leader.inSync().maximal());
     assertEquals("not proposed again for a while", Optional.empty(), leader.propose(9));
     assertTrue(leader.propose(8 + LeaderState.RETRY_MS).isPresent());
   }
 
   @Test
-  public void aRefusalIsNotFinalWhileAnEarlierRequestIsPending() {
+  public void aRejectionIsNotFinalWhileAnEarlierRequestIsPending() {
     LeaderState leader = leader(1, 2);
     leader.onFollowerFetched(3, 23, 10, 6);
     leader.propose(6);
-    leader.onRefused(7, Errors.REQUEST_TIMED_OUT, 8);
+    leader.onRejected(7, Errors.REQUEST_TIMED_OUT, 8);
     leader.propose(8 + LeaderState.RETRY_MS);
-    leader.onRefused(7, Errors.INELIGIBLE_REPLICA, 1100);
+    leader.onRejected(7, Errors.INELIGIBLE_REPLICA, 1100);
     assertEquals("it may count", Set.of(1, 2, 3), leader.inSync().maximal());
     assertEquals(
         "what is, asked for again, makes the earlier request too late",
@@ -120,7 +120,7 @@ public class InSyncProposalsTest extends JUnitSuite {
     leader.onFollowerFetched(3, 24, 4, 500); // it has restarted and lost the end of its log
     assertEquals(
         proposal(Map.of(1, -1L, 2, -1L, 3, 23L)), leader.propose(6 + LeaderState.RETRY_MS));
-    leader.onRefused(7, Errors.INELIGIBLE_REPLICA, 1100);
+    leader.onRejected(7, Errors.INELIGIBLE_REPLICA, 1100);
     assertEquals(proposal(Map.of(1, -1L, 2, -1L)), leader.propose(1100));
   }
 
@@ -134,7 +134,7 @@ public class InSyncProposalsTest extends JUnitSuite {
     assertEquals("what 3 may lack is not committed", 10, leader.highWatermark());
     assertEquals("proposed already", Optional.empty(), leader.propose(7));
     assertTrue(leader.propose(6 + LeaderState.RETRY_MS).isPresent());
-    leader.onRefused(7, Errors.INELIGIBLE_REPLICA, 1100);
+    leader.onRejected(7, Errors.INELIGIBLE_REPLICA, 1100);
     assertEquals("the first may be accepted", Set.of(1, 3), leader.inSync().maximal());
   }
 

@@ -131,7 +131,7 @@ public class LeaderStateTest extends JUnitSuite {
     leader.propose(NOW);
     leader.onOwnLog(12, 12, NOW);
     assertEquals(10, leader.highWatermark());
-    leader.onRefused(0, Errors.INELIGIBLE_REPLICA, NOW);
+    leader.onRejected(0, Errors.INELIGIBLE_REPLICA, NOW);
     assertTrue(leader.onTime(NOW));
     assertEquals(12, leader.highWatermark());
   }

@@ -372,7 +372,7 @@ final class Invariants {
   }
 
   /** A producer can't have the record of this sequence number appended any more. */
-  void refusedForGood(long producer, int sequence) {
+  void rejectedForGood(long producer, int sequence) {
     Entry last = lastOfProducer.get(producer);
     // As in Kafka, a leader that has forgotten deleted batches appends their retries again. It then
     // expects a sequence number that the producer may have passed.

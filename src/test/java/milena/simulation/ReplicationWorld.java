@@ -47,7 +47,7 @@ final class ReplicationWorld {
   private final int segmentBytes;
 
   /** One in so many answers to followers takes long to send. */
-  private final int slowAnswers;
+  private final int slowResponses;
 
   final Happenings happenings;
   final Network network;
@@ -102,7 +102,7 @@ final class ReplicationWorld {
     this.rollbacks = scenario == Scenario.ROLLBACK ? new MetadataRollbacks(this) : null;
     this.restless = scenario == Scenario.FAULTS && !requiresFsync && random.nextInt(16) == 0;
     this.fetchBytes = restless || random.nextBoolean() ? 5_000 : 1_000;
-    this.slowAnswers = random.nextBoolean() ? 2 : 20;
+    this.slowResponses = random.nextBoolean() ? 2 : 20;
     this.network = new Network(happenings, restless ? 2 : 1);
     this.favourite = bug == Bug.NO_BROKER_EPOCH_CHECK ? MACHINE_CRASH : random.nextInt(FAULTS);
     int partitions = tiering == null && random.nextInt(3) == 0 ? 2 : 1;
@@ -285,7 +285,7 @@ final class ReplicationWorld {
 
   /** How long an answer to a follower takes to send, from the first batch to the last. */
   long sendingMs() {
-    boolean slow = faulty && random().nextInt(slowAnswers) == 0;
+    boolean slow = faulty && random().nextInt(slowResponses) == 0;
     return slow ? random().nextInt(SLOW_MS) : 0;
   }
 

@@ -235,19 +235,19 @@ final class SimulatedBroker {
   /**
    * Asks whoever controls, as far as this broker knows; who is asked and does not, says who does.
    */
-  void toController(Consumer<SimulatedController> question) {
-    int asked = controller;
+  void toController(Consumer<SimulatedController> request) {
+    int requested = controller;
     world.network.send(
         id,
-        Network.controller(asked),
+        Network.controller(requested),
         () -> {
-          SimulatedController there = world.quorum.controllerOn(asked);
+          SimulatedController there = world.quorum.controllerOn(requested);
           if (there != null) {
-            question.accept(there);
+            request.accept(there);
           } else {
-            int other = world.quorum.leaderSeenBy(asked);
+            int other = world.quorum.leaderSeenBy(requested);
             world.network.send(
-                Network.controller(asked),
+                Network.controller(requested),
                 id,
                 alive(
                     () ->
@@ -370,30 +370,32 @@ final class SimulatedBroker {
   private void alterInSync(InSyncChange change, Consumer<Outcome> reply) {
     long epoch = brokerEpoch;
     long mine = life;
-    AtomicBoolean answered = new AtomicBoolean();
+    AtomicBoolean responded = new AtomicBoolean();
     Consumer<Outcome> once =
         outcome -> {
-          if (mine == life && !answered.getAndSet(true)) {
+          if (mine == life && !responded.getAndSet(true)) {
             reply.accept(outcome);
           }
         };
     boolean othersLead = world.random().nextInt(3) == 0;
     Outcome unknown = Outcome.of(othersLead ? Errors.NOT_CONTROLLER : Errors.REQUEST_TIMED_OUT);
     world.happenings.in(othersLead ? 30 : 500, alive(() -> once.accept(unknown)));
-    int asked = controller;
+    int requested = controller;
     world.network.sendSlowly(
         id,
-        Network.controller(asked),
-        () -> waitForController(asked, WAITS, there -> there.alterInSync(id, epoch, change, once)));
+        Network.controller(requested),
+        () ->
+            waitForController(
+                requested, WAITS, there -> there.alterInSync(id, epoch, change, once)));
   }
 
   /** The gateway on a voter holds what comes to it while the controller there has yet to start. */
-  private void waitForController(int voter, int more, Consumer<SimulatedController> question) {
+  private void waitForController(int voter, int more, Consumer<SimulatedController> request) {
     SimulatedController there = world.quorum.controllerOn(voter);
     if (there != null) {
-      question.accept(there);
+      request.accept(there);
     } else if (more > 0) {
-      world.happenings.in(50, () -> waitForController(voter, more - 1, question));
+      world.happenings.in(50, () -> waitForController(voter, more - 1, request));
     }
   }
 

@@ -239,11 +239,11 @@ final class SimulatedController {
             ? new Proposal<>(
                 decided.events().stream().map(this::electingAnybody).toList(), decided.reply())
             : decided;
-    Runnable answer =
+    Runnable response =
         () ->
             world.network.send(Network.controller(voter), to, () -> reply.accept(decision.reply()));
     if (decision.events().isEmpty()) {
-      answer.run();
+      response.run();
       return;
     }
     List<MetadataEvent> events = new ArrayList<>(decision.events());
@@ -257,7 +257,7 @@ final class SimulatedController {
         voter,
         image.lastSequence() + 1,
         events,
-        committed -> onWritten(committed, events, answer));
+        committed -> onWritten(committed, events, response));
   }
 
   private MetadataEvent electingAnybody(MetadataEvent event) {
@@ -288,7 +288,7 @@ final class SimulatedController {
         .orElse(event);
   }
 
-  private void onWritten(boolean committed, List<MetadataEvent> events, Runnable answer) {
+  private void onWritten(boolean committed, List<MetadataEvent> events, Runnable response) {
     if (!committed) {
       over = true; // it is deposed, or can't know: what waits is answered by nobody
       return;
@@ -298,7 +298,7 @@ final class SimulatedController {
     }
     writing = false;
     if (isHere()) {
-      answer.run();
+      response.run();
       while (!waiting.isEmpty() && !writing) {
         waiting.poll().run();
       }

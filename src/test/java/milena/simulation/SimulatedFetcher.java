@@ -16,7 +16,7 @@ import milena.common.OffsetRange;
 import milena.log.LogSlice;
 import milena.log.LogView;
 import milena.log.TieredHistory;
-import milena.replication.FollowerState.Answer;
+import milena.replication.FollowerState.Response;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Carries one follower's fetches over the simulated network, in place of the Fetch API. */
@@ -40,7 +40,7 @@ final class SimulatedFetcher {
   /** The request whose response is awaited; null for none. */
   private Request pending;
 
-  private Answer lastAnswer;
+  private Response lastResponse;
 
   SimulatedFetcher(ReplicaDriver follower, ReplicationWorld world) {
     this.follower = follower;
@@ -56,7 +56,7 @@ final class SimulatedFetcher {
 
   /** The gap in remote storage that the leader has last reported; null for none. */
   OffsetRange reportedGap() {
-    return lastAnswer == null ? null : lastAnswer.gap();
+    return lastResponse == null ? null : lastResponse.gap();
   }
 
   void follow(Follow follow) {
@@ -68,7 +68,7 @@ final class SimulatedFetcher {
   void unfollow() {
     position = null;
     pending = null;
-    lastAnswer = null;
+    lastResponse = null;
   }
 
   private void onProcessed(FetcherCommand result) {
@@ -124,12 +124,13 @@ final class SimulatedFetcher {
         error = Errors.OFFSET_OUT_OF_RANGE;
       } else if (end.leaderEpoch() < at.lastEpoch() || end.offset() < at.offset()) {
         respond(
-            leader, request, new Answer(view.highWatermark(), log.logStartOffset(), end, false));
+            leader, request, new Response(view.highWatermark(), log.logStartOffset(), end, false));
         return;
       }
     }
     if (error == Errors.OFFSET_OUT_OF_RANGE) {
-      respond(leader, request, new Answer(view.highWatermark(), log.logStartOffset(), null, true));
+      respond(
+          leader, request, new Response(view.highWatermark(), log.logStartOffset(), null, true));
       return;
     }
     leader.tell(
@@ -153,7 +154,7 @@ final class SimulatedFetcher {
     respond(
         leader,
         request,
-        new Answer(
+        new Response(
             view.highWatermark(),
             history.logStart(),
             null,
@@ -168,8 +169,8 @@ final class SimulatedFetcher {
     PartitionView view = leader.view();
     long tieredEnd =
         world.has(TierBug.DELETE_UNCOPIED) ? view.highWatermark() : view.stored().verifiedEnd();
-    Answer answer =
-        new Answer(
+    Response response =
+        new Response(
             view.highWatermark(),
             view.log().logStartOffset(),
             null,
@@ -185,18 +186,19 @@ final class SimulatedFetcher {
         leader.broker.alive(
             () -> {
               try {
-                respond(leader, request, answer, slice.readBatches());
+                respond(leader, request, response, slice.readBatches());
               } catch (IOException e) {
                 world.trace("%s closes the connection: %s", leader, e);
               }
             }));
   }
 
-  private void respond(ReplicaDriver leader, Request request, Answer answer) {
-    respond(leader, request, answer, ByteBuffer.allocate(0));
+  private void respond(ReplicaDriver leader, Request request, Response response) {
+    respond(leader, request, response, ByteBuffer.allocate(0));
   }
 
-  private void respond(ReplicaDriver leader, Request request, Answer answer, ByteBuffer records) {
+  private void respond(
+      ReplicaDriver leader, Request request, Response response, ByteBuffer records) {
     world.network.send(
         leader.id,
         follower.id,
@@ -205,12 +207,12 @@ final class SimulatedFetcher {
             pending = null;
             Position at = request.position();
             ResponseMemory memory =
-                new ResponseMemory(() -> lastAnswer = position == null ? null : answer);
+                new ResponseMemory(() -> lastResponse = position == null ? null : response);
             follower.tell(
                 new Fetched(
                     at.leaderEpoch(),
                     at.offset(),
-                    withBug(answer),
+                    withBug(response),
                     records,
                     memory,
                     this::onProcessed));
@@ -218,16 +220,16 @@ final class SimulatedFetcher {
         });
   }
 
-  private Answer withBug(Answer answer) {
+  private Response withBug(Response response) {
     return world.has(TierBug.DELETE_THE_GAPS_LAST_COPY)
-        ? new Answer(
-            answer.highWatermark(),
-            answer.logStart(),
-            answer.diverging(),
-            answer.outOfRange(),
-            answer.tieredEnd(),
-            answer.moved(),
+        ? new Response(
+            response.highWatermark(),
+            response.logStart(),
+            response.diverging(),
+            response.outOfRange(),
+            response.tieredEnd(),
+            response.moved(),
             null)
-        : answer;
+        : response;
   }
 }

@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class SimulatedProducer {
   private static final int IN_FLIGHT = 5;
   private static final int BATCHES = 20;
-  private static final long PATIENCE_MS = 400;
+  private static final long TIMEOUT_MS = 400;
 
   private static final class Batch {
     private final int sequence;
@@ -88,9 +88,12 @@ final class SimulatedProducer {
 
   /** Any broker tells it who leads; one that has heard less than it has itself is not believed. */
   private void findLeader() {
-    SimulatedBroker asked = world.brokers().get(world.random().nextInt(world.brokers().size()));
-    PartitionImage known = asked.image().partition(ReplicationWorld.name(partition));
-    if (asked.isUp() && known != null && known.hasLeader() && known.leaderEpoch() >= leaderEpoch) {
+    SimulatedBroker requested = world.brokers().get(world.random().nextInt(world.brokers().size()));
+    PartitionImage known = requested.image().partition(ReplicationWorld.name(partition));
+    if (requested.isUp()
+        && known != null
+        && known.hasLeader()
+        && known.leaderEpoch() >= leaderEpoch) {
       leader = known.leader();
       leaderEpoch = known.leaderEpoch();
     }
@@ -138,11 +141,11 @@ final class SimulatedProducer {
             there.produce(
                 world.newBatch(id, batch.sequence, batch.records),
                 true,
-                error -> world.happenings.in(1, () -> answered(batch, attempt, error)));
+                error -> world.happenings.in(1, () -> responded(batch, attempt, error)));
           }
         });
     world.happenings.in(
-        PATIENCE_MS,
+        TIMEOUT_MS,
         () -> {
           if (batch.isUnderWay(attempt)) {
             batch.underWay = false;
@@ -151,7 +154,7 @@ final class SimulatedProducer {
         });
   }
 
-  private void answered(Batch batch, int attempt, Errors error) {
+  private void responded(Batch batch, int attempt, Errors error) {
     if (!batch.isUnderWay(attempt)) {
       return;
     }
@@ -162,7 +165,7 @@ final class SimulatedProducer {
       batches.remove(batch);
       progressMs = world.nowMs();
     } else if (error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER && isNext) {
-      world.invariants(partition).refusedForGood(id, batch.sequence);
+      world.invariants(partition).rejectedForGood(id, batch.sequence);
       batches.forEach(given -> given.underWay = false);
       batches.clear();
       made = BATCHES;

@@ -36,7 +36,7 @@ final class SimulatedQuorum {
   private int leader = -1;
   private long leaderlessSinceMs;
   private long elections;
-  private long refusals;
+  private long rejections;
 
   SimulatedQuorum(ReplicationWorld world) {
     this.world = world;
@@ -56,8 +56,8 @@ final class SimulatedQuorum {
   }
 
   /** How many writes of deposed controllers were refused. */
-  long refusals() {
-    return refusals;
+  long rejections() {
+    return rejections;
   }
 
   /** Whoever controls on this voter, or thinks so; null for nobody. */
@@ -188,7 +188,7 @@ final class SimulatedQuorum {
   private void commit(Entry entry) {
     boolean unfenced = world.bug == Bug.CONTROLLER_NOT_FENCED && entry.term() != term;
     if (entry != underWay && !unfenced) {
-      refusals++;
+      rejections++;
       entry.done().accept(false);
       return;
     }

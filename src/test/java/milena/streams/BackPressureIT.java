@@ -91,16 +91,16 @@ public class BackPressureIT extends JUnitSuite {
       writeInBatchesOfOne(brokers, values);
       CountingLink byReader = new CountingLink(brokers, false);
       assertEquals(values, readBounded(byReader, "50000", 40));
-      assertTrue("" + byReader.largestAnswer, byReader.largestAnswer.get() <= 50_000);
+      assertTrue("" + byReader.largestResponse, byReader.largestResponse.get() <= 50_000);
       CountingLink byBroker = new CountingLink(brokers, false);
       assertEquals(values, readBounded(byBroker, "1000000", 40));
-      assertTrue("" + byBroker.largestAnswer, byBroker.largestAnswer.get() <= 70_000);
+      assertTrue("" + byBroker.largestResponse, byBroker.largestResponse.get() <= 70_000);
       String large = "y".repeat(100_000);
       writeInBatchesOfOne(brokers, List.of(large));
       values.add(large);
       CountingLink whole = new CountingLink(brokers, false);
       assertEquals("a larger batch comes all the same", values, readBounded(whole, "1", 41));
-      assertTrue("" + whole.largestAnswer, whole.largestAnswer.get() < 110_000);
+      assertTrue("" + whole.largestResponse, whole.largestResponse.get() < 110_000);
       assertTrue("each by itself", whole.reads.get() >= 41);
     }
   }

@@ -48,7 +48,7 @@ import org.scalatestplus.junit.JUnitSuite;
 /** Streams of a client and of a node's own JVM, in a cluster of three nodes that lose others. */
 @Category(Slow.class)
 public class ClientMemberIT extends JUnitSuite {
-  private static final int PATIENCE_SECONDS = 180;
+  private static final int TIMEOUT_SECONDS = 180;
 
   private static MilenaCluster cluster;
   private static MilenaClient client;
@@ -82,7 +82,7 @@ public class ClientMemberIT extends JUnitSuite {
   }
 
   private static <T> T await(CompletionStage<T> stage) throws Exception {
-    return stage.toCompletableFuture().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    return stage.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   private static void topic(String name, int partitions) throws Exception {
@@ -292,7 +292,7 @@ public class ClientMemberIT extends JUnitSuite {
   }
 
   private static void until(String what, BooleanSupplier holds) throws InterruptedException {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     while (!holds.getAsBoolean()) {
       assertTrue("In time: " + what, System.nanoTime() < deadline);
       Thread.sleep(5);

@@ -5,17 +5,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import milena.streams.link.BrokerLink;
-import milena.streams.link.ReadAnswer;
 import milena.streams.link.ReadRequest;
-import milena.streams.link.WriteAnswer;
+import milena.streams.link.ReadResponse;
 import milena.streams.link.WriteRequest;
+import milena.streams.link.WriteResponse;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /** A link that counts requests, and whose brokers may never respond. */
 final class CountingLink implements BrokerLink {
   final AtomicInteger reads = new AtomicInteger();
   final AtomicInteger writes = new AtomicInteger();
-  final AtomicInteger largestAnswer = new AtomicInteger();
+  final AtomicInteger largestResponse = new AtomicInteger();
   private final BrokerLink real;
   private final boolean isStalled;
 
@@ -38,18 +38,18 @@ final class CountingLink implements BrokerLink {
   }
 
   @Override
-  public CompletionStage<ReadAnswer> read(int broker, ReadRequest request) {
+  public CompletionStage<ReadResponse> read(int broker, ReadRequest request) {
     reads.incrementAndGet();
     return real.read(broker, request)
         .thenApply(
-            answer -> {
-              largestAnswer.accumulateAndGet(answer.records().remaining(), Math::max);
-              return answer;
+            response -> {
+              largestResponse.accumulateAndGet(response.records().remaining(), Math::max);
+              return response;
             });
   }
 
   @Override
-  public CompletionStage<WriteAnswer> write(int broker, WriteRequest request) {
+  public CompletionStage<WriteResponse> write(int broker, WriteRequest request) {
     writes.incrementAndGet();
     return isStalled ? new CompletableFuture<>() : real.write(broker, request);
   }

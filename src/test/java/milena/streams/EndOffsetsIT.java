@@ -21,8 +21,8 @@ import milena.streams.javadsl.Committer;
 import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.PartitionAssignmentHandler;
 import milena.streams.link.BrokerLink;
-import milena.streams.link.ReadAnswer;
 import milena.streams.link.ReadRequest;
+import milena.streams.link.ReadResponse;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -156,12 +156,12 @@ public class EndOffsetsIT extends JUnitSuite {
     BrokerLink compacted =
         new ForwardingLink(STREAMS.node().brokers()) {
           @Override
-          public CompletionStage<ReadAnswer> read(int broker, ReadRequest request) {
+          public CompletionStage<ReadResponse> read(int broker, ReadRequest request) {
             long offset = request.offset() <= 3 ? 3 : 12;
             BatchBuilder batch = new BatchBuilder(Compression.NONE).baseOffset(offset);
             batch.append(0, null, ("at " + offset).getBytes(StandardCharsets.UTF_8));
             return CompletableFuture.completedFuture(
-                new ReadAnswer(Errors.NONE, 13, List.of(), batch.build()));
+                new ReadResponse(Errors.NONE, 13, List.of(), batch.build()));
           }
         };
     assertEquals(

@@ -20,10 +20,10 @@ import milena.record.RecordBatch;
 import milena.record.RecordBatches;
 import milena.record.RecordCursor;
 import milena.streams.link.BrokerLink;
-import milena.streams.link.ReadAnswer;
 import milena.streams.link.ReadRequest;
-import milena.streams.link.WriteAnswer;
+import milena.streams.link.ReadResponse;
 import milena.streams.link.WriteRequest;
+import milena.streams.link.WriteResponse;
 import milena.transaction.TransactionDecision;
 import milena.transaction.TransactionDecisions;
 import milena.transaction.message.TransactionMetadata;
@@ -36,7 +36,7 @@ import milena.transaction.message.TransactionRequest.WithProducerId;
 import milena.transaction.message.TransactionResponse;
 import milena.transaction.message.TransactionResponse.Identity;
 import milena.transaction.message.TransactionResponse.NeedsProducerId;
-import milena.transaction.message.TransactionResponse.Refused;
+import milena.transaction.message.TransactionResponse.Rejected;
 import milena.transaction.message.TransactionState;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Assignment;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
@@ -287,7 +287,7 @@ final class FakeBroker implements BrokerLink {
   }
 
   private static Errors error(TransactionResponse response) {
-    return response instanceof Refused refused ? refused.error() : Errors.NONE;
+    return response instanceof Rejected rejected ? rejected.error() : Errors.NONE;
   }
 
   private InitProducerIdResponseData identify() {
@@ -351,21 +351,21 @@ final class FakeBroker implements BrokerLink {
                 new TopicPartition("__consumer_offsets", 0));
     TxnOffsetCommitResponseData response = new TxnOffsetCommitResponseData();
     for (var topic : request.topics()) {
-      var answer =
+      var reply =
           new TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic().setName(topic.name());
       for (var each : topic.partitions()) {
         if (error == Errors.NONE) {
           openOffsets.put(
               new TopicPartition(topic.name(), each.partitionIndex()), each.committedOffset());
         }
-        answer
+        reply
             .partitions()
             .add(
                 new TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition()
                     .setPartitionIndex(each.partitionIndex())
                     .setErrorCode(error.code()));
       }
-      response.topics().add(answer);
+      response.topics().add(reply);
     }
     return response;
   }
@@ -373,9 +373,9 @@ final class FakeBroker implements BrokerLink {
   private OffsetFetchResponseData fetch(OffsetFetchRequestData request) {
     var group = new OffsetFetchResponseData.OffsetFetchResponseGroup().setGroupId("group");
     for (var topic : request.groups().get(0).topics()) {
-      var answer = new OffsetFetchResponseData.OffsetFetchResponseTopics().setName(topic.name());
+      var response = new OffsetFetchResponseData.OffsetFetchResponseTopics().setName(topic.name());
       for (int partition : topic.partitionIndexes()) {
-        answer
+        response
             .partitions()
             .add(
                 new OffsetFetchResponseData.OffsetFetchResponsePartitions()
@@ -386,7 +386,7 @@ final class FakeBroker implements BrokerLink {
                     .setCommittedOffset(
                         offsets.getOrDefault(new TopicPartition(topic.name(), partition), 0L)));
       }
-      group.topics().add(answer);
+      group.topics().add(response);
     }
     return new OffsetFetchResponseData().setGroups(List.of(group));
   }
@@ -404,12 +404,12 @@ final class FakeBroker implements BrokerLink {
   }
 
   @Override
-  public CompletionStage<ReadAnswer> read(int broker, ReadRequest request) {
+  public CompletionStage<ReadResponse> read(int broker, ReadRequest request) {
     int partition = request.partition().partition();
     int from = (int) request.offset();
     if (from >= perInput) {
-      return new CompletableFuture<ReadAnswer>()
-          .completeOnTimeout(ReadAnswer.empty(Errors.NONE, perInput), 20, TimeUnit.MILLISECONDS);
+      return new CompletableFuture<ReadResponse>()
+          .completeOnTimeout(ReadResponse.empty(Errors.NONE, perInput), 20, TimeUnit.MILLISECONDS);
     }
     BatchBuilder batch = new BatchBuilder(Compression.NONE).baseOffset(from);
     for (int i = from; i < Math.min(perInput, from + BATCH); i++) {
@@ -417,20 +417,20 @@ final class FakeBroker implements BrokerLink {
     }
     ByteBuffer records = batch.build();
     return CompletableFuture.supplyAsync(
-        () -> new ReadAnswer(Errors.NONE, perInput, List.of(), records));
+        () -> new ReadResponse(Errors.NONE, perInput, List.of(), records));
   }
 
   @Override
-  public CompletionStage<WriteAnswer> write(int broker, WriteRequest request) {
+  public CompletionStage<WriteResponse> write(int broker, WriteRequest request) {
     return later(() -> append(request));
   }
 
-  private synchronized WriteAnswer append(WriteRequest request) {
+  private synchronized WriteResponse append(WriteRequest request) {
     RecordBatches batches = new RecordBatches().wrap(request.batch().duplicate());
     batches.next();
     RecordBatch batch = batches.batch();
     if (!batch.isTransactional() || !"tx".equals(request.transactionalId())) {
-      return WriteAnswer.refused(Errors.INVALID_TXN_STATE);
+      return WriteResponse.rejected(Errors.INVALID_TXN_STATE);
     }
     int partition = request.partition().partition();
     Errors error =
@@ -438,10 +438,10 @@ final class FakeBroker implements BrokerLink {
             batch.producerId(), batch.producerEpoch(), new TopicPartition("out", partition));
     int expected = sequences.getOrDefault(partition, 0);
     if (error != Errors.NONE) {
-      return WriteAnswer.refused(
+      return WriteResponse.rejected(
           error == Errors.PRODUCER_FENCED ? Errors.INVALID_PRODUCER_EPOCH : error);
     } else if (batch.baseSequence() != expected) {
-      return WriteAnswer.refused(
+      return WriteResponse.rejected(
           batch.baseSequence() < expected ? Errors.NONE : Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
     }
     sequences.put(partition, expected + batch.recordCount());
@@ -450,6 +450,6 @@ final class FakeBroker implements BrokerLink {
     while (records.next()) {
       open.add(StandardCharsets.UTF_8.decode(records.value()).toString());
     }
-    return new WriteAnswer(Errors.NONE, null, 0, -1);
+    return new WriteResponse(Errors.NONE, null, 0, -1);
   }
 }

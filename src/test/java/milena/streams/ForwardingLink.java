@@ -3,10 +3,10 @@ package milena.streams;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import milena.streams.link.BrokerLink;
-import milena.streams.link.ReadAnswer;
 import milena.streams.link.ReadRequest;
-import milena.streams.link.WriteAnswer;
+import milena.streams.link.ReadResponse;
 import milena.streams.link.WriteRequest;
+import milena.streams.link.WriteResponse;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /** A link to real brokers, of which a test overrides single methods. */
@@ -24,12 +24,12 @@ class ForwardingLink implements BrokerLink {
   }
 
   @Override
-  public CompletionStage<ReadAnswer> read(int broker, ReadRequest request) {
+  public CompletionStage<ReadResponse> read(int broker, ReadRequest request) {
     return real.read(broker, request);
   }
 
   @Override
-  public CompletionStage<WriteAnswer> write(int broker, WriteRequest request) {
+  public CompletionStage<WriteResponse> write(int broker, WriteRequest request) {
     return real.write(broker, request);
   }
 }

@@ -28,8 +28,8 @@ import milena.streams.javadsl.Committer;
 import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Producer;
 import milena.streams.link.BrokerLink;
-import milena.streams.link.WriteAnswer;
 import milena.streams.link.WriteRequest;
+import milena.streams.link.WriteResponse;
 import milena.testing.Slow;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -116,10 +116,11 @@ public class GatheredOffsetsIT extends JUnitSuite {
     BrokerLink slow =
         new ForwardingLink(STREAMS.node().brokers()) {
           @Override
-          public CompletionStage<WriteAnswer> write(int broker, WriteRequest request) {
+          public CompletionStage<WriteResponse> write(int broker, WriteRequest request) {
             // Longer than a failed source waits for a committer.
             acknowledged.completeOnTimeout(null, 6, TimeUnit.SECONDS);
-            return super.write(broker, request).thenCombine(acknowledged, (answer, now) -> answer);
+            return super.write(broker, request)
+                .thenCombine(acknowledged, (response, now) -> response);
           }
         };
     assertFailsAndCommits500(true, "small", STREAMS.producing(new Brokers(slow)));

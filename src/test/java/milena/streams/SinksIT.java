@@ -33,8 +33,8 @@ import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Producer;
 import milena.streams.javadsl.SendProducer;
 import milena.streams.javadsl.Transactional;
-import milena.streams.link.WriteAnswer;
 import milena.streams.link.WriteRequest;
+import milena.streams.link.WriteResponse;
 import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -97,11 +97,12 @@ public class SinksIT extends JUnitSuite {
     return new Brokers(
         new ForwardingLink(STREAMS.node().brokers()) {
           @Override
-          public CompletionStage<WriteAnswer> write(int broker, WriteRequest request) {
+          public CompletionStage<WriteResponse> write(int broker, WriteRequest request) {
             boolean loses = isLost.getAsBoolean();
             return super.write(broker, request)
                 .thenApply(
-                    answer -> loses ? WriteAnswer.refused(Errors.REQUEST_TIMED_OUT) : answer);
+                    response ->
+                        loses ? WriteResponse.rejected(Errors.REQUEST_TIMED_OUT) : response);
           }
         });
   }
@@ -425,9 +426,9 @@ public class SinksIT extends JUnitSuite {
         new Brokers(
             new ForwardingLink(STREAMS.node().brokers()) {
               @Override
-              public CompletionStage<WriteAnswer> write(int broker, WriteRequest request) {
+              public CompletionStage<WriteResponse> write(int broker, WriteRequest request) {
                 return isLost.getAndSet(false)
-                    ? CompletableFuture.completedFuture(new WriteAnswer(Errors.NONE, null, 1, -1))
+                    ? CompletableFuture.completedFuture(new WriteResponse(Errors.NONE, null, 1, -1))
                     : super.write(broker, request);
               }
             });

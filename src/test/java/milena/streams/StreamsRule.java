@@ -29,7 +29,7 @@ import org.junit.runners.model.Statement;
 
 /** A node and a program with streams in its JVM. */
 public final class StreamsRule extends ExternalResource {
-  private static final int PATIENCE_SECONDS = 180;
+  private static final int TIMEOUT_SECONDS = 180;
   private static final AtomicInteger NAMES = new AtomicInteger();
 
   private final MilenaRule broker =
@@ -112,11 +112,11 @@ public final class StreamsRule extends ExternalResource {
   }
 
   public static <T> T await(CompletionStage<T> stage) throws Exception {
-    return stage.toCompletableFuture().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    return stage.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   public static void until(String what, BooleanSupplier holds) throws InterruptedException {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     while (!holds.getAsBoolean()) {
       assertTrue("In time: " + what, System.nanoTime() < deadline);
       Thread.sleep(5);

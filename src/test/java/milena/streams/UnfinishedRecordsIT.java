@@ -48,8 +48,8 @@ import milena.streams.javadsl.Processor;
 import milena.streams.javadsl.Producer;
 import milena.streams.javadsl.Transactional;
 import milena.streams.link.BrokerLink;
-import milena.streams.link.ReadAnswer;
 import milena.streams.link.ReadRequest;
+import milena.streams.link.ReadResponse;
 import milena.testing.LogLines;
 import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
@@ -656,7 +656,7 @@ public class UnfinishedRecordsIT extends JUnitSuite {
           }
 
           @Override
-          public CompletionStage<ReadAnswer> read(int broker, ReadRequest request) {
+          public CompletionStage<ReadResponse> read(int broker, ReadRequest request) {
             return reads.getAndIncrement() % 3 == 2
                 ? CompletableFuture.failedFuture(new DisconnectException())
                 : super.read(broker, request);

@@ -134,7 +134,7 @@ public final class FaultProxy implements AutoCloseable {
   }
 
   /** Closes the port. */
-  public void refuse() throws IOException {
+  public void reject() throws IOException {
     listener.close();
   }
 
@@ -191,19 +191,19 @@ public final class FaultProxy implements AutoCloseable {
       if (fault == Fault.LATE) {
         rule.ended.join();
       }
-      Answer refusal = fault == null ? null : refusal(fault);
-      Answer answer = refusal == null ? ask(head, body, body.length == length) : refusal;
+      Response rejection = fault == null ? null : rejection(fault);
+      Response response = rejection == null ? ask(head, body, body.length == length) : rejection;
       if (isCut || fault == Fault.ANSWER_LOST) {
         client.setSoLinger(true, 0);
       } else {
-        send(fault == null ? answer : spoiled(answer, fault), rule, client);
+        send(fault == null ? response : spoiled(response, fault), rule, client);
       }
     }
   }
 
-  private record Answer(String head, byte[] body) {}
+  private record Response(String head, byte[] body) {}
 
-  private static Answer refusal(Fault fault) {
+  private static Response rejection(Fault fault) {
     return switch (fault) {
       case UNAVAILABLE -> error(503, "SlowDown");
       case DENIED -> error(403, "AccessDenied");
@@ -213,14 +213,14 @@ public final class FaultProxy implements AutoCloseable {
     };
   }
 
-  private static Answer error(int status, String code) {
-    return new Answer(
+  private static Response error(int status, String code) {
+    return new Response(
         "HTTP/1.1 " + status + " No\r\nContent-Type: application/xml\r\n",
         ("<Error><Code>" + code + "</Code><Message>A fault.</Message></Error>").getBytes(UTF_8));
   }
 
   /** HTTP/1.0 makes the server send the body plainly, and close. */
-  private Answer ask(String head, byte[] body, boolean isWhole) throws IOException {
+  private Response ask(String head, byte[] body, boolean isWhole) throws IOException {
     try (Socket socket = new Socket(server.getHost(), server.getPort())) {
       socket.setTcpNoDelay(true);
       String plain = without(head, "Expect|Connection").replaceFirst("HTTP/1.1", "HTTP/1.0");
@@ -230,16 +230,16 @@ public final class FaultProxy implements AutoCloseable {
         return error(400, "IncompleteBody");
       }
       InputStream in = new BufferedInputStream(socket.getInputStream());
-      return new Answer(readHead(in), in.readAllBytes());
+      return new Response(readHead(in), in.readAllBytes());
     }
   }
 
-  private static Answer spoiled(Answer answer, Fault fault) {
-    String text = new String(answer.body, ISO_8859_1);
-    return new Answer(
-        answer.head,
+  private static Response spoiled(Response response, Fault fault) {
+    String text = new String(response.body, ISO_8859_1);
+    return new Response(
+        response.head,
         switch (fault) {
-          case HALF -> Arrays.copyOf(answer.body, answer.body.length / 2);
+          case HALF -> Arrays.copyOf(response.body, response.body.length / 2);
           case EMPTY_LIST ->
               text.replaceAll(CONTENTS + "|<CommonPrefixes>.*?</CommonPrefixes>", "")
                   .getBytes(ISO_8859_1);
@@ -252,16 +252,16 @@ public final class FaultProxy implements AutoCloseable {
                   .map(newest -> text.replace(newest.group(), ""))
                   .orElse(text)
                   .getBytes(ISO_8859_1);
-          default -> answer.body;
+          default -> response.body;
         });
   }
 
-  private static void send(Answer answer, Rule rule, Socket client) throws IOException {
+  private static void send(Response response, Rule rule, Socket client) throws IOException {
     OutputStream out = client.getOutputStream();
-    byte[] body = answer.body;
+    byte[] body = response.body;
     out.write(
         "%sContent-Length: %d\r\nConnection: close\r\n\r\n"
-            .formatted(without(answer.head, "Content-Length|Connection"), body.length)
+            .formatted(without(response.head, "Content-Length|Connection"), body.length)
             .getBytes(ISO_8859_1));
     if (rule != null && rule.fault == Fault.RESET) {
       out.write(body, 0, body.length / 2);

@@ -9,10 +9,10 @@ public final class OldestKafka {
   private OldestKafka() {}
 
   public static List<File> jars() {
-    File folder = new File(System.getProperty("basedir", "."), "target/oldest-kafka");
-    File[] jars = folder.listFiles();
+    File directory = new File(System.getProperty("basedir", "."), "target/oldest-kafka");
+    File[] jars = directory.listFiles();
     if (jars == null) {
-      throw new AssertionError(folder + " is missing: run mvn test-compile");
+      throw new AssertionError(directory + " is missing: run mvn test-compile");
     }
     return Arrays.asList(jars);
   }

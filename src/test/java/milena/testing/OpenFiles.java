@@ -15,7 +15,7 @@ public final class OpenFiles {
   private OpenFiles() {}
 
   /** Those in the folder and below it, deleted ones too. */
-  public static List<Path> under(Path folder) throws IOException {
+  public static List<Path> under(Path directory) throws IOException {
     if (!ARE_KNOWN) {
       return List.of();
     }
@@ -29,7 +29,7 @@ public final class OpenFiles {
         }
       }
     }
-    open.removeIf(file -> !file.startsWith(folder));
+    open.removeIf(file -> !file.startsWith(directory));
     return open;
   }
 }

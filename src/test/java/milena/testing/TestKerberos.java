@@ -24,15 +24,15 @@ public final class TestKerberos implements AutoCloseable {
   private final Path keysOfAnn;
 
   /**
-   * @param folder for the keys and the configuration
+   * @param directory for the keys and the configuration
    */
-  public TestKerberos(Path folder) throws IOException, KrbException {
+  public TestKerberos(Path directory) throws IOException, KrbException {
     int port;
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = free.getLocalPort();
     }
     server = new SimpleKdcServer();
-    server.setWorkDir(folder.toFile());
+    server.setWorkDir(directory.toFile());
     server.setKdcHost("localhost");
     server.setKdcRealm(REALM);
     server.setKdcTcpPort(port);
@@ -41,11 +41,11 @@ public final class TestKerberos implements AutoCloseable {
     server.getKdcConfig().setBoolean(KdcConfigKey.PREAUTH_REQUIRED, false);
     server.init();
     server.start();
-    keys = folder.resolve("keys");
+    keys = directory.resolve("keys");
     server.createAndExportPrincipals(keys.toFile(), "kafka/localhost", "ann");
-    keysOfAnn = folder.resolve("keys-of-ann");
+    keysOfAnn = directory.resolve("keys-of-ann");
     server.exportPrincipal("ann", keysOfAnn.toFile());
-    config = folder.resolve("kerberos.conf");
+    config = directory.resolve("kerberos.conf");
     Files.writeString(
         config,
         """

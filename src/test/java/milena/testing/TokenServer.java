@@ -36,11 +36,11 @@ public final class TokenServer implements AutoCloseable {
     System.setProperty(ALLOWED_URLS, keysUrl() + "," + tokenUrl());
   }
 
-  private void serve(String path, Supplier<String> answer) {
+  private void serve(String path, Supplier<String> response) {
     server.createContext(
         path,
         exchange -> {
-          byte[] json = answer.get().getBytes(StandardCharsets.UTF_8);
+          byte[] json = response.get().getBytes(StandardCharsets.UTF_8);
           exchange.getRequestBody().readAllBytes();
           exchange.getResponseHeaders().add("Content-Type", "application/json");
           exchange.sendResponseHeaders(200, json.length);

@@ -54,7 +54,7 @@ public class ContentsIT extends OnEachSetup {
   }
 
   @Test
-  public void recordsThatExpandBeyondTheBoundAreRefused() throws Exception {
+  public void recordsThatExpandBeyondTheBoundAreRejected() throws Exception {
     try (var producer = producer("compression.type", "zstd", "max.request.size", 20 << 20)) {
       for (int i = 0; i < 4; i++) {
         producer.send(record("other", 0, "x".repeat(16 << 20))).get();

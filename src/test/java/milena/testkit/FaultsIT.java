@@ -60,7 +60,7 @@ public class FaultsIT extends OnEachSetup {
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 
   @Test
-  public void refusalsAreCountedAcrossBrokersAndFollowEachOther() throws Exception {
+  public void rejectionsAreCountedAcrossBrokersAndFollowEachOther() throws Exception {
     faults.refuseWrites("orders", 2, Errors.NOT_ENOUGH_REPLICAS);
     faults.refuseWrites("orders", 1, "TOPIC_AUTHORIZATION_FAILED");
     try (var producer = producer("retries", 0, "enable.idempotence", false)) {
@@ -93,7 +93,8 @@ public class FaultsIT extends OnEachSetup {
   }
 
   @Test
-  public void aRefusalHasKafkasFieldsInEachVersionAndSparesTheRestOfItsRequest() throws Exception {
+  public void aRejectionHasKafkasFieldsInEachVersionAndSparesTheRestOfItsRequest()
+      throws Exception {
     Map<String, TopicDescription> topics =
         admin.describeTopics(List.of("orders", "other")).allTopicNames().get();
     Node leader = topics.get("other").partitions().get(0).leader();
@@ -104,21 +105,21 @@ public class FaultsIT extends OnEachSetup {
             "orders", 1, version < 8 ? "NOT_LEADER_FOR_PARTITION" : "NOT_LEADER_OR_FOLLOWER");
         faults.refuseWrites("orders", 1, Errors.TRANSACTION_ABORTABLE);
         ProduceResponseData response = client.call(ProduceResponseData.class, request, version);
-        PartitionProduceResponse refused = answerOf(response, topics.get("orders"), version);
-        assertEquals(Errors.NOT_LEADER_OR_FOLLOWER.code(), refused.errorCode());
+        PartitionProduceResponse rejected = responseOf(response, topics.get("orders"), version);
+        assertEquals(Errors.NOT_LEADER_OR_FOLLOWER.code(), rejected.errorCode());
         assertEquals(
             List.of(-1L, -1L, -1L),
-            List.of(refused.baseOffset(), refused.logStartOffset(), refused.logAppendTimeMs()));
-        assertNull(refused.errorMessage());
+            List.of(rejected.baseOffset(), rejected.logStartOffset(), rejected.logAppendTimeMs()));
+        assertNull(rejected.errorMessage());
         int hinted = topics.get("orders").partitions().get(0).leader().id();
-        assertEquals(version < 10 ? -1 : hinted, refused.currentLeader().leaderId());
+        assertEquals(version < 10 ? -1 : hinted, rejected.currentLeader().leaderId());
         assertEquals(version < 10 ? 0 : 1, response.nodeEndpoints().size());
-        assertEquals(0, answerOf(response, topics.get("other"), version).errorCode());
+        assertEquals(0, responseOf(response, topics.get("other"), version).errorCode());
 
         response = client.call(ProduceResponseData.class, request, version);
         assertEquals(
             (version < 11 ? Errors.INVALID_TXN_STATE : Errors.TRANSACTION_ABORTABLE).code(),
-            answerOf(response, topics.get("orders"), version).errorCode());
+            responseOf(response, topics.get("orders"), version).errorCode());
       }
       faults.refuseWrites("orders", 1, Errors.MESSAGE_TOO_LARGE);
       client.send(write(topics.values(), 9).setAcks((short) 0), 9);
@@ -143,7 +144,7 @@ public class FaultsIT extends OnEachSetup {
     return request;
   }
 
-  private static PartitionProduceResponse answerOf(
+  private static PartitionProduceResponse responseOf(
       ProduceResponseData response, TopicDescription topic, int version) {
     return response
         .responses()
@@ -181,7 +182,7 @@ public class FaultsIT extends OnEachSetup {
   }
 
   @Test
-  public void replicationGoesOnWhileConsumersGetNoAnswers() throws Exception {
+  public void replicationGoesOnWhileConsumersGetNoResponses() throws Exception {
     faults.delayAnswers("Fetch", FOR_EVER);
     try (var producer =
         producer("acks", "all", "delivery.timeout.ms", 6000, "request.timeout.ms", 5000)) {

@@ -87,8 +87,8 @@ public class MilenaClusterIT extends JUnitSuite {
   public void ifOneNodeCannotStartTheOthersAreStopped() {
     MilenaCluster.Builder builder =
         MilenaCluster.builder().nodes(3).config(2, "min.insync.replicas", "many");
-    CannotStart refused = Assert.assertThrows(CannotStart.class, builder::start);
-    assertTrue(refused.toString(), refused.getMessage().contains("min.insync.replicas"));
+    CannotStart rejected = Assert.assertThrows(CannotStart.class, builder::start);
+    assertTrue(rejected.toString(), rejected.getMessage().contains("min.insync.replicas"));
     assertTrue(
         Thread.getAllStackTraces().keySet().stream()
             .noneMatch(thread -> thread.getName().startsWith("milena-cluster-start")));

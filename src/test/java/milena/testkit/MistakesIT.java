@@ -106,15 +106,15 @@ public class MistakesIT extends JUnitSuite {
   }
 
   @Test
-  public void aStartThatFailsLeavesNoFolder() throws IOException {
-    List<Path> before = ownFolders();
+  public void aStartThatFailsLeavesNoDirectory() throws IOException {
+    List<Path> before = ownDirectories();
     Assert.assertThrows(
         CannotStart.class, DisposableBroker.with().config("log.retention.ms", "often")::start);
-    assertEquals(before, ownFolders());
+    assertEquals(before, ownDirectories());
   }
 
   /** Those of tests in other JVMs are left out. */
-  private static List<Path> ownFolders() throws IOException {
+  private static List<Path> ownDirectories() throws IOException {
     String prefix = "milena-test-" + ProcessHandle.current().pid() + "-";
     try (Stream<Path> all = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
       return all.filter(path -> path.getFileName().toString().startsWith(prefix)).sorted().toList();

@@ -65,7 +65,7 @@ public class ReplicationIT extends JUnitSuite {
   }
 
   @Test
-  public void writesAreRefusedWithoutEnoughReplicas() throws Exception {
+  public void writesAreRejectedWithoutEnoughReplicas() throws Exception {
     try (MilenaCluster cluster =
             MilenaCluster.builder().nodes(3).config("min.insync.replicas", "3").start();
         Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
@@ -88,7 +88,7 @@ public class ReplicationIT extends JUnitSuite {
                   0),
               new StringSerializer(),
               new StringSerializer())) {
-        awaitRefusal(impatient);
+        awaitRejection(impatient);
       }
       cluster.startNode(follower);
       acknowledged.addAll(send(producer, "after-", 50));
@@ -103,15 +103,15 @@ public class ReplicationIT extends JUnitSuite {
    * follower a little later than the controller; earlier records are in the log, acknowledged or
    * not.
    */
-  private static void awaitRefusal(KafkaProducer<String, String> producer) throws Exception {
+  private static void awaitRejection(KafkaProducer<String, String> producer) throws Exception {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(180);
-    Throwable refusal = null;
-    while (!(refusal instanceof NotEnoughReplicasException)) {
-      assertTrue("Not refused: " + refusal, System.nanoTime() < deadline);
+    Throwable rejection = null;
+    while (!(rejection instanceof NotEnoughReplicasException)) {
+      assertTrue("Not refused: " + rejection, System.nanoTime() < deadline);
       try {
         producer.send(record("early")).get(180, TimeUnit.SECONDS);
       } catch (ExecutionException e) {
-        refusal = e.getCause();
+        rejection = e.getCause();
       }
     }
   }

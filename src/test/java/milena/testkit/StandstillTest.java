@@ -14,9 +14,9 @@ import org.scalatestplus.junit.JUnitSuite;
 /** How clients see a cut-off node. */
 @Category(Slow.class)
 public class StandstillTest extends JUnitSuite {
-  private static boolean canConnect(InetSocketAddress port, int patienceMs) throws IOException {
+  private static boolean canConnect(InetSocketAddress port, int timeoutMs) throws IOException {
     try (Socket client = new Socket()) {
-      client.connect(port, patienceMs);
+      client.connect(port, timeoutMs);
       return true;
     } catch (SocketTimeoutException silence) {
       return false;

@@ -23,7 +23,7 @@ import milena.transaction.message.TransactionResponse;
 import milena.transaction.message.TransactionResponse.Described;
 import milena.transaction.message.TransactionResponse.Identity;
 import milena.transaction.message.TransactionResponse.NeedsProducerId;
-import milena.transaction.message.TransactionResponse.Refused;
+import milena.transaction.message.TransactionResponse.Rejected;
 import milena.transaction.message.TransactionResponse.Verified;
 import milena.transaction.message.TransactionState;
 import org.apache.kafka.common.TopicPartition;
@@ -199,7 +199,7 @@ public class TransactionDecisionsTest extends JUnitSuite {
             "PrepareAbort: CONCURRENT_TRANSACTIONS, CONCURRENT_TRANSACTIONS",
             "CompleteCommit: 100:5, INVALID_TXN_STATE",
             "CompleteAbort: INVALID_TXN_STATE, 100:5"),
-        answersToEnd(
+        responsesToEnd(
             OLD,
             List.of(new End(producer(100, 5), true, OLD), new End(producer(100, 5), false, OLD))));
   }
@@ -217,7 +217,7 @@ public class TransactionDecisionsTest extends JUnitSuite {
                 + " CONCURRENT_TRANSACTIONS, CONCURRENT_TRANSACTIONS",
             "CompleteCommit: INVALID_TXN_STATE, 100:6, 100:5, INVALID_TXN_STATE",
             "CompleteAbort: INVALID_TXN_STATE, 100:6, INVALID_TXN_STATE, 100:5"),
-        answersToEnd(
+        responsesToEnd(
             NEW,
             List.of(
                 new End(producer(100, 5), true, NEW),
@@ -317,8 +317,8 @@ public class TransactionDecisionsTest extends JUnitSuite {
   }
 
   /** What each state answers to each request, asked one by one. */
-  private List<String> answersToEnd(short transactionVersion, List<End> requests) {
-    List<String> answers = new ArrayList<>();
+  private List<String> responsesToEnd(short transactionVersion, List<End> requests) {
+    List<String> responses = new ArrayList<>();
     for (TransactionState there : TransactionState.values()) {
       if (there.compareTo(TransactionState.COMPLETE_ABORT) <= 0) {
         reach(there, transactionVersion);
@@ -328,10 +328,10 @@ public class TransactionDecisionsTest extends JUnitSuite {
           state = before;
           row.add(ask(request));
         }
-        answers.add(there.kafkaName() + ": " + String.join(", ", row));
+        responses.add(there.kafkaName() + ": " + String.join(", ", row));
       }
     }
-    return answers;
+    return responses;
   }
 
   /** Brings producer 100 to a state in epoch 5. */
@@ -434,7 +434,7 @@ public class TransactionDecisionsTest extends JUnitSuite {
     if (response instanceof Identity identity) {
       return identity.producer().producerId() + ":" + identity.producer().producerEpoch();
     }
-    return response instanceof Refused refused ? refused.error().name() : "NONE";
+    return response instanceof Rejected rejected ? rejected.error().name() : "NONE";
   }
 
   private static ProducerIdAndEpoch producer(long id, int epoch) {

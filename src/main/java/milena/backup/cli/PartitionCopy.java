@@ -167,8 +167,8 @@ final class PartitionCopy implements Closeable {
 
   static void append(PartitionLog log, ByteBuffer records, int epoch, long nowMs)
       throws IOException {
-    if (log.appendAsFollower(records, epoch, nowMs) instanceof AppendOutcome.Refused refused) {
-      throw new IOException(log.name() + " can't be copied: " + refused.message());
+    if (log.appendAsFollower(records, epoch, nowMs) instanceof AppendOutcome.Rejected rejected) {
+      throw new IOException(log.name() + " can't be copied: " + rejected.message());
     }
     log.writeStaged();
   }

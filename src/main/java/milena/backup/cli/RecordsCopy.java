@@ -101,9 +101,9 @@ final class RecordsCopy {
   /**
    * Copies all partitions.
    *
-   * @param patienceS how long to wait when nothing comes
+   * @param timeoutS how long to wait when nothing comes
    */
-  void run(Consumer<byte[], byte[]> consumer, int patienceS) throws IOException {
+  void run(Consumer<byte[], byte[]> consumer, int timeoutS) throws IOException {
     List<TopicPartition> all =
         metadata.extents().keySet().stream()
             .filter(name -> !name.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME))
@@ -111,12 +111,12 @@ final class RecordsCopy {
             // end.
             .sorted(Comparator.comparing(name -> !name.topic().equals(LogConfig.SCHEMAS_TOPIC)))
             .toList();
-    copy(consumer, patienceS, all);
+    copy(consumer, timeoutS, all);
     List<TopicPartition> again = List.copyOf(diverged);
     for (TopicPartition name : again) {
       backup.erase(backup.markDeleted(name));
     }
-    copy(consumer, patienceS, again);
+    copy(consumer, timeoutS, again);
     backup.writeCheckpoint(Checkpoint.LOG_START, starts);
   }
 
@@ -140,14 +140,14 @@ final class RecordsCopy {
     return removed;
   }
 
-  private void copy(Consumer<byte[], byte[]> consumer, int patienceS, List<TopicPartition> all)
+  private void copy(Consumer<byte[], byte[]> consumer, int timeoutS, List<TopicPartition> all)
       throws IOException {
     for (int from = 0; from < all.size(); from += PARTITIONS_AT_ONCE) {
-      run(consumer, patienceS, all.subList(from, Math.min(all.size(), from + PARTITIONS_AT_ONCE)));
+      run(consumer, timeoutS, all.subList(from, Math.min(all.size(), from + PARTITIONS_AT_ONCE)));
     }
   }
 
-  private void run(Consumer<byte[], byte[]> consumer, int patienceS, List<TopicPartition> names)
+  private void run(Consumer<byte[], byte[]> consumer, int timeoutS, List<TopicPartition> names)
       throws IOException {
     Map<TopicPartition, PartitionCopy> copies = new HashMap<>();
     try {
@@ -157,7 +157,7 @@ final class RecordsCopy {
         consumer.seek(name, firstToRead(name, copies.get(name)));
       }
       consumer.resume(names);
-      read(consumer, patienceS, copies);
+      read(consumer, timeoutS, copies);
       for (Map.Entry<TopicPartition, PartitionCopy> each : copies.entrySet()) {
         each.getValue().finish();
         starts.put(each.getKey(), each.getValue().start());
@@ -206,7 +206,7 @@ final class RecordsCopy {
   }
 
   private void read(
-      Consumer<byte[], byte[]> consumer, int patienceS, Map<TopicPartition, PartitionCopy> copies)
+      Consumer<byte[], byte[]> consumer, int timeoutS, Map<TopicPartition, PartitionCopy> copies)
       throws IOException {
     Set<TopicPartition> left = new HashSet<>(copies.keySet());
     long lastNs = System.nanoTime();
@@ -215,7 +215,7 @@ final class RecordsCopy {
         take(record, copies);
         lastNs = System.nanoTime();
       }
-      if (System.nanoTime() - lastNs > TimeUnit.SECONDS.toNanos(patienceS)) {
+      if (System.nanoTime() - lastNs > TimeUnit.SECONDS.toNanos(timeoutS)) {
         throw new CommandFailure(
             "Timed out while reading "
                 + left.iterator().next()

@@ -98,7 +98,7 @@ public final class RestoreCommand implements Callable<Integer> {
     // A node's INFO lines are only noise in this command.
     ((Logger) LoggerFactory.getLogger("milena")).setLevel(Level.WARN);
     PrintWriter out = spec.commandLine().getOut();
-    Path folder = Path.of(source);
+    Path directory = Path.of(source);
     Restore.Operator operator =
         new Restore.Operator(
             keepsExpired, effect -> confirmation.require(effect, "yes"), out::println);
@@ -107,8 +107,9 @@ public final class RestoreCommand implements Callable<Integer> {
       restore.undo(source, cluster);
       return 0;
     }
-    boolean isBackup = BackupDirectory.isAt(folder);
-    ClusterImage image = isBackup ? restore.fromBackup(folder) : restore.fromStore(source, cluster);
+    boolean isBackup = BackupDirectory.isAt(directory);
+    ClusterImage image =
+        isBackup ? restore.fromBackup(directory) : restore.fromStore(source, cluster);
     out.printf(
         "Restored %d topics of the cluster %s. Start this node with 'milena start --config"
             + " %s'.%n",
@@ -118,7 +119,7 @@ public final class RestoreCommand implements Callable<Integer> {
           "All brokers need a key file with the keys of %s topics.%n",
           isBackup ? "the backup and of its" : "the");
     }
-    if (isBackup && TieredTopics.first(BackupDirectory.image(folder)).isPresent()) {
+    if (isBackup && TieredTopics.first(BackupDirectory.image(directory)).isPresent()) {
       out.println(
           TieredTopics.first(image).isPresent()
               ? "Tiered topics will be uploaded again. Don't use the old cluster's remote"

@@ -166,7 +166,7 @@ public final class Restore {
       // A running cluster may have replaced its metadata copy while the operator decided.
       long nowMs = System.currentTimeMillis();
       StoredCluster cluster =
-          StoredCluster.find(found.folder().objects(), found.image().clusterId(), nowMs);
+          StoredCluster.find(found.directory().objects(), found.image().clusterId(), nowMs);
       begin(directories, cluster.image());
       Rebuild.Result rebuilt;
       try (LogDirectory logs = LogDirectory.open(unfinished.resolve("logs"))) {
@@ -187,17 +187,19 @@ public final class Restore {
                 ("The cluster %s seems to be alive: %s. A restore takes its remote storage %s over,"
                         + " and that cluster then can't upload or serve tiered records. Stop it"
                         + " first, or restore a copy of the storage.")
-                    .formatted(cluster.folder().clusterId(), sign, cluster.folder().objects()))
+                    .formatted(
+                        cluster.directory().clusterId(), sign, cluster.directory().objects()))
         .ifPresent(operator.confirmation());
   }
 
   private Void giveBack(StoredCluster cluster) throws IOException {
-    ClusterDirectory folder = cluster.folder();
+    ClusterDirectory directory = cluster.directory();
     StorageOwner owner = cluster.owner();
     if (owner.number() == 0) {
-      throw new CannotStart("No restore has taken over " + folder.objects() + ": nothing to undo.");
+      throw new CannotStart(
+          "No restore has taken over " + directory.objects() + ": nothing to undo.");
     }
-    OwnersObjects added = OwnersObjects.find(folder, owner, StoredCluster.partitions(folder));
+    OwnersObjects added = OwnersObjects.find(directory, owner, StoredCluster.partitions(directory));
     operator
         .confirmation()
         .accept(
@@ -205,11 +207,11 @@ public final class Restore {
                     + " records, its metadata and its committed offsets. That cluster must be"
                     + " stopped, and can never use the storage again.")
                 .formatted(
-                    folder.objects(),
+                    directory.objects(),
                     Instant.ofEpochSecond(owner.sinceMs() / 1000),
                     Amounts.bytes(added.recordBytes())));
     added.delete();
-    operator.report().accept(folder.objects() + " belongs to its previous cluster again.");
+    operator.report().accept(directory.objects() + " belongs to its previous cluster again.");
     return null;
   }
 
@@ -224,8 +226,8 @@ public final class Restore {
               + " only segments.");
     }
     boolean isSame =
-        own instanceof TierStore.Folder folder
-            ? folder.path().equals(Path.of(name).toAbsolutePath().normalize())
+        own instanceof TierStore.Directory directory
+            ? directory.path().equals(Path.of(name).toAbsolutePath().normalize())
             : own instanceof TierStore.Bucket && name.replaceFirst("/$", "").equals(own.toString());
     if (!isSame) {
       throw new CannotStart(

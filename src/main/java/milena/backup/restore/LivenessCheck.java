@@ -39,7 +39,7 @@ public final class LivenessCheck {
    * @param node the node that is being restored, and is not running
    */
   public static Optional<String> find(StoredCluster stored, BrokerConfig node) throws IOException {
-    Set<String> before = keys(stored.folder());
+    Set<String> before = keys(stored.directory());
     long watchEndNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WATCH_MS);
     Optional<Address> running = firstResponding(addresses(stored, node));
     if (running.isPresent()) {
@@ -51,7 +51,7 @@ public final class LivenessCheck {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("it was interrupted");
     }
-    Set<String> added = new TreeSet<>(keys(stored.folder()));
+    Set<String> added = new TreeSet<>(keys(stored.directory()));
     added.removeAll(before);
     return added.stream().findFirst().map(key -> "the object " + key + " has just been uploaded");
   }
@@ -59,7 +59,7 @@ public final class LivenessCheck {
   /** The first of these addresses at which a server accepts and keeps a connection. */
   public static Optional<Address> firstResponding(List<Address> addresses) throws IOException {
     int first =
-        ParallelCalls.map(addresses, each -> each.port() > 0 && answers(each)).indexOf(true);
+        ParallelCalls.map(addresses, each -> each.port() > 0 && responses(each)).indexOf(true);
     return first < 0 ? Optional.empty() : Optional.of(addresses.get(first));
   }
 
@@ -78,7 +78,7 @@ public final class LivenessCheck {
   }
 
   /** Sends nothing, so it needs no credentials. */
-  private static boolean answers(Address address) {
+  private static boolean responses(Address address) {
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_TIMEOUT_MS);
       socket.setSoTimeout(HOLD_MS);
@@ -93,13 +93,13 @@ public final class LivenessCheck {
   }
 
   private static Set<String> keys(ClusterDirectory cluster) throws IOException {
-    List<String> folders = new ArrayList<>(List.of(cluster.metadata()));
-    StoredCluster.partitions(cluster).forEach(each -> folders.add(cluster.of(each)));
-    List<List<String>> names = ParallelCalls.map(folders, cluster.objects()::list);
+    List<String> directories = new ArrayList<>(List.of(cluster.metadata()));
+    StoredCluster.partitions(cluster).forEach(each -> directories.add(cluster.of(each)));
+    List<List<String>> names = ParallelCalls.map(directories, cluster.objects()::list);
     Set<String> keys = new HashSet<>();
-    for (int i = 0; i < folders.size(); i++) {
+    for (int i = 0; i < directories.size(); i++) {
       for (String name : names.get(i)) {
-        keys.add(folders.get(i) + name);
+        keys.add(directories.get(i) + name);
       }
     }
     return keys;

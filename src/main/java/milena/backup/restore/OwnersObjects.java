@@ -36,17 +36,17 @@ public final class OwnersObjects {
       ClusterDirectory cluster, StorageOwner owner, List<TieredPartition> partitions)
       throws IOException {
     OwnersObjects found = new OwnersObjects(cluster, owner);
-    List<String> folders = new ArrayList<>(partitions.stream().map(cluster::of).toList());
-    folders.add(cluster.metadata());
-    List<List<String>> names = ParallelCalls.map(folders, cluster.objects()::list);
-    for (int i = 0; i < folders.size(); i++) {
-      found.add(folders.get(i), names.get(i));
+    List<String> directories = new ArrayList<>(partitions.stream().map(cluster::of).toList());
+    directories.add(cluster.metadata());
+    List<List<String>> names = ParallelCalls.map(directories, cluster.objects()::list);
+    for (int i = 0; i < directories.size(); i++) {
+      found.add(directories.get(i), names.get(i));
     }
     return found;
   }
 
   /** The restored cluster's leader epochs start with that of its bridge. */
-  private void add(String folder, List<String> names) {
+  private void add(String directory, List<String> names) {
     OptionalInt bridgeEpoch =
         names.stream()
             .flatMap(name -> ObjectName.parseSegment(name).stream())
@@ -57,12 +57,12 @@ public final class OwnersObjects {
     for (String name : names) {
       StoredSegment segment = ObjectName.parseSegment(name).orElse(null);
       if (segment != null && segment.leaderEpoch() >= firstEpoch) {
-        (isBridge(segment) ? bridges : keys).add(folder + name);
+        (isBridge(segment) ? bridges : keys).add(directory + name);
         recordBytes += segment.logBytes();
       } else if (ObjectName.parseNote(name).filter(n -> n.leaderEpoch() >= firstEpoch).isPresent()
           || SnapshotObject.parse(name).filter(copy -> copy.owner() == owner.number()).isPresent()
           || NodeRecord.nodeId(name, owner.number()).isPresent()) {
-        keys.add(folder + name);
+        keys.add(directory + name);
       }
     }
   }

@@ -72,7 +72,7 @@ public final class Rebuild {
    */
   public Rebuild(StoredCluster stored, LogDirectory into, long nowMs) {
     this.stored = stored;
-    this.cluster = stored.folder();
+    this.cluster = stored.directory();
     this.segments = new BucketSegments(cluster.objects(), cluster::clusterId);
     this.into = into;
     this.nowMs = nowMs;
@@ -189,8 +189,8 @@ public final class Rebuild {
     for (Map.Entry<TopicPartition, List<ByteBuffer>> each : groups.batches().entrySet()) {
       try (PartitionLog log = open(each.getKey(), image.topic(each.getKey().topic()).id())) {
         for (ByteBuffer batch : each.getValue()) {
-          if (log.appendAsFollower(batch, 0, nowMs) instanceof AppendOutcome.Refused refused) {
-            throw new IOException(log.name() + " can't be written: " + refused.message());
+          if (log.appendAsFollower(batch, 0, nowMs) instanceof AppendOutcome.Rejected rejected) {
+            throw new IOException(log.name() + " can't be written: " + rejected.message());
           }
           log.writeStaged();
         }

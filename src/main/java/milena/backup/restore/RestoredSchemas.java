@@ -116,8 +116,8 @@ public record RestoredSchemas(ClusterImage image, long nowMs) {
 
   private void write(PartitionLog log, ByteBuffer batch) throws IOException {
     if (log.appendAsFollower(batch, leaderEpoch(), nowMs)
-        instanceof AppendOutcome.Refused refused) {
-      throw new IOException(NAME + " can't be written: " + refused.message());
+        instanceof AppendOutcome.Rejected rejected) {
+      throw new IOException(NAME + " can't be written: " + rejected.message());
     }
     log.writeStaged();
   }

@@ -31,7 +31,7 @@ import milena.tiering.store.ObjectStore;
  * @param damaged the keys of newer snapshots, which are damaged
  */
 public record StoredCluster(
-    ClusterDirectory folder,
+    ClusterDirectory directory,
     List<String> names,
     SnapshotObject copy,
     ClusterImage image,
@@ -39,7 +39,7 @@ public record StoredCluster(
   private static final int IMAGE_BYTES_MAX = 1 << 30;
   private static final int NODE_BYTES_MAX = 1 << 20;
 
-  private record Candidate(ClusterDirectory folder, List<String> names) {}
+  private record Candidate(ClusterDirectory directory, List<String> names) {}
 
   /**
    * @param clusterId needed if remote storage has several clusters
@@ -56,7 +56,7 @@ public record StoredCluster(
     }
     List<Candidate> meant =
         all.stream()
-            .filter(each -> clusterId.map(each.folder().clusterId()::equals).orElse(true))
+            .filter(each -> clusterId.map(each.directory().clusterId()::equals).orElse(true))
             .toList();
     if (meant.size() != 1) {
       throw new StartFailure(
@@ -67,7 +67,7 @@ public record StoredCluster(
                       .map(each -> described(each, nowMs))
                       .collect(Collectors.joining(", "))));
     }
-    return read(meant.get(0).folder(), meant.get(0).names());
+    return read(meant.get(0).directory(), meant.get(0).names());
   }
 
   /** The cluster that may write to remote storage now. */
@@ -81,7 +81,7 @@ public record StoredCluster(
     for (String name : names) {
       OptionalInt id = NodeRecord.nodeId(name, owner);
       if (id.isPresent()) {
-        byte[] bytes = folder.objects().get(folder.metadata() + name, 0, NODE_BYTES_MAX);
+        byte[] bytes = directory.objects().get(directory.metadata() + name, 0, NODE_BYTES_MAX);
         nodes.put(id.getAsInt(), NodeRecord.decode(bytes));
       }
     }
@@ -112,7 +112,7 @@ public record StoredCluster(
   /** Other directories, such as lost+found, may not be readable. */
   private static List<Candidate> candidates(ObjectStore objects, Optional<String> clusterId)
       throws IOException {
-    List<ClusterDirectory> folders =
+    List<ClusterDirectory> directories =
         objects.list("").stream()
             .filter(
                 name ->
@@ -120,7 +120,8 @@ public record StoredCluster(
                         || name.equals(clusterId.map(id -> id + "/").orElse("")))
             .map(name -> new ClusterDirectory(objects, name.replace("/", "")))
             .toList();
-    return ParallelCalls.map(folders, each -> new Candidate(each, objects.list(each.metadata())))
+    return ParallelCalls.map(
+            directories, each -> new Candidate(each, objects.list(each.metadata())))
         .stream()
         .filter(each -> !SnapshotObject.among(each.names()).isEmpty())
         .toList();
@@ -131,20 +132,20 @@ public record StoredCluster(
     SnapshotObject newest = SnapshotObject.among(cluster.names()).get(0);
     return "%s (%s of metadata, uploaded %s ago)"
         .formatted(
-            cluster.folder().clusterId(),
+            cluster.directory().clusterId(),
             Amounts.bytes(newest.sizeInBytes()),
             Amounts.time(Math.max(0, nowMs - newest.timeMs())));
   }
 
-  private static StoredCluster read(ClusterDirectory folder, List<String> names)
+  private static StoredCluster read(ClusterDirectory directory, List<String> names)
       throws IOException {
     List<String> damaged = new ArrayList<>();
     for (SnapshotObject copy : SnapshotObject.among(names)) {
-      String key = folder.metadata() + copy.name();
+      String key = directory.metadata() + copy.name();
       try {
-        ClusterImage image = ImageCodec.decode(folder.objects().get(key, 0, IMAGE_BYTES_MAX));
-        if (image.clusterId().equals(Optional.of(folder.clusterId()))) {
-          return new StoredCluster(folder, names, copy, image, damaged);
+        ClusterImage image = ImageCodec.decode(directory.objects().get(key, 0, IMAGE_BYTES_MAX));
+        if (image.clusterId().equals(Optional.of(directory.clusterId()))) {
+          return new StoredCluster(directory, names, copy, image, damaged);
         }
         throw new StartFailure(
             "The object %s belongs to another cluster: give its directory the name that it had."

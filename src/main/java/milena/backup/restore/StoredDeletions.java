@@ -32,9 +32,11 @@ record StoredDeletions(
     List<DeletedTopic> found = new ArrayList<>(DeletedTopic.all(image));
     List<TieredPartition> unrecorded =
         cluster.topics().stream()
-            .filter(folder -> Topic.isValid(folder.topic()) && !Topic.isInternal(folder.topic()))
-            .filter(folder -> !restored.contains(folder.topicId()))
-            .filter(folder -> DeletedTopic.find(image, folder.topicId()).isEmpty())
+            .filter(
+                directory ->
+                    Topic.isValid(directory.topic()) && !Topic.isInternal(directory.topic()))
+            .filter(directory -> !restored.contains(directory.topicId()))
+            .filter(directory -> DeletedTopic.find(image, directory.topicId()).isEmpty())
             .toList();
     ParallelCalls.map(unrecorded, this::fromObjects).forEach(each -> each.ifPresent(found::add));
     return found.stream()
@@ -54,10 +56,10 @@ record StoredDeletions(
   }
 
   /** For a topic whose settings are lost; empty if it has no objects. */
-  private Optional<DeletedTopic> fromObjects(TieredPartition folder) throws IOException {
+  private Optional<DeletedTopic> fromObjects(TieredPartition directory) throws IOException {
     int partitions = 0;
     int epoch = 0;
-    for (TieredPartition partition : cluster.partitionsBeside(folder)) {
+    for (TieredPartition partition : cluster.partitionsBeside(directory)) {
       Listing listing = segments.list(partition);
       partitions = Math.max(partitions, partition.index() + 1);
       epoch = listing.segments().stream().map(StoredSegment::leaderEpoch).reduce(epoch, Math::max);
@@ -66,8 +68,8 @@ record StoredDeletions(
     return partitions > 0
         ? Optional.of(
             new DeletedTopic(
-                folder.topicId(),
-                folder.topic(),
+                directory.topicId(),
+                directory.topic(),
                 0,
                 partitions,
                 StoredTopics.UNKNOWN_REPLICAS,

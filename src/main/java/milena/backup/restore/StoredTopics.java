@@ -49,16 +49,16 @@ record StoredTopics(
 
   /** The topics, sorted by name. */
   List<StoredTopic> read(RestoreReport report) throws IOException {
-    List<TieredPartition> folders = cluster.topics().stream().filter(this::mayCount).toList();
-    Map<Uuid, SortedMap<Integer, StoredLog>> logs = logs(folders, report);
+    List<TieredPartition> directories = cluster.topics().stream().filter(this::mayCount).toList();
+    Map<Uuid, SortedMap<Integer, StoredLog>> logs = logs(directories, report);
     SortedMap<String, StoredTopic> topics = new TreeMap<>();
     for (TopicImage known : image.topics().values()) {
       topics.put(known.name(), topic(known.name(), known.id(), logs));
     }
     List<StoredTopic> younger =
-        folders.stream()
-            .filter(folder -> image.topic(folder.topicId()) == null)
-            .map(folder -> topic(folder.topic(), folder.topicId(), logs))
+        directories.stream()
+            .filter(directory -> image.topic(directory.topicId()) == null)
+            .map(directory -> topic(directory.topic(), directory.topicId(), logs))
             .filter(StoredTopic::isYounger)
             .sorted(Comparator.comparingLong(StoredTopic::newestMs))
             .toList();
@@ -74,12 +74,12 @@ record StoredTopics(
     return List.copyOf(topics.values());
   }
 
-  private boolean mayCount(TieredPartition folder) {
-    TopicImage known = image.topic(folder.topicId());
+  private boolean mayCount(TieredPartition directory) {
+    TopicImage known = image.topic(directory.topicId());
     return known != null && LogConfig.Tiering.isOn(settings(known))
-        || !unused.contains(folder.topicId())
-            && Topic.isValid(folder.topic())
-            && !Topic.isInternal(folder.topic());
+        || !unused.contains(directory.topicId())
+            && Topic.isValid(directory.topic())
+            && !Topic.isInternal(directory.topic());
   }
 
   private long lastAliveMs(StoredTopic topic) {
@@ -90,9 +90,9 @@ record StoredTopics(
   }
 
   private Map<Uuid, SortedMap<Integer, StoredLog>> logs(
-      List<TieredPartition> folders, RestoreReport report) throws IOException {
+      List<TieredPartition> directories, RestoreReport report) throws IOException {
     List<TieredPartition> partitions =
-        ParallelCalls.map(folders, cluster::partitionsBeside).stream()
+        ParallelCalls.map(directories, cluster::partitionsBeside).stream()
             .flatMap(List::stream)
             .toList();
     List<StoredPartition> read =

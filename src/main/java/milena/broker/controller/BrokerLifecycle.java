@@ -60,9 +60,9 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   /** Advertises these listeners from now on. */
   public record Advertise(Map<String, Endpoint> listeners) implements Command {}
 
-  private record RegisterAnswer(Registered answer) implements Command {}
+  private record RegisterResponse(Registered response) implements Command {}
 
-  private record HeartbeatAnswer(HeartbeatReply answer) implements Command {}
+  private record HeartbeatResponse(HeartbeatReply response) implements Command {}
 
   private enum Due implements Command {
     NEXT,
@@ -99,7 +99,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   private ActorRef<Done> stopReplyTo;
 
   /** When the oldest heartbeat without a response was sent; -1 for none. */
-  private long unansweredSinceMs = -1;
+  private long pendingSinceMs = -1;
 
   public record Setup(
       BrokerIdentity identity,
@@ -121,17 +121,17 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
     this.timers = timers;
     this.setup = setup;
     this.identity = setup.identity;
-    this.registerReplies = context.messageAdapter(Registered.class, RegisterAnswer::new);
-    this.heartbeatReplies = context.messageAdapter(HeartbeatReply.class, HeartbeatAnswer::new);
+    this.registerReplies = context.messageAdapter(Registered.class, RegisterResponse::new);
+    this.heartbeatReplies = context.messageAdapter(HeartbeatReply.class, HeartbeatResponse::new);
     send();
   }
 
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
-        .onMessage(HeartbeatAnswer.class, answer -> onHeartbeatAnswer(answer.answer()))
+        .onMessage(HeartbeatResponse.class, response -> onHeartbeatResponse(response.response()))
         .onMessage(Due.class, this::onDue)
-        .onMessage(RegisterAnswer.class, answer -> onRegistered(answer.answer()))
+        .onMessage(RegisterResponse.class, response -> onRegistered(response.response()))
         .onMessage(DirectoryFailed.class, this::onDirectoryFailed)
         .onMessage(Advertise.class, this::onAdvertise)
         .onMessage(Stop.class, this::onStop)
@@ -156,8 +156,8 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
               identity.histories(),
               FormatLibraries.missing()));
     } else {
-      if (unansweredSinceMs < 0) {
-        unansweredSinceMs = System.currentTimeMillis();
+      if (pendingSinceMs < 0) {
+        pendingSinceMs = System.currentTimeMillis();
       }
       setup.controller.tell(
           new BrokerHeartbeat(
@@ -177,12 +177,12 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
     timers.startSingleTimer(Due.NEXT, delay);
   }
 
-  private Behavior<Command> onRegistered(Registered answer) {
+  private Behavior<Command> onRegistered(Registered response) {
     if (phase == Phase.STOPPING || phase == Phase.REGISTERED && !listenersChanged) {
       return this;
     }
-    report("register", answer.outcome());
-    if (!answer.outcome().ok()) {
+    report("register", response.outcome());
+    if (!response.outcome().ok()) {
       sendIn(RETRY);
       return this;
     }
@@ -191,46 +191,46 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
       send();
       return this;
     }
-    getContext().getLog().info("Registered with epoch {}", answer.brokerEpoch());
-    setup.state.registered(answer.brokerEpoch());
+    getContext().getLog().info("Registered with epoch {}", response.brokerEpoch());
+    setup.state.registered(response.brokerEpoch());
     phase = Phase.REGISTERED;
     send();
     return this;
   }
 
-  private Behavior<Command> onHeartbeatAnswer(HeartbeatReply answer) {
+  private Behavior<Command> onHeartbeatResponse(HeartbeatReply response) {
     if (phase == Phase.REGISTERING) {
       return this;
     }
-    report("send a heartbeat", answer.outcome());
-    renewLease(answer);
-    Errors error = answer.outcome().toError();
+    report("send a heartbeat", response.outcome());
+    renewLease(response);
+    Errors error = response.outcome().toError();
     if (error == Errors.STALE_BROKER_EPOCH || error == Errors.BROKER_ID_NOT_REGISTERED) {
       return onUnknown();
     }
-    if (!answer.outcome().ok()) {
+    if (!response.outcome().ok()) {
       sendIn(RETRY);
       return this;
     }
     timers.startSingleTimer(Due.SESSION_OVER, setup.timing.session());
     if (phase == Phase.STOPPING) {
-      if (answer.mayShutDown()) {
+      if (response.mayShutDown()) {
         return stopped();
       }
       sendIn(HURRY);
       return this;
     }
-    if (setup.state.fenced() != answer.fenced()) {
+    if (setup.state.fenced() != response.fenced()) {
       getContext()
           .getLog()
           .info(
-              answer.fenced()
+              response.fenced()
                   ? "The controller fenced this broker"
                   : "The controller unfenced this broker");
     }
-    setup.state.fenced(answer.fenced());
-    checkMetadataProgress(answer.sequence());
-    sendIn(answer.fenced() && !isMetadataFrozen ? HURRY : setup.timing.heartbeat());
+    setup.state.fenced(response.fenced());
+    checkMetadataProgress(response.sequence());
+    sendIn(response.fenced() && !isMetadataFrozen ? HURRY : setup.timing.heartbeat());
     return this;
   }
 
@@ -250,15 +250,15 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
     isMetadataFrozen = isFrozen;
   }
 
-  private void renewLease(HeartbeatReply answer) {
-    if (answer.outcome().ok() && unansweredSinceMs >= 0) {
+  private void renewLease(HeartbeatReply response) {
+    if (response.outcome().ok() && pendingSinceMs >= 0) {
       ClusterImage image = setup.images.current();
       long leaseMs = setup.timing.session().toMillis();
       SettingsLease lease = setup.state.lease();
-      lease.verify(Rollback.isPending(image), unansweredSinceMs, answer.clusterTimeMs());
-      lease.onHeartbeat(unansweredSinceMs, answer.sequence(), image.lastSequence(), leaseMs);
+      lease.verify(Rollback.isPending(image), pendingSinceMs, response.clusterTimeMs());
+      lease.onHeartbeat(pendingSinceMs, response.sequence(), image.lastSequence(), leaseMs);
     }
-    unansweredSinceMs = -1;
+    pendingSinceMs = -1;
   }
 
   /** The controller doesn't know this incarnation: registers again, or stops. */

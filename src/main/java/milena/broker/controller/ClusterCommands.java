@@ -36,7 +36,7 @@ public final class ClusterCommands {
     }
 
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new GroupProtocolsChanged(outcome));
     }
 
@@ -65,7 +65,7 @@ public final class ClusterCommands {
     }
 
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new KeysAnnounced(outcome));
     }
 
@@ -95,7 +95,7 @@ public final class ClusterCommands {
     }
 
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new LogDirsAnnounced(outcome));
     }
 
@@ -121,7 +121,7 @@ public final class ClusterCommands {
   public record SealStore(String seal, ActorRef<StoreSealed> replyTo)
       implements DecidingCommand<StoreSealed> {
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new StoreSealed(outcome, ""));
     }
 
@@ -145,7 +145,7 @@ public final class ClusterCommands {
   public record EndGracePeriods(long deletedUpToMs, ActorRef<GracePeriodsEnded> replyTo)
       implements DecidingCommand<GracePeriodsEnded> {
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new GracePeriodsEnded(outcome));
     }
 
@@ -164,7 +164,7 @@ public final class ClusterCommands {
   public record PurgeTopic(Uuid topicId, Set<String> names, ActorRef<GracePeriodsEnded> replyTo)
       implements DecidingCommand<GracePeriodsEnded> {
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new GracePeriodsEnded(outcome));
     }
 
@@ -195,7 +195,7 @@ public final class ClusterCommands {
     }
 
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new VoterChanged(outcome));
     }
 
@@ -216,7 +216,7 @@ public final class ClusterCommands {
     public void arrive(QuorumLeader quorum, Consumer<Controller.Command> controller) {
       QuorumState state = quorum.describe();
       if (nodeId == state.leader()) {
-        refuse(Outcome.of(Errors.INVALID_REQUEST, "The active controller can't be unregistered."));
+        reject(Outcome.of(Errors.INVALID_REQUEST, "The active controller can't be unregistered."));
       } else if (!registered
           && state.progress().stream().anyMatch(each -> each.nodeId() == nodeId)) {
         replyTo.tell(new VoterChanged(Outcome.SUCCESS)); // it stays known for as long as it votes
@@ -226,7 +226,7 @@ public final class ClusterCommands {
     }
 
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new VoterChanged(outcome));
     }
 
@@ -252,7 +252,7 @@ public final class ClusterCommands {
   public record AcceptRollback(long epoch, ActorRef<RollbackAccepted> replyTo)
       implements DecidingCommand<RollbackAccepted> {
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new RollbackAccepted(outcome));
     }
 

@@ -83,7 +83,7 @@ final class CommandQueue extends AbstractBehavior<Object> {
     } else if (waiting.size() < MAX_WAITING) {
       waiting.add(command);
     } else {
-      command.refuse(Outcome.of(Errors.NOT_CONTROLLER));
+      command.reject(Outcome.of(Errors.NOT_CONTROLLER));
       return this;
     }
     arrivals.add(System.nanoTime());

@@ -62,7 +62,7 @@ public final class Controller {
     }
 
     /** Replies with an error: the command was not carried out, or may not have been. */
-    void refuse(Outcome outcome);
+    void reject(Outcome outcome);
 
     /** The metadata version of the first release whose controller knows the command. */
     default int since() {
@@ -99,7 +99,7 @@ public final class Controller {
     }
 
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new Registered(outcome, -1));
     }
 
@@ -158,7 +158,7 @@ public final class Controller {
     }
 
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new HeartbeatReply(outcome, true, false, false, 0, 0));
     }
 
@@ -214,7 +214,7 @@ public final class Controller {
     }
 
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(
           new TopicsCreated(
               topics.stream().map(topic -> CreatedTopic.failed(topic.name(), outcome)).toList()));
@@ -249,7 +249,7 @@ public final class Controller {
     }
 
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new TopicsDeleted(topicIds.stream().map(id -> outcome).toList(), -1));
     }
 
@@ -283,7 +283,7 @@ public final class Controller {
     }
 
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new PartitionsCreated(topics.stream().map(topic -> outcome).toList()));
     }
 
@@ -312,7 +312,7 @@ public final class Controller {
     }
 
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(
           new ConfigsAltered(
               changes.stream()
@@ -342,7 +342,7 @@ public final class Controller {
   public record ChangeTransactionVersion(short level, ActorRef<TransactionVersionChanged> replyTo)
       implements DecidingCommand<TransactionVersionChanged> {
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new TransactionVersionChanged(outcome));
     }
 
@@ -370,7 +370,7 @@ public final class Controller {
     }
 
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new InSyncAltered(changes.stream().map(change -> outcome).toList()));
     }
 
@@ -400,7 +400,7 @@ public final class Controller {
     }
 
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new ReplicasAssigned(replicas.stream().map(replica -> outcome).toList()));
     }
 
@@ -433,7 +433,7 @@ public final class Controller {
     }
 
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new ReassignmentsAltered(replicas.stream().map(each -> outcome).toList()));
     }
 
@@ -465,7 +465,7 @@ public final class Controller {
     }
 
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new LeadersElected(outcome, List.of()));
     }
 
@@ -489,7 +489,7 @@ public final class Controller {
   public record UnregisterBroker(int brokerId, ActorRef<BrokerGone> replyTo)
       implements DecidingCommand<BrokerGone> {
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new BrokerGone(outcome));
     }
 
@@ -507,7 +507,7 @@ public final class Controller {
       int brokerId, long brokerEpoch, ActorRef<ProducerIdBlock> replyTo, MetadataHistory applied)
       implements DecidingCommand<ProducerIdBlock> {
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new ProducerIdBlock(outcome, -1, 0));
     }
 
@@ -554,7 +554,7 @@ public final class Controller {
     }
 
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new NodeAnnounced(outcome));
     }
 
@@ -585,14 +585,14 @@ public final class Controller {
    */
   public record SuspectNode(int nodeId, long uid) implements Command {
     @Override
-    public void refuse(Outcome outcome) {}
+    public void reject(Outcome outcome) {}
   }
 
   /** Tells that a run of a node ends cleanly. */
   public record NodeEnds(int nodeId, long uid, ActorRef<NodeEnded> replyTo)
       implements DecidingCommand<NodeEnded> {
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new NodeEnded(outcome));
     }
 
@@ -622,7 +622,7 @@ public final class Controller {
     }
 
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new QuorumDescribed(outcome, QuorumState.UNKNOWN));
     }
   }
@@ -638,7 +638,7 @@ public final class Controller {
     }
 
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new SettingsCompared(Map.of()));
     }
 
@@ -678,7 +678,7 @@ public final class Controller {
     }
 
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new MutationsAdmitted(outcome, 0, 0));
     }
 

@@ -67,7 +67,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
     EXPIRE_TOKENS;
 
     @Override
-    public void refuse(Outcome outcome) {}
+    public void reject(Outcome outcome) {}
   }
 
   private static final Outcome TOO_LARGE =
@@ -85,7 +85,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
   private final Queue<List<MetadataEvent>> rest = new ArrayDeque<>();
 
   /** Answers when the last commit is done. */
-  private Runnable answer;
+  private Runnable response;
 
   private boolean hasRecordedTerm;
 
@@ -192,7 +192,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
     Outcome allowed = ReadableMetadata.check(image, proposal.events());
     List<List<MetadataEvent>> commits = CommitParts.of(proposal.events());
     if (!allowed.ok() || commits.isEmpty()) {
-      command.refuse(allowed.ok() ? TOO_LARGE : allowed);
+      command.reject(allowed.ok() ? TOO_LARGE : allowed);
       return Effect().none();
     }
     return persist(image, commits, proposal.reply());
@@ -274,8 +274,9 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
   }
 
   private <R> Effect<MetadataEvent, ClusterImage> persist(
-      ClusterImage image, Proposal<R> proposal, Consumer<R> answer) {
-    return persist(image, CommitParts.of(proposal.events()), () -> answer.accept(proposal.reply()));
+      ClusterImage image, Proposal<R> proposal, Consumer<R> response) {
+    return persist(
+        image, CommitParts.of(proposal.events()), () -> response.accept(proposal.reply()));
   }
 
   /** Persists all events, in one commit if possible, and answers when they are committed. */
@@ -291,7 +292,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
             : CommitParts.withInFirst(
                 commits, MetadataHistory.of(image).nextTerm(term.random.nextLong())));
     hasRecordedTerm = true;
-    answer = whenCommitted;
+    response = whenCommitted;
     return commitNext(image);
   }
 
@@ -309,7 +310,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
                   counts.commitMicros.record(microsSince(beganNanos));
                   counts.eligible.add(eligible);
                   if (isLast) {
-                    answer.run();
+                    response.run();
                   } else {
                     context.getSelf().tell(Internal.COMMIT_REST);
                   }

@@ -170,7 +170,7 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
     } else if (leaderGateway != null && !isRemote) {
       forwardToLeader(command);
     } else if (waiting.size() >= CommandQueue.MAX_WAITING) {
-      refuse(command);
+      reject(command);
     } else {
       if (waiting.isEmpty()) {
         timers.startSingleTimer(Event.WAIT_TIMEOUT, setup.timeout);
@@ -192,17 +192,17 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
       // The leader may have turned out to have another name than its address.
       forward(command, setup.gateways.apply(leader).orElse(leaderGateway)::tell);
     } else {
-      command.refuse(known);
+      command.reject(known);
     }
   }
 
-  private void refuseForwarded() {
-    forwarded.take().forEach(ControllerGateway::refuse);
+  private void rejectForwarded() {
+    forwarded.take().forEach(ControllerGateway::reject);
   }
 
   private Behavior<Object> onLeaderReady(LeaderReady leads) {
     stopController();
-    refuseForwarded();
+    rejectForwarded();
     leaderGateway = null;
     isLeaderMissing = false;
     quorum = new QuorumLeader(setup.log);
@@ -248,7 +248,7 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
     leaderGateway = setup.gateways.apply(leader).orElse(null);
     if (leaderGateway != null) {
       isLeaderMissing = false;
-      refuseForwarded();
+      rejectForwarded();
       waiting.stream()
           .filter(held -> !held.isRemote())
           .forEach(held -> forwardToLeader(held.command()));
@@ -268,7 +268,7 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
           startController();
         }
       }
-      case WAIT_TIMEOUT -> refuseOverdue();
+      case WAIT_TIMEOUT -> rejectOverdue();
     }
     return this;
   }
@@ -290,7 +290,7 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
       getContext().unwatch(controller);
       getContext().stop(controller);
       controller = null;
-      refuseForwarded();
+      rejectForwarded();
     }
   }
 
@@ -298,16 +298,16 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
   private Behavior<Object> onControllerStopped(Terminated terminated) {
     if (terminated.getRef().equals(controller)) {
       controller = null;
-      refuseForwarded();
+      rejectForwarded();
       timers.startSingleTimer(Event.RESTART, RESTART_DELAY);
     }
     return this;
   }
 
-  private void refuseOverdue() {
+  private void rejectOverdue() {
     long now = System.nanoTime();
     while (!waiting.isEmpty() && waiting.peek().deadlineNanos() - now <= 0) {
-      refuse(waiting.remove().command());
+      reject(waiting.remove().command());
     }
     if (!waiting.isEmpty()) {
       Duration rest = Duration.ofNanos(waiting.peek().deadlineNanos() - now);
@@ -315,7 +315,7 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
     }
   }
 
-  private static void refuse(Command command) {
-    command.refuse(Outcome.of(Errors.NOT_CONTROLLER));
+  private static void reject(Command command) {
+    command.reject(Outcome.of(Errors.NOT_CONTROLLER));
   }
 }

@@ -81,7 +81,7 @@ public final class ControllerTerm {
     logEndWaits.onImage(image);
     Optional<Proposal<Outcome>> rejection = command.checkHistory(image, wallMs());
     return rejection.isPresent()
-        ? rejection.get().map(outcome -> () -> command.refuse(outcome))
+        ? rejection.get().map(outcome -> () -> command.reject(outcome))
         : command.decide(image, this).map(reply -> () -> command.replyTo().tell(reply));
   }
 

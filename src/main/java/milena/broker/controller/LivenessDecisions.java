@@ -35,7 +35,7 @@ final class LivenessDecisions {
   /** The result of probing a node, which the controller sends to itself. */
   record Probed(MemberNode node, NodeProbe.Finding finding) implements Controller.Command {
     @Override
-    public void refuse(Outcome outcome) {}
+    public void reject(Outcome outcome) {}
   }
 
   private final int ownId;

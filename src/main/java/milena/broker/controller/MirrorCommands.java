@@ -21,7 +21,7 @@ public final class MirrorCommands {
 
   interface MirrorCommand extends DecidingCommand<MirrorsChanged> {
     @Override
-    default void refuse(Outcome outcome) {
+    default void reject(Outcome outcome) {
       replyTo().tell(new MirrorsChanged(outcome));
     }
 

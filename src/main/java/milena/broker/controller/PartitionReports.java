@@ -46,7 +46,7 @@ public final class PartitionReports<R extends PartitionReports.Report>
     INSTANCE
   }
 
-  private record Answered(Results answer) implements Message {}
+  private record Responded(Results response) implements Message {}
 
   private final Class<R> kind;
   private final ActorRef<Controller.Command> controller;
@@ -83,7 +83,7 @@ public final class PartitionReports<R extends PartitionReports.Report>
     return newReceiveBuilder()
         .onMessage(kind, this::onReport)
         .onMessage(Send.class, send -> onSend())
-        .onMessage(Answered.class, answered -> onAnswered(answered.answer()))
+        .onMessage(Responded.class, responded -> onResponded(responded.response()))
         .build();
   }
 
@@ -105,16 +105,16 @@ public final class PartitionReports<R extends PartitionReports.Report>
             controller,
             TIMEOUT,
             (ActorRef<Results> replyTo) -> command.apply(sent, replyTo),
-            (answer, failure) -> new Answered(answer));
+            (response, failure) -> new Responded(response));
     return this;
   }
 
-  private Behavior<Message> onAnswered(Results answer) {
+  private Behavior<Message> onResponded(Results response) {
     boolean again = false;
     for (int i = 0; i < sent.size(); i++) {
       R report = sent.get(i);
       Errors result =
-          answer == null ? Errors.REQUEST_TIMED_OUT : answer.outcomes().get(i).toError();
+          response == null ? Errors.REQUEST_TIMED_OUT : response.outcomes().get(i).toError();
       if (!report.settle(result)) {
         gathered.putIfAbsent(report.id(), report);
         again = true;

@@ -22,7 +22,7 @@ public final class RecoveryCommands {
     }
 
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new LogsReported(reports.stream().map(report -> outcome).toList()));
     }
 

@@ -45,7 +45,7 @@ public final class RemoteGateway {
     } else if (bytes <= largeBytes) {
       large.tell(command);
     } else {
-      command.refuse(
+      command.reject(
           Outcome.of(
               Errors.POLICY_VIOLATION,
               "The request to the controller has %d bytes, and the limit is %d: split it."

@@ -39,7 +39,7 @@ public final class SecurityCommands {
   /** A command whose reply has only outcomes. */
   private interface Change extends SecurityCommand<Altered> {
     @Override
-    default void refuse(Outcome outcome) {
+    default void reject(Outcome outcome) {
       replyTo().tell(Altered.all(outcome));
     }
   }
@@ -72,7 +72,7 @@ public final class SecurityCommands {
     }
 
     @Override
-    public void refuse(Outcome outcome) {
+    public void reject(Outcome outcome) {
       replyTo.tell(new AclsDeleted(outcome, List.of()));
     }
 

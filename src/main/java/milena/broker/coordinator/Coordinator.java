@@ -75,8 +75,8 @@ final class Coordinator<Q, R, V> {
     }
 
     @Override
-    public void refused(Errors error) {
-      handle.report(() -> onRefused(this, error));
+    public void rejected(Errors error) {
+      handle.report(() -> onRejected(this, error));
     }
   }
 
@@ -115,7 +115,7 @@ final class Coordinator<Q, R, V> {
       decision = state.decide(request, from);
     } catch (Throwable failure) { // also an Error, which would end the node
       LOG.error("{} failed to handle a {}.", handle, request.getClass().getSimpleName(), failure);
-      handle.refuse(from, Errors.UNKNOWN_SERVER_ERROR);
+      handle.reject(from, Errors.UNKNOWN_SERVER_ERROR);
       restore();
       return;
     }
@@ -130,7 +130,7 @@ final class Coordinator<Q, R, V> {
       if (!late.isReady) {
         overdue.add(late);
       }
-      refuseReplies(late.decision, ASK_AGAIN);
+      rejectReplies(late.decision, ASK_AGAIN);
       release();
     }
     long dueMs = tickMs();
@@ -195,27 +195,27 @@ final class Coordinator<Q, R, V> {
     decision.committed().accept(firstOffset);
     handle.publish();
     for (Reply<R> reply : decision.replies()) {
-      handle.answer(reply.to(), reply.read() == null ? reply.response() : reply.read().get());
+      handle.respond(reply.to(), reply.read() == null ? reply.response() : reply.read().get());
     }
   }
 
-  private void onRefused(Pending refused, Errors error) {
-    if (refused.isUndone) {
+  private void onRejected(Pending rejected, Errors error) {
+    if (rejected.isUndone) {
       return;
     }
-    if (refused.decision.binds()) {
+    if (rejected.decision.binds()) {
       List<Pending> all = new ArrayList<>(overdue);
       all.addAll(waiting);
-      for (int i = all.size() - 1; all.get(i) != refused; i--) {
+      for (int i = all.size() - 1; all.get(i) != rejected; i--) {
         if (!all.get(i).decision.isRead()) {
           undo(all.get(i), ASK_AGAIN);
         }
       }
-      undo(refused, error);
+      undo(rejected, error);
       chain = new Chain();
       restore();
     } else {
-      undo(refused, error);
+      undo(rejected, error);
     }
     release();
   }
@@ -228,17 +228,17 @@ final class Coordinator<Q, R, V> {
     pending.isReady = true;
     binding -= pending.decision.binds() ? 1 : 0;
     pending.decision.undo().run();
-    refuseReplies(pending.decision, error);
+    rejectReplies(pending.decision, error);
   }
 
-  private void refuseReplies(Decision<R> decision, Errors error) {
-    decision.replies().forEach(reply -> handle.refuse(reply.to(), error));
+  private void rejectReplies(Decision<R> decision, Errors error) {
+    decision.replies().forEach(reply -> handle.reject(reply.to(), error));
   }
 
   private void restore() {
     state.restore();
     handle.publish();
-    parked.forEach(reply -> handle.refuse(reply, ASK_AGAIN));
+    parked.forEach(reply -> handle.reject(reply, ASK_AGAIN));
     parked.clear();
   }
 }

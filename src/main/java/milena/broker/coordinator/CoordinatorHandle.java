@@ -18,7 +18,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class CoordinatorHandle<Q, R, V> {
   /** Maximum number of unanswered requests. Further ones are told to ask again. */
-  static final int MAX_UNANSWERED = 100_000;
+  static final int MAX_PENDING = 100_000;
 
   /** Maximum requests per turn, so that deadlines and other coordinators get to run. */
   private static final int TURN = 200;
@@ -47,7 +47,7 @@ final class CoordinatorHandle<Q, R, V> {
             CoordinatorHandle.this, state, partition.writer(), partition.environment());
     private final Queue<Runnable> reports = new ArrayDeque<>(2);
     private final Queue<Ask<Q, R>> requests = new ArrayDeque<>(2);
-    private final Set<CompletableFuture<R>> unanswered = new LinkedHashSet<>();
+    private final Set<CompletableFuture<R>> pending = new LinkedHashSet<>();
     private CoordinatorEnvironment.Actor actor;
 
     /** Whether a turn is waiting or running. */
@@ -86,13 +86,13 @@ final class CoordinatorHandle<Q, R, V> {
       if (!wake()) {
         return false;
       }
-      if (mailbox.unanswered.size() < MAX_UNANSWERED) {
-        mailbox.unanswered.add(reply);
+      if (mailbox.pending.size() < MAX_PENDING) {
+        mailbox.pending.add(reply);
         mailbox.requests.add(new Ask<>(request, reply));
         return true;
       }
     }
-    reply.complete(partition.refused(Errors.COORDINATOR_NOT_AVAILABLE));
+    reply.complete(partition.rejected(Errors.COORDINATOR_NOT_AVAILABLE));
     return true;
   }
 
@@ -217,17 +217,17 @@ final class CoordinatorHandle<Q, R, V> {
   }
 
   /** Does nothing if the request is answered already. */
-  void answer(CompletableFuture<R> reply, R response) {
+  void respond(CompletableFuture<R> reply, R response) {
     synchronized (this) {
-      if (isClosed || !mailbox.unanswered.remove(reply)) {
+      if (isClosed || !mailbox.pending.remove(reply)) {
         return;
       }
     }
     reply.complete(response);
   }
 
-  void refuse(CompletableFuture<R> reply, Errors error) {
-    answer(reply, partition.refused(error));
+  void reject(CompletableFuture<R> reply, Errors error) {
+    respond(reply, partition.rejected(error));
   }
 
   /** Answers all unanswered requests with this error, and takes no further ones. */
@@ -236,10 +236,10 @@ final class CoordinatorHandle<Q, R, V> {
     synchronized (this) {
       isClosed = true;
       setTimer(Long.MAX_VALUE);
-      left = mailbox == null ? List.of() : List.copyOf(mailbox.unanswered);
+      left = mailbox == null ? List.of() : List.copyOf(mailbox.pending);
       mailbox = null;
     }
-    left.forEach(reply -> reply.complete(partition.refused(error)));
+    left.forEach(reply -> reply.complete(partition.rejected(error)));
   }
 
   @Override

@@ -27,7 +27,7 @@ public interface CoordinatorState<Q, R, V> {
    * @param pausedMs for how long the coordinator could receive no requests
    */
   default Decision<R> tick(long pausedMs) {
-    return Decision.answer(List.of());
+    return Decision.respond(List.of());
   }
 
   /**

@@ -56,7 +56,7 @@ public abstract class Coordinators<Q, R, V> {
     int count = partitionCount;
     ServedPartition<Q, R, V> served = count == 0 ? null : partitions.get(partitionFor(id, count));
     return served == null
-        ? CompletableFuture.completedFuture(refused(Errors.NOT_COORDINATOR))
+        ? CompletableFuture.completedFuture(rejected(Errors.NOT_COORDINATOR))
         : served.ask(id, request);
   }
 
@@ -117,7 +117,7 @@ public abstract class Coordinators<Q, R, V> {
    */
   public abstract Loading<Q, R, V> load(int leaderEpoch);
 
-  public abstract R refused(Errors error);
+  public abstract R rejected(Errors error);
 
   /**
    * The request that removes what is stored about deleted topics; null if there is nothing to do.
@@ -129,7 +129,7 @@ public abstract class Coordinators<Q, R, V> {
   }
 
   /** Whether this response to {@link #topicsDeleted} means that the request must be repeated. */
-  public boolean isRefused(R response) {
+  public boolean isRejected(R response) {
     return false;
   }
 

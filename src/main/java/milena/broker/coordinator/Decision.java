@@ -54,7 +54,7 @@ public record Decision<R>(
   }
 
   /** Replies without anything to store. */
-  public static <R> Decision<R> answer(List<Reply<R>> replies) {
+  public static <R> Decision<R> respond(List<Reply<R>> replies) {
     return new Decision<>(List.of(), null, false, offset -> {}, () -> {}, replies);
   }
 
@@ -63,7 +63,7 @@ public record Decision<R>(
    * overdue, so that a client reads its own writes and no failed write fails a read.
    */
   public static <R> Decision<R> read(CompletableFuture<R> to, Supplier<R> read) {
-    return answer(List.of(new Reply<>(to, null, read)));
+    return respond(List.of(new Reply<>(to, null, read)));
   }
 
   boolean isRead() {

@@ -26,7 +26,7 @@ final class OpenTransactions {
   /** The coordinators with committed records in a producer's open transaction, by producer id. */
   private final Map<Long, Set<String>> members = new HashMap<>();
 
-  private final Set<CompletableFuture<Errors>> unanswered = new LinkedHashSet<>();
+  private final Set<CompletableFuture<Errors>> pending = new LinkedHashSet<>();
   private boolean isClosed;
 
   /**
@@ -51,7 +51,7 @@ final class OpenTransactions {
       if (isClosed) {
         return CompletableFuture.completedFuture(Errors.NOT_LEADER_OR_FOLLOWER);
       }
-      unanswered.add(done);
+      pending.add(done);
     }
     Runnable cancelTimer =
         environment.schedule(
@@ -68,7 +68,7 @@ final class OpenTransactions {
               }
 
               @Override
-              public void refused(Errors error) {
+              public void rejected(Errors error) {
                 done.complete(error);
               }
             }));
@@ -76,7 +76,7 @@ final class OpenTransactions {
   }
 
   private synchronized void forget(CompletableFuture<Errors> marker, Runnable cancelTimer) {
-    unanswered.remove(marker);
+    pending.remove(marker);
     cancelTimer.run();
   }
 
@@ -101,7 +101,7 @@ final class OpenTransactions {
     List<CompletableFuture<Errors>> left;
     synchronized (this) {
       isClosed = true;
-      left = List.copyOf(unanswered);
+      left = List.copyOf(pending);
     }
     left.forEach(marker -> marker.complete(Errors.NOT_LEADER_OR_FOLLOWER));
   }

@@ -55,7 +55,7 @@ final class PartitionWriter {
     void committed(long firstOffset);
 
     /** Nothing of it is stored. */
-    void refused(Errors error);
+    void rejected(Errors error);
   }
 
   /**
@@ -129,7 +129,7 @@ final class PartitionWriter {
   private void appendNext() {
     for (List<Entry> entries = gather(); !entries.isEmpty(); entries = gather()) {
       Batch batch = new Batch(entries);
-      if (!batch.isRefusedAsExcess()) {
+      if (!batch.isRejectedAsExcess()) {
         batch.append();
         return;
       }
@@ -180,7 +180,7 @@ final class PartitionWriter {
       return baseOffset + recordCount;
     }
 
-    boolean isRefusedAsExcess() {
+    boolean isRejectedAsExcess() {
       synchronized (PartitionWriter.this) {
         Batch oldest = uncommitted.peek();
         boolean isExcess =
@@ -188,7 +188,7 @@ final class PartitionWriter {
                 && endOffset - oldest.baseOffset >= MAX_OVERDUE_RECORDS
                 && sentMs - oldest.sentMs >= environment.writeTimeoutMs();
         if (isExcess) {
-          refuseForLackOfReplicas();
+          rejectForLackOfReplicas();
         }
         return isExcess;
       }
@@ -256,7 +256,7 @@ final class PartitionWriter {
       if (baseOffset >= 0) {
         return; // the high watermark decides
       }
-      if (retriesOrRefuses(result.error())) {
+      if (retriesOrRejects(result.error())) {
         appendNext();
       } else {
         onLost.accept("a write failed with " + result.error());
@@ -264,7 +264,7 @@ final class PartitionWriter {
     }
 
     /** False if the error leaves open whether the batch is in the log. */
-    private boolean retriesOrRefuses(Errors error) {
+    private boolean retriesOrRejects(Errors error) {
       synchronized (PartitionWriter.this) {
         if (isClosed) {
           return false;
@@ -279,10 +279,10 @@ final class PartitionWriter {
               singles = entries.size();
               putBack();
             } else {
-              refuse(error);
+              reject(error);
             }
           }
-          case NOT_ENOUGH_REPLICAS -> refuseForLackOfReplicas();
+          case NOT_ENOUGH_REPLICAS -> rejectForLackOfReplicas();
           case KAFKA_STORAGE_ERROR,
               NOT_LEADER_OR_FOLLOWER,
               UNKNOWN_LEADER_EPOCH,
@@ -290,14 +290,14 @@ final class PartitionWriter {
               UNKNOWN_SERVER_ERROR -> {
             return false;
           }
-          default -> refuse(error);
+          default -> reject(error);
         }
         return true;
       }
     }
 
-    private void refuseForLackOfReplicas() {
-      refuse(
+    private void rejectForLackOfReplicas() {
+      reject(
           entries.get(0) instanceof Marker
               ? Errors.NOT_ENOUGH_REPLICAS
               : Errors.COORDINATOR_NOT_AVAILABLE);
@@ -309,12 +309,12 @@ final class PartitionWriter {
       }
     }
 
-    private void refuse(Errors error) {
+    private void reject(Errors error) {
       for (Entry entry : entries) {
         if (entry instanceof Write write && write.decision().binds()) {
           write.chain().isBroken = true;
         }
-        entry.outcome().refused(error);
+        entry.outcome().rejected(error);
       }
     }
 

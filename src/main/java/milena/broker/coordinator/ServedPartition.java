@@ -154,7 +154,7 @@ final class ServedPartition<Q, R, V> {
   CompletionStage<R> ask(String id, Q request) {
     if (isClosed || !isServing) {
       return CompletableFuture.completedFuture(
-          refused(isClosed ? Errors.NOT_COORDINATOR : Errors.COORDINATOR_LOAD_IN_PROGRESS));
+          rejected(isClosed ? Errors.NOT_COORDINATOR : Errors.COORDINATOR_LOAD_IN_PROGRESS));
     }
     CompletableFuture<R> reply = new CompletableFuture<>();
     CoordinatorHandle<Q, R, V> handle = findOrCreate(id);
@@ -162,7 +162,7 @@ final class ServedPartition<Q, R, V> {
       CoordinatorHandle<Q, R, V> next = findOrCreate(id); // nothing was left of the last one
       if (next == handle) {
         return CompletableFuture.completedFuture(
-            refused(isClosed ? Errors.NOT_COORDINATOR : Errors.COORDINATOR_NOT_AVAILABLE));
+            rejected(isClosed ? Errors.NOT_COORDINATOR : Errors.COORDINATOR_NOT_AVAILABLE));
       }
       handle = next;
     }
@@ -214,7 +214,7 @@ final class ServedPartition<Q, R, V> {
     ask(id, request)
         .thenAccept(
             response -> {
-              if (kind.isRefused(response) && !isClosed) {
+              if (kind.isRejected(response) && !isClosed) {
                 environment.schedule(RETRY_MS, () -> askUntilAccepted(id, request));
               }
             });
@@ -230,8 +230,8 @@ final class ServedPartition<Q, R, V> {
     return writer;
   }
 
-  R refused(Errors error) {
-    return kind.refused(error);
+  R rejected(Errors error) {
+    return kind.rejected(error);
   }
 
   void changed(V view) {

@@ -14,10 +14,10 @@ public interface FetcherConnection {
    *
    * @param memory holds the records; the receiver is its first user
    */
-  record Answer(FetchResponseData response, ResponseMemory memory) {}
+  record Response(FetchResponseData response, ResponseMemory memory) {}
 
   /** Sends a fetch; connects first if needed. */
-  CompletionStage<Answer> fetch(FetchRequestData request);
+  CompletionStage<Response> fetch(FetchRequestData request);
 
   /** Closes the connection; the pending fetch fails. */
   void close();

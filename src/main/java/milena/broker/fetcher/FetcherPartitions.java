@@ -116,8 +116,8 @@ final class FetcherPartitions {
         .setPartitionMaxBytes(maxBytes);
   }
 
-  void answered(FetchResponseData response) {
-    session.answered(response);
+  void responded(FetchResponseData response) {
+    session.responded(response);
   }
 
   /**

@@ -23,7 +23,7 @@ import milena.common.OffsetRange;
 import milena.common.TopicIdPartition;
 import milena.log.TieredHistory;
 import milena.metadata.BrokerImage.Endpoint;
-import milena.replication.FollowerState.Answer;
+import milena.replication.FollowerState.Response;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.ReplicaState;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -56,7 +56,8 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
    */
   private static final int PARTITIONS_PER_MS = 10;
 
-  private record Answered(FetcherConnection by, FetcherConnection.Answer answer, Throwable failure)
+  private record Responded(
+      FetcherConnection by, FetcherConnection.Response reply, Throwable failure)
       implements FetcherCommand {}
 
   private enum Due implements FetcherCommand {
@@ -100,7 +101,7 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
   public Receive<FetcherCommand> createReceive() {
     return newReceiveBuilder()
         .onMessage(Position.class, this::onProcessed)
-        .onMessage(Answered.class, this::onAnswered)
+        .onMessage(Responded.class, this::onResponded)
         .onMessage(Due.class, this::onDue)
         .onMessage(Follow.class, this::onFollow)
         .onMessage(Unfollow.class, this::onUnfollow)
@@ -212,26 +213,26 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
     requestPending = true;
     FetcherConnection by = connection;
     getContext()
-        .pipeToSelf(by.fetch(request), (answer, failure) -> new Answered(by, answer, failure));
+        .pipeToSelf(by.fetch(request), (response, failure) -> new Responded(by, response, failure));
   }
 
-  private Behavior<FetcherCommand> onAnswered(Answered answered) {
-    if (answered.by() != connection) {
+  private Behavior<FetcherCommand> onResponded(Responded responded) {
+    if (responded.by() != connection) {
       return this; // from a closed connection
     }
     requestPending = false;
-    if (answered.failure() != null) {
-      failed(answered.failure().toString());
+    if (responded.failure() != null) {
+      failed(responded.failure().toString());
       return this;
     }
-    onAnswer(answered.answer());
-    answered.answer().memory().release();
+    onResponse(responded.reply());
+    responded.reply().memory().release();
     fetchNow();
     return this;
   }
 
-  private void onAnswer(FetcherConnection.Answer answer) {
-    FetchResponseData response = answer.response();
+  private void onResponse(FetcherConnection.Response reply) {
+    FetchResponseData response = reply.response();
     Errors error = Errors.forCode(response.errorCode());
     if (error != Errors.NONE) {
       boolean sessionLost =
@@ -242,11 +243,11 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
       return;
     }
     failures = 0;
-    partitions.answered(response);
+    partitions.responded(response);
     for (FetchableTopicResponse topic : response.responses()) {
       for (PartitionData data : topic.partitions()) {
         onPartition(
-            new TopicIdPartition(topic.topicId(), data.partitionIndex()), data, answer.memory());
+            new TopicIdPartition(topic.topicId(), data.partitionIndex()), data, reply.memory());
       }
     }
   }
@@ -273,8 +274,8 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
             : new OffsetAndEpoch(data.divergingEpoch().endOffset(), data.divergingEpoch().epoch());
     long tieredEnd = setup.hasStore() ? TierFields.tieredEnd(data) : -1;
     OffsetRange gap = setup.hasStore() ? TierFields.gap(data) : null;
-    Answer answer =
-        new Answer(
+    Response response =
+        new Response(
             data.highWatermark(),
             data.logStartOffset(),
             diverging,
@@ -282,7 +283,7 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
             tieredEnd,
             null,
             gap);
-    pass(partition, answer, data, memory);
+    pass(partition, response, data, memory);
   }
 
   /** Only remote storage has the records that the replica lacks. */
@@ -300,8 +301,8 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
       partitions.pause(partition, System.nanoTime());
       return;
     }
-    Answer answer =
-        new Answer(
+    Response response =
+        new Response(
             data.highWatermark(),
             history.logStart(),
             null,
@@ -309,11 +310,11 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
             TierFields.tieredEnd(data),
             history,
             TierFields.gap(data));
-    pass(partition, answer, data, memory);
+    pass(partition, response, data, memory);
   }
 
   private void pass(
-      FetcherPartition partition, Answer answer, PartitionData data, ResponseMemory memory) {
+      FetcherPartition partition, Response response, PartitionData data, ResponseMemory memory) {
     ByteBuffer records =
         data.records() instanceof MemoryRecords inMemory ? inMemory.buffer() : NOTHING;
     if (setup.throttles().followers().covers(partition.id())) {
@@ -327,7 +328,7 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
             new PartitionReplica.Fetched(
                 partition.position().leaderEpoch(),
                 partition.position().offset(),
-                answer,
+                response,
                 records,
                 memory,
                 getContext().getSelf()::tell));

@@ -24,7 +24,7 @@ import milena.group.message.GroupRequest.Delete;
 import milena.group.message.GroupRequest.Join;
 import milena.group.message.GroupRequest.TopicsDeleted;
 import milena.group.message.GroupResponse;
-import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupResponse.Rejected;
 import milena.group.modern.Assignors;
 import milena.group.record.GroupRecords;
 import milena.record.ControlRecord;
@@ -74,43 +74,43 @@ public final class GroupCoordinators extends Coordinators<GroupRequest, GroupRes
   /**
    * Asks a group and converts its response or error to a response.
    *
-   * @param answered the expected type of response
+   * @param responded the expected type of response
    */
   public <R extends GroupResponse, T> CompletionStage<T> ask(
       String groupId,
       GroupRequest request,
-      Class<R> answered,
-      Function<R, T> onAnswer,
-      Function<Errors, T> onRefusal) {
+      Class<R> responded,
+      Function<R, T> onResponse,
+      Function<Errors, T> onRejection) {
     return askForReason(
-        groupId, request, answered, onAnswer, refused -> onRefusal.apply(refused.error()));
+        groupId, request, responded, onResponse, rejected -> onRejection.apply(rejected.error()));
   }
 
   /** Sends a request for APIs that reject the empty group id. */
   public <R extends GroupResponse, T> CompletionStage<T> askNamed(
       String groupId,
       GroupRequest request,
-      Class<R> answered,
-      Function<R, T> onAnswer,
-      Function<Errors, T> onRefusal) {
+      Class<R> responded,
+      Function<R, T> onResponse,
+      Function<Errors, T> onRejection) {
     return groupId.isEmpty()
-        ? CompletableFuture.completedFuture(onRefusal.apply(Errors.INVALID_GROUP_ID))
-        : ask(groupId, request, answered, onAnswer, onRefusal);
+        ? CompletableFuture.completedFuture(onRejection.apply(Errors.INVALID_GROUP_ID))
+        : ask(groupId, request, responded, onResponse, onRejection);
   }
 
   /** Sends a request for APIs whose responses say why the request was rejected. */
   public <R extends GroupResponse, T> CompletionStage<T> askForReason(
       String groupId,
       GroupRequest request,
-      Class<R> answered,
-      Function<R, T> onAnswer,
-      Function<Refused, T> onRefusal) {
+      Class<R> responded,
+      Function<R, T> onResponse,
+      Function<Rejected, T> onRejection) {
     return ask(groupId, request)
         .thenApply(
             response ->
-                response instanceof Refused refused
-                    ? onRefusal.apply(refused)
-                    : onAnswer.apply(answered.cast(response)));
+                response instanceof Rejected rejected
+                    ? onRejection.apply(rejected)
+                    : onResponse.apply(responded.cast(response)));
   }
 
   @Override
@@ -132,13 +132,13 @@ public final class GroupCoordinators extends Coordinators<GroupRequest, GroupRes
   }
 
   @Override
-  public GroupResponse refused(Errors error) {
-    return new Refused(error);
+  public GroupResponse rejected(Errors error) {
+    return new Rejected(error);
   }
 
   @Override
-  public boolean isRefused(GroupResponse response) {
-    return response instanceof Refused;
+  public boolean isRejected(GroupResponse response) {
+    return response instanceof Rejected;
   }
 
   /** A new topic of the same name must not get the old one's offsets. */

@@ -108,7 +108,7 @@ final class StoredGroup implements CoordinatorState<GroupRequest, GroupResponse,
       replies.add(new Reply<>(reply.to(), reply.response()));
     }
     if (turn.events().isEmpty()) {
-      return Decision.answer(replies);
+      return Decision.respond(replies);
     }
     List<StoredRecord> records = new ArrayList<>(turn.events().size());
     boolean changesMembers = false;

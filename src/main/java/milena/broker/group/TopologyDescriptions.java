@@ -10,7 +10,7 @@ import milena.broker.group.GroupCounters.Count;
 import milena.group.GroupView;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupResponse;
-import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupResponse.Rejected;
 import milena.group.message.GroupType;
 import milena.group.streams.DescriptionRequest.Expire;
 import milena.group.streams.DescriptionRequest.Find;
@@ -35,8 +35,8 @@ public final class TopologyDescriptions {
   private static final Logger LOG = LoggerFactory.getLogger(TopologyDescriptions.class);
 
   /** The response to a request for which a description had to be deleted, and is still there. */
-  public static final Refused NOT_DELETED =
-      new Refused(
+  public static final Rejected NOT_DELETED =
+      new Rejected(
           Errors.REBALANCE_IN_PROGRESS,
           "The plugin could not delete the description of the group's topology.");
 
@@ -53,7 +53,7 @@ public final class TopologyDescriptions {
     this.counters = context.counters();
   }
 
-  /** Completes with {@link Kept} or {@link Refused}. */
+  /** Completes with {@link Kept} or {@link Rejected}. */
   public CompletionStage<GroupResponse> update(String groupId, Update update, byte[] description) {
     return groups
         .apply(groupId, update)
@@ -73,11 +73,11 @@ public final class TopologyDescriptions {
         .apply(groupId, result)
         .thenApply(
             response -> {
-              if (response instanceof Refused refused
-                  && refused.error() == Errors.GROUP_ID_NOT_FOUND) {
+              if (response instanceof Rejected rejected
+                  && rejected.error() == Errors.GROUP_ID_NOT_FOUND) {
                 delete(groupId); // the group has ended meanwhile
               }
-              return response instanceof Refused ? response : new Kept(result.failure());
+              return response instanceof Rejected ? response : new Kept(result.failure());
             });
   }
 

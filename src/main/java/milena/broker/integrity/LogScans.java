@@ -107,7 +107,7 @@ final class LogScans {
     flaws.putAll(suspected);
     suspected.clear();
     flaws.entrySet().removeIf(each -> !persists(each.getKey(), each.getValue()));
-    List.copyOf(strays.keySet()).forEach(this::lookForStrays);
+    List.copyOf(strays.keySet()).forEach(this::checkForStrays);
     List.copyOf(requested.values()).forEach(this::followRequest);
     for (PartitionHandle replica : registry.all()) {
       if (!flaws.containsKey(replica)
@@ -164,7 +164,7 @@ final class LogScans {
   private int step(Scan scan) {
     PartitionHandle replica = scan.replica;
     if (scan.offset < 0) {
-      lookForStrays(replica);
+      checkForStrays(replica);
       // Recovery's finding needs no scan up to it.
       check(replica, replica.view().log().damagedFrom(), 0)
           .flatMap(LogCheck::flaw)
@@ -244,7 +244,7 @@ final class LogScans {
     return registry.find(replica.id()) == replica && !replica.isOffline();
   }
 
-  private void lookForStrays(PartitionHandle replica) {
+  private void checkForStrays(PartitionHandle replica) {
     strays.remove(replica);
     if (!isOpen(replica)) {
       return;

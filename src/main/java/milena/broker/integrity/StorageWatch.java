@@ -42,7 +42,7 @@ public final class StorageWatch {
   }
 
   /** Call it once a second. Blocks. */
-  public void look(ClusterImage image, long nowMs) {
+  public void check(ClusterImage image, long nowMs) {
     scans.runRound();
     Map<String, Problem> now = new HashMap<>();
     scans.flaws().forEach((replica, flaw) -> now.put("damage " + replica, of(replica, flaw)));

@@ -43,7 +43,7 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
 
   private record Up() implements Command {}
 
-  private record Answered(NodeAnnounced answer) implements Command {}
+  private record Responded(NodeAnnounced response) implements Command {}
 
   private record Changed(MembershipImage membership) implements Command {}
 
@@ -76,7 +76,7 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
      *
      * @param why an error message with the id and the other node's address
      */
-    void onRefused(String why);
+    void onRejected(String why);
   }
 
   /** The interval while the controller checks whether an earlier run is alive. */
@@ -90,7 +90,7 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
   private final TimerScheduler<Command> timers;
   private final Setup setup;
   private final Cluster cluster;
-  private final ActorRef<NodeAnnounced> answers;
+  private final ActorRef<NodeAnnounced> responses;
   private MemberNode self;
   private MembershipImage membership = MembershipImage.EMPTY;
   private int attempts;
@@ -125,7 +125,7 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
     this.setup = setup;
     this.cluster = Cluster.get(context.getSystem());
     this.self = runOf(setup.nodeId, cluster);
-    this.answers = context.messageAdapter(NodeAnnounced.class, Answered::new);
+    this.responses = context.messageAdapter(NodeAnnounced.class, Responded::new);
     cluster
         .subscriptions()
         .tell(Subscribe.create(context.messageAdapter(SelfUp.class, up -> new Up()), SelfUp.class));
@@ -144,7 +144,7 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(Due.class, this::onDue)
-        .onMessage(Answered.class, this::onAnswered)
+        .onMessage(Responded.class, this::onResponded)
         .onMessage(Changed.class, this::onChanged)
         .onMessage(Identified.class, this::onIdentified)
         .onMessage(Up.class, up -> onUp())
@@ -153,7 +153,7 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
 
   private void announce() {
     if (setup.history.isSettled()) {
-      setup.controller.tell(setup.history.announcement(self, setup.images.current(), answers));
+      setup.controller.tell(setup.history.announcement(self, setup.images.current(), responses));
     }
     timers.startSingleTimer(
         Due.ANNOUNCE, self.joined() ? setup.timing.sign() : setup.timing.join());
@@ -169,10 +169,10 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
   }
 
   /** Handles errors only: images show the result of a successful announcement. */
-  private Behavior<Command> onAnswered(Answered answered) throws IOException {
-    Outcome outcome = answered.answer().outcome();
+  private Behavior<Command> onResponded(Responded responded) throws IOException {
+    Outcome outcome = responded.response().outcome();
     if (outcome.toError() == Errors.DUPLICATE_BROKER_REGISTRATION) {
-      setup.listener.onRefused(outcome.message());
+      setup.listener.onRejected(outcome.message());
       return Behaviors.ignore();
     }
     if (outcome.toError() == RollbackDecisions.FORKED) {

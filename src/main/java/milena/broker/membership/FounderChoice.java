@@ -57,7 +57,7 @@ public final class FounderChoice extends AbstractBehavior<Object> {
   private final CompletableFuture<Integer> founder;
   private final Map<Integer, Claim> claims = new TreeMap<>();
   private Claim own;
-  private int asked;
+  private int requested;
 
   /**
    * @param others the other controllers
@@ -138,7 +138,7 @@ public final class FounderChoice extends AbstractBehavior<Object> {
     List<Integer> silent =
         others.keySet().stream().filter(id -> !claims.containsKey(id)).sorted().toList();
     silent.forEach(id -> others.get(id).tell(ask));
-    if (++asked % ASKS_PER_WARNING == 0) {
+    if (++requested % ASKS_PER_WARNING == 0) {
       getContext()
           .getLog()
           .warn(

@@ -52,9 +52,9 @@ public final class NodeCertificates {
    *
    * @param own the certificates of this node
    */
-  public Optional<String> refusal(SSLSession session, List<X509Certificate> own) {
+  public Optional<String> rejection(SSLSession session, List<X509Certificate> own) {
     try {
-      return refusal((X509Certificate) session.getPeerCertificates()[0], own);
+      return rejection((X509Certificate) session.getPeerCertificates()[0], own);
     } catch (SSLPeerUnverifiedException e) {
       return Optional.of(
           "A node must present a certificate whose issuer is in the other node's ssl.truststore.location");
@@ -62,7 +62,7 @@ public final class NodeCertificates {
   }
 
   /** Why a trusted certificate is not a node's, with the remedy; empty if it is a node's. */
-  public Optional<String> refusal(X509Certificate certificate, List<X509Certificate> own) {
+  public Optional<String> rejection(X509Certificate certificate, List<X509Certificate> own) {
     CertificateHosts valid =
         isForServers(certificate)
             ? CertificateHosts.of(List.of(certificate))

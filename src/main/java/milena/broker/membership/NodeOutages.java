@@ -19,17 +19,17 @@ import milena.metadata.ClusterImage;
  */
 public final class NodeOutages {
   /** Consecutive checks without a leader: more than an election takes. */
-  static final int LOOKS_WITHOUT_LEADER = 4;
+  static final int CHECKS_WITHOUT_LEADER = 4;
 
   /** Consecutive checks without a node: one that is just joining is not down. */
-  static final int LOOKS_WITHOUT_NODE = 2;
+  static final int CHECKS_WITHOUT_NODE = 2;
 
   private static final String MAJORITY = "majority";
 
   private final Problems problems;
   private final Supplier<Set<Integer>> voters;
-  private final Map<Integer, Integer> looksWithout = new HashMap<>();
-  private int looksWithoutLeader;
+  private final Map<Integer, Integer> checksWithout = new HashMap<>();
+  private int checksWithoutLeader;
 
   /**
    * @param voters the ids of the controllers, as far as this node knows them
@@ -46,9 +46,9 @@ public final class NodeOutages {
    * @param silent the nodes that don't answer the actor cluster's heartbeats
    * @param refusing the brokers whose port refuses connections
    */
-  public void look(ClusterImage image, int leader, Set<Integer> silent, Set<Integer> refusing) {
+  public void check(ClusterImage image, int leader, Set<Integer> silent, Set<Integer> refusing) {
     boolean hasLeader = leader >= 0 && !silent.contains(leader);
-    looksWithoutLeader = hasLeader ? 0 : Math.min(looksWithoutLeader + 1, LOOKS_WITHOUT_LEADER);
+    checksWithoutLeader = hasLeader ? 0 : Math.min(checksWithoutLeader + 1, CHECKS_WITHOUT_LEADER);
     Set<Integer> down = new TreeSet<>(image.brokers().keySet());
     down.addAll(voters.get());
     down.removeAll(image.membership().nodes().keySet());
@@ -68,9 +68,9 @@ public final class NodeOutages {
   }
 
   private void reportMajority(boolean isAnyDown) {
-    if (looksWithoutLeader == 0) {
+    if (checksWithoutLeader == 0) {
       problems.end(MAJORITY, "The controllers have a majority again.");
-    } else if (looksWithoutLeader == LOOKS_WITHOUT_LEADER) {
+    } else if (checksWithoutLeader == CHECKS_WITHOUT_LEADER) {
       String ids =
           voters.get().stream().sorted().map(String::valueOf).collect(Collectors.joining(", "));
       String text =
@@ -88,17 +88,17 @@ public final class NodeOutages {
    * @param down the absent nodes that are known to have exited
    */
   private void reportNodes(ClusterImage image, Set<Integer> absent, Set<Integer> down) {
-    for (int node : Set.copyOf(looksWithout.keySet())) {
+    for (int node : Set.copyOf(checksWithout.keySet())) {
       if (!absent.contains(node)) {
-        looksWithout.remove(node);
+        checksWithout.remove(node);
         boolean isBack = image.membership().nodes().containsKey(node);
         problems.end("node " + node, isBack ? "Node " + node + " is back." : null);
       }
     }
     for (int node : absent) {
-      int looks = Math.min(looksWithout.getOrDefault(node, 0) + 1, LOOKS_WITHOUT_NODE);
-      looksWithout.put(node, looks);
-      if (looks == LOOKS_WITHOUT_NODE) {
+      int looks = Math.min(checksWithout.getOrDefault(node, 0) + 1, CHECKS_WITHOUT_NODE);
+      checksWithout.put(node, looks);
+      if (looks == CHECKS_WITHOUT_NODE) {
         boolean isBroker = image.brokers().containsKey(node);
         problems.report(
             "node " + node,

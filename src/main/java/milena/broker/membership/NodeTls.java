@@ -43,6 +43,6 @@ public record NodeTls(Engines accepting, Engines connecting, NodeCertificates ce
 
   private Option<Throwable> verify(SSLSession session) {
     return Option.apply(
-        certificates.refusal(session, List.of()).<Throwable>map(SSLException::new).orElse(null));
+        certificates.rejection(session, List.of()).<Throwable>map(SSLException::new).orElse(null));
   }
 }

@@ -77,7 +77,7 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
     void onAccepted(String clusterId);
 
     /** Another node has this id. */
-    void onRefused(String why);
+    void onRejected(String why);
 
     /** Why this voter can't vote yet; null when it can. */
     default void onWaiting(String why) {}
@@ -359,7 +359,7 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
       setup.history.restart().run();
       return Behaviors.ignore();
     } else if (announced.outcome().toError() == Errors.DUPLICATE_BROKER_REGISTRATION) {
-      setup.listener.onRefused(announced.outcome().message());
+      setup.listener.onRejected(announced.outcome().message());
     }
     return this;
   }

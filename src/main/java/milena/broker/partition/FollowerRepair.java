@@ -45,8 +45,8 @@ final class FollowerRepair {
   }
 
   /** Returns false if the same fetch must be retried later. */
-  boolean onAnswer(FollowerState.Answer answer, ByteBuffer records) throws IOException {
-    switch (check.onAnswer(answer, records)) {
+  boolean onResponse(FollowerState.Response response, ByteBuffer records) throws IOException {
+    switch (check.onResponse(response, records)) {
       case CONTINUE -> {
         fetchOffset = check.nextOffset();
         return true;

@@ -7,13 +7,12 @@ import milena.broker.partition.FetcherCommand.Position;
 import milena.broker.partition.FetcherCommand.Rejected;
 import milena.broker.partition.FetcherCommand.Unfollow;
 import milena.broker.partition.PartitionReplica.Fetched;
-import milena.broker.partition.PartitionReplica.StoreAnswered;
+import milena.broker.partition.PartitionReplica.StoreResponded;
 import milena.common.OffsetRange;
 import milena.log.PartitionLog;
 import milena.log.TieredHistory;
 import milena.log.disk.DiskSpace;
 import milena.log.producer.AppendOutcome;
-import milena.log.producer.AppendOutcome.Refused;
 import milena.metadata.PartitionImage;
 import milena.metadata.decision.ReplicaEvidence.Cut;
 import milena.metrics.ReplicaCount;
@@ -128,9 +127,9 @@ final class FollowerRole extends ReplicaRole {
   }
 
   @Override
-  void onStoreAnswered(StoreAnswered answered) throws IOException {
+  void onStoreResponded(StoreResponded responded) throws IOException {
     if (gapUpload != null) {
-      gapUpload.onAnswered(answered);
+      gapUpload.onResponded(responded);
     }
   }
 
@@ -212,7 +211,7 @@ final class FollowerRole extends ReplicaRole {
     waitingFetcher = fetched.fetcher();
     acknowledgeWhenFlushed();
     log.lowerRecoveryPoint();
-    handle.behind = Math.max(0, fetched.answer().highWatermark() - open.logEndOffset());
+    handle.behind = Math.max(0, fetched.response().highWatermark() - open.logEndOffset());
     publish();
     log.saveStart();
     log.flushWhenDue();
@@ -220,7 +219,7 @@ final class FollowerRole extends ReplicaRole {
   }
 
   private boolean continueRepair(Fetched fetched) throws IOException {
-    boolean hasProgressed = repair.onAnswer(fetched.answer(), fetched.records());
+    boolean hasProgressed = repair.onResponse(fetched.response(), fetched.records());
     if (repair.isDone()) {
       repair = null;
       state.onTruncated(log.get().logEndOffset());
@@ -259,14 +258,14 @@ final class FollowerRole extends ReplicaRole {
   private boolean take(Fetched fetched, long nowMs) throws IOException {
     PartitionLog open = log.get();
     FollowerState.Step step =
-        state.onAnswer(fetched.answer(), open.logEndOffset(), open::endOffsetForEpoch);
+        state.onResponse(fetched.response(), open.logEndOffset(), open::endOffsetForEpoch);
     if (isUncompared
         && step instanceof FollowerState.Take
-        && fetched.answer().logStart() < open.logEndOffset()) {
-      step = new StartAt(fetched.answer().logStart());
+        && fetched.response().logStart() < open.logEndOffset()) {
+      step = new StartAt(fetched.response().logStart());
     } else if (step instanceof TruncateTo truncate
-            && !mayTruncate(truncate.offset(), fetched.answer())
-        || step instanceof StartAt && !mayTruncate(0, fetched.answer())) {
+            && !mayTruncate(truncate.offset(), fetched.response())
+        || step instanceof StartAt && !mayTruncate(0, fetched.response())) {
       return false;
     }
     isUncompared = false;
@@ -297,25 +296,25 @@ final class FollowerRole extends ReplicaRole {
       open.truncateFullyAndStartAt(start.offset());
       state.onStartedAt(start.offset());
     } else if (step instanceof StartBehind start) {
-      return startBehind(start.history(), fetched.answer().tieredEnd());
+      return startBehind(start.history(), fetched.response().tieredEnd());
     } else {
       // Before the append: an empty log may start within the leader's first batch.
-      open.raiseLogStart(fetched.answer().logStart());
+      open.raiseLogStart(fetched.response().logStart());
       if (!hasRoomFor(fetched.records().remaining())) {
-        awaitSpace(fetched.answer());
+        awaitSpace(fetched.response());
         return false;
       }
       AppendOutcome outcome = open.appendAsFollower(fetched.records(), state.leaderEpoch(), nowMs);
-      if (outcome instanceof Refused refused) {
+      if (outcome instanceof AppendOutcome.Rejected rejected) {
         LOG.warn(
             "Refetching {}: broker {} sent unusable records: {}.",
             open.name(),
             state.leader(),
-            refused.message());
+            rejected.message());
         return false;
       }
       open.writeStaged();
-      state.onTaken(fetched.answer().highWatermark(), open.logEndOffset());
+      state.onTaken(fetched.response().highWatermark(), open.logEndOffset());
     }
     return true;
   }
@@ -323,12 +322,13 @@ final class FollowerRole extends ReplicaRole {
   /**
    * Whether the records from this offset on may be truncated. Records below a log start always may.
    */
-  private boolean mayTruncate(long offset, FollowerState.Answer answer) throws IOException {
+  private boolean mayTruncate(long offset, FollowerState.Response response) throws IOException {
     PartitionLog open = log.get();
-    long from = Math.max(offset, Math.max(open.logStartOffset(), answer.logStart()));
+    long from = Math.max(offset, Math.max(open.logStartOffset(), response.logStart()));
     // Committed records of a diverged log are not those that the leader has deleted.
     long ownFrom = Math.max(offset, open.logStartOffset());
-    long keptFrom = answer.diverging() != null && ownFrom < state.highWatermark() ? ownFrom : from;
+    long keptFrom =
+        response.diverging() != null && ownFrom < state.highWatermark() ? ownFrom : from;
     if (from >= open.logEndOffset()) {
       if (keptFrom < from) {
         log.recovery().setAside(keptFrom);
@@ -342,7 +342,7 @@ final class FollowerRole extends ReplicaRole {
             from,
             open.latestEpoch(),
             state.highWatermark(),
-            answer.highWatermark());
+            response.highWatermark());
     return log.recovery().mayTruncate(image, cut, keptFrom);
   }
 
@@ -389,11 +389,11 @@ final class FollowerRole extends ReplicaRole {
   }
 
   /** Retention and DeleteRecords need the leader's offsets to free this disk. */
-  private void awaitSpace(FollowerState.Answer answer) throws IOException {
+  private void awaitSpace(FollowerState.Response response) throws IOException {
     PartitionLog open = log.get();
     boolean hasNewStart = open.logStartOffset() > handle.view().log().logStartOffset();
-    state.onTaken(answer.highWatermark(), open.logEndOffset());
-    handle.behind = Math.max(0, answer.highWatermark() - open.logEndOffset());
+    state.onTaken(response.highWatermark(), open.logEndOffset());
+    handle.behind = Math.max(0, response.highWatermark() - open.logEndOffset());
     publish();
     log.saveStart();
     if (hasNewStart) {

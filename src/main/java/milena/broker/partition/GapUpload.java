@@ -2,7 +2,7 @@ package milena.broker.partition;
 
 import java.io.IOException;
 import java.util.List;
-import milena.broker.partition.PartitionReplica.StoreAnswered;
+import milena.broker.partition.PartitionReplica.StoreResponded;
 import milena.common.OffsetRange;
 import milena.log.ClosedSegment;
 import milena.log.PartitionLog;
@@ -62,7 +62,7 @@ final class GapUpload {
     if (next == null) {
       pause(); // a transaction is open, or the leader has yet to list the uploads
     } else {
-      call = work.copy(role.handle.tiered(), next, follower.leaderEpoch(), role.handle::answer);
+      call = work.copy(role.handle.tiered(), next, follower.leaderEpoch(), role.handle::respond);
     }
   }
 
@@ -93,12 +93,12 @@ final class GapUpload {
         .orElse(null);
   }
 
-  void onAnswered(StoreAnswered answered) throws IOException {
-    if (answered.call() != call) {
+  void onResponded(StoreResponded responded) throws IOException {
+    if (responded.call() != call) {
       return;
     }
     call = null;
-    if (answered.result() instanceof TierResult.Copied copied) {
+    if (responded.result() instanceof TierResult.Copied copied) {
       uploadedEnd = copied.segment().nextOffset();
       uploadedMs = role.host.nowMs();
       step();

@@ -24,7 +24,7 @@ public final class LateAppends {
           return Behaviors.receiveMessage(
               letter -> {
                 if (letter.message() instanceof Append append) {
-                  append.refuse(Errors.NOT_LEADER_OR_FOLLOWER);
+                  append.reject(Errors.NOT_LEADER_OR_FOLLOWER);
                 }
                 return Behaviors.same();
               });

@@ -21,13 +21,13 @@ import org.apache.kafka.common.protocol.Errors;
 final class LeaderMirror {
   private final LeaderRole role;
   private final LeaderState state;
-  private final PendingAppends unanswered;
+  private final PendingAppends pending;
   private long sourceLogStart;
 
-  LeaderMirror(LeaderRole role, LeaderState state, PendingAppends unanswered) {
+  LeaderMirror(LeaderRole role, LeaderState state, PendingAppends pending) {
     this.role = role;
     this.state = state;
-    this.unanswered = unanswered;
+    this.pending = pending;
   }
 
   /** Stages or answers the append, unless it is an ordinary one. */
@@ -41,10 +41,10 @@ final class LeaderMirror {
         return false;
       }
       case COPY -> copy(append, nowMs);
-      case STALE -> role.refuse(append, Errors.FENCED_LEADER_EPOCH, "its log has changed");
-      case IGNORE -> append.refuse(Errors.NONE);
+      case STALE -> role.reject(append, Errors.FENCED_LEADER_EPOCH, "its log has changed");
+      case IGNORE -> append.reject(Errors.NONE);
       case READ_ONLY ->
-          role.refuse(
+          role.reject(
               append, Errors.POLICY_VIOLATION, config.readOnlyError(log.name().topic()).message());
     }
     return true;
@@ -59,7 +59,7 @@ final class LeaderMirror {
   /** The source has accepted these batches, so no limit on sizes or timestamps applies. */
   private void copy(Append append, long nowMs) throws IOException {
     if (!state.hasEnoughInSync()) {
-      role.refuse(append, Errors.NOT_ENOUGH_REPLICAS, null);
+      role.reject(append, Errors.NOT_ENOUGH_REPLICAS, null);
       return;
     }
     ByteBuffer records = role.toStored(append, append.records());
@@ -67,8 +67,8 @@ final class LeaderMirror {
       return;
     }
     AppendOrigin.Mirror origin = (AppendOrigin.Mirror) append.origin();
-    if (role.stageInLog(append, records, nowMs) instanceof AppendOutcome.Refused refused) {
-      role.refuse(append, refused.error(), refused.message());
+    if (role.stageInLog(append, records, nowMs) instanceof AppendOutcome.Rejected rejected) {
+      role.reject(append, rejected.error(), rejected.message());
       return;
     }
     sourceLogStart = origin.logStart();
@@ -85,7 +85,7 @@ final class LeaderMirror {
             append.requiredLeaderEpoch(),
             append.deadlineNanos(),
             append.listener());
-    unanswered.staged(withoutRecords, origin.expectedEnd(), role.log.get().logEndOffset(), -1);
+    pending.staged(withoutRecords, origin.expectedEnd(), role.log.get().logEndOffset(), -1);
     role.write();
   }
 

@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Carries an ISR change that a leader on this node proposes to the controller. It is sent once; the
- * replica receives the result as {@link PartitionReplica.InSyncAnswered}.
+ * replica receives the result as {@link PartitionReplica.InSyncResponded}.
  */
 public record LeaderProposal(
     TopicIdPartition id, InSyncProposal proposal, Recipient<PartitionReplica.Command> replica)
@@ -45,7 +45,7 @@ public record LeaderProposal(
   @Override
   public boolean settle(Errors result) {
     replica.tell(
-        new PartitionReplica.InSyncAnswered(
+        new PartitionReplica.InSyncResponded(
             proposal.leaderEpoch(), proposal.partitionEpoch(), result));
     return true;
   }

@@ -7,16 +7,16 @@ import milena.broker.partition.PartitionReplica.Append;
 import milena.broker.partition.PartitionReplica.AppendResult;
 import milena.broker.partition.PartitionReplica.DeleteRecords;
 import milena.broker.partition.PartitionReplica.FollowerFetched;
-import milena.broker.partition.PartitionReplica.InSyncAnswered;
+import milena.broker.partition.PartitionReplica.InSyncResponded;
 import milena.broker.partition.PartitionReplica.SkipGap;
-import milena.broker.partition.PartitionReplica.StoreAnswered;
+import milena.broker.partition.PartitionReplica.StoreResponded;
 import milena.common.config.LogConfig;
 import milena.log.PartitionLog;
 import milena.log.disk.DiskSpace;
 import milena.log.producer.AppendOutcome;
 import milena.log.producer.AppendOutcome.Appended;
 import milena.log.producer.AppendOutcome.Duplicate;
-import milena.log.producer.AppendOutcome.Refused;
+import milena.log.producer.AppendOutcome.Rejected;
 import milena.log.segment.MissingKeyException;
 import milena.metadata.PartitionImage;
 import milena.metadata.ownership.TopicOwnership;
@@ -79,12 +79,12 @@ final class LeaderRole extends ReplicaRole {
 
     default void onTick() throws IOException {}
 
-    default void onAnswered(StoreAnswered answered) throws IOException {}
+    default void onResponded(StoreResponded responded) throws IOException {}
 
     default void step() throws IOException {}
 
     default void skipGap(SkipGap skip) {
-      skip.answer().complete(Errors.OFFSET_OUT_OF_RANGE);
+      skip.response().complete(Errors.OFFSET_OUT_OF_RANGE);
     }
 
     default void resign() {}
@@ -92,7 +92,7 @@ final class LeaderRole extends ReplicaRole {
 
   private final ReplicaCounter counter;
   private final LeaderState state;
-  private final PendingAppends unanswered;
+  private final PendingAppends pending;
   private final RecordDeletions deletions;
   private long stagedBytes;
 
@@ -134,7 +134,7 @@ final class LeaderRole extends ReplicaRole {
     this.lastLed = state;
     this.counter = handle.counter();
 
-    this.unanswered = new PendingAppends(() -> log.get().logStartOffset(), state::hasEnoughInSync);
+    this.pending = new PendingAppends(() -> log.get().logStartOffset(), state::hasEnoughInSync);
     this.deletions = new RecordDeletions(log, state);
     if (safeEnd < end) {
       log.startFlush();
@@ -193,7 +193,7 @@ final class LeaderRole extends ReplicaRole {
       tier = new LeaderTier(this, state, host.tier().get());
     }
     if (mirror == null && log.get().config().mirror().isPresent()) {
-      mirror = new LeaderMirror(this, state, unanswered);
+      mirror = new LeaderMirror(this, state, pending);
     }
     tier.onReconfigured();
     publish(); // searches by time take their limit from the view
@@ -202,7 +202,7 @@ final class LeaderRole extends ReplicaRole {
   @Override
   ReplicaRole resign(Errors error) {
     ReplicaRole none = super.resign(error);
-    unanswered.resign(error);
+    pending.resign(error);
     deletions.resign(error);
     tier.resign();
     return none;
@@ -215,7 +215,7 @@ final class LeaderRole extends ReplicaRole {
     stage(needsFollowers ? append.withAcksAll() : append, host.nowMs());
     if (stagedBytes >= WRITE_AT_BYTES) {
       write();
-    } else if (unanswered.hasStaged()) {
+    } else if (pending.hasStaged()) {
       timers.write();
     }
   }
@@ -223,11 +223,11 @@ final class LeaderRole extends ReplicaRole {
   private void stage(Append append, long nowMs) throws IOException {
     counter.one(ReplicaCount.PRODUCED);
     if (!serves()) {
-      refuse(append, Errors.NOT_LEADER_OR_FOLLOWER, null);
+      reject(append, Errors.NOT_LEADER_OR_FOLLOWER, null);
       return;
     }
     if (append.requiredLeaderEpoch() >= 0 && append.requiredLeaderEpoch() != state.leaderEpoch()) {
-      refuse(
+      reject(
           append,
           append.requiredLeaderEpoch() < state.leaderEpoch()
               ? Errors.FENCED_LEADER_EPOCH
@@ -236,7 +236,7 @@ final class LeaderRole extends ReplicaRole {
       return;
     }
     if (!handle.directory().space().admit(writerOf(append), append.records().remaining())) {
-      refuse(
+      reject(
           append,
           Errors.KAFKA_STORAGE_ERROR,
           "The disk of broker " + host.brokerId() + " is full.");
@@ -246,23 +246,23 @@ final class LeaderRole extends ReplicaRole {
       return;
     }
     if (append.origin() instanceof AppendOrigin.Client && isOwnedByRegistry()) {
-      refuse(append, TopicOwnership.PROTECTED.toError(), TopicOwnership.PROTECTED.message());
+      reject(append, TopicOwnership.PROTECTED.toError(), TopicOwnership.PROTECTED.message());
       return;
     }
     if (append.acks() < 0 && !state.hasEnoughInSync()) {
-      refuse(append, Errors.NOT_ENOUGH_REPLICAS, null);
+      reject(append, Errors.NOT_ENOUGH_REPLICAS, null);
       return;
     }
     BatchValidator.Outcome valid = validate(append, nowMs);
     if (valid == null) {
-      refuse(append, Errors.UNKNOWN_SERVER_ERROR, null);
+      reject(append, Errors.UNKNOWN_SERVER_ERROR, null);
       return;
     }
     if (!valid.isValid()) {
       if (valid.flaw() != null) {
         counter.one(countOf(valid.flaw()));
       }
-      refuse(append, valid.error(), valid.message(), valid.invalidRecords());
+      reject(append, valid.error(), valid.message(), valid.invalidRecords());
       return;
     }
     ByteBuffer records = toStored(append, valid.records());
@@ -270,7 +270,7 @@ final class LeaderRole extends ReplicaRole {
       return;
     }
     if (records.remaining() > log.get().config().segments().bytes()) {
-      refuse(append, Errors.RECORD_LIST_TOO_LARGE, null);
+      reject(append, Errors.RECORD_LIST_TOO_LARGE, null);
       return;
     }
     AppendOutcome outcome = stageInLog(append, records, nowMs);
@@ -278,18 +278,18 @@ final class LeaderRole extends ReplicaRole {
       stagedBytes += records.remaining();
       counter.add(ReplicaCount.BYTES_IN, records.remaining());
       counter.add(ReplicaCount.MESSAGES_IN, valid.recordCount());
-      unanswered.staged(
+      pending.staged(
           append, appended.baseOffset(), appended.lastOffset() + 1, valid.appendTimeMs());
     } else if (outcome instanceof Duplicate duplicate) {
       boolean stamped =
           log.get().config().batches().timestampType() == TimestampType.LOG_APPEND_TIME;
-      unanswered.staged(
+      pending.staged(
           append,
           duplicate.baseOffset(),
           duplicate.lastOffset() + 1,
           stamped ? duplicate.timestampMs() : -1);
-    } else if (outcome instanceof Refused refused) {
-      refuse(append, refused.error(), refused.message());
+    } else if (outcome instanceof Rejected rejected) {
+      reject(append, rejected.error(), rejected.message());
     }
   }
 
@@ -328,10 +328,10 @@ final class LeaderRole extends ReplicaRole {
     try {
       return log.get().toStored(records);
     } catch (MissingKeyException e) {
-      refuse(append, Errors.KAFKA_STORAGE_ERROR, e.getMessage());
+      reject(append, Errors.KAFKA_STORAGE_ERROR, e.getMessage());
     } catch (RuntimeException | Error e) {
       LOG.error("Could not encrypt an append to {}.", log.get().name(), e);
-      refuse(append, Errors.UNKNOWN_SERVER_ERROR, null);
+      reject(append, Errors.UNKNOWN_SERVER_ERROR, null);
     }
     return null;
   }
@@ -342,22 +342,22 @@ final class LeaderRole extends ReplicaRole {
           ? log.get().appendAsFollower(records, state.leaderEpoch(), nowMs)
           : log.get().append(records, state.leaderEpoch(), append.origin(), nowMs);
     } catch (IOException e) {
-      refuse(append, Errors.KAFKA_STORAGE_ERROR, null);
+      reject(append, Errors.KAFKA_STORAGE_ERROR, null);
       throw e;
     } catch (RuntimeException | Error e) {
-      refuse(append, Errors.UNKNOWN_SERVER_ERROR, null);
+      reject(append, Errors.UNKNOWN_SERVER_ERROR, null);
       throw e;
     }
   }
 
   @Override
   void write() throws IOException {
-    if (!unanswered.hasStaged()) {
+    if (!pending.hasStaged()) {
       return;
     }
     log.get().writeStaged();
     stagedBytes = 0;
-    unanswered.written();
+    pending.written();
     onLogEnd();
     log.flushWhenDue();
   }
@@ -386,10 +386,10 @@ final class LeaderRole extends ReplicaRole {
     if (mirror != null) {
       mirror.followLogStart();
     }
-    boolean awaited = unanswered.awaitFollowers() || !deletions.isEmpty() || handle.isAwaited();
+    boolean awaited = pending.awaitFollowers() || !deletions.isEmpty() || handle.isAwaited();
     handle.publish(image, log.get(), state.highWatermark(), serves(), awaited);
-    unanswered.acknowledge(safeEnd, state.highWatermark());
-    deletions.answer();
+    pending.acknowledge(safeEnd, state.highWatermark());
+    deletions.response();
     scheduleExpiry();
     handle.needsChecks = !state.isQuiet();
   }
@@ -397,13 +397,13 @@ final class LeaderRole extends ReplicaRole {
   @Override
   void expire() {
     long nowNanos = handle.replica().nanoTime();
-    unanswered.expire(nowNanos);
+    pending.expire(nowNanos);
     deletions.expire(nowNanos);
     scheduleExpiry();
   }
 
   private void scheduleExpiry() {
-    long atNanos = Math.min(deletions.earliestDeadlineNanos(), unanswered.earliestDeadlineNanos());
+    long atNanos = Math.min(deletions.earliestDeadlineNanos(), pending.earliestDeadlineNanos());
     timers.expire(atNanos, handle.replica().nanoTime());
   }
 
@@ -418,7 +418,7 @@ final class LeaderRole extends ReplicaRole {
       boolean moved =
           state.onFollowerFetched(follower, fetched.brokerEpoch(), fetched.offset(), host.nowMs());
       state.onFollowerLogStart(follower, fetched.brokerEpoch(), fetched.logStart());
-      deletions.answer();
+      deletions.response();
       tier.onFollowerFetched();
       if (moved) {
         publish();
@@ -431,7 +431,8 @@ final class LeaderRole extends ReplicaRole {
   void propose() {
     state
         .propose(host.nowMs())
-        .ifPresent(asked -> host.replication().propose(handle.id(), asked, handle.replica()));
+        .ifPresent(
+            requested -> host.replication().propose(handle.id(), requested, handle.replica()));
     if (state.onTime(host.nowMs())) {
       publish(); // the high watermark no longer waits for a follower
     }
@@ -439,12 +440,12 @@ final class LeaderRole extends ReplicaRole {
   }
 
   @Override
-  void onInSyncAnswered(InSyncAnswered answered) {
-    if (answered.leaderEpoch() == state.leaderEpoch()) {
-      if (answered.error() == Errors.NONE) {
-        state.onAccepted(answered.partitionEpoch());
+  void onInSyncResponded(InSyncResponded responded) {
+    if (responded.leaderEpoch() == state.leaderEpoch()) {
+      if (responded.error() == Errors.NONE) {
+        state.onAccepted(responded.partitionEpoch());
       } else {
-        state.onRefused(answered.partitionEpoch(), answered.error(), host.nowMs());
+        state.onRejected(responded.partitionEpoch(), responded.error(), host.nowMs());
         counter.one(ReplicaCount.ISR_FAILED);
       }
     }
@@ -471,7 +472,7 @@ final class LeaderRole extends ReplicaRole {
 
   @Override
   void onStartSaved() throws IOException {
-    deletions.answer();
+    deletions.response();
     tier.step();
   }
 
@@ -481,18 +482,18 @@ final class LeaderRole extends ReplicaRole {
   }
 
   @Override
-  void onStoreAnswered(StoreAnswered answered) throws IOException {
-    tier.onAnswered(answered);
+  void onStoreResponded(StoreResponded responded) throws IOException {
+    tier.onResponded(responded);
   }
 
-  void refuse(Append append, Errors error, String message) {
-    refuse(append, error, message, List.of());
+  void reject(Append append, Errors error, String message) {
+    reject(append, error, message, List.of());
   }
 
-  private void refuse(
+  private void reject(
       Append append, Errors error, String message, List<InvalidRecord> recordErrors) {
-    counter.refused(error, append.records().remaining());
-    append.refuse(
+    counter.rejected(error, append.records().remaining());
+    append.reject(
         new AppendResult(error, message, -1, -1, log.get().logStartOffset(), recordErrors));
   }
 }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import milena.broker.partition.PartitionReplica.SkipGap;
-import milena.broker.partition.PartitionReplica.StoreAnswered;
+import milena.broker.partition.PartitionReplica.StoreResponded;
 import milena.broker.partition.PartitionReplica.Tick;
 import milena.common.OffsetRange;
 import milena.common.config.LogConfig;
@@ -138,7 +138,7 @@ final class LeaderTier implements LeaderRole.Tier {
   public void skipGap(SkipGap skip) {
     OffsetRange gap = skip.gap();
     if (!state.chain().gaps().contains(gap)) {
-      skip.answer().complete(Errors.OFFSET_OUT_OF_RANGE);
+      skip.response().complete(Errors.OFFSET_OUT_OF_RANGE);
       return;
     }
     // Like the gap, the bridge expires with the segment after it.
@@ -155,7 +155,7 @@ final class LeaderTier implements LeaderRole.Tier {
             (isBridged, failure) -> {
               isListingOutdated = true;
               role.handle.replica().tell(Tick.TIER);
-              skip.answer()
+              skip.response()
                   .complete(
                       failure != null
                           ? Errors.KAFKA_STORAGE_ERROR
@@ -164,16 +164,16 @@ final class LeaderTier implements LeaderRole.Tier {
   }
 
   @Override
-  public void onAnswered(StoreAnswered answered) throws IOException {
-    if (endCheck.isItsCall(answered)) {
-      onResult(endCheck.onAnswered(answered.result()));
+  public void onResponded(StoreResponded responded) throws IOException {
+    if (endCheck.isItsCall(responded)) {
+      onResult(endCheck.onResponded(responded.result()));
       return;
     }
-    if (answered.call() != call) {
+    if (responded.call() != call) {
       step(); // the call of an earlier role, for which this role may have waited
       return;
     }
-    if (answered.result() instanceof TierResult.Failed failure) {
+    if (responded.result() instanceof TierResult.Failed failure) {
       if (failure.damaged()) {
         role.handle.suspectDamage();
       }
@@ -189,10 +189,10 @@ final class LeaderTier implements LeaderRole.Tier {
     taskLog = null;
     boolean isListing = task instanceof TierTask.ListAll;
     listingBeganMs = isListing ? taskBeganMs : listingBeganMs;
-    onResult(isListing ? endCheck.onListing(answered.result(), read()) : answered.result());
+    onResult(isListing ? endCheck.onListing(responded.result(), read()) : responded.result());
     if (listingBeganMs >= 0 && !(call != null && task instanceof TierTask.ReadEpochs)) {
       listingWaits.onListingEnded(
-          listingBeganMs, !(answered.result() instanceof TierResult.Failed));
+          listingBeganMs, !(responded.result() instanceof TierResult.Failed));
       listingBeganMs = -1;
     }
   }
@@ -283,9 +283,9 @@ final class LeaderTier implements LeaderRole.Tier {
               .filter(each -> each.baseOffset() == copy.segment().baseOffset())
               .findFirst()
               .orElseThrow();
-      call = work.copy(partition, segment, leader.leaderEpoch(), role.handle::answer);
+      call = work.copy(partition, segment, leader.leaderEpoch(), role.handle::respond);
     } else {
-      call = work.start(partition, next, () -> confirmedMs() >= 0, role.handle::answer);
+      call = work.start(partition, next, () -> confirmedMs() >= 0, role.handle::respond);
     }
   }
 

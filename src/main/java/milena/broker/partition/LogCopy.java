@@ -6,11 +6,11 @@ import milena.common.OffsetAndEpoch;
 import milena.log.LogSlice;
 import milena.log.LogView;
 import milena.log.PartitionLog;
-import milena.log.producer.AppendOutcome.Refused;
+import milena.log.producer.AppendOutcome.Rejected;
 import milena.log.segment.DamagedLogException;
 import milena.log.segment.OffsetOutOfLogException;
 import milena.replication.FollowerState;
-import milena.replication.FollowerState.Answer;
+import milena.replication.FollowerState.Response;
 import milena.replication.FollowerState.StartAt;
 import milena.replication.FollowerState.StartBehind;
 import milena.replication.FollowerState.Step;
@@ -84,8 +84,8 @@ final class LogCopy {
     boolean isOutside =
         agrees && (end < source.logStartOffset() || end > source.logEndOffset() || lacksOld);
     boolean isMoved = agrees && !isOutside && end < localStart;
-    Answer answer =
-        new Answer(
+    Response response =
+        new Response(
             end,
             source.logStartOffset(),
             agrees || isUnknown ? null : there,
@@ -93,7 +93,7 @@ final class LogCopy {
             -1,
             isMoved ? source.historyUpTo(localStart) : null,
             null);
-    return new FollowerState(-1, epoch, end).onAnswer(answer, end, copy::endOffsetForEpoch);
+    return new FollowerState(-1, epoch, end).onResponse(response, end, copy::endOffsetForEpoch);
   }
 
   private static ByteBuffer read(LogSlice slice) throws IOException {
@@ -107,8 +107,8 @@ final class LogCopy {
   }
 
   private void append(ByteBuffer records, int latestEpoch, long nowMs) throws IOException {
-    if (copy.appendAsFollower(records, latestEpoch, nowMs) instanceof Refused refused) {
-      throw new DamagedLogException(refused.message());
+    if (copy.appendAsFollower(records, latestEpoch, nowMs) instanceof Rejected rejected) {
+      throw new DamagedLogException(rejected.message());
     }
     copy.writeStaged();
   }

@@ -99,11 +99,11 @@ public final class PartitionReplica {
     }
 
     /** Rejects the append without consulting a log. */
-    public void refuse(Errors error) {
-      refuse(AppendResult.refused(error, null, -1));
+    public void reject(Errors error) {
+      reject(AppendResult.rejected(error, null, -1));
     }
 
-    public void refuse(AppendResult result) {
+    public void reject(AppendResult result) {
       try {
         listener.released();
       } catch (RuntimeException e) {
@@ -164,7 +164,7 @@ public final class PartitionReplica {
       long logStartOffset,
       List<InvalidRecord> recordErrors) {
 
-    public static AppendResult refused(Errors error, String message, long logStartOffset) {
+    public static AppendResult rejected(Errors error, String message, long logStartOffset) {
       return new AppendResult(error, message, -1, -1, logStartOffset, List.of());
     }
   }
@@ -184,7 +184,7 @@ public final class PartitionReplica {
    * Gives up the records of a gap in remote storage. The response is OFFSET_OUT_OF_RANGE unless
    * exactly these offsets are a gap, and POLICY_VIOLATION with a plugin.
    */
-  public record SkipGap(OffsetRange gap, CompletableFuture<Errors> answer)
+  public record SkipGap(OffsetRange gap, CompletableFuture<Errors> response)
       implements LocalCommand {}
 
   /** The low watermark after {@link DeleteRecords}, or why it was rejected. */
@@ -246,14 +246,14 @@ public final class PartitionReplica {
   public record Fetched(
       int leaderEpoch,
       long fetchOffset,
-      FollowerState.Answer answer,
+      FollowerState.Response response,
       ByteBuffer records,
       ResponseMemory memory,
       Recipient<FetcherCommand> fetcher)
       implements LocalCommand {}
 
   /** Asks the leader how far its followers are; other replicas respond with an empty list. */
-  public record DescribeFollowers(CompletableFuture<List<FollowerPosition>> answer)
+  public record DescribeFollowers(CompletableFuture<List<FollowerPosition>> response)
       implements LocalCommand {}
 
   /**
@@ -265,7 +265,7 @@ public final class PartitionReplica {
   public record Scanned(int partitionEpoch, long damagedFrom) implements LocalCommand {}
 
   /** The controller's response to an ISR proposal; after NONE the next image has the change. */
-  record InSyncAnswered(int leaderEpoch, int partitionEpoch, Errors error)
+  record InSyncResponded(int leaderEpoch, int partitionEpoch, Errors error)
       implements LocalCommand {}
 
   /**
@@ -319,7 +319,7 @@ public final class PartitionReplica {
   record Compacted(Compaction compaction, Throwable failure) implements LocalCommand {}
 
   /** A call to remote storage has ended. */
-  record StoreAnswered(StoreCall call, TierResult result) implements LocalCommand {}
+  record StoreResponded(StoreCall call, TierResult result) implements LocalCommand {}
 
   /** The attempt to save the log start on disk has ended. */
   record StartSaved(PartitionLog log, long start, boolean succeeded) implements LocalCommand {}

@@ -15,14 +15,14 @@ import org.apache.kafka.common.protocol.Errors;
  * {@code acks} are answered in offset order. The replica's actor owns this object.
  */
 final class PendingAppends {
-  private record Unanswered(Append append, long baseOffset, long endOffset, long appendTimeMs) {}
+  private record Pending(Append append, long baseOffset, long endOffset, long appendTimeMs) {}
 
   private final LongSupplier logStart;
   private final BooleanSupplier hasEnoughInSync;
-  private List<Unanswered> staged = new ArrayList<>();
-  private List<Unanswered> written = new ArrayList<>();
-  private final DeferredUntil<Unanswered> untilSafe = new DeferredUntil<>();
-  private final DeferredUntil<Unanswered> untilCommitted = new DeferredUntil<>();
+  private List<Pending> staged = new ArrayList<>();
+  private List<Pending> written = new ArrayList<>();
+  private final DeferredUntil<Pending> untilSafe = new DeferredUntil<>();
+  private final DeferredUntil<Pending> untilCommitted = new DeferredUntil<>();
 
   /**
    * @param logStart the log start offset for the responses
@@ -39,7 +39,7 @@ final class PendingAppends {
    * @param appendTimeMs -1 unless the topic uses log append time
    */
   void staged(Append append, long baseOffset, long endOffset, long appendTimeMs) {
-    staged.add(new Unanswered(append, baseOffset, endOffset, appendTimeMs));
+    staged.add(new Pending(append, baseOffset, endOffset, appendTimeMs));
   }
 
   boolean hasStaged() {
@@ -48,10 +48,10 @@ final class PendingAppends {
 
   /** The staged appends were written: returns their buffers to the senders. */
   void written() {
-    List<Unanswered> before = written; // empty, since each write is acknowledged before the next
+    List<Pending> before = written; // empty, since each write is acknowledged before the next
     written = staged;
     staged = before;
-    for (Unanswered each : written) {
+    for (Pending each : written) {
       each.append().written(each.baseOffset());
     }
   }
@@ -62,7 +62,7 @@ final class PendingAppends {
    * @param safeEnd the end of the records that are flushed as far as the topic's settings require
    */
   void acknowledge(long safeEnd, long highWatermark) {
-    for (Unanswered each : written) {
+    for (Pending each : written) {
       if (each.append().acks() == 0) {
         succeed(each);
       } else if (each.append().acks() > 0) {
@@ -87,7 +87,7 @@ final class PendingAppends {
     if (!untilCommitted.isEmpty()) {
       return true;
     }
-    for (Unanswered each : written) {
+    for (Pending each : written) {
       if (each.append().acks() < 0) {
         return true;
       }
@@ -108,8 +108,8 @@ final class PendingAppends {
 
   /** Ends the leader epoch: completes all appends with this error. */
   void resign(Errors error) {
-    for (Unanswered each : staged) {
-      each.append().refuse(AppendResult.refused(error, null, logStart.getAsLong()));
+    for (Pending each : staged) {
+      each.append().reject(AppendResult.rejected(error, null, logStart.getAsLong()));
     }
     staged.clear();
     written.forEach(each -> fail(each, error));
@@ -119,7 +119,7 @@ final class PendingAppends {
   }
 
   /** All in-sync replicas have the records, but there may be too few of them. */
-  private void commit(Unanswered each) {
+  private void commit(Pending each) {
     if (hasEnoughInSync.getAsBoolean()) {
       succeed(each);
     } else {
@@ -127,7 +127,7 @@ final class PendingAppends {
     }
   }
 
-  private void succeed(Unanswered each) {
+  private void succeed(Pending each) {
     each.append()
         .complete(
             new AppendResult(
@@ -139,7 +139,7 @@ final class PendingAppends {
                 List.of()));
   }
 
-  private void fail(Unanswered each, Errors error) {
-    each.append().complete(AppendResult.refused(error, null, logStart.getAsLong()));
+  private void fail(Pending each, Errors error) {
+    each.append().complete(AppendResult.rejected(error, null, logStart.getAsLong()));
   }
 }

@@ -27,7 +27,7 @@ final class RecordDeletions {
     this.state = state;
   }
 
-  /** Raises the log start, or rejects the request; {@link #answer} completes the accepted ones. */
+  /** Raises the log start, or rejects the request; {@link #respond} completes the accepted ones. */
   void begin(DeleteRecords delete) {
     long highWatermark = state.highWatermark();
     long offset =
@@ -36,9 +36,9 @@ final class RecordDeletions {
     boolean isReadOnly =
         config.mirror().filter(mirror -> mirror.isReadOnlyIn(state.leaderEpoch())).isPresent();
     if (isReadOnly || !config.retention().enabled()) {
-      answer(delete, Errors.POLICY_VIOLATION, -1);
+      respond(delete, Errors.POLICY_VIOLATION, -1);
     } else if (offset < 0 || offset > highWatermark) {
-      answer(delete, Errors.OFFSET_OUT_OF_RANGE, -1);
+      respond(delete, Errors.OFFSET_OUT_OF_RANGE, -1);
     } else {
       log.get().raiseLogStart(offset);
       untilDeleted.add(offset, delete.deadlineNanos(), delete);
@@ -54,10 +54,10 @@ final class RecordDeletions {
   }
 
   /** Completes the requests whose offset all live replicas have reached. */
-  void answer() {
+  void response() {
     if (!untilDeleted.isEmpty()) {
       long low = Math.min(log.savedStart(), lowWatermark());
-      untilDeleted.reached(low, each -> answer(each, Errors.NONE, low));
+      untilDeleted.reached(low, each -> respond(each, Errors.NONE, low));
     }
   }
 
@@ -67,15 +67,15 @@ final class RecordDeletions {
   }
 
   void expire(long nowNanos) {
-    untilDeleted.expire(nowNanos, each -> answer(each, Errors.REQUEST_TIMED_OUT, lowWatermark()));
+    untilDeleted.expire(nowNanos, each -> respond(each, Errors.REQUEST_TIMED_OUT, lowWatermark()));
   }
 
   /** Ends the leader epoch: completes all requests with this error. */
   void resign(Errors error) {
-    untilDeleted.abandon(each -> answer(each, error, -1));
+    untilDeleted.abandon(each -> respond(each, error, -1));
   }
 
-  private static void answer(DeleteRecords delete, Errors error, long lowWatermark) {
+  private static void respond(DeleteRecords delete, Errors error, long lowWatermark) {
     delete.replyTo().tell(new RecordsDeleted(error.code(), lowWatermark));
   }
 }

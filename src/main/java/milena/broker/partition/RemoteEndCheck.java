@@ -1,7 +1,7 @@
 package milena.broker.partition;
 
 import java.io.IOException;
-import milena.broker.partition.PartitionReplica.StoreAnswered;
+import milena.broker.partition.PartitionReplica.StoreResponded;
 import milena.common.OffsetRange;
 import milena.log.PartitionLog;
 import milena.log.UncheckedEnd;
@@ -63,8 +63,8 @@ final class RemoteEndCheck {
     return hasFoundLoss;
   }
 
-  boolean isItsCall(StoreAnswered answered) {
-    return answered.call() == call;
+  boolean isItsCall(StoreResponded responded) {
+    return responded.call() == call;
   }
 
   /** Sees the result of a listing first. Returns the result to continue with; null for none yet. */
@@ -93,12 +93,12 @@ final class RemoteEndCheck {
             mayResume,
             role.handle.view().isReadOnly(),
             role.host.nowMs(),
-            role.handle::answer);
+            role.handle::respond);
     return null;
   }
 
   /** Takes the result of its own call. Returns the listing's result; null if the role has ended. */
-  TierResult onAnswered(TierResult result) throws IOException {
+  TierResult onResponded(TierResult result) throws IOException {
     call = null;
     if (isDone) {
       return new TierResult.Failed(false);

@@ -13,12 +13,12 @@ import milena.broker.partition.PartitionReplica.Expire;
 import milena.broker.partition.PartitionReplica.Fetched;
 import milena.broker.partition.PartitionReplica.FollowerFetched;
 import milena.broker.partition.PartitionReplica.Forced;
-import milena.broker.partition.PartitionReplica.InSyncAnswered;
+import milena.broker.partition.PartitionReplica.InSyncResponded;
 import milena.broker.partition.PartitionReplica.Reconfigure;
 import milena.broker.partition.PartitionReplica.StartSaved;
 import milena.broker.partition.PartitionReplica.Stop;
 import milena.broker.partition.PartitionReplica.Stopped;
-import milena.broker.partition.PartitionReplica.StoreAnswered;
+import milena.broker.partition.PartitionReplica.StoreResponded;
 import milena.broker.partition.PartitionReplica.TakeOver;
 import milena.broker.partition.PartitionReplica.Tick;
 import milena.common.TopicIdPartition;
@@ -102,8 +102,8 @@ public final class Replica {
       role.onFollowerFetched(fetched);
     } else if (message instanceof Fetched fetched) {
       onFetched(fetched);
-    } else if (message instanceof InSyncAnswered answered) {
-      role.onInSyncAnswered(answered);
+    } else if (message instanceof InSyncResponded responded) {
+      role.onInSyncResponded(responded);
     } else if (message instanceof Expire expire) {
       if (timers.expiryArrived(expire)) {
         role.expire();
@@ -116,8 +116,8 @@ public final class Replica {
       onBecome(become);
     } else if (message instanceof Reconfigure reconfigure) {
       reconfigure(reconfigure.config());
-    } else if (message instanceof DescribeFollowers asked) {
-      asked.answer().complete(role.followers());
+    } else if (message instanceof DescribeFollowers requested) {
+      requested.response().complete(role.followers());
     } else if (message instanceof DeleteRecords delete) {
       followSettings();
       role.deleteRecords(delete);
@@ -125,11 +125,11 @@ public final class Replica {
       if (log.startSaved(saved)) {
         role.onStartSaved();
       }
-    } else if (message instanceof StoreAnswered answered) {
-      if (answered.call() == handle.lateDeletion) {
+    } else if (message instanceof StoreResponded responded) {
+      if (responded.call() == handle.lateDeletion) {
         handle.lateDeletion = null;
       }
-      role.onStoreAnswered(answered);
+      role.onStoreResponded(responded);
       if (role.isOutdated()) {
         // The replica has proved that it may lead, and has reported its loss.
         role = role.resign(Errors.NOT_LEADER_OR_FOLLOWER);

@@ -135,8 +135,8 @@ final class ReplicaHandle implements PartitionHandle {
   }
 
   /** Passes the result of a call to remote storage on to the replica. Any thread. */
-  void answer(StoreCall ended, TierResult result) {
-    replica.tell(new PartitionReplica.StoreAnswered(ended, result));
+  void respond(StoreCall ended, TierResult result) {
+    replica.tell(new PartitionReplica.StoreResponded(ended, result));
   }
 
   @Override

@@ -101,14 +101,14 @@ final class ReplicaLog {
     ReplicaDirectory directory = handle.directory();
     TopicPartition name = handle.name();
     Uuid topicId = handle.id().topicId();
-    Path folder = directory.partitionPath(name);
+    Path dir = directory.partitionPath(name);
     if (directory.deleted().isClaimed(handle.id()) && !directory.undelete(handle.id(), name)) {
       recovery.onMissing();
     }
     // Files may vanish while the node runs. A replica that has lost records must not lead.
     boolean needsAll = committedEnd > 0 && mayLead(image);
-    if (needsAll && !Files.isDirectory(folder)) {
-      throw new NoSuchFileException(folder.toString());
+    if (needsAll && !Files.isDirectory(dir)) {
+      throw new NoSuchFileException(dir.toString());
     }
 
     PartitionLog.OpenOptions options =
@@ -118,12 +118,12 @@ final class ReplicaLog {
     tried = true;
     Optional<ReplicaFacts> facts = Optional.of(recovery.facts(image));
     PartitionLog opened =
-        PartitionLog.open(folder, name, topicId, config, options, facts, host.nowMs());
+        PartitionLog.open(dir, name, topicId, config, options, facts, host.nowMs());
     if (needsAll && opened.logEndOffset() < committedEnd) {
       opened.closeWithoutFlush();
       throw new DamagedLogException(
           "its records from offset %d to %d are missing in %s"
-              .formatted(opened.logEndOffset(), committedEnd - 1, folder));
+              .formatted(opened.logEndOffset(), committedEnd - 1, dir));
     }
     use(opened);
     recovery.onOpened();
@@ -168,7 +168,7 @@ final class ReplicaLog {
         return Optional.of(TakeOver.Result.NOT_YET);
       }
     } catch (IOException e) {
-      return refuse(offer, e); // either disk may be the cause, so neither goes offline
+      return reject(offer, e); // either disk may be the cause, so neither goes offline
     }
     if (!offer.claimed().compareAndSet(false, true)) {
       return Optional.empty();
@@ -186,7 +186,7 @@ final class ReplicaLog {
       if (!host.failIfDisk(target, e)) {
         deleteIn(target);
       }
-      return refuse(offer, e);
+      return reject(offer, e);
     }
     LOG.info("Moved {} to {}.", handle, target);
     if (moved.latestEpoch() < old.latestEpoch()) {
@@ -201,7 +201,7 @@ final class ReplicaLog {
     return Optional.of(TakeOver.Result.TAKEN);
   }
 
-  private Optional<TakeOver.Result> refuse(TakeOver offer, IOException error) {
+  private Optional<TakeOver.Result> reject(TakeOver offer, IOException error) {
     String why = FileErrors.describe(error);
     LOG.warn("Can't use the copy of {} in {}: {}.", handle, offer.directory(), why);
     return Optional.of(TakeOver.Result.REFUSED);

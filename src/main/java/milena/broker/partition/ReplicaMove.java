@@ -36,7 +36,7 @@ public final class ReplicaMove extends AbstractBehavior<ReplicaMove.Command> {
     COPY
   }
 
-  private record Answered(TakeOver.Result result) implements Command {}
+  private record Responded(TakeOver.Result result) implements Command {}
 
   /**
    * A move's parameters.
@@ -83,7 +83,7 @@ public final class ReplicaMove extends AbstractBehavior<ReplicaMove.Command> {
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(Due.class, due -> onCopy())
-        .onMessage(Answered.class, answered -> onAnswer(answered.result()))
+        .onMessage(Responded.class, responded -> onResponse(responded.result()))
         .onSignal(PostStop.class, stop -> onPostStop())
         .build();
   }
@@ -121,7 +121,7 @@ public final class ReplicaMove extends AbstractBehavior<ReplicaMove.Command> {
       return failed(e.toString());
     }
     ActorRef<TakeOver.Result> replyTo =
-        getContext().messageAdapter(TakeOver.Result.class, Answered::new);
+        getContext().messageAdapter(TakeOver.Result.class, Responded::new);
     plan.source().replica().tell(new TakeOver(copy, plan.target(), claimed, replyTo::tell));
     return this;
   }
@@ -155,8 +155,8 @@ public final class ReplicaMove extends AbstractBehavior<ReplicaMove.Command> {
                 plan.target(), copy.log().logEndOffset(), copy.log().view().sizeInBytes()));
   }
 
-  private Behavior<Command> onAnswer(TakeOver.Result answer) {
-    switch (answer) {
+  private Behavior<Command> onResponse(TakeOver.Result response) {
+    switch (response) {
       case NOT_YET -> timers.startSingleTimer(Due.COPY, PAUSE);
       case TAKEN -> {
         report(true);

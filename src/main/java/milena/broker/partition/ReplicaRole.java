@@ -6,10 +6,10 @@ import milena.broker.partition.PartitionReplica.Append;
 import milena.broker.partition.PartitionReplica.DeleteRecords;
 import milena.broker.partition.PartitionReplica.Fetched;
 import milena.broker.partition.PartitionReplica.FollowerFetched;
-import milena.broker.partition.PartitionReplica.InSyncAnswered;
+import milena.broker.partition.PartitionReplica.InSyncResponded;
 import milena.broker.partition.PartitionReplica.RecordsDeleted;
 import milena.broker.partition.PartitionReplica.SkipGap;
-import milena.broker.partition.PartitionReplica.StoreAnswered;
+import milena.broker.partition.PartitionReplica.StoreResponded;
 import milena.metadata.PartitionImage;
 import milena.replication.FollowerPosition;
 import milena.replication.LeaderState;
@@ -99,7 +99,7 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
 
   /** Validates and stages an append; a rejection is answered at once. */
   void append(Append append) throws IOException {
-    append.refuse(whyNotLeading());
+    append.reject(whyNotLeading());
   }
 
   /** Raises the log start; responds once it is saved here and all live replicas have reached it. */
@@ -108,7 +108,7 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
   }
 
   void skipGap(SkipGap skip) {
-    skip.answer().complete(whyNotLeading());
+    skip.response().complete(whyNotLeading());
   }
 
   private Errors whyNotLeading() {
@@ -132,7 +132,7 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
 
   void onFollowerFetched(FollowerFetched fetched) {}
 
-  void onInSyncAnswered(InSyncAnswered answered) {}
+  void onInSyncResponded(InSyncResponded responded) {}
 
   /** More of the log was flushed. */
   void onForced() throws IOException {}
@@ -142,7 +142,7 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
 
   void onTierTick() throws IOException {}
 
-  void onStoreAnswered(StoreAnswered answered) throws IOException {}
+  void onStoreResponded(StoreResponded responded) throws IOException {}
 
   /** The log has new settings. */
   void onReconfigured() throws IOException {}

@@ -73,8 +73,8 @@ public final class ActorTransport implements RaftRpc.Transport {
       // Ratis takes this kind as its own end, and logs any other with a stack trace.
       throw new InterruptedIOException("Interrupted while waiting for a voter");
     } catch (ExecutionException e) {
-      throw e.getCause() instanceof IOException refusal
-          ? refusal
+      throw e.getCause() instanceof IOException rejection
+          ? rejection
           : new IOException("Voter " + peer + " did not respond", e.getCause());
     } catch (TimeoutException e) {
       throw new IOException("Voter " + peer + " did not respond", e);
@@ -125,11 +125,11 @@ public final class ActorTransport implements RaftRpc.Transport {
             limit,
             system.scheduler())
         .thenCompose(
-            answer -> {
-              traffic.answered(answer.reply() == null ? 0 : answer.reply().length);
-              return answer.reply() == null
-                  ? failed("Voter " + peer + " failed: " + answer.failure())
-                  : CompletableFuture.completedFuture(answer.reply());
+            response -> {
+              traffic.responded(response.reply() == null ? 0 : response.reply().length);
+              return response.reply() == null
+                  ? failed("Voter " + peer + " failed: " + response.failure())
+                  : CompletableFuture.completedFuture(response.reply());
             });
   }
 

@@ -42,7 +42,7 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
   private static final int MAX_WAITING = 1_000;
 
   /** The size of a response. A single larger entry is sent alone; entries have at most 2 MiB. */
-  private static final int ANSWER_BYTES = 256 << 10;
+  private static final int RESPONSE_BYTES = 256 << 10;
 
   /** Below the frame size of the large-message stream. */
   private static final int CHUNK_BYTES = 1 << 20;
@@ -196,24 +196,24 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
         eventsKept -= kept.remove().events().size();
       }
     }
-    answerWaiting();
+    respondToWaiting();
     return this;
   }
 
-  private void answerWaiting() {
-    List.copyOf(waiting.values()).forEach(this::answer);
+  private void respondToWaiting() {
+    List.copyOf(waiting.values()).forEach(this::respond);
   }
 
   private Behavior<Object> onAsk(Ask ask) {
     // A follower that gets no response asks again.
     if (waiting.size() < MAX_WAITING || waiting.containsKey(ask.replyTo())) {
       waiting.put(ask.replyTo(), ask);
-      answer(ask);
+      respond(ask);
     }
     return this;
   }
 
-  private void answer(Ask ask) {
+  private void respond(Ask ask) {
     boolean inSnapshot = snapshot != null && snapshot.sequence() == ask.snapshot();
     if (inSnapshot && ask.offset() < snapshot.bytes().length) {
       tellChunk(ask, ask.offset());
@@ -247,7 +247,7 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
     long first = -1;
     int bytes = 0;
     for (Kept entry : kept) {
-      if (entry.first() > ask.after() && bytes < ANSWER_BYTES) {
+      if (entry.first() > ask.after() && bytes < RESPONSE_BYTES) {
         first = first < 0 ? entry.first() : first;
         byte[] encoded = EventCodec.encode(entry.events());
         bytes += encoded.length;
@@ -277,10 +277,10 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
             part));
   }
 
-  private void tell(Ask ask, Answer answer) {
+  private void tell(Ask ask, Answer response) {
     waiting.remove(ask.replyTo());
     timers.cancel(ask.replyTo());
-    ask.replyTo().tell(answer);
+    ask.replyTo().tell(response);
   }
 
   private Behavior<Object> onExpired(Expired expired) {
@@ -309,7 +309,7 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
     if (encoded.bytes() != null) {
       snapshot = encoded;
       timers.startSingleTimer(Due.DROP_SNAPSHOT, SNAPSHOT_KEPT);
-      answerWaiting();
+      respondToWaiting();
     }
     return this;
   }

@@ -96,7 +96,7 @@ public final class MetadataFollower extends AbstractBehavior<Object> {
   @Override
   public Receive<Object> createReceive() {
     return newReceiveBuilder()
-        .onMessage(MetadataFeed.Answer.class, this::onAnswer)
+        .onMessage(MetadataFeed.Answer.class, this::onResponse)
         .onMessage(Decoded.class, this::onDecoded)
         .onMessage(NeedsLaterRelease.class, found -> end(found.cause()))
         .onMessage(Due.class, silence -> onTimeout())
@@ -146,37 +146,37 @@ public final class MetadataFollower extends AbstractBehavior<Object> {
     return this;
   }
 
-  private static int bytesOf(MetadataFeed.Answer answer) {
-    if (answer instanceof MetadataFeed.Entries entries) {
+  private static int bytesOf(MetadataFeed.Answer response) {
+    if (response instanceof MetadataFeed.Entries entries) {
       return entries.entries().stream().mapToInt(entry -> entry.length).sum();
     }
-    return answer instanceof MetadataFeed.Chunk chunk ? chunk.bytes().length : 0;
+    return response instanceof MetadataFeed.Chunk chunk ? chunk.bytes().length : 0;
   }
 
-  private Behavior<Object> onAnswer(MetadataFeed.Answer answer) {
-    QuorumTraffic.of(getContext().getSystem()).answered(bytesOf(answer));
+  private Behavior<Object> onResponse(MetadataFeed.Answer response) {
+    QuorumTraffic.of(getContext().getSystem()).responded(bytesOf(response));
     // On an overloaded node, every response may arrive after its timeout.
     boolean continuesLog =
-        answer instanceof MetadataFeed.Entries late
+        response instanceof MetadataFeed.Entries late
             && late.first() == log.image().lastSequence() + 1
             && snapshot == NO_SNAPSHOT;
-    if (answer.number() != number && !continuesLog) {
+    if (response.number() != number && !continuesLog) {
       return this;
     }
-    log.leads(answer.leader(), answer.term());
-    if (answer instanceof MetadataFeed.Entries entries) {
+    log.leads(response.leader(), response.term());
+    if (response instanceof MetadataFeed.Entries entries) {
       log.votersAre(entries.voters());
       try {
         take(entries);
       } catch (LaterReleaseException e) {
         return end(e);
       }
-    } else if (answer instanceof MetadataFeed.Chunk chunk) {
+    } else if (response instanceof MetadataFeed.Chunk chunk) {
       return onChunk(chunk);
-    } else if (answer.leader() == NO_LEADER || answer.term() < log.quorum().term()) {
+    } else if (response.leader() == NO_LEADER || response.term() < log.quorum().term()) {
       askNext();
       return this;
-    } else if (answer instanceof MetadataFeed.Nothing nothing) {
+    } else if (response instanceof MetadataFeed.Nothing nothing) {
       log.votersAre(nothing.voters());
     }
     forgetParts();
@@ -184,9 +184,9 @@ public final class MetadataFollower extends AbstractBehavior<Object> {
     return this;
   }
 
-  private void take(MetadataFeed.Entries answer) {
-    long first = answer.first();
-    for (byte[] entry : answer.entries()) {
+  private void take(MetadataFeed.Entries response) {
+    long first = response.first();
+    for (byte[] entry : response.entries()) {
       List<MetadataEvent> events = EventCodec.decode(ByteBuffer.wrap(entry));
       if (!log.apply(first, events)) {
         getContext()

@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MetadataStateMachine extends BaseStateMachine {
   static final ByteString APPLIED = ByteString.EMPTY;
-  static final ByteString REFUSED = ByteString.copyFromUtf8("stale");
+  static final ByteString REJECTED = ByteString.copyFromUtf8("stale");
 
   private static final Logger LOG = LoggerFactory.getLogger(MetadataStateMachine.class);
   private static final long NOT_LEADING = -1;
@@ -186,7 +186,7 @@ final class MetadataStateMachine extends BaseStateMachine {
       }
       updateLastAppliedTermIndex(raftEntry.getTerm(), raftEntry.getIndex());
       return CompletableFuture.completedFuture(
-          Message.valueOf(entry.isPresent() ? APPLIED : REFUSED));
+          Message.valueOf(entry.isPresent() ? APPLIED : REJECTED));
     } catch (IOException e) {
       onFailure.accept(e);
       throw new UncheckedIOException(e);

@@ -100,7 +100,7 @@ final class QuorumChanges {
   CompletionStage<Outcome> add(int nodeId) throws IOException {
     List<RaftPeer> voters = voters();
     if (voters.contains(peer(nodeId))) {
-      return refused(Errors.DUPLICATE_VOTER, "Controller " + nodeId + " is already a voter.");
+      return rejected(Errors.DUPLICATE_VOTER, "Controller " + nodeId + " is already a voter.");
     }
     return change(
         voters,
@@ -113,7 +113,7 @@ final class QuorumChanges {
     RaftPeer removed = peer(nodeId);
     List<RaftPeer> voters = voters();
     if (!voters.contains(removed)) {
-      return refused(Errors.VOTER_NOT_FOUND, "Controller " + nodeId + " is not a voter.");
+      return rejected(Errors.VOTER_NOT_FOUND, "Controller " + nodeId + " is not a voter.");
     }
     return change(
         voters,
@@ -134,7 +134,7 @@ final class QuorumChanges {
     return VoterServer.peers(List.of(nodeId)).get(0);
   }
 
-  private static CompletionStage<Outcome> refused(Errors error, String why) {
+  private static CompletionStage<Outcome> rejected(Errors error, String why) {
     return CompletableFuture.completedFuture(Outcome.of(error, why));
   }
 

@@ -55,14 +55,14 @@ public final class QuorumTraffic implements Extension, Metrics.Source {
     outgoingBytes.add(requestBytes);
   }
 
-  void answered(int responseBytes) {
+  void responded(int responseBytes) {
     responses.increment();
     incomingBytes.add(responseBytes);
   }
 
   void served(int requestBytes, int responseBytes) {
     sent(responseBytes);
-    answered(requestBytes);
+    responded(requestBytes);
   }
 
   @Override

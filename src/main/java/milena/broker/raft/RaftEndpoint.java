@@ -78,7 +78,7 @@ public final class RaftEndpoint extends AbstractBehavior<RaftEndpoint.Message> {
   private final LogWriteQueue<Address, Call> queue = new LogWriteQueue<>();
 
   /** The last rejected sender, so that each is logged once. */
-  private String lastRefused;
+  private String lastRejected;
 
   /**
    * @param clusterId the cluster that this node's directories belong to, if any
@@ -138,11 +138,11 @@ public final class RaftEndpoint extends AbstractBehavior<RaftEndpoint.Message> {
   private Behavior<Message> onCall(Call call) {
     Optional<String> own = clusterId.get();
     if (call.clusterId() != null && own.isPresent() && !own.get().equals(call.clusterId())) {
-      refuseOtherCluster(call, own.get());
+      rejectOtherCluster(call, own.get());
       return this;
     }
     if (!call.kind().writesLog()) {
-      threads.execute(() -> call.replyTo().tell(answer(call)));
+      threads.execute(() -> call.replyTo().tell(respond(call)));
       return this;
     }
     queue
@@ -152,11 +152,11 @@ public final class RaftEndpoint extends AbstractBehavior<RaftEndpoint.Message> {
   }
 
   /** Rejects voters of another cluster, whose log would replace this one. */
-  private void refuseOtherCluster(Call call, String own) {
+  private void rejectOtherCluster(Call call, String own) {
     call.replyTo().tell(new Answer(null, "it belongs to the cluster " + own));
     String address = call.replyTo().path().address().hostPort();
-    if (!address.equals(lastRefused)) {
-      lastRefused = address;
+    if (!address.equals(lastRejected)) {
+      lastRejected = address;
       LOG.warn(
           "Refused {}, a controller of the cluster {}: this node belongs to the cluster {}."
               + " Correct controller.quorum.voters there.",
@@ -183,13 +183,13 @@ public final class RaftEndpoint extends AbstractBehavior<RaftEndpoint.Message> {
 
   private void serveAndRelease(Call call) {
     try {
-      call.replyTo().tell(answer(call));
+      call.replyTo().tell(respond(call));
     } finally {
       self.tell(Event.WRITE_DONE);
     }
   }
 
-  private Answer answer(Call call) {
+  private Answer respond(Call call) {
     try {
       byte[] reply = voter.serve(call);
       traffic.served(call.request().length, reply.length);

@@ -219,7 +219,7 @@ public final class RatisMetadataLog implements MetadataLog {
     if (!reply.isSuccess()) {
       throw new IllegalStateException("The metadata log rejected a write", reply.getException());
     }
-    if (MetadataStateMachine.REFUSED.equals(reply.getMessage().getContent())) {
+    if (MetadataStateMachine.REJECTED.equals(reply.getMessage().getContent())) {
       throw new StaleWriteException("Another controller has written to the metadata log");
     }
   }
@@ -229,10 +229,10 @@ public final class RatisMetadataLog implements MetadataLog {
     if (closing) {
       throw new IOException("This voter is being closed");
     }
-    gate.requireMayAnswer(kind, request);
-    byte[] answer = RaftRpc.serve(server, kind, request);
+    gate.requireMayRespond(kind, request);
+    byte[] response = RaftRpc.serve(server, kind, request);
     forceState(kind);
-    return answer;
+    return response;
   }
 
   /** Called every few seconds, one call at a time; may block. */

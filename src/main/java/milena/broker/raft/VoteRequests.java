@@ -24,7 +24,7 @@ final class VoteRequests {
 
   private final Sender sender;
   private final Backoff backoffNanos;
-  private final Map<String, Question> open = new ConcurrentHashMap<>();
+  private final Map<String, Request> open = new ConcurrentHashMap<>();
 
   /** Sends a request to another voter and returns its reply. */
   @FunctionalInterface
@@ -42,13 +42,14 @@ final class VoteRequests {
 
   /** Blocks until the voter replies; Ratis interrupts it when the round is over. */
   byte[] call(String peer, byte[] request) throws IOException {
-    RequestVoteRequestProto asked = withoutCallId(request);
-    Question question =
+    RequestVoteRequestProto requested = withoutCallId(request);
+    Request query =
         open.compute(
-            peer, (id, last) -> last != null && last.isSame(asked) ? last : new Question(asked));
+            peer,
+            (id, last) -> last != null && last.isSame(requested) ? last : new Request(requested));
     try {
-      byte[] reply = question.await(() -> sender.send(peer, request));
-      open.remove(peer, question);
+      byte[] reply = query.await(() -> sender.send(peer, request));
+      open.remove(peer, query);
       return reply;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -60,25 +61,26 @@ final class VoteRequests {
 
   /** The part of a request that is the same in each round. */
   private static RequestVoteRequestProto withoutCallId(byte[] request) throws IOException {
-    RequestVoteRequestProto.Builder asked = RequestVoteRequestProto.parseFrom(request).toBuilder();
-    asked.getServerRequestBuilder().clearCallId();
-    return asked.build();
+    RequestVoteRequestProto.Builder requested =
+        RequestVoteRequestProto.parseFrom(request).toBuilder();
+    requested.getServerRequestBuilder().clearCallId();
+    return requested.build();
   }
 
   /** A request to one voter, repeated over several rounds. */
-  private final class Question {
-    final RequestVoteRequestProto asked;
+  private final class Request {
+    final RequestVoteRequestProto requested;
     private final CompletableFuture<byte[]> reply = new CompletableFuture<>();
     private volatile long sentNanos;
     private volatile long waitNanos;
 
-    Question(RequestVoteRequestProto asked) {
-      this.asked = asked;
+    Request(RequestVoteRequestProto requested) {
+      this.requested = requested;
     }
 
     /** Old responses don't count in a new election. */
     boolean isSame(RequestVoteRequestProto now) {
-      return asked.equals(now) && restNanos() > -backoffNanos.max();
+      return requested.equals(now) && restNanos() > -backoffNanos.max();
     }
 
     byte[] await(Supplier<CompletionStage<byte[]>> send)

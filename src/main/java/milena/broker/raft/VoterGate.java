@@ -130,7 +130,7 @@ final class VoterGate {
    *
    * @throws IOException when it may not
    */
-  void requireMayAnswer(RaftRpc.Kind kind, byte[] request) throws IOException {
+  void requireMayRespond(RaftRpc.Kind kind, byte[] request) throws IOException {
     boolean may =
         kind == RaftRpc.Kind.REQUEST_VOTE
             ? awaitOpen() && supports(request)

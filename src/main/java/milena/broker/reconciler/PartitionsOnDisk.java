@@ -46,7 +46,7 @@ final class PartitionsOnDisk {
   /** How many partitions a log line names. */
   private static final int NAMED = 5;
 
-  private record Found(ReplicaDirectory directory, PartitionDirectory folder) {}
+  private record Found(ReplicaDirectory directory, PartitionDirectory dir) {}
 
   private final ReplicaHost host;
   private final List<ReplicaDirectory> directories;
@@ -76,7 +76,7 @@ final class PartitionsOnDisk {
     if (copy == null) {
       return Optional.empty();
     }
-    if (copy.folder().topicId().equals(id.topicId()) && copy.directory() != from) {
+    if (copy.dir().topicId().equals(id.topicId()) && copy.directory() != from) {
       return Optional.of(copy.directory());
     }
     dropCopy(name, copy);
@@ -104,18 +104,18 @@ final class PartitionsOnDisk {
     Map<PartitionDirectory, ReplicaDirectory> withoutId = new LinkedHashMap<>();
     for (ReplicaDirectory directory : directories) {
       List<PartitionDirectory> removed = new ArrayList<>();
-      for (PartitionDirectory folder : directory.unopened()) {
-        PartitionImage partition = ours(image, folder.name(), folder.topicId());
+      for (PartitionDirectory dir : directory.unopened()) {
+        PartitionImage partition = ours(image, dir.name(), dir.topicId());
         if (partition != null) {
-          keep(directory, folder, partition.directoryOf(host.brokerId()));
-        } else if (folder.topicId().equals(Uuid.ZERO_UUID)) {
-          withoutId.put(folder, directory);
-        } else if (DeletedTopic.keepsFiles(image, folder.topicId()) && !Rollback.isPending(image)) {
-          host.onDisk(directory, () -> directory.keepDeleted(folder.name(), folder.topicId()));
-        } else if (wasRemoved(image, folder)) {
-          removed.add(folder);
+          keep(directory, dir, partition.directoryOf(host.brokerId()));
+        } else if (dir.topicId().equals(Uuid.ZERO_UUID)) {
+          withoutId.put(dir, directory);
+        } else if (DeletedTopic.keepsFiles(image, dir.topicId()) && !Rollback.isPending(image)) {
+          host.onDisk(directory, () -> directory.keepDeleted(dir.name(), dir.topicId()));
+        } else if (wasRemoved(image, dir)) {
+          removed.add(dir);
         } else {
-          setAside(directory, folder.name(), NOT_REMOVED);
+          setAside(directory, dir.name(), NOT_REMOVED);
         }
       }
       if (!removed.isEmpty()) {
@@ -123,24 +123,23 @@ final class PartitionsOnDisk {
       }
     }
     withoutId.forEach(
-        (folder, directory) ->
-            host.onDisk(directory, () -> repairOrSetAside(image, directory, folder)));
+        (dir, directory) -> host.onDisk(directory, () -> repairOrSetAside(image, directory, dir)));
     copies.values().removeIf(copy -> !sortOutCopy(image, copy));
   }
 
   /** Returns whether the move may continue. Without its source, a copy is all that is left. */
   private boolean sortOutCopy(ClusterImage image, Found copy) {
-    PartitionDirectory folder = copy.folder();
-    boolean isOurs = ours(image, folder.name(), folder.topicId()) != null;
+    PartitionDirectory directory = copy.dir();
+    boolean isOurs = ours(image, directory.name(), directory.topicId()) != null;
     if (isOurs
-        && (has(idOf(folder)) || !directories.stream().allMatch(ReplicaDirectory::isOnline))) {
+        && (has(idOf(directory)) || !directories.stream().allMatch(ReplicaDirectory::isOnline))) {
       return true;
     }
-    if (!isOurs && wasRemoved(image, folder)) {
-      dropCopy(folder.name(), copy);
+    if (!isOurs && wasRemoved(image, directory)) {
+      dropCopy(directory.name(), copy);
     } else {
       String why = isOurs ? "the log that it was copied from is missing" : NOT_REMOVED;
-      host.onDisk(copy.directory(), () -> copy.directory().setCopyAside(folder.name(), why));
+      host.onDisk(copy.directory(), () -> copy.directory().setCopyAside(directory.name(), why));
     }
     return false;
   }
@@ -151,15 +150,14 @@ final class PartitionsOnDisk {
    * topic with that name, so an in-sync replica on another broker is the better source.
    */
   private void repairOrSetAside(
-      ClusterImage image, ReplicaDirectory directory, PartitionDirectory folder)
-      throws IOException {
-    TopicPartition name = folder.name();
+      ClusterImage image, ReplicaDirectory directory, PartitionDirectory dir) throws IOException {
+    TopicPartition name = dir.name();
     TopicImage topic = image.topic(name.topic());
     PartitionImage partition = topic == null ? null : ours(image, name, topic.id());
     if (partition != null) {
       TopicIdPartition id = new TopicIdPartition(topic.id(), name.partition());
-      boolean isTorn = Files.exists(folder.path().resolve(LogFiles.PARTITION_METADATA));
-      if (!has(id) && (isTorn || isOnlySource(directory, folder, partition))) {
+      boolean isTorn = Files.exists(dir.path().resolve(LogFiles.PARTITION_METADATA));
+      if (!has(id) && (isTorn || isOnlySource(directory, dir, partition))) {
         untaken.put(id, directory);
         directory.repairTopicId(name, topic.id());
         return;
@@ -173,13 +171,13 @@ final class PartitionsOnDisk {
    * checkpoints then show whether it had records.
    */
   private boolean isOnlySource(
-      ReplicaDirectory directory, PartitionDirectory folder, PartitionImage partition) {
+      ReplicaDirectory directory, PartitionDirectory dir, PartitionImage partition) {
     try {
       return partition.isr().stream().allMatch(broker -> broker == host.brokerId())
-          && (directory.cleanStopEpoch().isPresent() || ClosedLog.hasRecords(folder.path()))
-          && ClosedLog.latestEpoch(folder.path()) <= partition.leaderEpoch();
+          && (directory.cleanStopEpoch().isPresent() || ClosedLog.hasRecords(dir.path()))
+          && ClosedLog.latestEpoch(dir.path()) <= partition.leaderEpoch();
     } catch (IOException e) {
-      LOG.warn("Can't read the log in {}: {}.", folder.path(), FileErrors.describe(e));
+      LOG.warn("Can't read the log in {}: {}.", dir.path(), FileErrors.describe(e));
       return true; // or an empty log would replace it
     }
   }
@@ -197,40 +195,41 @@ final class PartitionsOnDisk {
         : null;
   }
 
-  private boolean wasRemoved(ClusterImage image, PartitionDirectory folder) {
+  private boolean wasRemoved(ClusterImage image, PartitionDirectory directory) {
     if (Rollback.isPending(image)) {
       return false; // the lost changes may have brought the replica back
     }
-    if (image.topic(folder.topicId()) == null) {
-      return image.removals().hasTopic(folder.topicId());
+    if (image.topic(directory.topicId()) == null) {
+      return image.removals().hasTopic(directory.topicId());
     }
     try {
-      return known(image, folder.name(), folder.topicId()) != null
+      return known(image, directory.name(), directory.topicId()) != null
           && image
               .removals()
-              .hasReplica(idOf(folder), host.brokerId(), ClosedLog.latestEpoch(folder.path()));
+              .hasReplica(
+                  idOf(directory), host.brokerId(), ClosedLog.latestEpoch(directory.path()));
     } catch (IOException e) {
-      LOG.warn("Can't read the leader epochs in {}: {}.", folder.path(), FileErrors.describe(e));
+      LOG.warn("Can't read the leader epochs in {}: {}.", directory.path(), FileErrors.describe(e));
       return false;
     }
   }
 
-  private static TopicIdPartition idOf(PartitionDirectory folder) {
-    return new TopicIdPartition(folder.topicId(), folder.name().partition());
+  private static TopicIdPartition idOf(PartitionDirectory directory) {
+    return new TopicIdPartition(directory.topicId(), directory.name().partition());
   }
 
   /**
    * Two log directories have a partition after an interrupted move, or after somebody copied it.
    * The longer log counts, and of two equal ones the one that the controller knows.
    */
-  private void keep(ReplicaDirectory directory, PartitionDirectory folder, Uuid assigned) {
-    TopicIdPartition id = idOf(folder);
+  private void keep(ReplicaDirectory directory, PartitionDirectory dir, Uuid assigned) {
+    TopicIdPartition id = idOf(dir);
     ReplicaDirectory other = untaken.putIfAbsent(id, directory);
     if (other != null) {
-      int order = compare(folder.path(), other.path().resolve(folder.path().getFileName()));
+      int order = compare(dir.path(), other.path().resolve(dir.path().getFileName()));
       boolean isBetter = order == 0 ? directory.id().equals(assigned) : order > 0;
       ReplicaDirectory unused = isBetter ? untaken.put(id, directory) : directory;
-      setAside(unused, folder.name(), "the replica is in " + untaken.get(id));
+      setAside(unused, dir.name(), "the replica is in " + untaken.get(id));
     }
   }
 

@@ -17,15 +17,15 @@ import milena.transaction.message.TransactionRequest.AfterMarkers;
 import milena.transaction.message.TransactionRequest.Describe;
 import milena.transaction.message.TransactionRequest.End;
 import milena.transaction.message.TransactionResponse;
-import milena.transaction.message.TransactionResponse.Refused;
+import milena.transaction.message.TransactionResponse.Rejected;
 import milena.transaction.message.TransactionView;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Stores the state of a transactional id as a record of {@code __transaction_state}. */
 final class StoredTransaction
     implements CoordinatorState<TransactionRequest, TransactionResponse, TransactionView> {
-  private static final Refused NOTHING_TO_COMMIT = new Refused(Errors.INVALID_TXN_STATE);
-  private static final Refused ASK_AGAIN = new Refused(Errors.CONCURRENT_TRANSACTIONS);
+  private static final Rejected NOTHING_TO_COMMIT = new Rejected(Errors.INVALID_TXN_STATE);
+  private static final Rejected ASK_AGAIN = new Rejected(Errors.CONCURRENT_TRANSACTIONS);
 
   private final String transactionalId;
   private final int coordinatorEpoch;
@@ -80,7 +80,7 @@ final class StoredTransaction
     if (request instanceof AfterMarkers && awaitsMarkers(metadata)) {
       waiting = waiting.isEmpty() ? new ArrayList<>(1) : waiting;
       waiting.add(new Waiting(request, from, kind.time.hiResClockMs() + kind.maxWaitMs));
-      return Decision.answer(List.of());
+      return Decision.respond(List.of());
     }
     TransactionDecision decided = decide(metadata, request);
     boolean isStored = decided.store();
@@ -97,7 +97,7 @@ final class StoredTransaction
     TransactionMetadata state = decided.state();
     TransactionMetadata before = metadata;
     if (!isStored && state == before) {
-      return Decision.answer(replies);
+      return Decision.respond(replies);
     }
     List<StoredRecord> records =
         isStored
@@ -156,7 +156,7 @@ final class StoredTransaction
     while (nextDeadlineMs() <= kind.time.hiResClockMs()) {
       late.add(new Reply<>(nextWaiting().from(), ASK_AGAIN));
     }
-    return Decision.answer(late);
+    return Decision.respond(late);
   }
 
   @Override

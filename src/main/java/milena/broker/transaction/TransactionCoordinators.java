@@ -10,7 +10,7 @@ import milena.transaction.TransactionRecords;
 import milena.transaction.message.TransactionMetadata;
 import milena.transaction.message.TransactionRequest;
 import milena.transaction.message.TransactionResponse;
-import milena.transaction.message.TransactionResponse.Refused;
+import milena.transaction.message.TransactionResponse.Rejected;
 import milena.transaction.message.TransactionView;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
@@ -60,8 +60,8 @@ public class TransactionCoordinators
   }
 
   @Override
-  public TransactionResponse refused(Errors error) {
-    return new Refused(error);
+  public TransactionResponse rejected(Errors error) {
+    return new Rejected(error);
   }
 
   private final class LoadedTransactions

@@ -68,17 +68,18 @@ public abstract class ClientCommand extends OutputCommand {
   protected void reportEach(
       String done,
       String field,
-      Map<String, ? extends KafkaFuture<?>> answers,
+      Map<String, ? extends KafkaFuture<?>> responses,
       Set<Class<? extends Throwable>> fine) {
     List<String> names = new ArrayList<>();
     List<String> failures = new ArrayList<>();
-    for (Map.Entry<String, ? extends KafkaFuture<?>> answer : new TreeMap<>(answers).entrySet()) {
+    for (Map.Entry<String, ? extends KafkaFuture<?>> response :
+        new TreeMap<>(responses).entrySet()) {
       try {
-        await(answer.getValue());
-        names.add(answer.getKey());
+        await(response.getValue());
+        names.add(response.getKey());
       } catch (KafkaException e) {
         if (!fine.contains(e.getClass())) {
-          failures.add(new ClientErrors(cluster).about(answer.getKey(), e));
+          failures.add(new ClientErrors(cluster).about(response.getKey(), e));
         }
       }
     }

@@ -60,11 +60,11 @@ public final class OffsetQueries {
 
   private static Map<TopicPartition, Long> list(
       Admin admin, Collection<TopicPartition> partitions, OffsetSpec which) {
-    Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
-    partitions.forEach(p -> asked.put(p, which));
+    Map<TopicPartition, OffsetSpec> requested = new HashMap<>();
+    partitions.forEach(p -> requested.put(p, which));
     Map<TopicPartition, Long> offsets = new HashMap<>();
-    if (!asked.isEmpty()) {
-      await(admin.listOffsets(asked).all()).forEach((p, info) -> offsets.put(p, info.offset()));
+    if (!requested.isEmpty()) {
+      await(admin.listOffsets(requested).all()).forEach((p, info) -> offsets.put(p, info.offset()));
     }
     return offsets;
   }

@@ -64,22 +64,22 @@ public abstract class OutputCommand implements Callable<Integer> {
   }
 
   /** Prints a line and a table, or {@code answer} as JSON with {@code --json}. */
-  protected void show(String heading, ResultTable rows, Object answer) {
-    tell(heading, answer);
+  protected void show(String heading, ResultTable rows, Object response) {
+    tell(heading, response);
     if (!json) {
       rows.print(out());
     }
   }
 
-  protected void showJson(Object answer) {
-    out().println(Json.pretty(answer));
+  protected void showJson(Object response) {
+    out().println(Json.pretty(response));
     out().flush();
   }
 
   /** Prints a message, or {@code answer} as JSON with {@code --json}. */
-  protected void tell(String message, Object answer) {
+  protected void tell(String message, Object response) {
     if (json) {
-      showJson(answer);
+      showJson(response);
     } else {
       say(message);
     }

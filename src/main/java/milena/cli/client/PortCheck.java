@@ -21,12 +21,12 @@ import org.apache.kafka.common.utils.Utils;
  * read the first response bytes as a size and run out of memory.
  */
 final class PortCheck {
-  private static final int PATIENCE_MS = 1_000;
+  private static final int TIMEOUT_MS = 1_000;
 
   /** How long to wait for other addresses once a broker has responded, since some may be dead. */
   private static final int LATECOMERS_MS = 200;
 
-  private static final int ANSWER_BYTES_MAX = 1 << 20;
+  private static final int RESPONSE_BYTES_MAX = 1 << 20;
   private static final int HTTP = 0x48545450;
   private static final int TLS_ALERT = 0x1503;
 
@@ -74,13 +74,13 @@ final class PortCheck {
     }
     try (Socket socket = new Socket()) {
       socket.connect(
-          new InetSocketAddress(Utils.getHost(address), Utils.getPort(address)), PATIENCE_MS);
-      socket.setSoTimeout(PATIENCE_MS);
+          new InetSocketAddress(Utils.getHost(address), Utils.getPort(address)), TIMEOUT_MS);
+      socket.setSoTimeout(TIMEOUT_MS);
       socket.getOutputStream().write(apiVersions());
-      DataInputStream answer = new DataInputStream(socket.getInputStream());
-      int size = answer.readInt();
-      if (size >= 0 && size <= ANSWER_BYTES_MAX) {
-        answer.skipNBytes(size);
+      DataInputStream response = new DataInputStream(socket.getInputStream());
+      int size = response.readInt();
+      if (size >= 0 && size <= RESPONSE_BYTES_MAX) {
+        response.skipNBytes(size);
         return Optional.empty();
       }
       return Optional.of(

@@ -26,9 +26,9 @@ public final class Results {
   }
 
   /** Returns an empty map if the user may not ask. */
-  public static <K, V> Map<K, V> ifAllowed(KafkaFuture<Map<K, V>> answer) {
+  public static <K, V> Map<K, V> ifAllowed(KafkaFuture<Map<K, V>> response) {
     try {
-      return await(answer);
+      return await(response);
     } catch (AuthorizationException e) {
       return Map.of();
     }

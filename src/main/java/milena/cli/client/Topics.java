@@ -32,11 +32,11 @@ public final class Topics {
     if (names.isEmpty()) {
       return List.of();
     }
-    Map<String, KafkaFuture<TopicDescription>> asked =
+    Map<String, KafkaFuture<TopicDescription>> requested =
         admin.describeTopics(new TreeSet<>(names)).topicNameValues();
     Map<String, TopicDescription> described = new TreeMap<>();
     for (String name : names) {
-      described.put(name, known(name, asked.get(name)));
+      described.put(name, known(name, requested.get(name)));
     }
     return described.values();
   }
@@ -46,9 +46,9 @@ public final class Topics {
    *
    * @throws CommandFailure when the topic doesn't exist
    */
-  static <T> T known(String name, KafkaFuture<T> answer) {
+  static <T> T known(String name, KafkaFuture<T> response) {
     try {
-      return await(answer);
+      return await(response);
     } catch (UnknownTopicOrPartitionException e) {
       throw new CommandFailure("There is no topic " + name + ".");
     }

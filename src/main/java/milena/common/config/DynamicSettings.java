@@ -18,21 +18,21 @@ record DynamicSettings(ConfigLayers layers, List<Ignored> ignored) {
 
   private record Entry(boolean ofBroker, String name, String value) {}
 
-  static DynamicSettings of(ConfigLayers asked) {
+  static DynamicSettings of(ConfigLayers requested) {
     List<Entry> entries = new ArrayList<>();
     List<Ignored> ignored = new ArrayList<>();
-    new TreeMap<>(asked.ofBroker())
+    new TreeMap<>(requested.ofBroker())
         .forEach((name, value) -> admit(new Entry(true, name, value), entries, ignored));
-    new TreeMap<>(asked.ofCluster())
+    new TreeMap<>(requested.ofCluster())
         .forEach((name, value) -> admit(new Entry(false, name, value), entries, ignored));
-    List<String> conflicts = conflicts(asked, entries);
+    List<String> conflicts = conflicts(requested, entries);
     while (!conflicts.isEmpty() && !entries.isEmpty()) {
-      Entry mostConflicting = mostConflicting(asked, entries, conflicts);
+      Entry mostConflicting = mostConflicting(requested, entries, conflicts);
       entries.remove(mostConflicting);
       ignored.add(new Ignored(mostConflicting.name(), mostConflicting.value(), conflicts.get(0)));
-      conflicts = conflicts(asked, entries);
+      conflicts = conflicts(requested, entries);
     }
-    return new DynamicSettings(layers(asked, entries), List.copyOf(ignored));
+    return new DynamicSettings(layers(requested, entries), List.copyOf(ignored));
   }
 
   private static void admit(Entry entry, List<Entry> entries, List<Ignored> ignored) {
@@ -46,13 +46,13 @@ record DynamicSettings(ConfigLayers layers, List<Ignored> ignored) {
 
   /** The entry whose removal leaves the fewest conflicts, or at least other ones. */
   private static Entry mostConflicting(
-      ConfigLayers asked, List<Entry> entries, List<String> conflicts) {
+      ConfigLayers requested, List<Entry> entries, List<String> conflicts) {
     Entry mostConflicting = entries.get(0);
     int fewest = Integer.MAX_VALUE;
     for (Entry each : entries) {
       List<Entry> others = new ArrayList<>(entries);
       others.remove(each);
-      List<String> left = conflicts(asked, others);
+      List<String> left = conflicts(requested, others);
       int weight = 2 * left.size() + (left.equals(conflicts) ? 1 : 0);
       if (weight < fewest) {
         fewest = weight;
@@ -62,15 +62,15 @@ record DynamicSettings(ConfigLayers layers, List<Ignored> ignored) {
     return mostConflicting;
   }
 
-  private static List<String> conflicts(ConfigLayers asked, List<Entry> entries) {
-    return BrokerConfigParser.conflicts(layers(asked, entries));
+  private static List<String> conflicts(ConfigLayers requested, List<Entry> entries) {
+    return BrokerConfigParser.conflicts(layers(requested, entries));
   }
 
-  private static ConfigLayers layers(ConfigLayers asked, List<Entry> entries) {
+  private static ConfigLayers layers(ConfigLayers requested, List<Entry> entries) {
     Map<String, String> ofCluster = new HashMap<>();
     Map<String, String> ofBroker = new HashMap<>();
     entries.forEach(
         each -> (each.ofBroker() ? ofBroker : ofCluster).put(each.name(), each.value()));
-    return asked.with(ofCluster, ofBroker);
+    return requested.with(ofCluster, ofBroker);
   }
 }

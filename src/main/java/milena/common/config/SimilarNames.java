@@ -31,7 +31,7 @@ public final class SimilarNames {
 
   /** The warning for a setting that isn't among the known ones. */
   public static String unknown(String name, Collection<String> known) {
-    return name + " is unknown and ignored" + question(name, known);
+    return name + " is unknown and ignored" + request(name, known);
   }
 
   /**
@@ -70,7 +70,7 @@ public final class SimilarNames {
   }
 
   /** ". Did you mean x?", or nothing when no name is similar. */
-  static String question(String name, Collection<String> known) {
+  static String request(String name, Collection<String> known) {
     int allowed = Math.min(3, 1 + name.length() / 8);
     String best = null;
     int fewest = allowed + 1;

@@ -34,7 +34,7 @@ public sealed interface TierStore {
    *
    * @param path absolute
    */
-  record Folder(Path path) implements TierStore {
+  record Directory(Path path) implements TierStore {
     @Override
     public String toString() {
       return path.toString();

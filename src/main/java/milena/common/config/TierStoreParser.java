@@ -89,7 +89,7 @@ final class TierStoreParser {
               + " with only letters, digits and . _ - in their names");
     }
     try {
-      return new TierStore.Folder(Path.of(address).toAbsolutePath().normalize());
+      return new TierStore.Directory(Path.of(address).toAbsolutePath().normalize());
     } catch (InvalidPathException e) {
       throw new ConfigException(STORE + ": invalid directory name: " + e.getReason());
     }

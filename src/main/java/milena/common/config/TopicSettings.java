@@ -134,7 +134,7 @@ public final class TopicSettings {
     Setting setting = find(name);
     return setting == null
         ? Optional.of(
-            "Unknown topic config name: " + name + SimilarNames.question(name, TABLE.keySet()))
+            "Unknown topic config name: " + name + SimilarNames.request(name, TABLE.keySet()))
         : setting.problem(name, text);
   }
 

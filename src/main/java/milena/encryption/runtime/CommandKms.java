@@ -45,8 +45,8 @@ final class CommandKms implements Kms {
                 : "the command failed with exit code " + code);
       }
       // Only what is there: a child of the command may keep the pipe open.
-      byte[] answer = output.readNBytes(Math.min(output.available(), ANSWER_BYTES_MAX));
-      return new String(answer, UTF_8).strip();
+      byte[] response = output.readNBytes(Math.min(output.available(), RESPONSE_BYTES_MAX));
+      return new String(response, UTF_8).strip();
     } finally {
       List<ProcessHandle> children = process.descendants().toList();
       process.destroyForcibly();

@@ -30,7 +30,7 @@ final class KeyProblems {
   private final Map<KeyId, NodeKeys.Miss> missed;
   private final int brokerId;
   private KeyFileReader.Version version;
-  private Optional<String> refusal = Optional.empty();
+  private Optional<String> rejection = Optional.empty();
   private boolean wasReady;
   private boolean awaitsScan;
   private StoredKeys stored;
@@ -58,9 +58,9 @@ final class KeyProblems {
   }
 
   /** Records the controller's response to an announcement. */
-  void onAnswer(Outcome outcome) {
+  void onResponse(Outcome outcome) {
     if (outcome.ok() || outcome.toError() == Errors.UNSUPPORTED_VERSION) {
-      refusal = outcome.ok() ? Optional.empty() : Optional.of(outcome.message());
+      rejection = outcome.ok() ? Optional.empty() : Optional.of(outcome.message());
     }
   }
 
@@ -253,13 +253,13 @@ final class KeyProblems {
   }
 
   private void addOthers(ClusterImage image, Keys keys) {
-    if (needsKeys() && !AnnouncedKeys.isInUse(image) && refusal.isPresent()) {
+    if (needsKeys() && !AnnouncedKeys.isInUse(image) && rejection.isPresent()) {
       add(
           "encryption",
           Kind.KEY_MISSING,
           "Broker %d can't encrypt, so producers wait. %s Or unset %s.",
           brokerId,
-          refusal.get(),
+          rejection.get(),
           LogConfig.ENCRYPTION_KEY);
     }
     if (version != null && version.flaw().isPresent()) {
@@ -335,7 +335,7 @@ final class KeyProblems {
       return Optional.of("it has not read its key file yet");
     }
     if (needsKeys() && !isInUse) {
-      return Optional.of("it can't encrypt yet" + refusal.map(why -> ". " + why).orElse(""));
+      return Optional.of("it can't encrypt yet" + rejection.map(why -> ". " + why).orElse(""));
     }
     if (missesKeys && version != null && version.flaw().isPresent()) {
       return version.flaw().map(flaw -> "its key file lacks keys: " + flaw);

@@ -75,7 +75,7 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
 
   private record TokenChecked(Optional<String> warning, long nextCheckMs) implements Command {}
 
-  private record Answered(Outcome outcome) implements Command {}
+  private record Responded(Outcome outcome) implements Command {}
 
   /**
    * @param blocking reads the file and runs the scan
@@ -162,7 +162,7 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
         .onMessage(Read.class, this::onRead)
         .onMessage(Opened.class, this::onOpened)
         .onMessage(Failed.class, this::onFailed)
-        .onMessage(Answered.class, this::onAnswered)
+        .onMessage(Responded.class, this::onResponded)
         .build();
   }
 
@@ -286,9 +286,9 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
     return review();
   }
 
-  private Behavior<Command> onAnswered(Answered answered) {
+  private Behavior<Command> onResponded(Responded responded) {
     isAsking = false;
-    problems.onAnswer(answered.outcome());
+    problems.onResponse(responded.outcome());
     return review();
   }
 
@@ -339,7 +339,7 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
                       CONTROLLER_TIMEOUT_MS,
                       replyTo -> new AnnounceKeys(brokerId, ids, begins, replyTo)),
               (reply, failure) ->
-                  new Answered(
+                  new Responded(
                       failure == null ? reply.outcome() : Outcome.of(Errors.REQUEST_TIMED_OUT)));
     }
   }

@@ -14,7 +14,7 @@ interface Kms {
   int TIMEOUT_MS = 10_000;
 
   /** The size limit of a response. */
-  int ANSWER_BYTES_MAX = 32 * 1024;
+  int RESPONSE_BYTES_MAX = 32 * 1024;
 
   /**
    * The secret of a wrapped key.

@@ -63,12 +63,12 @@ record VaultKms(String server, String mount, String key, Optional<Path> tokenFil
     return (own.matches() ? own.group(1) + " " : "") + transit("rewrap", wrapped, "ciphertext");
   }
 
-  private String transit(String operation, String wrapped, String answerField) {
+  private String transit(String operation, String wrapped, String responseField) {
     Matcher own = OWN_KEY.matcher(wrapped);
     boolean hasOwn = own.matches();
     String path = String.join("/", mount, operation, hasOwn ? own.group(1) : key);
-    JsonNode answer = call(path, Map.of("ciphertext", hasOwn ? own.group(2) : wrapped));
-    return answer.path("data").path(answerField).asText("");
+    JsonNode response = call(path, Map.of("ciphertext", hasOwn ? own.group(2) : wrapped));
+    return response.path("data").path(responseField).asText("");
   }
 
   /** Looks the token up, and renews it once a third of its TTL has passed. */
@@ -122,7 +122,7 @@ record VaultKms(String server, String mount, String key, Optional<Path> tokenFil
         throw new KeyFailure(address + " responds with status " + status + meaning(status));
       }
       try (InputStream in = call.getInputStream()) {
-        return in.readNBytes(ANSWER_BYTES_MAX);
+        return in.readNBytes(RESPONSE_BYTES_MAX);
       }
     } finally {
       call.disconnect();

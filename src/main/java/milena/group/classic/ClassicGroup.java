@@ -21,8 +21,8 @@ import milena.group.message.GroupRequest.Heartbeat;
 import milena.group.message.GroupRequest.Join;
 import milena.group.message.GroupRequest.Leave;
 import milena.group.message.GroupRequest.Sync;
-import milena.group.message.GroupResponse.HeartbeatAnswered;
-import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupResponse.HeartbeatAccepted;
+import milena.group.message.GroupResponse.Rejected;
 import milena.group.message.GroupResponse.Synced;
 import milena.group.message.GroupTurn;
 import milena.group.message.GroupType;
@@ -138,7 +138,7 @@ public final class ClassicGroup<A> implements GroupMembers<A> {
   @Override
   public void decide(GroupRequest request, A from, GroupTurn<A> turn) {
     if (request instanceof Heartbeat heartbeat) {
-      turn.reply(from, new HeartbeatAnswered(heartbeat(heartbeat, turn.nowMs())));
+      turn.reply(from, new HeartbeatAccepted(heartbeat(heartbeat, turn.nowMs())));
     } else if (request instanceof Join join) {
       admission.join(join, from, turn);
     } else if (request instanceof Sync sync) {
@@ -148,7 +148,7 @@ public final class ClassicGroup<A> implements GroupMembers<A> {
     } else if (request instanceof Describe describe && describe.type() == type()) {
       turn.reply(from, new ClassicDescription<>(members, generation, state()).describe());
     } else {
-      turn.reply(from, new Refused(Errors.GROUP_ID_NOT_FOUND));
+      turn.reply(from, new Rejected(Errors.GROUP_ID_NOT_FOUND));
     }
   }
 
@@ -302,7 +302,7 @@ public final class ClassicGroup<A> implements GroupMembers<A> {
 
   /** Answers all parked requests, so that the members join the group that takes over. */
   public void interrupt(GroupTurn<A> turn) {
-    members.all().forEach(m -> m.refuseParked(Errors.REBALANCE_IN_PROGRESS, m.id(), turn));
+    members.all().forEach(m -> m.rejectParked(Errors.REBALANCE_IN_PROGRESS, m.id(), turn));
   }
 
   private Errors check(String memberId, String instanceId, int itsGeneration) {

@@ -89,7 +89,7 @@ record JoinDecisions<A>(
   /** A static member has restarted and joins without its previous member id. */
   private void replaceStatic(Join join, String oldId, String newId, A from, GroupTurn<A> turn) {
     String oldLeader = members.leader();
-    members.find(oldId).refuseParked(Errors.FENCED_INSTANCE_ID, oldId, turn);
+    members.find(oldId).rejectParked(Errors.FENCED_INSTANCE_ID, oldId, turn);
     Member<A> member = members.replace(oldId, newId);
     rebalance.replaced(oldId, newId);
     member.update(join);

@@ -18,7 +18,7 @@ record LeaveDecisions<A>(Membership<A> members, Rebalance<A> rebalance) {
     for (Leaver leaver : leave.leavers()) {
       Errors error = leaveOne(leaver, turn);
       anyLeft |= error == Errors.NONE;
-      left.add(leaver.answer(error));
+      left.add(leaver.respond(error));
     }
     if (anyLeft && rebalance.state() != ClassicState.EMPTY) {
       rebalance.startOrComplete(turn);

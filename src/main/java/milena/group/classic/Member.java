@@ -134,7 +134,7 @@ final class Member<A> {
    *
    * @param shownId the member id in the response to its join
    */
-  void refuseParked(Errors error, String shownId, GroupTurn<A> turn) {
+  void rejectParked(Errors error, String shownId, GroupTurn<A> turn) {
     if (joining != null) {
       turn.reply(joining, Joined.failed(error, shownId));
     }

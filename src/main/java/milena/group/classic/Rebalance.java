@@ -93,7 +93,7 @@ final class Rebalance<A> {
     Member<A> removed = members.remove(id);
     forget(id);
     if (removed != null) {
-      removed.refuseParked(Errors.UNKNOWN_MEMBER_ID, "", turn);
+      removed.rejectParked(Errors.UNKNOWN_MEMBER_ID, "", turn);
     }
   }
 

@@ -17,10 +17,10 @@ import milena.group.message.GroupRequest.Leave.Leaver;
 import milena.group.message.GroupRequest.Protocol;
 import milena.group.message.GroupRequest.Sync;
 import milena.group.message.GroupResponse;
-import milena.group.message.GroupResponse.HeartbeatAnswered;
+import milena.group.message.GroupResponse.HeartbeatAccepted;
 import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.Left;
-import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupResponse.Rejected;
 import milena.group.message.GroupResponse.Synced;
 import milena.group.message.GroupTurn;
 import milena.group.modern.CurrentAssignment;
@@ -43,7 +43,7 @@ record ClassicMembers(
     Timers timers) {
 
   /** Answers a request of the classic protocol, and rejects any other. */
-  GroupResponse answer(GroupRequest request, GroupDelta<ConsumerMember, TopicIdPartition> delta) {
+  GroupResponse respond(GroupRequest request, GroupDelta<ConsumerMember, TopicIdPartition> delta) {
     if (request instanceof Join join) {
       return join(join, delta);
     } else if (request instanceof Sync sync) {
@@ -53,7 +53,7 @@ record ClassicMembers(
     } else if (request instanceof Leave leave) {
       return leave(leave, delta);
     }
-    return Refused.by(group.type(), request);
+    return Rejected.by(group.type(), request);
   }
 
   // Joining ---------------------------------------------------------------------------------
@@ -159,19 +159,19 @@ record ClassicMembers(
             assignment.assigned().keySet(), protocol.metadata(), turn.topics()));
   }
 
-  private HeartbeatAnswered heartbeat(Heartbeat heartbeat, GroupTurn<?> turn) {
+  private HeartbeatAccepted heartbeat(Heartbeat heartbeat, GroupTurn<?> turn) {
     String id = heartbeat.memberId();
     Errors error = check(id, heartbeat.instanceId(), heartbeat.generation());
     if (error != Errors.NONE) {
-      return new HeartbeatAnswered(error);
+      return new HeartbeatAccepted(error);
     }
     ConsumerMember member = state.member(id);
     timers.extendSession(id, turn.nowMs() + member.classic().sessionTimeoutMs());
     if (!canStep(id)) {
-      return new HeartbeatAnswered(Errors.NONE);
+      return new HeartbeatAccepted(Errors.NONE);
     }
     expectJoin(id, member, turn);
-    return new HeartbeatAnswered(Errors.REBALANCE_IN_PROGRESS);
+    return new HeartbeatAccepted(Errors.REBALANCE_IN_PROGRESS);
   }
 
   /** Whether a join would bring the member closer to its target. */
@@ -211,7 +211,7 @@ record ClassicMembers(
   /** An administrator may also remove members with the consumer protocol. */
   private Left leave(Leave leave, GroupDelta<ConsumerMember, TopicIdPartition> delta) {
     Set<String> leaving = new TreeSet<>();
-    List<MemberResponse> answers = new ArrayList<>();
+    List<MemberResponse> responses = new ArrayList<>();
     for (Leaver leaver : leave.leavers()) {
       Errors error = Errors.NONE;
       String id = leaver.memberId();
@@ -229,11 +229,11 @@ record ClassicMembers(
       if (error == Errors.NONE) {
         leaving.add(id);
       }
-      answers.add(leaver.answer(error));
+      responses.add(leaver.respond(error));
     }
     if (!leaving.isEmpty()) {
       group.remove(leaving, delta);
     }
-    return new Left(answers);
+    return new Left(responses);
   }
 }

@@ -19,7 +19,7 @@ import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.CommitOffsets.OffsetToCommit;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Acknowledged;
-import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupResponse.Rejected;
 import milena.group.message.GroupTopics;
 import milena.group.message.GroupTopics.GroupTopic;
 import milena.group.message.GroupTurn;
@@ -77,7 +77,7 @@ public final class ConsumerGroup<A> extends ModernGroup<A, ConsumerMember, Topic
   }
 
   @Override
-  protected GroupResponse answer(
+  protected GroupResponse respond(
       GroupRequest request, GroupDelta<ConsumerMember, TopicIdPartition> delta) {
     if (request instanceof Heartbeat heartbeat) {
       return heartbeat(heartbeat, delta);
@@ -85,7 +85,7 @@ public final class ConsumerGroup<A> extends ModernGroup<A, ConsumerMember, Topic
       patterns.matched(result, delta);
       return new Acknowledged();
     }
-    return classicMembers.answer(request, delta);
+    return classicMembers.respond(request, delta);
   }
 
   // Heartbeats ------------------------------------------------------------------------------
@@ -94,7 +94,7 @@ public final class ConsumerGroup<A> extends ModernGroup<A, ConsumerMember, Topic
       Heartbeat request, GroupDelta<ConsumerMember, TopicIdPartition> delta) {
     Errors error = admission.check(request);
     if (error != Errors.NONE) {
-      return new Refused(error);
+      return new Rejected(error);
     }
     String id = request.memberId();
     if (request.isLeaving()) {

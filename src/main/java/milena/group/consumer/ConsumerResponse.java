@@ -6,7 +6,7 @@ import milena.group.message.GroupResponse;
 import milena.group.modern.ModernDescription;
 
 /**
- * Defines the responses to {@link ConsumerRequest}s. Errors are a {@link GroupResponse.Refused}.
+ * Defines the responses to {@link ConsumerRequest}s. Errors are a {@link GroupResponse.Rejected}.
  */
 public sealed interface ConsumerResponse extends GroupResponse {
 

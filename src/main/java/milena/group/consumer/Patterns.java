@@ -20,15 +20,15 @@ final class Patterns {
 
   private final ConsumerState state;
   private final int refreshMs;
-  private Set<String> asked = Set.of();
+  private Set<String> requested = Set.of();
 
   /** The names of all topics then. */
-  private Set<String> askedTopics = Set.of();
+  private Set<String> requestedTopics = Set.of();
 
-  private long askedMs;
+  private long requestedMs;
 
   /** Whether the result has come. It is lost when the group has too many requests. */
-  private boolean isAnswered;
+  private boolean hasResponse;
 
   Patterns(ConsumerState state, int refreshMs) {
     this.state = state;
@@ -42,25 +42,25 @@ final class Patterns {
       return Set.of();
     }
     Set<String> topics = turn.topics().names();
-    long sinceMs = turn.nowMs() - askedMs;
-    if (asked.containsAll(patterns)
+    long sinceMs = turn.nowMs() - requestedMs;
+    if (requested.containsAll(patterns)
         && (sinceMs < MIN_INTERVAL_MS
-            || isAnswered
+            || hasResponse
                 && sinceMs < refreshMs
-                && topics.equals(askedTopics)
+                && topics.equals(requestedTopics)
                 && patterns.stream().allMatch(pattern -> state.matched(pattern) != null))) {
       return Set.of();
     }
-    asked = Set.copyOf(patterns);
-    askedTopics = topics;
-    askedMs = turn.nowMs();
-    isAnswered = false;
-    return asked;
+    requested = Set.copyOf(patterns);
+    requestedTopics = topics;
+    requestedMs = turn.nowMs();
+    hasResponse = false;
+    return requested;
   }
 
   /** Stores new results. They change subscriptions, so the group epoch grows. */
   void matched(PatternsMatched result, GroupDelta<?, ?> delta) {
-    isAnswered = true;
+    hasResponse = true;
     boolean isChanged = false;
     for (Entry<String, Set<String>> match : new TreeMap<>(result.matches()).entrySet()) {
       String pattern = match.getKey();
@@ -84,12 +84,12 @@ final class Patterns {
    * due at once when a member subscribes to it again.
    */
   void forgetUnused(GroupDelta<?, ?> delta) {
-    asked = asked.stream().filter(state.subscribedPatterns()::contains).collect(toSet());
+    requested = requested.stream().filter(state.subscribedPatterns()::contains).collect(toSet());
     state.patternRemoval(each -> !state.subscribedPatterns().contains(each)).forEach(delta::write);
   }
 
   /** Forgets what was asked, because the response may be lost. */
   void reset() {
-    asked = Set.of();
+    requested = Set.of();
   }
 }

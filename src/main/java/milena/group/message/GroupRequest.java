@@ -96,7 +96,7 @@ public interface GroupRequest {
 
     /** A static member may be identified by its instance id alone, with an empty member id. */
     public record Leaver(String memberId, String instanceId) {
-      public MemberResponse answer(Errors error) {
+      public MemberResponse respond(Errors error) {
         return new MemberResponse()
             .setMemberId(memberId)
             .setGroupInstanceId(instanceId)

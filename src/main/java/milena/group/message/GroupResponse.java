@@ -11,7 +11,7 @@ import org.apache.kafka.common.message.LeaveGroupResponseData.MemberResponse;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Defines a group's responses: one type per request, and {@link Refused} for all of them. Each
+ * Defines a group's responses: one type per request, and {@link Rejected} for all of them. Each
  * group type but the classic one has a file of its own.
  */
 public interface GroupResponse {
@@ -21,13 +21,13 @@ public interface GroupResponse {
    *
    * @param why for the client; the error's own message where that says it all
    */
-  record Refused(Errors error, String why) implements GroupResponse {
-    public Refused(Errors error) {
+  record Rejected(Errors error, String why) implements GroupResponse {
+    public Rejected(Errors error) {
       this(error, error.message());
     }
 
     /** A group's response to requests that only other group types know. */
-    public static Refused by(GroupType type, GroupRequest request) {
+    public static Rejected by(GroupType type, GroupRequest request) {
       Errors error = Errors.GROUP_ID_NOT_FOUND;
       if (request instanceof Join) {
         error = Errors.INCONSISTENT_GROUP_PROTOCOL;
@@ -36,7 +36,7 @@ public interface GroupResponse {
           || request instanceof Leave) {
         error = Errors.UNKNOWN_MEMBER_ID; // with the other error, classic members end
       }
-      return new Refused(error, "The group is a " + type.displayName() + " group.");
+      return new Rejected(error, "The group is a " + type.displayName() + " group.");
     }
   }
 
@@ -74,7 +74,7 @@ public interface GroupResponse {
     }
   }
 
-  record HeartbeatAnswered(Errors error) implements GroupResponse {}
+  record HeartbeatAccepted(Errors error) implements GroupResponse {}
 
   /** One result for each leaver, in order. */
   record Left(List<MemberResponse> members) implements GroupResponse {

@@ -27,7 +27,7 @@ import org.apache.kafka.common.protocol.Errors;
  * single-threaded state machine. A rebalance happens in the members' heartbeats ({@link #beat}),
  * without a group-wide barrier.
  *
- * <p>A kind implements {@link #answer}, {@link #assign} and {@link #describe}. It overrides other
+ * <p>A kind implements {@link #respond}, {@link #assign} and {@link #describe}. It overrides other
  * methods only where Kafka's protocol for it differs. Its settings for a single group begin with
  * its name, as {@code consumer.session.timeout.ms} does.
  *
@@ -53,7 +53,7 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
   // Per group type ---------------------------------------------------------------------
 
   /** Answers a request other than {@link Describe}, with {@link Refused#by} if it is foreign. */
-  protected abstract GroupResponse answer(GroupRequest request, GroupDelta<M, P> delta);
+  protected abstract GroupResponse respond(GroupRequest request, GroupDelta<M, P> delta);
 
   /** Computes a target assignment for the members as they are now, by member id. */
   protected abstract Map<String, Set<P>> assign(GroupTurn<?> turn);
@@ -70,7 +70,7 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
         from,
         request instanceof Describe describe && describe.type() == type()
             ? describe(description(), turn.topics())
-            : answer(request, delta(turn)));
+            : respond(request, delta(turn)));
   }
 
   protected final GroupDelta<M, P> delta(GroupTurn<?> turn) {

@@ -121,14 +121,14 @@ public final class CommittedOffsets {
         commit.retentionMs() < 0
             ? CommittedOffset.NEVER
             : turn.wallMs() + Math.min(commit.retentionMs(), Long.MAX_VALUE - turn.wallMs());
-    List<Errors> answers = new ArrayList<>(commit.offsets().size());
+    List<Errors> responses = new ArrayList<>(commit.offsets().size());
     for (OffsetToCommit offset : commit.offsets()) {
       String metadata = offset.metadata() == null ? "" : offset.metadata();
       if (metadata.length() > config.metadataMaxLength()) {
-        answers.add(Errors.OFFSET_METADATA_TOO_LARGE);
+        responses.add(Errors.OFFSET_METADATA_TOO_LARGE);
         continue;
       }
-      answers.add(Errors.NONE);
+      responses.add(Errors.NONE);
       CommittedOffset stored =
           new CommittedOffset(
               offset.offset(),
@@ -139,22 +139,22 @@ public final class CommittedOffsets {
               offset.topicId());
       turn.write(event.apply(new OffsetStored(offset.topic(), offset.partition(), stored)));
     }
-    return new OffsetsCommitted(Errors.NONE, answers);
+    return new OffsetsCommitted(Errors.NONE, responses);
   }
 
   /** Returns the requested offsets, or all that are committed. */
   public OffsetsFetched fetch(FetchOffsets fetch) {
-    List<FetchedOffset> answers = new ArrayList<>();
+    List<FetchedOffset> responses = new ArrayList<>();
     if (fetch.partitions() == null) {
       committed.forEach(
-          (at, offset) -> answers.add(fetched(at, offset.offset(), fetch.requireStable())));
+          (at, offset) -> responses.add(fetched(at, offset.offset(), fetch.requireStable())));
     } else {
       for (OffsetQuery query : fetch.partitions()) {
         TopicPartition at = new TopicPartition(query.topic(), query.partition());
-        answers.add(fetched(at, find(at, query.topicId()), fetch.requireStable()));
+        responses.add(fetched(at, find(at, query.topicId()), fetch.requireStable()));
       }
     }
-    return new OffsetsFetched(answers);
+    return new OffsetsFetched(responses);
   }
 
   private FetchedOffset fetched(TopicPartition at, CommittedOffset offset, boolean requireStable) {
@@ -178,18 +178,18 @@ public final class CommittedOffsets {
 
   /** Deletes offsets, except those of topics in use. */
   public OffsetsDeleted delete(DeleteOffsets delete, Predicate<String> isInUse, GroupTurn<?> turn) {
-    List<Errors> answers = new ArrayList<>(delete.partitions().size());
+    List<Errors> responses = new ArrayList<>(delete.partitions().size());
     for (TopicPartition at : delete.partitions()) {
       if (isInUse.test(at.topic())) {
-        answers.add(Errors.GROUP_SUBSCRIBED_TO_TOPIC);
+        responses.add(Errors.GROUP_SUBSCRIBED_TO_TOPIC);
         continue;
       }
-      answers.add(Errors.NONE);
+      responses.add(Errors.NONE);
       if (committed.containsKey(at) || pending.contains(at)) {
         turn.write(new OffsetRemoved(at.topic(), at.partition()));
       }
     }
-    return new OffsetsDeleted(Errors.NONE, answers);
+    return new OffsetsDeleted(Errors.NONE, responses);
   }
 
   /**

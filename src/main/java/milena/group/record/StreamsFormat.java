@@ -61,7 +61,7 @@ final class StreamsFormat {
             fields.tagAlways(0, INT32, each -> inputs(each).validTopology(), -1),
             fields.tagAlways(1, PAIRS, each -> inputs(each).settings(), new TreeMap<>()),
             fields.tag(2, INT32, each -> inputs(each).storedDescription(), -1),
-            fields.tag(3, INT32, each -> inputs(each).refusedDescription(), -1)));
+            fields.tag(3, INT32, each -> inputs(each).rejectedDescription(), -1)));
   }
 
   private static StreamsInputs inputs(GroupEpoch epoch) {

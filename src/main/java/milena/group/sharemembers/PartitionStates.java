@@ -23,7 +23,7 @@ final class PartitionStates {
   private final int retryMs;
 
   /** When the share coordinator was last asked to create states, by topic. */
-  private final Map<Uuid, Long> askedMs = new HashMap<>();
+  private final Map<Uuid, Long> requestedMs = new HashMap<>();
 
   /** How many partitions a topic had when the group first needed it. Not stored. */
   private final Map<Uuid, Integer> firstCounts = new HashMap<>();
@@ -35,7 +35,7 @@ final class PartitionStates {
 
   /** Forgets what was asked, because the response may be lost. */
   void reset() {
-    askedMs.clear();
+    requestedMs.clear();
   }
 
   /** The subscribed partitions without a state, unless the share coordinator is creating it. */
@@ -47,7 +47,7 @@ final class PartitionStates {
         boolean isCared =
             known != null
                 && (known.initialized().contains(k)
-                    || known.initializing().contains(k) && isAsked(topic.id(), turn.nowMs()));
+                    || known.initializing().contains(k) && isRequested(topic.id(), turn.nowMs()));
         if (!isCared) {
           found.add(new TopicIdPartition(topic.id(), k));
         }
@@ -56,8 +56,8 @@ final class PartitionStates {
     return found;
   }
 
-  private boolean isAsked(Uuid topicId, long nowMs) {
-    Long ms = askedMs.get(topicId);
+  private boolean isRequested(Uuid topicId, long nowMs) {
+    Long ms = requestedMs.get(topicId);
     return ms != null && nowMs - ms < retryMs;
   }
 
@@ -68,16 +68,16 @@ final class PartitionStates {
 
   /** The time since the group last asked for states; Long.MAX_VALUE if it waits for none. */
   long waitedMs(long nowMs) {
-    return askedMs.isEmpty() || !isInitializing()
+    return requestedMs.isEmpty() || !isInitializing()
         ? Long.MAX_VALUE
-        : nowMs - Collections.max(askedMs.values());
+        : nowMs - Collections.max(requestedMs.values());
   }
 
   /** Notes that states are being created. A partition keeps its former one until then. */
   Initialization initialize(Set<TopicIdPartition> partitions, GroupDelta<?, ?> delta) {
     Set<TopicIdPartition> added = new HashSet<>();
     for (TopicIdPartition each : partitions) {
-      askedMs.put(each.topicId(), delta.turn().nowMs());
+      requestedMs.put(each.topicId(), delta.turn().nowMs());
       ShareTopic known = state.topics().get(each.topicId());
       GroupTopic topic = delta.topics().find(each.topicId());
       if (known != null && !known.isDeleting()) {

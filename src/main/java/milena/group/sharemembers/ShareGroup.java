@@ -19,7 +19,7 @@ import milena.group.message.GroupRequest.Join;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Acknowledged;
 import milena.group.message.GroupResponse.Joined;
-import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupResponse.Rejected;
 import milena.group.message.GroupTopics;
 import milena.group.message.GroupTopics.GroupTopic;
 import milena.group.message.GroupTurn;
@@ -77,18 +77,18 @@ public final class ShareGroup<A> extends ModernGroup<A, ShareMember, TopicIdPart
   }
 
   @Override
-  protected GroupResponse answer(
+  protected GroupResponse respond(
       GroupRequest request, GroupDelta<ShareMember, TopicIdPartition> delta) {
     if (request instanceof Heartbeat heartbeat) {
       return heartbeat(heartbeat, delta);
     } else if (request instanceof Join join) {
       return Joined.failed(Errors.INCONSISTENT_GROUP_PROTOCOL, join.memberId());
     } else if (request instanceof ResetOffsets reset) {
-      return isEmpty() ? reset(reset.partitions(), delta) : new Refused(Errors.NON_EMPTY_GROUP);
+      return isEmpty() ? reset(reset.partitions(), delta) : new Rejected(Errors.NON_EMPTY_GROUP);
     } else if (request instanceof DeleteStates delete) {
       return isEmpty()
           ? states.delete(delete.topics(), delta)
-          : new Refused(Errors.NON_EMPTY_GROUP);
+          : new Rejected(Errors.NON_EMPTY_GROUP);
     } else if (request instanceof StatesCreated created) {
       states.initialized(created.partitions(), delta);
       hasNewStates = true;
@@ -97,14 +97,14 @@ public final class ShareGroup<A> extends ModernGroup<A, ShareMember, TopicIdPart
       states.deleted(deleted.topics(), delta);
       return new Acknowledged();
     }
-    return Refused.by(type(), request);
+    return Rejected.by(type(), request);
   }
 
   private GroupResponse heartbeat(
       Heartbeat request, GroupDelta<ShareMember, TopicIdPartition> delta) {
     Errors error = admission.check(request);
     if (error != Errors.NONE) {
-      return new Refused(error);
+      return new Rejected(error);
     }
     String id = request.memberId();
     GroupTurn<?> turn = delta.turn();

@@ -5,7 +5,7 @@ import milena.common.TopicIdPartition;
 import milena.group.message.GroupResponse;
 import milena.group.modern.ModernDescription;
 
-/** Defines the responses to {@link ShareRequest}s. Errors are a {@link GroupResponse.Refused}. */
+/** Defines the responses to {@link ShareRequest}s. Errors are a {@link GroupResponse.Rejected}. */
 public sealed interface ShareResponse extends GroupResponse {
 
   /**

@@ -14,7 +14,7 @@ import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.CommitOffsets.OffsetToCommit;
 import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupResponse;
-import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupResponse.Rejected;
 import milena.group.message.GroupTopics;
 import milena.group.message.GroupTurn;
 import milena.group.modern.AssignorFailure;
@@ -75,15 +75,15 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
   }
 
   @Override
-  protected GroupResponse answer(GroupRequest request, GroupDelta<StreamsMember, Task> delta) {
+  protected GroupResponse respond(GroupRequest request, GroupDelta<StreamsMember, Task> delta) {
     if (!(request instanceof Heartbeat heartbeat)) {
-      return topologyDescription.answer(request, delta);
+      return topologyDescription.respond(request, delta);
     }
     Errors error = admission.check(heartbeat);
     if (error == Errors.GROUP_MAX_SIZE_REACHED) {
-      return new Refused(error, "The group has " + admission.maxSize() + " members already.");
+      return new Rejected(error, "The group has " + admission.maxSize() + " members already.");
     } else if (error != Errors.NONE) {
-      return new Refused(error);
+      return new Rejected(error);
     } else if (heartbeat.isLeaving()) {
       noteEnd(heartbeat);
       leave(heartbeat, delta);
@@ -92,20 +92,20 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
     }
     // An application that was stopped may come back with another topology.
     Topology topology = isEmpty() ? heartbeat.topology() : state.topology();
-    Refused refused = check(heartbeat, topology, delta.topics());
-    return refused == null ? heartbeat(heartbeat, topology, delta) : refused;
+    Rejected rejected = check(heartbeat, topology, delta.topics());
+    return rejected == null ? heartbeat(heartbeat, topology, delta) : rejected;
   }
 
   // Heartbeats ------------------------------------------------------------------------------
 
   /** Why a heartbeat doesn't fit the topology; null if it does. */
-  private Refused check(Heartbeat request, Topology topology, GroupTopics topics) {
+  private Rejected check(Heartbeat request, Topology topology, GroupTopics topics) {
     if (topology == null) {
-      return new Refused(Errors.UNKNOWN_MEMBER_ID); // it joins again, and brings its topology
+      return new Rejected(Errors.UNKNOWN_MEMBER_ID); // it joins again, and brings its topology
     }
     Topology its = request.topology();
     if (its != null && its.epoch() >= topology.epoch() && !its.equals(topology)) {
-      return new Refused(
+      return new Rejected(
           Errors.INVALID_REQUEST,
           "The members of the group have another topology. To change it, stop all of them first."
               + " Static members count until their sessions end.");
@@ -113,7 +113,7 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
     ConfiguredTopology now = view.configured(topology, topics);
     return request.owned() == null || !now.isReady() || request.owned().stream().allMatch(now::has)
         ? null
-        : new Refused(Errors.INVALID_REQUEST, "The member has a task that isn't in the topology.");
+        : new Rejected(Errors.INVALID_REQUEST, "The member has a task that isn't in the topology.");
   }
 
   private GroupResponse heartbeat(
@@ -328,7 +328,7 @@ public final class StreamsGroup<A> extends ModernGroup<A, StreamsMember, Task> {
     Map<String, TaskOffsets> offsets = new HashMap<>();
     state.members().keySet().forEach(id -> offsets.put(id, state.offsets(id)));
     return state.topology() == null
-        ? Refused.by(type(), new Describe(type()))
+        ? Rejected.by(type(), new Describe(type()))
         : new Described(description, configured(topics).topology(), offsets);
   }
 

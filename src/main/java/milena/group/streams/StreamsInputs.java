@@ -14,13 +14,13 @@ import milena.group.modern.ModernEvent.GroupEpoch.Inputs;
  * @param settings the configs that the assignment follows
  * @param storedDescription the topology epoch whose description the plugin has; -1 for none, -2 if
  *     that isn't sure
- * @param refusedDescription the one that it has rejected for good; -1 for none
+ * @param rejectedDescription the one that it has rejected for good; -1 for none
  */
 public record StreamsInputs(
     int validTopology,
     SortedMap<String, String> settings,
     int storedDescription,
-    int refusedDescription)
+    int rejectedDescription)
     implements Inputs {
 
   static final StreamsInputs NONE = new StreamsInputs(-1, Collections.emptySortedMap(), -1, -1);
@@ -30,10 +30,10 @@ public record StreamsInputs(
   }
 
   StreamsInputs with(int topologyEpoch, SortedMap<String, String> inForce) {
-    return new StreamsInputs(topologyEpoch, inForce, storedDescription, refusedDescription);
+    return new StreamsInputs(topologyEpoch, inForce, storedDescription, rejectedDescription);
   }
 
-  StreamsInputs described(int stored, int refused) {
-    return new StreamsInputs(validTopology, settings, stored, refused);
+  StreamsInputs described(int stored, int rejected) {
+    return new StreamsInputs(validTopology, settings, stored, rejected);
   }
 }

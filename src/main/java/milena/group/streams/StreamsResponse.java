@@ -7,7 +7,9 @@ import milena.group.message.GroupResponse;
 import milena.group.modern.ModernDescription;
 import milena.group.streams.Topology.InternalTopic;
 
-/** Defines the responses to {@link StreamsRequest}s. Errors are a {@link GroupResponse.Refused}. */
+/**
+ * Defines the responses to {@link StreamsRequest}s. Errors are a {@link GroupResponse.Rejected}.
+ */
 public sealed interface StreamsResponse extends GroupResponse {
 
   /**

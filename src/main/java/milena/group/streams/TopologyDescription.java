@@ -7,7 +7,7 @@ import milena.group.message.GroupRequest.Delete;
 import milena.group.message.GroupRequest.Join;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Acknowledged;
-import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupResponse.Rejected;
 import milena.group.message.GroupTurn;
 import milena.group.message.GroupType;
 import milena.group.modern.GroupDelta;
@@ -46,7 +46,7 @@ final class TopologyDescription {
   private StreamsInputs inMemory = StreamsInputs.NONE;
 
   private long pauseMs = BACKOFF_MS.initial();
-  private long nextQuestionMs = Long.MIN_VALUE;
+  private long nextRequestMs = Long.MIN_VALUE;
   private long nextJoinMs = Long.MIN_VALUE;
 
   TopologyDescription(StreamsState state, boolean hasPlugin) {
@@ -69,7 +69,7 @@ final class TopologyDescription {
   /** Whether the response to this heartbeat asks for the description. If so, a pause begins. */
   boolean asks(StreamsRequest.Heartbeat request, GroupTurn<?> turn) {
     int epoch = state.topology().epoch();
-    boolean isSettled = epoch == storedEpoch() || epoch == known().refusedDescription();
+    boolean isSettled = epoch == storedEpoch() || epoch == known().rejectedDescription();
     return request.version() >= 1
         && epoch >= 0
         && !isSettled
@@ -79,17 +79,17 @@ final class TopologyDescription {
 
   /** False if a pause is still going on. The clock's last digits spread the pauses of groups. */
   private boolean beginPause(GroupTurn<?> turn) {
-    if (turn.nowMs() < nextQuestionMs) {
+    if (turn.nowMs() < nextRequestMs) {
       return false;
     }
-    nextQuestionMs = turn.nowMs() + pauseMs * (80 + turn.wallMs() % 41) / 100;
+    nextRequestMs = turn.nowMs() + pauseMs * (80 + turn.wallMs() % 41) / 100;
     pauseMs = BACKOFF_MS.next(pauseMs);
     return true;
   }
 
   private void endPauses() {
     pauseMs = BACKOFF_MS.initial();
-    nextQuestionMs = Long.MIN_VALUE;
+    nextRequestMs = Long.MIN_VALUE;
   }
 
   /** An empty group has taken another topology, which may have the same epoch as the last. */
@@ -101,7 +101,7 @@ final class TopologyDescription {
   }
 
   /** Answers any request but a heartbeat. */
-  GroupResponse answer(GroupRequest request, GroupDelta<?, ?> delta) {
+  GroupResponse respond(GroupRequest request, GroupDelta<?, ?> delta) {
     boolean isInTheWay = state.members().isEmpty() && mayBeInPlugin();
     if (request instanceof Update update) {
       return update(update, delta);
@@ -121,13 +121,13 @@ final class TopologyDescription {
     } else if (isInTheWay && (request instanceof Delete || request instanceof Expire)) {
       return beginDeletion(delta);
     }
-    return Refused.by(GroupType.STREAMS, request);
+    return Rejected.by(GroupType.STREAMS, request);
   }
 
   /** A classic member wants the name of the empty group. */
   private GroupResponse join(GroupDelta<?, ?> delta) {
     if (delta.turn().nowMs() < nextJoinMs) {
-      return new Refused(Errors.REBALANCE_IN_PROGRESS);
+      return new Rejected(Errors.REBALANCE_IN_PROGRESS);
     }
     nextJoinMs = delta.turn().nowMs() + JOIN_PAUSE_MS;
     return beginDeletion(delta);
@@ -141,9 +141,9 @@ final class TopologyDescription {
   private GroupResponse update(Update update, GroupDelta<?, ?> delta) {
     Topology topology = state.topology();
     if (topology == null || state.member(update.memberId()) == null) {
-      return new Refused(Errors.UNKNOWN_MEMBER_ID);
+      return new Rejected(Errors.UNKNOWN_MEMBER_ID);
     } else if (update.topologyEpoch() != topology.epoch()) {
-      return new Refused(
+      return new Rejected(
           Errors.INVALID_REQUEST, "The group has topology epoch " + topology.epoch() + ".");
     }
     noteStored(UNSURE, delta);
@@ -173,11 +173,11 @@ final class TopologyDescription {
   }
 
   private void noteStored(int stored, GroupDelta<?, ?> delta) {
-    note(stored, known().refusedDescription(), delta);
+    note(stored, known().rejectedDescription(), delta);
   }
 
-  private void note(int stored, int refused, GroupDelta<?, ?> delta) {
-    StreamsInputs after = known().described(stored, refused);
+  private void note(int stored, int rejected, GroupDelta<?, ?> delta) {
+    StreamsInputs after = known().described(stored, rejected);
     if (hasPlugin) {
       write(after, delta);
     } else {

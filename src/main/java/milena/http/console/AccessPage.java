@@ -76,10 +76,10 @@ record AccessPage(boolean secured, List<User> users, List<Rule> rules, List<Quot
         .setPermissionType(AclPermissionType.ANY.code());
   }
 
-  private static List<Rule> rules(DescribeAclsResponseData answer) {
-    HttpFailure.check(answer.errorCode(), answer.errorMessage());
+  private static List<Rule> rules(DescribeAclsResponseData response) {
+    HttpFailure.check(response.errorCode(), response.errorMessage());
     List<Rule> rules = new ArrayList<>();
-    for (var resource : answer.resources()) {
+    for (var resource : response.resources()) {
       for (var rule : resource.acls()) {
         rules.add(
             new Rule(
@@ -105,12 +105,12 @@ record AccessPage(boolean secured, List<User> users, List<Rule> rules, List<Quot
   }
 
   private static List<User> users(ClusterAccess cluster, int self) {
-    DescribeUserScramCredentialsResponseData answer =
+    DescribeUserScramCredentialsResponseData response =
         BrokerQueries.one(
             cluster.call(
                 self, new DescribeUserScramCredentialsRequestData().setUsers(null), (short) 0));
-    HttpFailure.check(answer.errorCode(), answer.errorMessage());
-    return answer.results().stream()
+    HttpFailure.check(response.errorCode(), response.errorMessage());
+    return response.results().stream()
         .map(
             user ->
                 new User(
@@ -124,10 +124,10 @@ record AccessPage(boolean secured, List<User> users, List<Rule> rules, List<Quot
   }
 
   private static List<Quota> quotas(ClusterAccess cluster, int self) {
-    DescribeClientQuotasResponseData answer =
+    DescribeClientQuotasResponseData response =
         BrokerQueries.one(cluster.call(self, new DescribeClientQuotasRequestData(), (short) 1));
-    HttpFailure.check(answer.errorCode(), answer.errorMessage());
-    return answer.entries().stream()
+    HttpFailure.check(response.errorCode(), response.errorMessage());
+    return response.entries().stream()
         .map(
             entry ->
                 new Quota(

@@ -62,14 +62,14 @@ record BrokerList(Integer controller, List<Voter> voters, List<Row> brokers) {
     for (String topic : TopicList.visible(cluster, image.topics().values())) {
       image.topic(topic).partitions().forEach(partition -> count(partition, counts));
     }
-    Map<Integer, DescribeLogDirsResponseData> answers =
+    Map<Integer, DescribeLogDirsResponseData> responses =
         TopicList.seesDisks(cluster)
             ? BrokerQueries.directories(cluster, BrokerQueries.live(image), List.of())
             : Map.of();
     List<Row> rows = new ArrayList<>();
     for (BrokerImage broker : new TreeMap<>(image.brokers()).values()) {
       int[] its = counts.getOrDefault(broker.id(), new int[3]);
-      DescribeLogDirsResponseData disks = answers.get(broker.id());
+      DescribeLogDirsResponseData disks = responses.get(broker.id());
       rows.add(
           new Row(
               broker.id(),
@@ -105,8 +105,8 @@ record BrokerList(Integer controller, List<Voter> voters, List<Row> brokers) {
         .collect(Collectors.joining(", "));
   }
 
-  private static List<Disk> disks(DescribeLogDirsResponseData answer) {
-    return answer.results().stream()
+  private static List<Disk> disks(DescribeLogDirsResponseData response) {
+    return response.results().stream()
         .map(
             disk ->
                 new Disk(
@@ -125,11 +125,12 @@ record BrokerList(Integer controller, List<Voter> voters, List<Row> brokers) {
       return new BrokerList(null, List.of(), rows);
     }
     List<Integer> live = BrokerQueries.live(cluster.image());
-    Map<Integer, List<Integer>> asked = live.isEmpty() ? Map.of() : Map.of(live.get(0), List.of(0));
-    for (DescribeQuorumResponseData answer :
-        BrokerQueries.followers(cluster, Topic.CLUSTER_METADATA_TOPIC_NAME, asked)) {
-      if (answer.errorCode() == Errors.NONE.code() && !answer.topics().isEmpty()) {
-        var quorum = answer.topics().get(0).partitions().get(0);
+    Map<Integer, List<Integer>> requested =
+        live.isEmpty() ? Map.of() : Map.of(live.get(0), List.of(0));
+    for (DescribeQuorumResponseData response :
+        BrokerQueries.followers(cluster, Topic.CLUSTER_METADATA_TOPIC_NAME, requested)) {
+      if (response.errorCode() == Errors.NONE.code() && !response.topics().isEmpty()) {
+        var quorum = response.topics().get(0).partitions().get(0);
         long end =
             quorum.currentVoters().stream().mapToLong(ReplicaState::logEndOffset).max().orElse(0);
         return new BrokerList(

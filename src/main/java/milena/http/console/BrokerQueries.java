@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import milena.client.BrokerClient;
 import milena.common.Keyed;
 import milena.common.TaggedField;
-import milena.kafka.api.Answers;
+import milena.kafka.api.Responses;
 import milena.kafka.api.share.group.LostDeadLetters;
 import milena.lag.ClusterOffsets;
 import milena.lag.GroupSurvey;
@@ -51,10 +51,10 @@ public final class BrokerQueries {
   /** Asks several brokers at the same time. Those that fail are left out. */
   static <R> Map<Integer, R> each(
       Collection<Integer> brokers, Function<Integer, CompletionStage<R>> ask) {
-    Map<Integer, R> answers =
-        Answers.byKey(brokers, broker -> ask.apply(broker).exceptionally(failure -> null)).join();
-    answers.values().removeIf(Objects::isNull);
-    return answers;
+    Map<Integer, R> responses =
+        Responses.byKey(brokers, broker -> ask.apply(broker).exceptionally(failure -> null)).join();
+    responses.values().removeIf(Objects::isNull);
+    return responses;
   }
 
   /**
@@ -67,7 +67,7 @@ public final class BrokerQueries {
     return each(
         brokers,
         broker ->
-            impatient(cluster)
+            withShortTimeout(cluster)
                 .call(broker, directoriesRequest(topics), DIRECTORIES_VERSION)
                 .thenApply(DescribeLogDirsResponseData.class::cast));
   }
@@ -92,43 +92,43 @@ public final class BrokerQueries {
     return each(
             byLeader.keySet(),
             leader ->
-                impatient(cluster)
+                withShortTimeout(cluster)
                     .call(leader, quorumRequest(topic, byLeader.get(leader)), QUORUM_VERSION)
                     .thenApply(DescribeQuorumResponseData.class::cast))
         .values();
   }
 
   private static DescribeQuorumRequestData quorumRequest(String topic, List<Integer> partitions) {
-    TopicData asked = new TopicData().setTopicName(topic);
+    TopicData requested = new TopicData().setTopicName(topic);
     partitions.forEach(
-        index -> asked.partitions().add(new PartitionData().setPartitionIndex(index)));
-    return new DescribeQuorumRequestData().setTopics(List.of(asked));
+        index -> requested.partitions().add(new PartitionData().setPartitionIndex(index)));
+    return new DescribeQuorumRequestData().setTopics(List.of(requested));
   }
 
   /** Asks the cluster for offsets. Brokers that fail or are too slow are left out. */
   static ClusterOffsets offsets(ClusterAccess cluster) {
-    return new ClusterOffsets(impatient(cluster), cluster::image);
+    return new ClusterOffsets(withShortTimeout(cluster), cluster::image);
   }
 
   /** Asks the cluster about groups, in the same way. */
   static GroupSurvey groups(ClusterAccess cluster) {
-    return new GroupSurvey(impatient(cluster), offsets(cluster));
+    return new GroupSurvey(withShortTimeout(cluster), offsets(cluster));
   }
 
   /** How many dead-letter records of a share group the brokers that respond have given up. */
-  static long lostLetters(ClusterAccess cluster, String group) {
-    return one(LostDeadLetters.of(group, live(cluster.image()), impatient(cluster)));
+  static long lostDeadLetters(ClusterAccess cluster, String group) {
+    return one(LostDeadLetters.of(group, live(cluster.image()), withShortTimeout(cluster)));
   }
 
-  public static BrokerClient impatient(ClusterAccess cluster) {
+  public static BrokerClient withShortTimeout(ClusterAccess cluster) {
     return cluster.withDefaultTimeout(SHORT_TIMEOUT);
   }
 
   /** Waits for one response, and fails with Kafka's reason. */
   @SuppressWarnings("unchecked")
-  public static <R> R one(CompletionStage<?> answer) {
+  public static <R> R one(CompletionStage<?> response) {
     try {
-      return (R) answer.toCompletableFuture().copy().orTimeout(10, TimeUnit.SECONDS).join();
+      return (R) response.toCompletableFuture().copy().orTimeout(10, TimeUnit.SECONDS).join();
     } catch (CompletionException e) {
       if (e.getCause() instanceof HttpFailure failure) {
         throw failure;

@@ -18,8 +18,8 @@ import milena.access.Requester;
 import milena.common.threads.ThreadFactories;
 import milena.common.threads.Threads;
 import milena.http.HostNames;
-import milena.http.HttpAnswer;
 import milena.http.HttpHandler;
+import milena.http.HttpReply;
 import milena.http.HttpRequest;
 import milena.http.login.LoginQueue;
 import milena.http.login.PasswordLogin;
@@ -96,11 +96,11 @@ public final class Console implements HttpHandler {
   }
 
   @Override
-  public CompletionStage<HttpAnswer> answer(HttpRequest request) {
+  public CompletionStage<HttpReply> respond(HttpRequest request) {
     String path = request.path();
     // With a login, a foreign page gains nothing: the browser doesn't give it the cookie.
     if (login.isEmpty() && !request.foreignHost().map(this::isAdvertised).orElse(true)) {
-      return CompletableFuture.completedFuture(HostNames.refusal());
+      return CompletableFuture.completedFuture(HostNames.rejection());
     }
     if (path.startsWith(API + LIVE)) {
       return CompletableFuture.completedFuture(live(request));
@@ -109,7 +109,7 @@ public final class Console implements HttpHandler {
       return path.equals(LOGIN)
           ? login(request).exceptionally(failure -> failed(path, failure))
           : CompletableFuture.supplyAsync(
-              () -> path.startsWith(API) ? answerApi(request) : ConsoleFiles.answer(request),
+              () -> path.startsWith(API) ? responseApi(request) : ConsoleFiles.respond(request),
               threads);
     } catch (HttpFailure | RejectedExecutionException e) {
       return CompletableFuture.completedFuture(failed(path, e));
@@ -122,8 +122,8 @@ public final class Console implements HttpHandler {
         .anyMatch(endpoint -> endpoint.host().equalsIgnoreCase(host));
   }
 
-  private HttpAnswer answerApi(HttpRequest request) {
-    String question = request.path().substring(API.length());
+  private HttpReply responseApi(HttpRequest request) {
+    String route = request.path().substring(API.length());
     try {
       boolean isPost = request.method().equals("POST");
       if (isPost) {
@@ -131,7 +131,7 @@ public final class Console implements HttpHandler {
       } else if (!request.method().equals("GET")) {
         throw new HttpFailure(405, "The console accepts only GET and POST.");
       }
-      return switch (question) {
+      return switch (route) {
         case "session" -> json(session(request));
         case "logout" -> logout(request);
         default -> {
@@ -139,8 +139,8 @@ public final class Console implements HttpHandler {
           Query query = query(request);
           yield json(
               isPost
-                  ? api.write(cluster, question, query, request.body())
-                  : api.read(cluster, question, query));
+                  ? api.write(cluster, route, query, request.body())
+                  : api.read(cluster, route, query));
         }
       };
     } catch (RuntimeException e) {
@@ -148,15 +148,15 @@ public final class Console implements HttpHandler {
     }
   }
 
-  private static HttpAnswer failed(String path, Throwable failure) {
+  private static HttpReply failed(String path, Throwable failure) {
     Throwable cause = Errors.maybeUnwrapException(failure);
     if (cause instanceof HttpFailure known) {
-      return refused(known);
+      return rejected(known);
     } else if (cause instanceof RejectedExecutionException) {
-      return refused(new HttpFailure(503, "The console is overloaded. Retry shortly."));
+      return rejected(new HttpFailure(503, "The console is overloaded. Retry shortly."));
     }
     LOG.warn("The console failed to serve {}", path, cause);
-    return refused(new HttpFailure(500, "The console has failed. The node's log says why."));
+    return rejected(new HttpFailure(500, "The console has failed. The node's log says why."));
   }
 
   /**
@@ -196,7 +196,7 @@ public final class Console implements HttpHandler {
   }
 
   /** Runs on the event loop, and rejects there whatever needs no hashing. */
-  private CompletionStage<HttpAnswer> login(HttpRequest request) {
+  private CompletionStage<HttpReply> login(HttpRequest request) {
     if (login.isEmpty() || !request.method().equals("POST")) {
       throw HttpFailure.notFound("This login");
     }
@@ -205,19 +205,19 @@ public final class Console implements HttpHandler {
       throw new HttpFailure(403, "The user or the password is too long: the console takes 2 KiB.");
     }
     var from = request.client();
-    var asked = ConsoleApi.json(request.body());
-    String user = asked.path("user").asText();
-    String password = asked.path("password").asText();
+    var requested = ConsoleApi.json(request.body());
+    String user = requested.path("user").asText();
+    String password = requested.path("password").asText();
     return logins
         .submit(from, () -> sessions.begin(user, () -> login.get().check(user, password, from)))
         .thenApply(
             token ->
                 token == null
-                    ? refused(new HttpFailure(403, "The user or the password is wrong."))
+                    ? rejected(new HttpFailure(403, "The user or the password is wrong."))
                     : json(Map.of("user", user)).with("Set-Cookie", cookie(token, "")));
   }
 
-  private HttpAnswer logout(HttpRequest request) {
+  private HttpReply logout(HttpRequest request) {
     if (request.method().equals("POST") && token(request) != null) {
       sessions.end(token(request));
     }
@@ -252,12 +252,12 @@ public final class Console implements HttpHandler {
     return new Requester(user.principal(), request.client(), user.protocol());
   }
 
-  private HttpAnswer live(HttpRequest request) {
-    String question = request.path().substring((API + LIVE).length());
+  private HttpReply live(HttpRequest request) {
+    String route = request.path().substring((API + LIVE).length());
     Query query = query(request);
-    Supplier<Object> page = () -> api.read(access.apply(user(request)), question, query);
+    Supplier<Object> page = () -> api.read(access.apply(user(request)), route, query);
     Supplier<Object> cluster = new LastSummary(() -> access.apply(user(request)));
-    return HttpAnswer.events(
+    return HttpReply.events(
         stream -> {
           LiveUpdates live =
               new LiveUpdates(
@@ -265,7 +265,7 @@ public final class Console implements HttpHandler {
                   cluster,
                   stream,
                   threads,
-                  question.equals(ConsoleApi.START) ? START_PAGE_MS : PAGE_MS);
+                  route.equals(ConsoleApi.START) ? START_PAGE_MS : PAGE_MS);
           live.start();
           return live::stop;
         });
@@ -277,12 +277,11 @@ public final class Console implements HttpHandler {
     return new Query(first);
   }
 
-  private static HttpAnswer json(Object answer) {
-    return HttpAnswer.json(200, ConsoleApi.json(answer)).with("Cache-Control", "no-store");
+  private static HttpReply json(Object response) {
+    return HttpReply.json(200, ConsoleApi.json(response)).with("Cache-Control", "no-store");
   }
 
-  private static HttpAnswer refused(HttpFailure failure) {
-    return HttpAnswer.json(
-        failure.status(), ConsoleApi.json(Map.of("error", failure.getMessage())));
+  private static HttpReply rejected(HttpFailure failure) {
+    return HttpReply.json(failure.status(), ConsoleApi.json(Map.of("error", failure.getMessage())));
   }
 }

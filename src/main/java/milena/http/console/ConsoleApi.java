@@ -56,11 +56,11 @@ final class ConsoleApi {
   }
 
   /**
-   * @param question the path after {@code /api/}
+   * @param route the path after {@code /api/}
    */
-  Object read(ClusterAccess cluster, String question, Query query) {
+  Object read(ClusterAccess cluster, String route, Query query) {
     String name = query.text("name", "");
-    return switch (question) {
+    return switch (route) {
       case "cluster" -> ClusterSummary.of(cluster);
       case START -> StartPage.of(cluster, traffic, disks, clockMs.getAsLong());
       case "topics" -> topics.list(cluster, query);
@@ -75,7 +75,7 @@ final class ConsoleApi {
       case "broker/settings" ->
           SettingsPage.of(cluster, broker(cluster, query), ConfigResource.Type.BROKER, name);
       case "access" -> AccessPage.of(cluster, self);
-      default -> featurePage(question).read(cluster, self, query);
+      default -> featurePage(route).read(cluster, self, query);
     };
   }
 
@@ -87,24 +87,24 @@ final class ConsoleApi {
     return page;
   }
 
-  Object write(ClusterAccess cluster, String question, Query query, byte[] body) {
+  Object write(ClusterAccess cluster, String route, Query query, byte[] body) {
     if (!mayWrite) {
       throw new HttpFailure(
           403, "This console is read-only. Set milena.http.write=true to allow changes.");
     }
     String name = query.text("name", "");
-    JsonNode asked = json(body);
-    return switch (question) {
-      case "topics" -> TopicActions.create(cluster, self, asked);
-      case "topic/records" -> RecordActions.send(cluster, name, asked, clockMs.getAsLong());
+    JsonNode requested = json(body);
+    return switch (route) {
+      case "topics" -> TopicActions.create(cluster, self, requested);
+      case "topic/records" -> RecordActions.send(cluster, name, requested, clockMs.getAsLong());
       case "topic/settings" ->
-          TopicActions.configure(cluster, self, ConfigResource.Type.TOPIC, name, asked);
+          TopicActions.configure(cluster, self, ConfigResource.Type.TOPIC, name, requested);
       case "broker/settings" ->
           TopicActions.configure(
-              cluster, broker(cluster, query), ConfigResource.Type.BROKER, name, asked);
-      case "group/plan" -> GroupReset.plan(cluster, name, asked);
-      case "group/reset" -> GroupReset.execute(cluster, name, asked);
-      default -> throw new HttpFailure(404, "The console can't change " + question + ".");
+              cluster, broker(cluster, query), ConfigResource.Type.BROKER, name, requested);
+      case "group/plan" -> GroupReset.plan(cluster, name, requested);
+      case "group/reset" -> GroupReset.execute(cluster, name, requested);
+      default -> throw new HttpFailure(404, "The console can't change " + route + ".");
     };
   }
 
@@ -128,9 +128,9 @@ final class ConsoleApi {
     throw HttpFailure.invalid("The body must be a JSON object.");
   }
 
-  static String json(Object answer) {
+  static String json(Object response) {
     try {
-      return MAPPER.writeValueAsString(answer);
+      return MAPPER.writeValueAsString(response);
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException(e);
     }

@@ -6,7 +6,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.regex.Pattern;
-import milena.http.HttpAnswer;
+import milena.http.HttpReply;
 import milena.http.HttpRequest;
 
 /**
@@ -28,16 +28,16 @@ final class ConsoleFiles {
 
   private ConsoleFiles() {}
 
-  static HttpAnswer answer(HttpRequest request) {
+  static HttpReply respond(HttpRequest request) {
     if (!request.method().equals("GET")) {
-      return HttpAnswer.text(405, "Files can only be read.");
+      return HttpReply.text(405, "Files can only be read.");
     }
     String path = request.path().equals("/") ? "/index.html" : request.path();
     if (NAME.matcher(path).matches()) {
       try (InputStream file = Console.class.getResourceAsStream("/milena/console" + path)) {
         if (file != null) {
           String type = TYPES.get(path.substring(path.indexOf('.') + 1));
-          return HttpAnswer.of(200, type, Unpooled.wrappedBuffer(file.readAllBytes()))
+          return HttpReply.of(200, type, Unpooled.wrappedBuffer(file.readAllBytes()))
               .with("Content-Security-Policy", POLICY)
               .with("Referrer-Policy", "no-referrer")
               .with("Cache-Control", "no-cache");
@@ -46,6 +46,6 @@ final class ConsoleFiles {
         throw new UncheckedIOException(e);
       }
     }
-    return HttpAnswer.text(404, "There is nothing at " + request.path() + ".");
+    return HttpReply.text(404, "There is nothing at " + request.path() + ".");
   }
 }

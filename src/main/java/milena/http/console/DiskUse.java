@@ -13,7 +13,7 @@ final class DiskUse {
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** A first page comes without sizes rather than late. */
-  private static final long PATIENCE_MS = 100;
+  private static final long TIMEOUT_MS = 100;
 
   private final ClusterAccess cluster;
   private final Executor executor;
@@ -33,7 +33,7 @@ final class DiskUse {
 
   /** The bytes of one copy of each topic, as far as they are known. */
   Map<String, Long> byTopic() {
-    current().completeOnTimeout(null, PATIENCE_MS, TimeUnit.MILLISECONDS).join();
+    current().completeOnTimeout(null, TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
     return known;
   }
 

@@ -41,10 +41,10 @@ final class GroupList {
 
   /** The groups of all coordinators that respond. */
   static List<GroupListing> all(ClusterAccess cluster) {
-    Map<Integer, List<GroupListing>> answers =
+    Map<Integer, List<GroupListing>> responses =
         BrokerQueries.each(
             BrokerQueries.live(cluster.image()), BrokerQueries.groups(cluster)::list);
-    return answers.values().stream().flatMap(List::stream).toList();
+    return responses.values().stream().flatMap(List::stream).toList();
   }
 
   static PagedRows<Row> list(ClusterAccess cluster, Query query) {

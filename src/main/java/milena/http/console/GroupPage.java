@@ -136,7 +136,7 @@ record GroupPage(
         coordinator,
         nowMs,
         lag.records(),
-        lag.group().isShared() ? BrokerQueries.lostLetters(cluster, name) : 0,
+        lag.group().isShared() ? BrokerQueries.lostDeadLetters(cluster, name) : 0,
         group.members().stream().map(GroupPage::member).toList(),
         slow,
         topology(cluster, coordinator, lag.group()),

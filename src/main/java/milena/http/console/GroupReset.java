@@ -104,7 +104,7 @@ record GroupReset(boolean executed, List<Move> moves) {
                   .setPartitionIndex(move.partition())
                   .setCommittedOffset(move.to()));
     }
-    OffsetCommitResponseData answer =
+    OffsetCommitResponseData response =
         BrokerQueries.one(
             cluster.call(
                 GroupPage.coordinator(cluster.image(), group),
@@ -114,7 +114,7 @@ record GroupReset(boolean executed, List<Move> moves) {
                     .setMemberId("")
                     .setTopics(List.copyOf(topics.values())),
                 VERSION));
-    answer.topics().stream()
+    response.topics().stream()
         .flatMap(topic -> topic.partitions().stream())
         .forEach(partition -> check(partition.errorCode()));
     return new GroupReset(true, moves);

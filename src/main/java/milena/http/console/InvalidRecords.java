@@ -30,7 +30,7 @@ record InvalidRecords(long count, String lastReason, long lastTimeMs, boolean re
             ValidationFailuresQuery.send(
                 topic.name(),
                 BrokerQueries.live(cluster.image()),
-                BrokerQueries.impatient(cluster)));
+                BrokerQueries.withShortTimeout(cluster)));
     boolean rejects = ValidationConfig.of(configs).rejects();
     return sum.map(
         each -> new InvalidRecords(each.records(), each.lastReason(), each.lastTimeMs(), rejects));

@@ -31,7 +31,7 @@ final class LiveUpdates {
   private volatile boolean isStopped;
 
   /** The last response or its error; empty until the first has come. */
-  private Map<String, Object> answer = Map.of();
+  private Map<String, Object> response = Map.of();
 
   private String sent;
   private Map<String, Object> summaryBefore;
@@ -55,7 +55,7 @@ final class LiveUpdates {
   }
 
   void start() {
-    repeat(this::answer, 0, intervalMs);
+    repeat(this::response, 0, intervalMs);
     repeat(() -> publish(null), SUMMARY_MS, SUMMARY_MS);
   }
 
@@ -83,7 +83,7 @@ final class LiveUpdates {
   }
 
   /** Waits five times as long as the last query took, unless the cluster's state has changed. */
-  private void answer() {
+  private void response() {
     long began = System.nanoTime();
     Map<String, Object> summary = read("cluster", cluster);
     if (began - dueNanos >= 0 || !summary.equals(summaryBefore)) {
@@ -98,10 +98,10 @@ final class LiveUpdates {
    * @param next null to keep the last response
    */
   private synchronized void publish(Map<String, Object> next) {
-    answer = next == null ? answer : next;
+    response = next == null ? response : next;
     Map<String, Object> event = read("cluster", cluster);
     if (!event.containsKey("error")) {
-      event.putAll(answer);
+      event.putAll(response);
     }
     String now = ConsoleApi.json(event);
     if (!now.equals(sent) && stream.send(now)) {

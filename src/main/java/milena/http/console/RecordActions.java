@@ -67,9 +67,9 @@ final class RecordActions {
     Keyed.add(
         request.topicData(),
         new TopicProduceData().setTopicId(topic.id()).setPartitionData(List.of(data)));
-    ProduceResponseData answer =
+    ProduceResponseData response =
         BrokerQueries.one(cluster.call(partition.leader(), request, VERSION));
-    var produced = answer.responses().iterator().next().partitionResponses().get(0);
+    var produced = response.responses().iterator().next().partitionResponses().get(0);
     HttpFailure.check(produced.errorCode(), produced.errorMessage());
     return Map.of("partition", index, "offset", produced.baseOffset());
   }

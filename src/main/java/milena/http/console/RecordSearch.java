@@ -95,7 +95,7 @@ final class RecordSearch {
         break;
       }
     }
-    return answer(scans, records, backwards);
+    return respond(scans, records, backwards);
   }
 
   private Function<RecordCursor, Optional<DecodedRecord>> matcher(
@@ -134,7 +134,7 @@ final class RecordSearch {
     }
   }
 
-  private static Found answer(
+  private static Found respond(
       List<PartitionScan> scans, List<ShownRecord> records, boolean backwards) {
     String next =
         scans.stream()

@@ -108,17 +108,17 @@ final class Replicas {
 
   /** Returns the sizes of all replicas in the responses, without future replicas. */
   static Map<TopicPartition, Map<Integer, Long>> sizes(
-      Map<Integer, DescribeLogDirsResponseData> answers) {
+      Map<Integer, DescribeLogDirsResponseData> responses) {
     Map<TopicPartition, Map<Integer, Long>> sizes = new HashMap<>();
-    for (var answer : answers.entrySet()) {
-      for (var directory : answer.getValue().results()) {
+    for (var response : responses.entrySet()) {
+      for (var directory : response.getValue().results()) {
         for (var topic : directory.topics()) {
           for (var replica : topic.partitions()) {
             if (!replica.isFutureKey()) {
               TopicPartition name = new TopicPartition(topic.name(), replica.partitionIndex());
               sizes
                   .computeIfAbsent(name, any -> new HashMap<>())
-                  .put(answer.getKey(), replica.partitionSize());
+                  .put(response.getKey(), replica.partitionSize());
             }
           }
         }
@@ -147,9 +147,9 @@ final class Replicas {
     }
 
     Map<Integer, Map<Integer, Distance>> distances = new HashMap<>();
-    for (DescribeQuorumResponseData answer :
+    for (DescribeQuorumResponseData response :
         BrokerQueries.followers(cluster, topic.name(), byLeader)) {
-      answer.topics().stream()
+      response.topics().stream()
           .flatMap(each -> each.partitions().stream())
           .filter(partition -> partition.errorCode() == Errors.NONE.code())
           .forEach(partition -> distances.put(partition.partitionIndex(), distances(partition)));

@@ -32,7 +32,7 @@ record SettingsPage(List<Row> settings) {
    * @param broker the one to ask; a broker knows only its own settings
    */
   static SettingsPage of(ClusterAccess cluster, int broker, ConfigResource.Type type, String name) {
-    DescribeConfigsResponseData answer =
+    DescribeConfigsResponseData response =
         BrokerQueries.one(
             cluster.call(
                 broker,
@@ -46,7 +46,7 @@ record SettingsPage(List<Row> settings) {
                     .setIncludeSynonyms(false)
                     .setIncludeDocumentation(true),
                 VERSION));
-    DescribeConfigsResult result = answer.results().get(0);
+    DescribeConfigsResult result = response.results().get(0);
     HttpFailure.check(result.errorCode(), result.errorMessage());
     return new SettingsPage(
         result.configs().stream()

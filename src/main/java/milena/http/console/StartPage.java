@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import milena.kafka.api.Answers;
+import milena.kafka.api.Responses;
 import milena.lag.GroupLag;
 import milena.lag.GroupListing;
 import milena.lag.GroupSurvey;
@@ -83,13 +83,13 @@ record StartPage(
     Map<GroupListing, Long> records =
         lags.values().stream().collect(Collectors.toMap(GroupLag::group, GroupLag::records));
     Comparator<GroupListing> mostFirst = descending(records::get);
-    List<CompletionStage<GroupLag>> asked =
+    List<CompletionStage<GroupLag>> requested =
         records.keySet().stream()
             .sorted(mostFirst.thenComparing(byName))
             .limit(TIMED_MAX)
             .map(group -> survey.measure(lags.get(group.name())))
             .toList();
-    List<GroupLag> timed = BrokerQueries.one(Answers.all(asked));
+    List<GroupLag> timed = BrokerQueries.one(Responses.all(requested));
     // A group whose time is unknown comes before those that have read everything.
     return timed.stream()
         .map(lag -> new Behind(lag.group().name(), lag.records(), lag.behindMs(nowMs)))

@@ -59,9 +59,9 @@ final class TopicActions {
     }
     CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
     Keyed.add(request.topics(), topic);
-    CreateTopicsResponseData answer =
+    CreateTopicsResponseData response =
         BrokerQueries.one(cluster.call(self, request, CREATE_VERSION));
-    CreatableTopicResult created = answer.topics().iterator().next();
+    CreatableTopicResult created = response.topics().iterator().next();
     HttpFailure.check(created.errorCode(), created.errorMessage());
     return Map.of("name", created.name());
   }
@@ -90,9 +90,9 @@ final class TopicActions {
             .setConfigs(changes);
     IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
     Keyed.add(request.resources(), resource);
-    IncrementalAlterConfigsResponseData answer =
+    IncrementalAlterConfigsResponseData response =
         BrokerQueries.one(cluster.call(broker, request, ALTER_VERSION));
-    var altered = answer.responses().get(0);
+    var altered = response.responses().get(0);
     HttpFailure.check(altered.errorCode(), altered.errorMessage());
     return Map.of("name", name);
   }

@@ -28,10 +28,11 @@ final class TopologySteps {
             .setIncludeTopologyDescription(true);
     return BrokerQueries.each(
             List.of(coordinator),
-            broker -> BrokerQueries.impatient(cluster).call(broker, request, DESCRIBE_VERSION))
+            broker ->
+                BrokerQueries.withShortTimeout(cluster).call(broker, request, DESCRIBE_VERSION))
         .values()
         .stream()
-        .flatMap(answer -> ((StreamsGroupDescribeResponseData) answer).groups().stream())
+        .flatMap(response -> ((StreamsGroupDescribeResponseData) response).groups().stream())
         .flatMap(each -> Stream.ofNullable(each.topologyDescription()))
         .flatMap(TopologySteps::steps)
         .limit(STEPS_MAX)

@@ -21,7 +21,7 @@ final class Traffic {
   private final ClusterAccess cluster;
   private final LongSupplier nanos;
   private Map<TopicPartition, Long> ends;
-  private long askedNanos;
+  private long requestedNanos;
   private Map<String, Double> rates;
 
   /**
@@ -37,11 +37,11 @@ final class Traffic {
    */
   synchronized Map<String, Double> recordsPerSecond() {
     long now = nanos.getAsLong();
-    long passedNanos = now - askedNanos;
+    long passedNanos = now - requestedNanos;
     if (ends == null || passedNanos >= FRESH_NANOS) {
       Map<TopicPartition, Long> before = ends;
       ends = BrokerQueries.one(BrokerQueries.offsets(cluster).ends(partitions()));
-      askedNanos = now;
+      requestedNanos = now;
       rates = before == null || passedNanos > STALE_NANOS ? null : rates(before, passedNanos / 1e9);
     }
     return rates;

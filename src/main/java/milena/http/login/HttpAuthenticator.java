@@ -130,7 +130,7 @@ public final class HttpAuthenticator {
           .exchange(OAUTH, from, null)
           .evaluate(new OAuthBearerClientInitialResponse(token, null).toBytes());
     } catch (SaslException e) {
-      return new SaslOutcome.Refused(e.getMessage());
+      return new SaslOutcome.Rejected(e.getMessage());
     }
   }
 

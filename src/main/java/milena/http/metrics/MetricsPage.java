@@ -13,8 +13,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Predicate;
 import milena.common.threads.ThreadFactories;
 import milena.common.threads.Threads;
-import milena.http.HttpAnswer;
 import milena.http.HttpHandler;
+import milena.http.HttpReply;
 import milena.http.HttpRequest;
 import milena.metrics.Metrics;
 
@@ -44,21 +44,21 @@ public final class MetricsPage implements HttpHandler {
   }
 
   @Override
-  public CompletionStage<HttpAnswer> answer(HttpRequest request) {
+  public CompletionStage<HttpReply> respond(HttpRequest request) {
     if (!request.method().equals("GET")) {
-      return refuse(405, "Metrics can only be read.");
+      return reject(405, "Metrics can only be read.");
     }
     Predicate<String> partitionsOf = partitionsOf(request);
     try {
       return CompletableFuture.supplyAsync(() -> page(partitionsOf), thread);
     } catch (RejectedExecutionException e) {
-      return refuse(
+      return reject(
           503, WAITING_MAX + " other requests are waiting for the metrics. Retry shortly.");
     }
   }
 
-  private static CompletionStage<HttpAnswer> refuse(int status, String reason) {
-    return CompletableFuture.completedFuture(HttpAnswer.text(status, reason));
+  private static CompletionStage<HttpReply> reject(int status, String reason) {
+    return CompletableFuture.completedFuture(HttpReply.text(status, reason));
   }
 
   private static Predicate<String> partitionsOf(HttpRequest request) {
@@ -70,7 +70,7 @@ public final class MetricsPage implements HttpHandler {
     return all ? topic -> true : topics::contains;
   }
 
-  private HttpAnswer page(Predicate<String> partitionsOf) {
+  private HttpReply page(Predicate<String> partitionsOf) {
     sending.removeIf(PageWriter::isClosed);
     if (sending.size() == PAGES_MAX) {
       sending.removeFirst().close();
@@ -79,6 +79,6 @@ public final class MetricsPage implements HttpHandler {
     metrics.read(collected);
     process.read(collected);
     sending.add(new PageWriter(collected));
-    return HttpAnswer.pieces(PageWriter.CONTENT_TYPE, sending.getLast());
+    return HttpReply.pieces(PageWriter.CONTENT_TYPE, sending.getLast());
   }
 }

@@ -39,9 +39,9 @@ public interface Connection {
   /**
    * Counts a response among those bytes until it is written. Any thread may call it.
    *
-   * @param answered completes when the handler responds, or drops these bytes
+   * @param responded completes when the handler responds, or drops these bytes
    */
-  default void willSend(long bytes, CompletionStage<?> answered) {}
+  default void willSend(long bytes, CompletionStage<?> responded) {}
 
   /** The thread that runs this connection's handlers; also for timeouts. */
   ScheduledExecutorService eventLoop();

@@ -24,5 +24,5 @@ public interface RequestBody {
    * Lets the connection's next request start only after this one is answered, although their API
    * {@link ApiHandler#overlaps}. Only for a handler that hasn't returned yet.
    */
-  default void answerFirst() {}
+  default void respondToFirst() {}
 }

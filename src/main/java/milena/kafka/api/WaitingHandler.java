@@ -14,40 +14,40 @@ record WaitingHandler(CompletionStage<ApiRegistry> open) implements ApiHandler<A
 
   @Override
   public CompletionStage<ApiMessage> handle(RequestContext context, ApiMessage request) {
-    CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
+    CompletableFuture<ApiMessage> response = new CompletableFuture<>();
     open.thenAcceptAsync(
         apis -> {
-          if (!answer.isDone()) {
-            forward(apis.find(context.api()), context, request, answer);
+          if (!response.isDone()) {
+            forward(apis.find(context.api()), context, request, response);
           }
         },
         context.connection().eventLoop());
-    return answer;
+    return response;
   }
 
   private static void forward(
       ApiHandler<ApiMessage> handler,
       RequestContext context,
       ApiMessage request,
-      CompletableFuture<ApiMessage> answer) {
+      CompletableFuture<ApiMessage> response) {
     CompletableFuture<? extends ApiMessage> result;
     try {
       result = handler.handle(context, request).toCompletableFuture();
     } catch (RuntimeException e) {
-      answer.completeExceptionally(e);
+      response.completeExceptionally(e);
       return;
     }
-    answer.whenComplete(
+    response.whenComplete(
         (message, failure) -> {
-          if (answer.isCancelled()) {
+          if (response.isCancelled()) {
             result.cancel(false);
           }
         });
     result.whenComplete(
         (message, failure) -> {
           if (failure != null) {
-            answer.completeExceptionally(failure);
-          } else if (!answer.complete(message) && message instanceof AutoCloseable closeable) {
+            response.completeExceptionally(failure);
+          } else if (!response.complete(message) && message instanceof AutoCloseable closeable) {
             Utils.closeQuietly(closeable, "a response to a disconnected client");
           }
         });

@@ -30,7 +30,7 @@ public final class BrokerLogin {
    *
    * @return null when the authentication is complete
    */
-  public byte[] answer(byte[] challenge) throws SaslException {
+  public byte[] respond(byte[] challenge) throws SaslException {
     byte[] message = client.isComplete() ? null : evaluate(challenge);
     if (message == null && !client.isComplete()) {
       throw new SaslException("The other broker ended authentication too early");

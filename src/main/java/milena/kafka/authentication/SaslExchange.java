@@ -30,13 +30,13 @@ public final class SaslExchange {
   /** Evaluates the client's next token. Plugins may block here. */
   public SaslOutcome evaluate(byte[] token) {
     try {
-      byte[] answer = server.evaluateResponse(token);
-      return server.isComplete() ? accepted(answer) : new SaslOutcome.Challenge(answer);
+      byte[] response = server.evaluateResponse(token);
+      return server.isComplete() ? accepted(response) : new SaslOutcome.Challenge(response);
     } catch (SaslAuthenticationException e) {
-      return new SaslOutcome.Refused(e.getMessage());
+      return new SaslOutcome.Rejected(e.getMessage());
     } catch (SaslException | RuntimeException e) {
       LOG.debug("Authentication with {} failed", server.getMechanismName(), e);
-      return new SaslOutcome.Refused(null);
+      return new SaslOutcome.Rejected(null);
     }
   }
 

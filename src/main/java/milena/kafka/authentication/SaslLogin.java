@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import milena.kafka.authentication.SaslOutcome.Accepted;
 import milena.kafka.authentication.SaslOutcome.Challenge;
-import milena.kafka.authentication.SaslOutcome.Refused;
+import milena.kafka.authentication.SaslOutcome.Rejected;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
@@ -25,7 +25,7 @@ public final class SaslLogin {
   public sealed interface Step {}
 
   /** Send the response and read the next request. */
-  public record Answer(ApiMessage response) implements Step {}
+  public record Response(ApiMessage response) implements Step {}
 
   /** Ask the mechanism about the client's token, and pass its outcome to {@link #evaluated}. */
   public record Evaluate(byte[] token) implements Step {}
@@ -34,7 +34,7 @@ public final class SaslLogin {
   public record Finish(ApiMessage response, SaslSession session) implements Step {}
 
   /** Send the response after the delay for failed authentications, and close the connection. */
-  public record Refuse(ApiMessage response, String reason) implements Step {}
+  public record Reject(ApiMessage response, String reason) implements Step {}
 
   private enum Stage {
     VERSIONS_OR_HANDSHAKE,
@@ -89,19 +89,19 @@ public final class SaslLogin {
     SaslHandshakeResponseData response =
         new SaslHandshakeResponseData().setMechanisms(List.copyOf(mechanisms.keySet()));
     if (!mechanisms.containsKey(request.mechanism())) {
-      return new Refuse(
+      return new Reject(
           response.setErrorCode(Errors.UNSUPPORTED_SASL_MECHANISM.code()),
           "it asked for a SASL mechanism that is not enabled");
     }
     mechanism = request.mechanism();
     bareTokens = version == 0;
     stage = Stage.TOKENS;
-    return new Answer(response);
+    return new Response(response);
   }
 
   public Step authenticate(byte[] token) {
     if (renewed != null && !renewed.mechanism().equals(mechanism)) {
-      return refuse(
+      return reject(
           "SASL mechanism '%s' requested by client is not supported for re-authentication of"
                   .formatted(mechanism)
               + " mechanism '%s'".formatted(renewed.mechanism()));
@@ -116,12 +116,12 @@ public final class SaslLogin {
    */
   public Step evaluated(SaslOutcome outcome, long nowMs) {
     if (outcome instanceof Challenge challenge) {
-      return new Answer(response(challenge.token()));
+      return new Response(response(challenge.token()));
     } else if (outcome instanceof Accepted accepted) {
       return finish(accepted, nowMs);
     }
-    String message = ((Refused) outcome).message();
-    return refuse(
+    String message = ((Rejected) outcome).message();
+    return reject(
         message != null
             ? message
             : "Authentication failed during "
@@ -133,7 +133,7 @@ public final class SaslLogin {
   private Step finish(Accepted accepted, long nowMs) {
     KafkaPrincipal principal = accepted.principal();
     if (renewed != null && !renewed.principal().equals(principal)) {
-      return refuse(
+      return reject(
           "Cannot change principals during re-authentication from %s: %s"
               .formatted(name(renewed.principal()), name(principal)));
     }
@@ -163,8 +163,8 @@ public final class SaslLogin {
     return principal.getPrincipalType() + "." + principal.getName();
   }
 
-  private static Step refuse(String message) {
-    return new Refuse(
+  private static Step reject(String message) {
+    return new Reject(
         new SaslAuthenticateResponseData()
             .setErrorCode(Errors.SASL_AUTHENTICATION_FAILED.code())
             .setErrorMessage(message),

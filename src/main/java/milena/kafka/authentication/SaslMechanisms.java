@@ -58,7 +58,7 @@ final class SaslMechanisms implements AutoCloseable {
         mechanisms.put(name, mechanism(name, settings.listener(), images));
       } catch (RuntimeException | LinkageError e) {
         close();
-        throw refusal(e, name, settings);
+        throw rejection(e, name, settings);
       }
       Object limit = SecurityValues.ofMechanism(name, LIMIT, values);
       limitsMs.put(name, ((Number) (limit == null ? values.get(LIMIT) : limit)).longValue());
@@ -76,13 +76,13 @@ final class SaslMechanisms implements AutoCloseable {
         try {
           SecurityValues.jaas(settings.listener(), name, settings.values());
         } catch (ConfigException e) {
-          throw refusal(e, name, settings);
+          throw rejection(e, name, settings);
         }
       }
     }
   }
 
-  private static SettingsException refusal(
+  private static SettingsException rejection(
       Throwable e, String mechanism, ListenerSecurity settings) {
     String reason = SecurityValues.reason(e);
     boolean isAboutKeys =

@@ -27,5 +27,5 @@ public sealed interface SaslOutcome {
    * @param message the error message for the client; null for the generic one, which hides the
    *     reason
    */
-  record Refused(String message) implements SaslOutcome {}
+  record Rejected(String message) implements SaslOutcome {}
 }

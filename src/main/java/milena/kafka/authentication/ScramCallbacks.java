@@ -55,7 +55,7 @@ final class ScramCallbacks implements AuthenticateCallbackHandler {
       if (callback instanceof NameCallback name) {
         user = name.getDefaultName();
       } else if (callback instanceof DelegationTokenCredentialCallback credential) {
-        answer(credential, user);
+        respond(credential, user);
       } else if (callback instanceof ScramCredentialCallback credential) {
         ScramKeys known = images.join().current().security().scramKeys(user).get(mechanism);
         credential.scramCredential(known == null ? madeUp(user) : known.credential());
@@ -65,7 +65,7 @@ final class ScramCallbacks implements AuthenticateCallbackHandler {
     }
   }
 
-  private void answer(DelegationTokenCredentialCallback credential, String id) {
+  private void respond(DelegationTokenCredentialCallback credential, String id) {
     DelegationToken token = images.join().current().security().tokens().get(id);
     if (tokens.isEmpty() || token == null || token.isExpired(System.currentTimeMillis())) {
       credential.tokenOwner(id);

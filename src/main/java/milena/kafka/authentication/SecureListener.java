@@ -38,7 +38,7 @@ public final class SecureListener implements AutoCloseable {
   private final InterBrokerSecurity client;
 
   /** The settings that were asked for last, with references to secrets. */
-  private ListenerSecurity asked;
+  private ListenerSecurity requested;
 
   private volatile State state;
 
@@ -61,8 +61,8 @@ public final class SecureListener implements AutoCloseable {
    * @throws SettingsException when the listener can't be served with these settings
    */
   public SecureListener(
-      ListenerSecurity asked, boolean betweenBrokers, CompletableFuture<ImageSource> images) {
-    this(asked, betweenBrokers, Optional.empty(), images);
+      ListenerSecurity requested, boolean betweenBrokers, CompletableFuture<ImageSource> images) {
+    this(requested, betweenBrokers, Optional.empty(), images);
   }
 
   /**
@@ -71,19 +71,19 @@ public final class SecureListener implements AutoCloseable {
    * @param trust wraps the truststore's trust manager
    */
   public static SecureListener ofNodes(
-      ListenerSecurity asked,
+      ListenerSecurity requested,
       UnaryOperator<X509ExtendedTrustManager> trust,
       CompletableFuture<ImageSource> images) {
-    return new SecureListener(asked, true, Optional.of(trust), images);
+    return new SecureListener(requested, true, Optional.of(trust), images);
   }
 
   private SecureListener(
-      ListenerSecurity asked,
+      ListenerSecurity requested,
       boolean betweenNodes,
       Optional<UnaryOperator<X509ExtendedTrustManager>> nodeTrust,
       CompletableFuture<ImageSource> images) {
-    ListenerSecurity settings = asked.withSecrets();
-    this.asked = asked;
+    ListenerSecurity settings = requested.withSecrets();
+    this.requested = requested;
     this.images = images;
     this.tls = settings.usesTls() ? new TlsEngines(settings, betweenNodes, nodeTrust) : null;
     this.client = betweenNodes ? new InterBrokerSecurity(settings, tls) : null;
@@ -131,13 +131,13 @@ public final class SecureListener implements AutoCloseable {
    * @throws SettingsException when they can't be used; the old ones stay
    */
   public synchronized boolean reload(ListenerSecurity next) {
-    asked = next;
+    requested = next;
     return reload();
   }
 
   /** Looks for changed files, and for secrets that have changed elsewhere. */
   public synchronized boolean reload() {
-    ListenerSecurity settings = asked.withSecrets();
+    ListenerSecurity settings = requested.withSecrets();
     State old = state;
     State next = settings.equals(old.settings()) ? old : state(settings);
     try {
@@ -198,7 +198,7 @@ public final class SecureListener implements AutoCloseable {
   }
 
   /** How long a failed authentication is held back. */
-  public long refusalDelayMs() {
+  public long rejectionDelayMs() {
     return state.settings().number("connection.failed.authentication.delay.ms");
   }
 

@@ -70,7 +70,7 @@ public final class AclAuthorizer implements Authorizer {
   }
 
   /** Caches the decisions for one version of the ACLs. */
-  private record Verdicts(AclImage image, AclRules rules, Map<Question, Verdict> known) {
+  private record Verdicts(AclImage image, AclRules rules, Map<Request, Verdict> known) {
     private static final int MAX_KNOWN = 10_000;
 
     /** Decisions about longer names are not cached. */
@@ -80,15 +80,15 @@ public final class AclAuthorizer implements Authorizer {
       this(image, new AclRules(image.byPattern(), image.byPrincipal()), new ConcurrentHashMap<>());
     }
 
-    Verdict of(Question asked, Function<Question, Verdict> decide) {
-      Verdict verdict = known.get(asked);
+    Verdict of(Request requested, Function<Request, Verdict> decide) {
+      Verdict verdict = known.get(requested);
       if (verdict == null) {
-        verdict = decide.apply(asked);
+        verdict = decide.apply(requested);
         if (known.size() >= MAX_KNOWN) {
           known.clear();
         }
-        if (asked.user().length() + asked.name().length() <= KNOWN_CHARS_MAX) {
-          known.put(asked, verdict);
+        if (requested.user().length() + requested.name().length() <= KNOWN_CHARS_MAX) {
+          known.put(requested, verdict);
         }
       }
       return verdict;
@@ -96,7 +96,7 @@ public final class AclAuthorizer implements Authorizer {
   }
 
   /** Names its user by texts, since a plugin's principal may hold a whole token. */
-  private record Question(
+  private record Request(
       String userType,
       String user,
       String host,
@@ -111,15 +111,15 @@ public final class AclAuthorizer implements Authorizer {
     String host = context.clientAddress().getHostAddress();
     List<AuthorizationResult> results = new ArrayList<>(actions.size());
     for (Action action : actions) {
-      Question question =
-          new Question(
+      Request request =
+          new Request(
               context.principal().getPrincipalType(),
               context.principal().getName(),
               host,
               action.operation(),
               action.resourcePattern().resourceType(),
               action.resourcePattern().name());
-      Verdict verdict = current.of(question, asked -> decide(current.rules(), asked));
+      Verdict verdict = current.of(request, requested -> decide(current.rules(), requested));
       audit(context, action, verdict);
       results.add(verdict.isAllowed() ? AuthorizationResult.ALLOWED : AuthorizationResult.DENIED);
     }
@@ -137,10 +137,10 @@ public final class AclAuthorizer implements Authorizer {
     return current;
   }
 
-  private Verdict decide(AclRules rules, Question asked) {
-    KafkaPrincipal user = new KafkaPrincipal(asked.userType(), asked.user());
+  private Verdict decide(AclRules rules, Request requested) {
+    KafkaPrincipal user = new KafkaPrincipal(requested.userType(), requested.user());
     return decisions.decide(
-        rules, user, asked.host(), asked.operation(), asked.type(), asked.name());
+        rules, user, requested.host(), requested.operation(), requested.type(), requested.name());
   }
 
   @Override
@@ -225,7 +225,7 @@ public final class AclAuthorizer implements Authorizer {
                 .filter(i -> checks.get(i).ok())
                 .mapToObj(rules::get)
                 .toList());
-    return checks.stream().map(check -> check.ok() ? created : refused(check)).toList();
+    return checks.stream().map(check -> check.ok() ? created : rejected(check)).toList();
   }
 
   private CompletionStage<AclCreateResult> create(List<AclBinding> rules) {
@@ -239,10 +239,10 @@ public final class AclAuthorizer implements Authorizer {
                 reply.outcome(0).ok()
                     ? applied(acls -> rules.stream().allMatch(acls::contains))
                         .thenApply(done -> AclCreateResult.SUCCESS)
-                    : refused(reply.outcome(0)));
+                    : rejected(reply.outcome(0)));
   }
 
-  private static CompletionStage<AclCreateResult> refused(Outcome outcome) {
+  private static CompletionStage<AclCreateResult> rejected(Outcome outcome) {
     return CompletableFuture.completedFuture(new AclCreateResult(exception(outcome)));
   }
 

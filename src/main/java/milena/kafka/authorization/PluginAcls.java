@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import milena.kafka.api.Answers;
+import milena.kafka.api.Responses;
 import milena.metadata.AclImage;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.Uuid;
@@ -66,10 +66,10 @@ final class PluginAcls {
     return (proxy, method, arguments) ->
         switch (method.getName()) {
           case "createAcls" ->
-              Answers.all(store.createAcls(null, (List<AclBinding>) arguments[1]))
+              Responses.all(store.createAcls(null, (List<AclBinding>) arguments[1]))
                   .toCompletableFuture();
           case "deleteAcls" ->
-              Answers.all(store.deleteAcls(null, (List<AclBindingFilter>) arguments[1]))
+              Responses.all(store.deleteAcls(null, (List<AclBindingFilter>) arguments[1]))
                   .toCompletableFuture();
           default -> method.invoke(store, arguments); // those of Object
         };

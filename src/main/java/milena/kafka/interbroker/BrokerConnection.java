@@ -68,7 +68,7 @@ final class BrokerConnection implements FetcherConnection {
   private Call<?> pending;
 
   /** Whether the broker has responded to a request after authentication; used on the event loop. */
-  private boolean wasAnswered;
+  private boolean hadResponse;
 
   /**
    * @param security null for a connection without TLS and SASL
@@ -111,13 +111,13 @@ final class BrokerConnection implements FetcherConnection {
   }
 
   @Override
-  public CompletionStage<Answer> fetch(FetchRequestData request) {
+  public CompletionStage<Response> fetch(FetchRequestData request) {
     return send(
         new Call<>(
             request,
             FETCH_VERSION,
             (response, memory) ->
-                new Answer(new FetchResponseData(response, FETCH_VERSION), memory)));
+                new Response(new FetchResponseData(response, FETCH_VERSION), memory)));
   }
 
   /** Sends a request whose response holds no records, unless it is cancelled before its turn. */
@@ -145,13 +145,13 @@ final class BrokerConnection implements FetcherConnection {
   }
 
   /** Runs the action when the connection ends before the broker has served any request. */
-  void ifNeverAnswered(Runnable action) {
+  void ifNoResponse(Runnable action) {
     connecting
         .channel()
         .closeFuture()
         .addListener(
             closed -> {
-              if (!wasAnswered) {
+              if (!hadResponse) {
                 action.run();
               }
             });
@@ -281,7 +281,7 @@ final class BrokerConnection implements FetcherConnection {
       R response = parser.apply(new ByteBufferAccessor(frame.bytes()), frame.memory());
       pending = null;
       if (calls.peek() == this) { // otherwise, a step of the authentication
-        wasAnswered = true;
+        hadResponse = true;
         removeFirst();
         sendNext();
       }

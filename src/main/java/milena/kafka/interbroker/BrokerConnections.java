@@ -36,7 +36,7 @@ public final class BrokerConnections implements FetcherConnection.Dialer, AutoCl
   private final int receiveBufferBytes;
   private final Supplier<InterBrokerSecurity> security;
   private final ThreadPoolExecutor logins;
-  private final Set<Endpoint> unanswered = ConcurrentHashMap.newKeySet();
+  private final Set<Endpoint> pending = ConcurrentHashMap.newKeySet();
 
   /** Created for the first connection: a single broker has none. */
   private EventLoopGroup group;
@@ -97,7 +97,7 @@ public final class BrokerConnections implements FetcherConnection.Dialer, AutoCl
     }
     BrokerConnection connection =
         new BrokerConnection(bootstrap, endpoint, clientId, timeoutMs, security.get(), logins);
-    connection.ifNeverAnswered(() -> unanswered.add(endpoint));
+    connection.ifNoResponse(() -> pending.add(endpoint));
     return connection;
   }
 
@@ -113,9 +113,9 @@ public final class BrokerConnections implements FetcherConnection.Dialer, AutoCl
   }
 
   /** Where connections have ended without a response since the last call. */
-  Set<Endpoint> takeUnanswered() {
-    Set<Endpoint> taken = Set.copyOf(unanswered);
-    unanswered.removeAll(taken);
+  Set<Endpoint> takePending() {
+    Set<Endpoint> taken = Set.copyOf(pending);
+    pending.removeAll(taken);
     return taken;
   }
 

@@ -102,7 +102,7 @@ final class ConnectionLogin {
 
   private CompletionStage<Void> next(BrokerLogin login, SaslAuthenticateResponseData response) {
     check(response.errorCode(), response.errorMessage());
-    return mayBlock(() -> login.answer(response.authBytes()))
+    return mayBlock(() -> login.respond(response.authBytes()))
         .thenCompose(
             message -> {
               if (message != null) {

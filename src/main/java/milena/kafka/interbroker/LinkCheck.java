@@ -25,7 +25,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
  */
 public final class LinkCheck {
   /** A user that was just added may not be known to the other broker yet. */
-  private static final int REFUSALS = 2;
+  private static final int REJECTIONS = 2;
 
   /** Other failures must persist: a broker that starts or dies refuses connections, too. */
   private static final int FAILURES = 10;
@@ -34,7 +34,7 @@ public final class LinkCheck {
    * Between attempts once it is reported: failed authentications slow down all from the same
    * address.
    */
-  private static final int PAUSE_LOOKS = 4;
+  private static final int PAUSE_CHECKS = 4;
 
   private static final short METADATA_VERSION = 12;
 
@@ -49,7 +49,7 @@ public final class LinkCheck {
     private boolean isDoubted;
     private boolean isReported;
     private int failures;
-    private int pauseLooks;
+    private int pauseChecks;
 
     /** Completes with the failure, or with null; null while there is no attempt. */
     private CompletableFuture<Throwable> attempt;
@@ -70,8 +70,8 @@ public final class LinkCheck {
   }
 
   /** Called every second; never blocks. */
-  public void look(ClusterImage image) {
-    Set<Endpoint> unanswered = connections.takeUnanswered();
+  public void check(ClusterImage image) {
+    Set<Endpoint> pending = connections.takePending();
     for (int id : List.copyOf(links.keySet())) {
       BrokerImage broker = image.brokers().get(id);
       if (broker == null || !isUp(broker) || broker.epoch() != links.get(id).epoch) {
@@ -84,7 +84,7 @@ public final class LinkCheck {
       if (broker.id() != problems.nodeId() && isUp(broker) && at != null) {
         boolean isSecure = !at.securityProtocol().equals(SecurityProtocol.PLAINTEXT.name);
         Link link = links.computeIfAbsent(broker.id(), id -> new Link(broker.epoch(), isSecure));
-        link.isDoubted |= unanswered.contains(at);
+        link.isDoubted |= pending.contains(at);
         advance(link, broker.id(), at);
       }
     }
@@ -99,14 +99,14 @@ public final class LinkCheck {
       judge(link, id, at, link.attempt.join());
       link.attempt = null;
     }
-    if (link.attempt == null && link.isDoubted && --link.pauseLooks <= 0) {
+    if (link.attempt == null && link.isDoubted && --link.pauseChecks <= 0) {
       link.isDoubted = false;
-      link.pauseLooks = link.isReported ? PAUSE_LOOKS : 0;
+      link.pauseChecks = link.isReported ? PAUSE_CHECKS : 0;
       BrokerConnection connection = connections.connect(at);
       link.attempt =
           connection
               .send(new MetadataRequestData().setTopics(List.of()), METADATA_VERSION)
-              .handle((answer, failure) -> Errors.maybeUnwrapException(failure))
+              .handle((response, failure) -> Errors.maybeUnwrapException(failure))
               .toCompletableFuture();
       link.attempt.thenRun(connection::close);
     }
@@ -124,7 +124,7 @@ public final class LinkCheck {
     boolean isLogin =
         failure instanceof AuthenticationException || failure instanceof SaslException;
     boolean isTls = failure instanceof SSLException;
-    if (++link.failures >= (isLogin || isTls ? REFUSALS : FAILURES) && !link.isReported) {
+    if (++link.failures >= (isLogin || isTls ? REJECTIONS : FAILURES) && !link.isReported) {
       link.isReported = true;
       String advice =
           isLogin

@@ -50,8 +50,8 @@ public record NodeDialer(
   private static final AttributeKey<SSLSession> SESSION =
       AttributeKey.valueOf(NodeDialer.class, "session");
   private static final int CONNECT_TIMEOUT_MS = 5_000;
-  private static final int ANSWER_TIMEOUT_MS = 10_000;
-  private static final int ANSWER_BYTES_MAX = 512 << 10;
+  private static final int RESPONSE_TIMEOUT_MS = 10_000;
+  private static final int RESPONSE_BYTES_MAX = 512 << 10;
 
   /** Authenticates a peer by its certificate alone. */
   public interface Trust {
@@ -60,7 +60,7 @@ public record NodeDialer(
      *
      * @param session the TLS session, or null
      */
-    Optional<String> refusal(SSLSession session);
+    Optional<String> rejection(SSLSession session);
 
     /** A node has turned out not to support authentication, like nodes of earlier releases. */
     void metEarlierRelease();
@@ -98,7 +98,7 @@ public record NodeDialer(
   private boolean knowsNoGreeting(Channel channel, Throwable cause) {
     SSLSession session = channel.attr(SESSION).get();
     boolean isClosed = cause instanceof IOException && !(cause instanceof SSLException);
-    return isClosed && session != null && trust.refusal(session).isEmpty();
+    return isClosed && session != null && trust.rejection(session).isEmpty();
   }
 
   private CompletionStage<Channel> openWithoutGreeting(Address address) {
@@ -127,10 +127,10 @@ public record NodeDialer(
   }
 
   private Channel requireNode(Channel channel) {
-    Optional<String> refusal = trust.refusal(channel.attr(SESSION).get());
-    if (refusal.isPresent()) {
+    Optional<String> rejection = trust.rejection(channel.attr(SESSION).get());
+    if (rejection.isPresent()) {
       channel.close();
-      throw new AuthenticationException(refusal.get());
+      throw new AuthenticationException(rejection.get());
     }
     return channel;
   }
@@ -146,7 +146,7 @@ public record NodeDialer(
               }
               ChannelFuture connecting =
                   BrokerConnections.bootstrap(loop, CONNECT_TIMEOUT_MS)
-                      .handler(new Answers())
+                      .handler(new Responses())
                       .connect(resolved);
               return stage(connecting)
                   .thenComposeAsync(done -> encrypt(connecting.channel(), address), loop);
@@ -199,10 +199,11 @@ public record NodeDialer(
     return login
         .thenCompose(done -> ask(channel, Unpooled.copyInt(NodeConnections.GREETING)))
         .thenApply(
-            answer -> {
-              String text = StandardCharsets.UTF_8.decode(answer).toString();
-              if (text.startsWith(NodeConnections.REFUSED)) {
-                throw new AuthenticationException(text.substring(NodeConnections.REFUSED.length()));
+            response -> {
+              String text = StandardCharsets.UTF_8.decode(response).toString();
+              if (text.startsWith(NodeConnections.REJECTED)) {
+                throw new AuthenticationException(
+                    text.substring(NodeConnections.REJECTED.length()));
               }
               return text;
             })
@@ -220,20 +221,20 @@ public record NodeDialer(
     ByteBuffer body =
         RequestUtils.serialize(header.data(), header.headerVersion(), request, version);
     return ask(channel, Unpooled.buffer().writeInt(body.remaining()).writeBytes(body))
-        .thenApply(answer -> AbstractResponse.parseResponse(answer, header).data());
+        .thenApply(response -> AbstractResponse.parseResponse(response, header).data());
   }
 
-  private CompletionStage<ByteBuffer> ask(Channel channel, ByteBuf question) {
+  private CompletionStage<ByteBuffer> ask(Channel channel, ByteBuf request) {
     return CompletableFuture.completedFuture(channel)
         .thenComposeAsync(
             open -> {
-              Answers answers = channel.pipeline().get(Answers.class);
-              if (answers == null || !channel.isActive()) {
+              Responses responses = channel.pipeline().get(Responses.class);
+              if (responses == null || !channel.isActive()) {
                 return CompletableFuture.failedFuture(new EOFException("it closed the connection"));
               }
-              answers.next = new CompletableFuture<>();
-              channel.writeAndFlush(question);
-              return answers.next.orTimeout(ANSWER_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+              responses.next = new CompletableFuture<>();
+              channel.writeAndFlush(request);
+              return responses.next.orTimeout(RESPONSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
             },
             loop);
   }
@@ -241,11 +242,11 @@ public record NodeDialer(
   /**
    * Reads the responses before remoting begins. Later it passes on only the end of the connection.
    */
-  private static final class Answers extends LengthFieldBasedFrameDecoder {
+  private static final class Responses extends LengthFieldBasedFrameDecoder {
     private CompletableFuture<ByteBuffer> next = new CompletableFuture<>();
 
-    Answers() {
-      super(ANSWER_BYTES_MAX, 0, Integer.BYTES, 0, Integer.BYTES);
+    Responses() {
+      super(RESPONSE_BYTES_MAX, 0, Integer.BYTES, 0, Integer.BYTES);
     }
 
     @Override

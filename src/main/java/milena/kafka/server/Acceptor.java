@@ -17,7 +17,7 @@ import milena.kafka.server.limits.DescriptorReserve;
  */
 final class Acceptor extends ChannelInboundHandlerAdapter {
   private static final long RETRY_MS = 1_000;
-  private static final long REFUSAL_MS = 1_000;
+  private static final long REJECTION_MS = 1_000;
   private static final int EVICTED_AT_ONCE = 64;
   private static final long MIN_IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -96,12 +96,12 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
         return false;
       }
       case TOO_MANY_OF_ADDRESS -> {
-        server.refused(address, "max.connections.per.ip is reached");
+        server.rejected(address, "max.connections.per.ip is reached");
         connection.unsafe().closeForcibly();
       }
       case ADMITTED -> {
         if (!server.rates().accept(listenerName, address, server.nowMs())) {
-          refuse(ctx, connection, address);
+          reject(ctx, connection, address);
           return true;
         }
         connection
@@ -120,15 +120,15 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
    * Closes a connection whose address has opened too many lately. It is held for a moment, so that
    * the client doesn't try again at once.
    */
-  private void refuse(ChannelHandlerContext ctx, Channel connection, InetAddress address) {
-    server.refused(address, "it exceeds connection_creation_rate");
+  private void reject(ChannelHandlerContext ctx, Channel connection, InetAddress address) {
+    server.rejected(address, "it exceeds connection_creation_rate");
     ctx.executor()
         .schedule(
             () -> {
               connection.unsafe().closeForcibly();
               server.limits().leave(listenerName, address);
             },
-            REFUSAL_MS,
+            REJECTION_MS,
             TimeUnit.MILLISECONDS);
   }
 

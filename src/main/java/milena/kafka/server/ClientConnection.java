@@ -44,7 +44,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   private final AtomicBoolean signalled = new AtomicBoolean();
 
   private ChannelHandlerContext context;
-  private ResponseWriter answers;
+  private ResponseWriter responses;
 
   private boolean open;
   private boolean inReadPass;
@@ -102,7 +102,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   public void handlerAdded(ChannelHandlerContext ctx) {
     context = ctx;
 
-    answers = new ResponseWriter(ctx, client, gate, idleness, encrypted, this::closeUnread);
+    responses = new ResponseWriter(ctx, client, gate, idleness, encrypted, this::closeUnread);
   }
 
   @Override
@@ -138,12 +138,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelReadComplete(ChannelHandlerContext ctx) {
     inReadPass = false;
-    answers.flush();
+    responses.flush();
   }
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-    answers.forgetRead();
+    responses.forgetRead();
     advance();
   }
 
@@ -160,8 +160,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     }
     open = false;
     gate.close();
-    answers.forgetRead();
-    requests.abandonAnswers();
+    responses.forgetRead();
+    requests.abandonResponses();
     advance();
     if (requests.size() > 0) {
       eventLoop.schedule(this::drop, LAST_REQUESTS_MS, TimeUnit.MILLISECONDS);
@@ -175,7 +175,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   }
 
   /** A request has its response; any thread. */
-  void answered() {
+  void responded() {
     // Synchronous answers are written by the caller; later ones are batched.
     if (!advancing || !eventLoop.inEventLoop()) {
       signal();
@@ -205,13 +205,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     advancing = true;
     try {
       do {
-        writeAnswers();
+        writeResponses();
       } while (startNext());
     } finally {
       advancing = false;
     }
     if (!inReadPass) {
-      answers.flush();
+      responses.flush();
     }
     if (open) {
       gate.readOrPause();
@@ -220,15 +220,15 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private void writeAnswers() {
+  private void writeResponses() {
     PendingRequest head;
-    while ((head = requests.takeAnswered()) != null) {
+    while ((head = requests.takeCompleted()) != null) {
       if (!open) {
         head.abandon();
         continue;
       }
       try {
-        answers.write(head);
+        responses.write(head);
       } catch (ConnectionClosing e) {
         requests.abandonAll();
         close(e.getMessage());
@@ -272,7 +272,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
   private void close(String reason) {
     client.closed(reason);
-    answers.flush();
+    responses.flush();
     context.close();
   }
 

@@ -106,10 +106,10 @@ final class ClientIdentity implements Connection {
 
   /** Requests that one event wakes are all answered before the first response is written. */
   @Override
-  public void willSend(long bytes, CompletionStage<?> answered) {
+  public void willSend(long bytes, CompletionStage<?> responded) {
     server.unread().addUnwritten(bytes);
-    answered.whenCompleteAsync(
-        (answer, failure) -> server.unread().addUnwritten(-bytes), channel.eventLoop());
+    responded.whenCompleteAsync(
+        (response, failure) -> server.unread().addUnwritten(-bytes), channel.eventLoop());
   }
 
   @Override

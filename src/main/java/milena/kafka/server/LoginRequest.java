@@ -54,11 +54,11 @@ record LoginRequest(
   }
 
   /** Writes the response in the form of the request. */
-  void answer(ChannelHandlerContext ctx, ApiMessage response) {
-    answer(ctx, response, version);
+  void respond(ChannelHandlerContext ctx, ApiMessage response) {
+    respond(ctx, response, version);
   }
 
-  void answer(ChannelHandlerContext ctx, ApiMessage response, short inVersion) {
+  void respond(ChannelHandlerContext ctx, ApiMessage response, short inVersion) {
     if (api == null) {
       byte[] token = ((SaslAuthenticateResponseData) response).authBytes();
       if (token != null) {

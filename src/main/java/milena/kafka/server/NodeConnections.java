@@ -12,7 +12,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  *
  * <p>A node's connection begins with the bytes of Akka's remoting. Before these, and after its
  * authentication if there is one, the node may send {@link #GREETING}. The response is a frame with
- * a text: {@link #name}, or {@link #REFUSED} and the reason.
+ * a text: {@link #name}, or {@link #REJECTED} and the reason.
  */
 public interface NodeConnections {
   /** "NODE", which is too large for the length of a request. */
@@ -24,7 +24,7 @@ public interface NodeConnections {
    */
   int LOGIN = 0x4E4C4F47;
 
-  String REFUSED = "refused: ";
+  String REJECTED = "refused: ";
 
   /**
    * Why a peer is no node; empty if it is one.
@@ -32,10 +32,10 @@ public interface NodeConnections {
    * @param user as whom it has authenticated with SASL; null if it hasn't
    * @param session the TLS session, or null
    */
-  Optional<String> refusal(KafkaPrincipal user, SSLSession session);
+  Optional<String> rejection(KafkaPrincipal user, SSLSession session);
 
   /** A peer that says it is a node was not let in. */
-  void refused(InetAddress peer, String why);
+  void rejected(InetAddress peer, String why);
 
   /** This node as {@code id@host:port}. */
   String name();

@@ -21,7 +21,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 /**
  * Distinguishes a node from a Kafka client by the next four bytes, then removes itself from the
  * pipeline. A connection passes up to three switches: at its first bytes, before SASL over TLS, and
- * after authentication. Each switch calls {@link NodeConnections#refusal} before it admits a node.
+ * after authentication. Each switch calls {@link NodeConnections#rejection} before it admits a
+ * node.
  *
  * <p>Runs on the connection's event loop.
  */
@@ -37,7 +38,7 @@ final class NodeSwitch extends ByteToMessageDecoder {
   private final NodeConnections nodes;
   private final Consumer<ChannelHandlerContext> serveClient;
   private Future<?> deadline;
-  private boolean isRefused;
+  private boolean isRejected;
 
   private NodeSwitch(
       ServerContext server, NodeConnections nodes, Consumer<ChannelHandlerContext> serveClient) {
@@ -97,7 +98,7 @@ final class NodeSwitch extends ByteToMessageDecoder {
 
   @Override
   protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-    if (isRefused) {
+    if (isRejected) {
       in.skipBytes(in.readableBytes());
     } else if (in.readableBytes() >= Integer.BYTES) {
       int first = in.getInt(in.readerIndex());
@@ -124,7 +125,7 @@ final class NodeSwitch extends ByteToMessageDecoder {
         .addListener(
             closed -> {
               if (!channel.attr(IS_JUDGED).get()) {
-                nodes.refused(peer, "its authentication failed");
+                nodes.rejected(peer, "its authentication failed");
               }
             });
   }
@@ -133,27 +134,27 @@ final class NodeSwitch extends ByteToMessageDecoder {
     return ((InetSocketAddress) channel.remoteAddress()).getAddress();
   }
 
-  private void serveNode(ChannelHandlerContext ctx, boolean awaitsAnswer) {
+  private void serveNode(ChannelHandlerContext ctx, boolean awaitsResponse) {
     ChannelPipeline pipeline = ctx.pipeline();
     ClientConnection identified = pipeline.get(ClientConnection.class);
     KafkaPrincipal user =
         identified == null || identified.client().renewal() == null
             ? null
             : identified.client().requester().principal();
-    Optional<String> refusal = nodes.refusal(user, SaslAttempt.session(ctx.channel()));
+    Optional<String> rejection = nodes.rejection(user, SaslAttempt.session(ctx.channel()));
     ctx.channel().attr(IS_JUDGED).set(true);
-    if (awaitsAnswer) {
+    if (awaitsResponse) {
       byte[] text =
-          refusal
-              .map(NodeConnections.REFUSED::concat)
+          rejection
+              .map(NodeConnections.REJECTED::concat)
               .orElseGet(nodes::name)
               .getBytes(StandardCharsets.UTF_8);
       ctx.writeAndFlush(ctx.alloc().buffer().writeInt(text.length).writeBytes(text));
     }
-    if (refusal.isPresent()) {
-      isRefused = true;
-      nodes.refused(peer(ctx.channel()), refusal.get());
-      server.refused(peer(ctx.channel()), refusal.get());
+    if (rejection.isPresent()) {
+      isRejected = true;
+      nodes.rejected(peer(ctx.channel()), rejection.get());
+      server.rejected(peer(ctx.channel()), rejection.get());
       ctx.close();
       return;
     }

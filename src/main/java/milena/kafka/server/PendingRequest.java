@@ -58,10 +58,10 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
   private boolean tookReserve;
   private boolean isFollowers;
   private long waitsSinceMs;
-  private boolean answeredFirst;
+  private boolean respondedFirst;
   private RequestQuota quota = RequestQuota.NONE;
   private long workedNanos;
-  private CompletableFuture<? extends ApiMessage> answer;
+  private CompletableFuture<? extends ApiMessage> result;
   private ApiMessage response;
   private Throwable failure;
   private volatile boolean done;
@@ -101,12 +101,12 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
   }
 
   boolean overlaps() {
-    return handler != null && handler.overlaps() && !answeredFirst;
+    return handler != null && handler.overlaps() && !respondedFirst;
   }
 
   @Override
-  public void answerFirst() {
-    answeredFirst = true;
+  public void respondToFirst() {
+    respondedFirst = true;
   }
 
   /** Whether the request is dropped when its client has disconnected. */
@@ -188,7 +188,7 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
       waitsSinceMs = server.nowMs();
       return false;
     }
-    answeredFirst = heap.isFull();
+    respondedFirst = heap.isFull();
     serve(header, message, reader.hasLongText());
     return true;
   }
@@ -202,8 +202,8 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
         LongNames.check(spec, message);
       }
       spec.responseLimit().dropRepetitions(message);
-      answer = handler.handle(context(client, header), message).toCompletableFuture();
-      answer.whenComplete(this);
+      result = handler.handle(context(client, header), message).toCompletableFuture();
+      result.whenComplete(this);
     } catch (Throwable e) { // an Error too, such as that of a plugin: it fails only this request
       fail(e);
     }
@@ -229,17 +229,17 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
   /**
    * Counts what the request has used.
    *
-   * @param isAnswered false for Produce with acks=0, whose time doesn't count
+   * @param hasResponse false for Produce with acks=0, whose time doesn't count
    * @return the throttle time, in ms
    */
-  int countUse(boolean isAnswered, long nowMs) {
+  int countUse(boolean hasResponse, long nowMs) {
     if (quota == RequestQuota.NONE) {
       return 0;
     }
     if (api == ApiKeys.PRODUCE) {
       quota.produced(bytes, nowMs);
     }
-    if (isAnswered) {
+    if (hasResponse) {
       quota.worked(workedNanos, nowMs);
     }
     return quota.pauseMs();
@@ -271,12 +271,12 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
   public void accept(ApiMessage message, Throwable thrown) {
     response = message;
     failure = thrown;
-    timing.answered();
+    timing.responded();
     done = true;
     if (abandoned) {
       dropResponse();
     } else {
-      connection.answered();
+      connection.responded();
     }
   }
 
@@ -295,8 +295,8 @@ final class PendingRequest implements RequestBody, BiConsumer<ApiMessage, Throwa
   /** Drops the request: cancels its handler and closes its response. */
   void abandon() {
     abandoned = true;
-    if (answer != null && !done) {
-      answer.cancel(false);
+    if (result != null && !done) {
+      result.cancel(false);
     }
     if (done) {
       dropResponse();

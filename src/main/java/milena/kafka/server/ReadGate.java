@@ -32,7 +32,7 @@ final class ReadGate {
   private final LongSupplier nanos;
   private final int requestsMax;
   private final FrameReader reader;
-  private final IntSupplier unanswered;
+  private final IntSupplier pending;
   private final Runnable wake;
   private final Consumer<String> close;
 
@@ -50,7 +50,7 @@ final class ReadGate {
   private long pausedUntilNanos;
 
   /**
-   * @param unanswered the connection's number of unanswered requests
+   * @param pending the connection's number of unanswered requests
    * @param wake makes the connection call {@link #mayHaveRoom} and {@link #readOrPause} on its
    *     event loop; called from any thread
    * @param close closes the connection, for the given reason
@@ -58,7 +58,7 @@ final class ReadGate {
   ReadGate(
       ClientIdentity client,
       FrameReader reader,
-      IntSupplier unanswered,
+      IntSupplier pending,
       Runnable wake,
       Consumer<String> close) {
     ServerContext server = client.server();
@@ -69,7 +69,7 @@ final class ReadGate {
     this.readableSinceNanos = lastReadNanos;
     this.requestsMax = server.config().requests().perConnection();
     this.reader = reader;
-    this.unanswered = unanswered;
+    this.pending = pending;
     this.wake = wake;
     this.close = close;
   }
@@ -131,7 +131,7 @@ final class ReadGate {
   void readOrPause() {
     boolean room = hasRoom();
     boolean read =
-        pause == null && room && channel.isWritable() && unanswered.getAsInt() < requestsMax;
+        pause == null && room && channel.isWritable() && pending.getAsInt() < requestsMax;
     if (channel.config().isAutoRead() != read) {
       channel.config().setAutoRead(read);
       readableSinceNanos = nanos.getAsLong();
@@ -153,7 +153,7 @@ final class ReadGate {
   private boolean hasRoom() {
     if (!reader.midFrame()) {
       budget.endOverrun(reader);
-      return !budget.exhausted() || servesFollower && unanswered.getAsInt() == 0;
+      return !budget.exhausted() || servesFollower && pending.getAsInt() == 0;
     }
     // Takes memory before reading, so that other connections see how much is left.
     if (reader.frameBytes() == 0 || reader.hasSpareMemory() || reader.grow()) {

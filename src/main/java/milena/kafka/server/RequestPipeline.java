@@ -43,13 +43,13 @@ final class RequestPipeline {
   }
 
   /** Removes the next request whose response may be written; null when there is none. */
-  PendingRequest takeAnswered() {
+  PendingRequest takeCompleted() {
     PendingRequest head = started.peek();
     return head != null && head.done() ? started.poll() : null;
   }
 
   /** Drops the requests without side effects, after the client has disconnected. */
-  void abandonAnswers() {
+  void abandonResponses() {
     abandon(started, request -> request.done() || request.endsWithClient());
     abandon(waiting, PendingRequest::endsWithClient);
   }

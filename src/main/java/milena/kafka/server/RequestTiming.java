@@ -15,7 +15,7 @@ final class RequestTiming {
   /** The time when the request's bytes were released; the request only waits after that. */
   private long localNanos;
 
-  private long answeredNanos;
+  private long responseNanos;
   private long writtenNanos;
 
   RequestTiming(long receivedNanos) {
@@ -34,13 +34,13 @@ final class RequestTiming {
   }
 
   /** The response is ready; any thread. */
-  void answered() {
-    answeredNanos = System.nanoTime();
+  void responded() {
+    responseNanos = System.nanoTime();
   }
 
   /** How long the handler's own work took. */
   long workedNanos() {
-    return (localNanos == 0 ? answeredNanos : localNanos) - startedNanos;
+    return (localNanos == 0 ? responseNanos : localNanos) - startedNanos;
   }
 
   /**
@@ -52,7 +52,7 @@ final class RequestTiming {
   void count(RequestMeter api, short version, int bytes, ApiMessage response, int pauseMs) {
     if (meter == null) {
       meter = api;
-      startedNanos = answeredNanos;
+      startedNanos = responseNanos;
     }
     writtenNanos = System.nanoTime();
     meter.request(version, bytes);
@@ -66,7 +66,7 @@ final class RequestTiming {
 
   /** The system has taken the response's last byte. */
   void sent(long nowNanos) {
-    long local = localNanos == 0 ? answeredNanos : Math.min(localNanos, answeredNanos);
-    meter.times(receivedNanos, startedNanos, local, answeredNanos, writtenNanos, nowNanos);
+    long local = localNanos == 0 ? responseNanos : Math.min(localNanos, responseNanos);
+    meter.times(receivedNanos, startedNanos, local, responseNanos, writtenNanos, nowNanos);
   }
 }

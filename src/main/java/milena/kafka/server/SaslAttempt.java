@@ -11,7 +11,7 @@ import milena.kafka.authentication.ClaimedUser;
 import milena.kafka.authentication.SaslExchange;
 import milena.kafka.authentication.SaslLogin;
 import milena.kafka.authentication.SaslLogin.Evaluate;
-import milena.kafka.authentication.SaslLogin.Refuse;
+import milena.kafka.authentication.SaslLogin.Reject;
 import milena.kafka.authentication.SaslLogin.Step;
 import milena.kafka.authentication.SaslOutcome;
 import milena.kafka.authentication.SecureListener;
@@ -70,7 +70,7 @@ final class SaslAttempt {
       }
       return exchange.evaluate(token);
     } catch (SaslException | RuntimeException e) {
-      return new SaslOutcome.Refused(null);
+      return new SaslOutcome.Rejected(null);
     }
   }
 
@@ -79,7 +79,7 @@ final class SaslAttempt {
       throw new ConnectionClosing("it can't be identified: " + SecurityValues.reason(failure));
     }
     Step next = login.evaluated(outcome, System.currentTimeMillis());
-    if (next instanceof Refuse) {
+    if (next instanceof Reject) {
       ServerContext server = client.server();
       server.loginFailures().add(client.requester().address(), server.nowMs());
     }

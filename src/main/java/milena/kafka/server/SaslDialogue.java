@@ -9,9 +9,9 @@ import milena.kafka.api.ApiVersionsHandler;
 import milena.kafka.api.NodeIdentityCheck;
 import milena.kafka.api.RequestBody;
 import milena.kafka.api.RequestContext;
-import milena.kafka.authentication.SaslLogin.Answer;
 import milena.kafka.authentication.SaslLogin.Finish;
-import milena.kafka.authentication.SaslLogin.Refuse;
+import milena.kafka.authentication.SaslLogin.Reject;
+import milena.kafka.authentication.SaslLogin.Response;
 import milena.kafka.authentication.SaslLogin.Step;
 import milena.kafka.authentication.SecureListener;
 import milena.kafka.server.LoginCounters.End;
@@ -76,10 +76,10 @@ final class SaslDialogue {
       follow(judge(token.authBytes()), request);
     } else if (request.message() instanceof SaslHandshakeRequestData handshake) {
       take(attempt.login().handshake(handshake, request.version()), request);
-    } else if (request.message() instanceof ApiVersionsRequestData asked) {
-      tellVersions(request, asked);
+    } else if (request.message() instanceof ApiVersionsRequestData requested) {
+      tellVersions(request, requested);
     } else if (request.api() == ApiKeys.API_VERSIONS) {
-      request.answer(ctx, versions().unsupportedVersion(), (short) 0);
+      request.respond(ctx, versions().unsupportedVersion(), (short) 0);
     } else {
       connection.fail(
           "it sent %s version %d, which is not served"
@@ -95,7 +95,7 @@ final class SaslDialogue {
     return server.registry().versions().as(NodeIdentityCheck.ANY);
   }
 
-  private void tellVersions(LoginRequest request, ApiVersionsRequestData asked) {
+  private void tellVersions(LoginRequest request, ApiVersionsRequestData requested) {
     RequestContext context =
         new RequestContext(
             client,
@@ -106,8 +106,8 @@ final class SaslDialogue {
             server.nanos().getAsLong(),
             RequestBody.NONE);
     ApiVersionsResponseData response =
-        versions().handle(context, asked).toCompletableFuture().join(); // never waits
-    request.answer(ctx, response);
+        versions().handle(context, requested).toCompletableFuture().join(); // never waits
+    request.respond(ctx, response);
     if (response.errorCode() == Errors.NONE.code()) {
       attempt.login().versionsTold();
     }
@@ -138,7 +138,7 @@ final class SaslDialogue {
             connection.fail(cause.getMessage());
           } else if (!connection.isOver()) {
             take(step, request);
-            if (!(step instanceof Refuse)) {
+            if (!(step instanceof Reject)) {
               connection.resume();
             }
           }
@@ -146,20 +146,20 @@ final class SaslDialogue {
   }
 
   private void take(Step step, LoginRequest request) {
-    if (step instanceof Answer answer) {
-      request.answer(ctx, answer.response());
+    if (step instanceof Response response) {
+      request.respond(ctx, response.response());
     } else if (step instanceof Finish finish) {
       // The session's time begins before the client hears of it.
       SaslRenewal renewal = new SaslRenewal(finish.session(), listener, client);
-      request.answer(ctx, finish.response());
+      request.respond(ctx, finish.response());
       connection.admit(finish.session().principal(), renewal);
-    } else if (step instanceof Refuse refuse) {
-      refuse(refuse, request);
+    } else if (step instanceof Reject reject) {
+      reject(reject, request);
     }
   }
 
   /** Holds the response back, so that guessing passwords takes time. */
-  private void refuse(Refuse refuse, LoginRequest request) {
+  private void reject(Reject reject, LoginRequest request) {
     client.countLogin(End.REFUSED);
     connection.pause();
     ctx.executor()
@@ -167,12 +167,12 @@ final class SaslDialogue {
             () -> {
               if (!connection.isOver()) {
                 if (request.api() != null) {
-                  request.answer(ctx, refuse.response());
+                  request.respond(ctx, reject.response());
                 }
-                connection.fail(refuse.reason());
+                connection.fail(reject.reason());
               }
             },
-            listener.refusalDelayMs(),
+            listener.rejectionDelayMs(),
             TimeUnit.MILLISECONDS);
   }
 }

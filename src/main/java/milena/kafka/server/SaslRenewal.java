@@ -3,9 +3,9 @@ package milena.kafka.server;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import milena.kafka.authentication.SaslLogin.Answer;
 import milena.kafka.authentication.SaslLogin.Finish;
-import milena.kafka.authentication.SaslLogin.Refuse;
+import milena.kafka.authentication.SaslLogin.Reject;
+import milena.kafka.authentication.SaslLogin.Response;
 import milena.kafka.authentication.SaslLogin.Step;
 import milena.kafka.authentication.SaslSession;
 import milena.kafka.authentication.SecureListener;
@@ -89,8 +89,8 @@ final class SaslRenewal {
   }
 
   private CompletionStage<ApiMessage> take(Step step) {
-    if (step instanceof Answer answer) {
-      return CompletableFuture.completedFuture(answer.response());
+    if (step instanceof Response response) {
+      return CompletableFuture.completedFuture(response.response());
     } else if (step instanceof Finish finish) {
       begin(finish.session());
       client.countLogin(End.RENEWED);
@@ -102,8 +102,8 @@ final class SaslRenewal {
     client
         .eventLoop()
         .schedule(
-            () -> late.complete(((Refuse) step).response()),
-            listener.refusalDelayMs(),
+            () -> late.complete(((Reject) step).response()),
+            listener.rejectionDelayMs(),
             TimeUnit.MILLISECONDS);
     return late;
   }

@@ -110,7 +110,7 @@ record ServerContext(
   }
 
   /** Counts a connection that is refused before it has a client, and logs the first of its kind. */
-  void refused(InetAddress address, String reason) {
+  void rejected(InetAddress address, String reason) {
     if (failing.add(null, address, reason)) {
       clientLog.info("Refused a connection from {}: {}", address, reason);
     }

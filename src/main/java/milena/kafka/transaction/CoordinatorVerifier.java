@@ -77,10 +77,10 @@ public final class CoordinatorVerifier implements TransactionVerifier {
           CompletableFuture.completedFuture(
               TransactionPartitions.all(all, Errors.COORDINATOR_NOT_AVAILABLE));
     } else if (coordinator != nodeId) {
-      PendingVerification asked =
+      PendingVerification requested =
           new PendingVerification(transactionalId, producer, all, mode, new CompletableFuture<>());
-      ask(coordinator, asked);
-      errors = asked.answer();
+      ask(coordinator, requested);
+      errors = requested.response();
     } else if (mode == Mode.VERIFY) {
       errors = local.verify(transactionalId, new VerifyPartitions(producer, all));
     } else {
@@ -89,11 +89,11 @@ public final class CoordinatorVerifier implements TransactionVerifier {
     return errors.thenApply(each -> TransactionAccess.toClient(each, false));
   }
 
-  private void ask(int broker, PendingVerification asked) {
-    PendingVerification outdated = batches.add(broker, batch -> enqueue(batch, asked));
+  private void ask(int broker, PendingVerification requested) {
+    PendingVerification outdated = batches.add(broker, batch -> enqueue(batch, requested));
     if (outdated != null) {
-      boolean isFenced = outdated == asked || outdated.epoch() < asked.epoch();
-      outdated.refused(isFenced ? Errors.PRODUCER_FENCED : Errors.NETWORK_EXCEPTION);
+      boolean isFenced = outdated == requested || outdated.epoch() < requested.epoch();
+      outdated.rejected(isFenced ? Errors.PRODUCER_FENCED : Errors.NETWORK_EXCEPTION);
     }
   }
 
@@ -103,37 +103,37 @@ public final class CoordinatorVerifier implements TransactionVerifier {
    * @return the entry that is dropped because its producer has restarted or retried; null for none
    */
   private static PendingVerification enqueue(
-      Map<String, PendingVerification> queue, PendingVerification asked) {
-    PendingVerification other = queue.get(asked.id());
-    if (other != null && other.epoch() > asked.epoch()) {
-      return asked;
+      Map<String, PendingVerification> queue, PendingVerification requested) {
+    PendingVerification other = queue.get(requested.id());
+    if (other != null && other.epoch() > requested.epoch()) {
+      return requested;
     }
-    queue.put(asked.id(), asked);
+    queue.put(requested.id(), requested);
     return other;
   }
 
-  private CompletionStage<?> send(int broker, Map<String, PendingVerification> asked) {
+  private CompletionStage<?> send(int broker, Map<String, PendingVerification> requested) {
     AddPartitionsToTxnRequestData request = new AddPartitionsToTxnRequestData();
-    asked.values().forEach(each -> Keyed.add(request.transactions(), each.toRequest()));
+    requested.values().forEach(each -> Keyed.add(request.transactions(), each.toRequest()));
     return brokers
         .call(broker, request, VERSION)
         .whenComplete(
             (response, failure) ->
-                answer(asked.values(), (AddPartitionsToTxnResponseData) response));
+                respond(requested.values(), (AddPartitionsToTxnResponseData) response));
   }
 
   /**
    * @param response null if the broker didn't respond
    */
-  private static void answer(
-      Collection<PendingVerification> asked, AddPartitionsToTxnResponseData response) {
+  private static void respond(
+      Collection<PendingVerification> requested, AddPartitionsToTxnResponseData response) {
     Errors error =
         response == null ? Errors.NETWORK_EXCEPTION : Errors.forCode(response.errorCode());
-    for (PendingVerification each : asked) {
+    for (PendingVerification each : requested) {
       if (error == Errors.NONE) {
-        each.answered(response.resultsByTransaction().find(each.id()));
+        each.responded(response.resultsByTransaction().find(each.id()));
       } else {
-        each.refused(error);
+        each.rejected(error);
       }
     }
   }

@@ -51,7 +51,7 @@ final class MarkerBatch {
    * @param marked gets those that have their marker now, or can't have one
    * @param unmarked gets the others
    */
-  void answered(
+  void responded(
       WriteTxnMarkersResponseData response,
       BiConsumer<EndedTransaction, Set<TopicPartition>> marked,
       BiConsumer<EndedTransaction, Set<TopicPartition>> unmarked) {

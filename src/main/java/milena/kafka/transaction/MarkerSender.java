@@ -67,7 +67,7 @@ public final class MarkerSender extends AbstractBehavior<MarkerSender.Command> {
   /**
    * @param response null if the broker didn't respond
    */
-  private record Answered(int broker, MarkerBatch batch, WriteTxnMarkersResponseData response)
+  private record Responded(int broker, MarkerBatch batch, WriteTxnMarkersResponseData response)
       implements Command {}
 
   /** The coordinator's response to a report of written markers. */
@@ -136,7 +136,7 @@ public final class MarkerSender extends AbstractBehavior<MarkerSender.Command> {
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(Ended.class, this::onEnded)
-        .onMessage(Answered.class, this::onAnswered)
+        .onMessage(Responded.class, this::onResponded)
         .onMessage(Noted.class, this::onNoted)
         .onMessageEquals(Tick.RETRY, this::onRetry)
         .build();
@@ -225,13 +225,13 @@ public final class MarkerSender extends AbstractBehavior<MarkerSender.Command> {
         .call(broker, batch.toRequest(), VERSION)
         .whenComplete(
             (response, failure) ->
-                self.tell(new Answered(broker, batch, (WriteTxnMarkersResponseData) response)));
+                self.tell(new Responded(broker, batch, (WriteTxnMarkersResponseData) response)));
   }
 
-  private Behavior<Command> onAnswered(Answered answered) {
-    busyBrokers.remove(answered.broker());
-    sendNext(answered.broker());
-    answered.batch().answered(answered.response(), this::tellCoordinator, this::markLater);
+  private Behavior<Command> onResponded(Responded responded) {
+    busyBrokers.remove(responded.broker());
+    sendNext(responded.broker());
+    responded.batch().responded(responded.response(), this::tellCoordinator, this::markLater);
     return this;
   }
 

@@ -23,7 +23,7 @@ record PendingVerification(
     ProducerIdAndEpoch producer,
     Set<TopicPartition> partitions,
     TransactionVerifier.Mode mode,
-    CompletableFuture<Map<TopicPartition, Errors>> answer) {
+    CompletableFuture<Map<TopicPartition, Errors>> response) {
   short epoch() {
     return producer.producerEpoch();
   }
@@ -45,19 +45,19 @@ record PendingVerification(
     return request;
   }
 
-  void refused(Errors error) {
-    answer.complete(TransactionPartitions.all(partitions, error));
+  void rejected(Errors error) {
+    response.complete(TransactionPartitions.all(partitions, error));
   }
 
   /**
    * @param result null if the response lacks it
    */
-  void answered(AddPartitionsToTxnResult result) {
+  void responded(AddPartitionsToTxnResult result) {
     Map<TopicPartition, Errors> errors =
         new HashMap<>(TransactionPartitions.all(partitions, Errors.UNKNOWN_SERVER_ERROR));
     if (result != null) {
       errors.putAll(AddPartitionsToTxnResponse.errorsForTransaction(result.topicResults()));
     }
-    answer.complete(errors);
+    response.complete(errors);
   }
 }

@@ -63,15 +63,15 @@ public final class ProducerIdPool {
    * if the controller doesn't respond.
    */
   public CompletionStage<Long> take() {
-    CompletableFuture<Long> answer = new CompletableFuture<>();
+    CompletableFuture<Long> response = new CompletableFuture<>();
     boolean ask;
     synchronized (this) {
       if (!ids.isEmpty()) {
-        answer.complete(ids.remove());
+        response.complete(ids.remove());
       } else if (waiting.size() < WAITING_MAX) {
-        waiting.add(answer);
+        waiting.add(response);
       } else {
-        answer.completeExceptionally(Errors.COORDINATOR_LOAD_IN_PROGRESS.exception());
+        response.completeExceptionally(Errors.COORDINATOR_LOAD_IN_PROGRESS.exception());
       }
       ask = !asking && ids.size() < LOW;
       asking |= ask;
@@ -79,7 +79,7 @@ public final class ProducerIdPool {
     if (ask) {
       ask();
     }
-    return answer;
+    return response;
   }
 
   /** Discards lower ids, also those of a block that is still on its way. */
@@ -103,7 +103,7 @@ public final class ProducerIdPool {
   private void arrived(ProducerIdBlock block, Throwable failure) {
     boolean got = failure == null && block.outcome().ok() && block.count() > 0;
     Map<Long, CompletableFuture<Long>> served = new LinkedHashMap<>();
-    List<CompletableFuture<Long>> refused = List.of();
+    List<CompletableFuture<Long>> rejected = List.of();
     boolean askAgain;
     synchronized (this) {
       if (got) {
@@ -114,7 +114,7 @@ public final class ProducerIdPool {
           served.put(ids.remove(), waiting.remove());
         }
       } else {
-        refused = List.copyOf(waiting);
+        rejected = List.copyOf(waiting);
         waiting.clear();
       }
       askAgain = !waiting.isEmpty();
@@ -122,7 +122,7 @@ public final class ProducerIdPool {
     }
     // Outside the lock, since completing a future runs its callbacks.
     served.forEach((id, one) -> one.complete(id));
-    refused.forEach(
+    rejected.forEach(
         one -> one.completeExceptionally(Errors.COORDINATOR_LOAD_IN_PROGRESS.exception()));
     if (askAgain) {
       ask();

@@ -10,7 +10,7 @@ import milena.transaction.message.TransactionRequest;
 import milena.transaction.message.TransactionRequest.WithProducerId;
 import milena.transaction.message.TransactionResponse;
 import milena.transaction.message.TransactionResponse.NeedsProducerId;
-import milena.transaction.message.TransactionResponse.Refused;
+import milena.transaction.message.TransactionResponse.Rejected;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -25,7 +25,7 @@ public record TransactionAccess(
   /** Asks an id's coordinator, a second time with a new producer id if it needs one. */
   public CompletionStage<TransactionResponse> ask(String id, TransactionRequest request) {
     if (id.isEmpty()) {
-      return CompletableFuture.completedFuture(new Refused(Errors.INVALID_REQUEST));
+      return CompletableFuture.completedFuture(new Rejected(Errors.INVALID_REQUEST));
     }
     return coordinators
         .ask(id, request)
@@ -41,7 +41,7 @@ public record TransactionAccess(
     return producerIds
         .get()
         .thenCompose(fresh -> coordinators.ask(id, new WithProducerId(request, fresh)))
-        .exceptionally(failure -> new Refused(Errors.COORDINATOR_LOAD_IN_PROGRESS));
+        .exceptionally(failure -> new Rejected(Errors.COORDINATOR_LOAD_IN_PROGRESS));
   }
 
   /**

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import milena.common.config.BrokerConfig;
-import milena.kafka.api.Answers;
+import milena.kafka.api.Responses;
 import milena.transaction.message.TransactionRequest.AbortTimedOut;
 import milena.transaction.message.TransactionRequest.Expire;
 import milena.transaction.message.TransactionView;
@@ -95,7 +95,7 @@ public final class TransactionSweeper extends AbstractBehavior<TransactionSweepe
               .filter(each -> each.metadata().hasBeenIdleFor(expiryMs, nowMs))
               .toList();
       expiring =
-          Answers.inTurns(
+          Responses.inTurns(
                   idle.stream().map(each -> coordinators.ask(each.id(), new Expire(expiryMs))))
               .toCompletableFuture();
     }

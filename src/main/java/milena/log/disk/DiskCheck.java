@@ -42,7 +42,7 @@ final class DiskCheck {
       Files.deleteIfExists(probe);
       Files.delete(Files.createDirectory(probe));
       return true;
-    } catch (IOException refused) {
+    } catch (IOException rejected) {
       return false;
     }
   }

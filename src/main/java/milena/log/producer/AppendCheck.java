@@ -32,13 +32,13 @@ public final class AppendCheck {
         offset += batch.lastOffsetDelta() + 1L;
       }
     } catch (InvalidRecordException e) {
-      return new AppendOutcome.Refused(Errors.INVALID_RECORD, e.getMessage());
+      return new AppendOutcome.Rejected(Errors.INVALID_RECORD, e.getMessage());
     } finally {
       producers.abandon();
     }
     return offset > endOffset && batches.ending() == RecordBatches.Ending.CLEAN
         ? null
-        : new AppendOutcome.Refused(Errors.CORRUPT_MESSAGE, "The records are not whole batches");
+        : new AppendOutcome.Rejected(Errors.CORRUPT_MESSAGE, "The records are not whole batches");
   }
 
   /**
@@ -53,7 +53,7 @@ public final class AppendCheck {
    * @param latestEpoch the newest epoch in it
    * @param leaderEpoch the epoch of the fetch
    */
-  public static AppendOutcome.Refused objection(
+  public static AppendOutcome.Rejected objection(
       ByteBuffer records, long startOffset, long endOffset, int latestEpoch, int leaderEpoch) {
     RecordBatches batches = new RecordBatches().wrap(records);
     boolean isEmpty = startOffset == endOffset;
@@ -64,19 +64,19 @@ public final class AppendCheck {
       long baseOffset = batch.baseOffset();
       int epoch = batch.partitionLeaderEpoch();
       if (!batch.isCrcValid()) {
-        return new AppendOutcome.Refused(
+        return new AppendOutcome.Rejected(
             Errors.CORRUPT_MESSAGE, "The batch at " + baseOffset + " is damaged");
       }
       if (batch.lastOffset() < next) {
         continue;
       }
       if (baseOffset < next && !isEmpty) {
-        return new AppendOutcome.Refused(
+        return new AppendOutcome.Rejected(
             Errors.CORRUPT_MESSAGE,
             "The batch at " + baseOffset + " overlaps the log's end " + next);
       }
       if (epoch < epochBefore || epoch > leaderEpoch) {
-        return new AppendOutcome.Refused(
+        return new AppendOutcome.Rejected(
             Errors.FENCED_LEADER_EPOCH,
             "The batch at %d is of leader epoch %d, not of one from %d to %d"
                 .formatted(baseOffset, epoch, epochBefore, leaderEpoch));
@@ -98,15 +98,15 @@ public final class AppendCheck {
       }
     }
     ControlRecord marker = batch.isControl() ? ControlRecord.of(batch) : null;
-    AppendOutcome refused = null;
+    AppendOutcome rejected = null;
     if (!batch.isControl()) {
-      refused = ProducerCheck.refusal(producers, batch, origin);
+      rejected = ProducerCheck.rejection(producers, batch, origin);
     } else if (marker != null) {
-      refused = ProducerCheck.refusal(producers.get(batch.producerId()), batch, marker, origin);
+      rejected = ProducerCheck.rejection(producers.get(batch.producerId()), batch, marker, origin);
     }
-    if (refused == null) {
+    if (rejected == null) {
       producers.prepare(batch, offset, marker, batch.maxTimestamp());
     }
-    return refused;
+    return rejected;
   }
 }

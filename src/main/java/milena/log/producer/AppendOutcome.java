@@ -17,5 +17,5 @@ public sealed interface AppendOutcome {
   record Duplicate(long baseOffset, long lastOffset, long timestampMs) implements AppendOutcome {}
 
   /** All batches are rejected; the log is unchanged. */
-  record Refused(Errors error, String message) implements AppendOutcome {}
+  record Rejected(Errors error, String message) implements AppendOutcome {}
 }

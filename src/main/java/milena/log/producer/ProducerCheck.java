@@ -16,7 +16,7 @@ final class ProducerCheck {
   private ProducerCheck() {}
 
   /** The reason to reject a producer's batch of records; null if there is none. */
-  static AppendOutcome.Refused refusal(
+  static AppendOutcome.Rejected rejection(
       ProducerStates producers, RecordBatch batch, AppendOrigin origin) {
     ProducerState known = producers.get(batch.producerId());
     if (batch.producerEpoch() < known.epoch()) {
@@ -25,13 +25,13 @@ final class ProducerCheck {
     if (batch.isTransactional() && !known.isOpenIn(batch.producerEpoch())) {
       VerificationGuards.Entry verified = producers.guards().get(batch.producerId());
       if (verified == null || verified.guard() != origin.guard()) {
-        return refused(
+        return rejected(
             Errors.INVALID_TXN_STATE,
             "Producer %d has no transaction open in this partition",
             batch.producerId());
       }
       if (origin instanceof AppendOrigin.Client && !isFirst(batch, known, verified)) {
-        return refused(
+        return rejected(
             Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
             "The transaction of producer %d can't begin with the sequence number %d",
             batch.producerId(),
@@ -39,14 +39,14 @@ final class ProducerCheck {
       }
     }
     if (origin instanceof AppendOrigin.Client && producers.isEarly(batch, known)) {
-      return refused(
+      return rejected(
           Errors.NOT_LEADER_OR_FOLLOWER,
           "Producer %d begins with the sequence number %d: an earlier batch may still arrive",
           batch.producerId(),
           batch.baseSequence());
     }
     if (origin instanceof AppendOrigin.Client && !isInSequence(batch, known)) {
-      return refused(
+      return rejected(
           Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
           "The sequence number %d of producer %d, epoch %d, does not follow %d of epoch %d",
           batch.baseSequence(),
@@ -56,7 +56,7 @@ final class ProducerCheck {
           known.epoch());
     }
     return known.hasOpenTransaction() && !batch.isTransactional()
-        ? refused(
+        ? rejected(
             Errors.INVALID_TXN_STATE,
             "Producer %d has a transaction open and wrote outside of it",
             batch.producerId())
@@ -84,13 +84,13 @@ final class ProducerCheck {
    * The reason to reject a transaction's marker; null if there is none. A coordinator repeats
    * markers when it doesn't know whether they were written.
    */
-  static AppendOutcome.Refused refusal(
+  static AppendOutcome.Rejected rejection(
       ProducerState known, RecordBatch batch, ControlRecord marker, AppendOrigin origin) {
     if (!isCurrent(batch.producerEpoch(), known, origin)) {
       return oldEpoch(batch, known);
     }
     return marker.coordinatorEpoch() < known.coordinatorEpoch()
-        ? refused(
+        ? rejected(
             Errors.TRANSACTION_COORDINATOR_FENCED,
             "The marker's coordinator epoch %d is older than the last seen, %d",
             marker.coordinatorEpoch(),
@@ -109,8 +109,8 @@ final class ProducerCheck {
     return !ownEpochs || !known.hasOpenTransaction() || epoch == Short.MAX_VALUE;
   }
 
-  private static AppendOutcome.Refused oldEpoch(RecordBatch batch, ProducerState known) {
-    return refused(
+  private static AppendOutcome.Rejected oldEpoch(RecordBatch batch, ProducerState known) {
+    return rejected(
         Errors.INVALID_PRODUCER_EPOCH,
         "The epoch %d of producer %d is older than the last seen, %d",
         batch.producerEpoch(),
@@ -118,7 +118,7 @@ final class ProducerCheck {
         known.epoch());
   }
 
-  private static AppendOutcome.Refused refused(Errors error, String message, Object... values) {
-    return new AppendOutcome.Refused(error, message.formatted(values));
+  private static AppendOutcome.Rejected rejected(Errors error, String message, Object... values) {
+    return new AppendOutcome.Rejected(error, message.formatted(values));
   }
 }

@@ -22,7 +22,7 @@ public record ConfigDecisions(ConfigRules rules, ElectionRules elections, Polici
   /** One result for each change, in order. */
   public Proposal<List<AlteredConfig>> alter(ClusterImage image, List<ConfigChange> changes) {
     MetadataDelta delta = new MetadataDelta(image);
-    List<AlteredConfig> answers = new ArrayList<>(changes.size());
+    List<AlteredConfig> responses = new ArrayList<>(changes.size());
     for (ConfigChange change : changes) {
       ClusterImage before = delta.image();
       ConfigVerdict verdict = ConfigVerdict.of(rules, before, change);
@@ -58,9 +58,9 @@ public record ConfigDecisions(ConfigRules rules, ElectionRules elections, Polici
           new PartitionSweep(elections, delta).settingsChangedSince(before);
         }
       }
-      answers.add(new AlteredConfig(change.resource(), outcome));
+      responses.add(new AlteredConfig(change.resource(), outcome));
     }
-    return delta.propose(List.copyOf(answers));
+    return delta.propose(List.copyOf(responses));
   }
 
   /** The settings that the change names, with their new values. */

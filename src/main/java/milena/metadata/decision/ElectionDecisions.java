@@ -30,14 +30,14 @@ public record ElectionDecisions(ElectionRules rules) {
   public Proposal<List<Elected>> elect(
       ClusterImage image, ElectionType type, Optional<List<Named>> wanted) {
     MetadataDelta delta = new MetadataDelta(image);
-    List<Elected> answers = new ArrayList<>();
+    List<Elected> responses = new ArrayList<>();
     for (Named partition : wanted.orElseGet(() -> all(image))) {
       Outcome outcome = elect(delta, type, partition);
       if (wanted.isPresent() || outcome.toError() != Errors.ELECTION_NOT_NEEDED) {
-        answers.add(new Elected(partition, outcome));
+        responses.add(new Elected(partition, outcome));
       }
     }
-    return delta.propose(List.copyOf(answers));
+    return delta.propose(List.copyOf(responses));
   }
 
   private static List<Named> all(ClusterImage image) {

@@ -88,8 +88,8 @@ final class MetadataDelta {
     for (T item : items) {
       try {
         outcomes.add(decision.apply(item));
-      } catch (ApiException refusal) {
-        outcomes.add(Outcome.of(refusal));
+      } catch (ApiException rejection) {
+        outcomes.add(Outcome.of(rejection));
       }
     }
     return propose(List.copyOf(outcomes));

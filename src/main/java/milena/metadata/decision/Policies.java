@@ -61,17 +61,17 @@ public record Policies(
         .orElse(Outcome.SUCCESS);
   }
 
-  private static Outcome ask(Object policy, Runnable question) {
+  private static Outcome ask(Object policy, Runnable request) {
     try {
-      question.run();
+      request.run();
       return Outcome.SUCCESS;
-    } catch (RuntimeException | LinkageError | StackOverflowError | AssertionError refusal) {
-      Errors error = Errors.forException(refusal);
+    } catch (RuntimeException | LinkageError | StackOverflowError | AssertionError rejection) {
+      Errors error = Errors.forException(rejection);
       return Outcome.of(
           error,
           error == Errors.UNKNOWN_SERVER_ERROR
-              ? "The policy " + policy.getClass().getName() + " has failed: " + refusal
-              : refusal.getMessage());
+              ? "The policy " + policy.getClass().getName() + " has failed: " + rejection
+              : rejection.getMessage());
     }
   }
 }

@@ -49,18 +49,18 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
       ClusterImage image, List<NewTopic> wanted, RandomGenerator random) {
     MetadataDelta delta = new MetadataDelta(image);
     PartitionPlans plans = new PartitionPlans(image, random.nextInt());
-    List<CreatedTopic> answers = new ArrayList<>(wanted.size());
+    List<CreatedTopic> responses = new ArrayList<>(wanted.size());
     int made = 0;
     for (NewTopic topic : wanted) {
       try {
         CreatedTopic created = create(delta, plans, image, topic, random, made, 0);
         made += created.partitions();
-        answers.add(created);
-      } catch (ApiException refusal) {
-        answers.add(CreatedTopic.failed(topic.name(), Outcome.of(refusal)));
+        responses.add(created);
+      } catch (ApiException rejection) {
+        responses.add(CreatedTopic.failed(topic.name(), Outcome.of(rejection)));
       }
     }
-    return delta.propose(List.copyOf(answers));
+    return delta.propose(List.copyOf(responses));
   }
 
   CreatedTopic create(
@@ -77,8 +77,8 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
     NewTopic topic = undeletion.map(each -> each.topic(before)).orElse(request);
     requireFreeName(delta.image(), before, topic.name());
     Map<String, String> settings = settings(delta.image(), topic);
-    int asked = topic.assignments().isEmpty() ? topic.partitions() : topic.assignments().size();
-    requireRoom(madeBefore + Math.max(asked, 1));
+    int requested = topic.assignments().isEmpty() ? topic.partitions() : topic.assignments().size();
+    requireRoom(madeBefore + Math.max(requested, 1));
     List<PartitionImage> partitions =
         undeletion
             .map(each -> each.partitions(before, () -> placed(plans, topic)))
@@ -226,7 +226,7 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
   public Proposal<List<Outcome>> grow(
       ClusterImage image, List<NewPartitions> wanted, RandomGenerator random) {
     MetadataDelta delta = new MetadataDelta(image);
-    List<Outcome> answers = new ArrayList<>(wanted.size());
+    List<Outcome> responses = new ArrayList<>(wanted.size());
     PartitionPlans plans = new PartitionPlans(image, random.nextInt());
     int added = 0;
     for (NewPartitions more : wanted) {
@@ -236,12 +236,12 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
             .filter(mirror -> !mirror.isPromoted())
             .ifPresent(mirror -> mirror.readOnlyError(more.topic()).requireOk());
         added += grow(delta, plans, more, added);
-        answers.add(Outcome.SUCCESS);
-      } catch (ApiException refusal) {
-        answers.add(Outcome.of(refusal));
+        responses.add(Outcome.SUCCESS);
+      } catch (ApiException rejection) {
+        responses.add(Outcome.of(rejection));
       }
     }
-    return delta.propose(List.copyOf(answers));
+    return delta.propose(List.copyOf(responses));
   }
 
   static int grow(

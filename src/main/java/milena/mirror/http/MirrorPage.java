@@ -66,7 +66,7 @@ public record MirrorPage(List<String> sources, Shown shown) {
             .filter(topic -> cluster.may(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name()))
             .toList();
     Set<String> moved =
-        new DestinationGroups(BrokerQueries.impatient(cluster), image).movedFrom(source);
+        new DestinationGroups(BrokerQueries.withShortTimeout(cluster), image).movedFrom(source);
     return new MirrorPage(
         sources,
         new Shown(

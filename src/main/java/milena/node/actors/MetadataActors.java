@@ -235,14 +235,14 @@ final class MetadataActors {
                       try {
                         setup.directories().join(clusterId);
                       } catch (StartFailure e) {
-                        setup.refuse(e.getMessage());
+                        setup.reject(e.getMessage());
                       }
                     });
               }
 
               @Override
-              public void onRefused(String why) {
-                setup.refuse(why);
+              public void onRejected(String why) {
+                setup.reject(why);
               }
             }));
   }

@@ -44,7 +44,7 @@ import milena.node.storage.Directories;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.LocalBroker;
 import milena.streams.link.MemberLink;
-import milena.streams.link.PendingAnswers;
+import milena.streams.link.PendingResponses;
 import milena.streams.link.StreamGateway;
 import milena.streams.link.StreamLink;
 import milena.tiering.runtime.TierWork;
@@ -165,7 +165,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       CompletableFuture<Up> ready) {
 
     /** Fails the start with this line. Called from any thread. */
-    void refuse(String why) {
+    void reject(String why) {
       ready.completeExceptionally(new StartFailure(why));
     }
   }
@@ -266,8 +266,8 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
               }
 
               @Override
-              public void onRefused(String why) {
-                setup.refuse(why);
+              public void onRejected(String why) {
+                setup.reject(why);
               }
             },
             metadata.history()));
@@ -277,7 +277,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     if (config.isBroker() && !config.tier().isEnabled()) {
       Optional<String> need = TieredTopics.needOfStore(core.images().current(), config.nodeId());
       if (need.isPresent()) {
-        setup.refuse(need.get());
+        setup.reject(need.get());
         return this;
       }
     }
@@ -327,11 +327,11 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   private Behavior<Command> onServeStreams(ServeStreams serve) {
     spawn(StreamGateway.create(serve.broker()), StreamGateway.NAME);
-    PendingAnswers answers = new PendingAnswers();
-    ActorRef<StreamLink.Command> others = spawn(StreamLink.create(answers), StreamLink.NAME);
+    PendingResponses responses = new PendingResponses();
+    ActorRef<StreamLink.Command> others = spawn(StreamLink.create(responses), StreamLink.NAME);
     serve
         .link()
-        .complete(new MemberLink(others, answers, serve.broker(), "node-" + config.nodeId()));
+        .complete(new MemberLink(others, responses, serve.broker(), "node-" + config.nodeId()));
     return this;
   }
 

@@ -138,14 +138,14 @@ public final class KafkaNode implements Closeable {
 
   /** The directories of this node's replicas of a topic. */
   List<Path> replicas(TopicImage topic) {
-    List<Path> folders = new ArrayList<>();
+    List<Path> directories = new ArrayList<>();
     for (int index = 0; index < topic.partitions().size(); index++) {
       if (topic.partition(index).replicas().contains(config.nodeId())) {
         TopicPartition name = new TopicPartition(topic.name(), index);
-        logs().forEach(directory -> folders.add(directory.partitionPath(name)));
+        logs().forEach(directory -> directories.add(directory.partitionPath(name)));
       }
     }
-    return folders.stream().filter(Files::isDirectory).toList();
+    return directories.stream().filter(Files::isDirectory).toList();
   }
 
   /** Returns the contents of this node's KRaft metadata log. */

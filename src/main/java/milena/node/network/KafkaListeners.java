@@ -60,7 +60,7 @@ public final class KafkaListeners {
     } catch (IOException e) {
       throw new StartFailure(e.getMessage(), e);
     } catch (SettingsException e) {
-      throw refusal(config, e);
+      throw rejection(config, e);
     }
   }
 
@@ -79,7 +79,7 @@ public final class KafkaListeners {
   }
 
   /** Builds the error for a listener that can't be secured, with its likely cause. */
-  public static StartFailure refusal(BrokerConfig config, SettingsException cause) {
+  public static StartFailure rejection(BrokerConfig config, SettingsException cause) {
     String hint = SimilarNames.ofStrayPrefix(config);
     return hint.isEmpty()
         ? new StartFailure(cause.getMessage(), cause)

@@ -47,7 +47,7 @@ public final class NodePort implements NodeConnections, AutoCloseable {
   private final NodeConfig config;
   private final NodeSecurity security;
   private final String listenerName;
-  private final RefusedLinks refused;
+  private final RefusedLinks rejected;
   private final CompletableFuture<KafkaServer> server;
   private final CompletableFuture<Consumer<RemotingChannel>> remoting = new CompletableFuture<>();
 
@@ -65,7 +65,7 @@ public final class NodePort implements NodeConnections, AutoCloseable {
     this.config = config;
     this.security = security;
     this.listenerName = config.broker().listeners().controller();
-    this.refused = new RefusedLinks(config.problems(), listenerName);
+    this.rejected = new RefusedLinks(config.problems(), listenerName);
     config.remoting().requireFreePort();
     ServerConfig settings = settings();
     this.server = StartupThread.run("node-port", () -> bind(settings, atStart));
@@ -120,14 +120,14 @@ public final class NodePort implements NodeConnections, AutoCloseable {
   }
 
   @Override
-  public Optional<String> refusal(KafkaPrincipal user, SSLSession session) {
-    return security.refusal(user, session);
+  public Optional<String> rejection(KafkaPrincipal user, SSLSession session) {
+    return security.rejection(user, session);
   }
 
   @Override
-  public void refused(InetAddress peer, String why) {
+  public void rejected(InetAddress peer, String why) {
     if (!why.equals(NodeSecurity.UNDECIDED)) { // that is usual during an upgrade
-      server.thenAccept(bound -> refused.keptOut(peer, why, loop(bound)));
+      server.thenAccept(bound -> rejected.keptOut(peer, why, loop(bound)));
     }
   }
 
@@ -155,7 +155,7 @@ public final class NodePort implements NodeConnections, AutoCloseable {
           return dialer
               .connect(address, check)
               .whenCompleteAsync(
-                  (channel, failure) -> refused.dialled(address, failure, dialer.loop()),
+                  (channel, failure) -> rejected.dialled(address, failure, dialer.loop()),
                   dialer.loop())
               .thenApplyAsync(RemotingChannel::on, dialer.loop());
         });

@@ -80,7 +80,7 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
           SecureListener.isNeeded(settings)
               ? SecureListener.ofNodes(
                   settings,
-                  store -> new NodeTrustManager(store, this::certificateRefusal, controllers),
+                  store -> new NodeTrustManager(store, this::certificateRejection, controllers),
                   users())
               : null;
     } catch (SettingsException e) {
@@ -147,13 +147,13 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
                             + " ssl.truststore.location must cover every other controller and broker.")
                         .formatted(settings.listener(), why)));
     List<X509Certificate> own = listener.tls().own();
-    List<String> refusals =
+    List<String> rejections =
         own.stream()
             .filter(each -> !settings.usesSasl() || !isValidServer(each, host))
-            .flatMap(each -> certificates.refusal(each, List.of()).stream())
+            .flatMap(each -> certificates.rejection(each, List.of()).stream())
             .toList();
-    if (refusals.size() == own.size()) {
-      refusals.forEach(
+    if (rejections.size() == own.size()) {
+      rejections.forEach(
           why -> warnings.add("Nodes with another certificate may reject this node. " + why + "."));
     }
     return warnings;
@@ -166,8 +166,8 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
             || CertificateHosts.of(List.of(own)).include(host));
   }
 
-  private Optional<String> certificateRefusal(X509Certificate certificate) {
-    return certificates.refusal(certificate, listener.tls().own());
+  private Optional<String> certificateRejection(X509Certificate certificate) {
+    return certificates.rejection(certificate, listener.tls().own());
   }
 
   private static String advice(ListenerSecurity settings) {
@@ -227,8 +227,8 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
         : List.of();
   }
 
-  /** As {@link milena.kafka.server.NodeConnections#refusal}. */
-  Optional<String> refusal(KafkaPrincipal user, SSLSession session) {
+  /** As {@link milena.kafka.server.NodeConnections#rejection}. */
+  Optional<String> rejection(KafkaPrincipal user, SSLSession session) {
     if (user != null) {
       boolean isNode =
           !hasAuthorizer
@@ -243,18 +243,18 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
             && session != null
             && !hasMetEarlierRelease
             && image().clusterId().isEmpty();
-    return isUndecided ? Optional.of(UNDECIDED) : refusal(session);
+    return isUndecided ? Optional.of(UNDECIDED) : rejection(session);
   }
 
   @Override
-  public Optional<String> refusal(SSLSession session) {
+  public Optional<String> rejection(SSLSession session) {
     if (!isSecure()) {
       return Optional.empty();
     }
     if (session == null || settings.usesSasl() && isLoginRequired()) {
       return Optional.of("a node must use " + settings.protocol() + " at this port");
     }
-    return certificates.refusal(session, listener.tls().own());
+    return certificates.rejection(session, listener.tls().own());
   }
 
   @Override

@@ -24,19 +24,19 @@ final class NodeTrustManager extends X509ExtendedTrustManager {
   private static final String SIGNATURE = "UNKNOWN";
 
   private final X509ExtendedTrustManager truststore;
-  private final Function<X509Certificate, Optional<String>> refusal;
+  private final Function<X509Certificate, Optional<String>> rejection;
   private final List<Address> controllers;
 
   /**
-   * @param refusal says why a certificate is not a node's
+   * @param rejection says why a certificate is not a node's
    * @param controllers at these addresses, the server is verified exactly as in Kafka
    */
   NodeTrustManager(
       X509ExtendedTrustManager truststore,
-      Function<X509Certificate, Optional<String>> refusal,
+      Function<X509Certificate, Optional<String>> rejection,
       List<Address> controllers) {
     this.truststore = truststore;
-    this.refusal = refusal;
+    this.rejection = rejection;
     this.controllers = controllers;
   }
 
@@ -72,7 +72,7 @@ final class NodeTrustManager extends X509ExtendedTrustManager {
   }
 
   private void requireNode(X509Certificate[] chain) throws CertificateException {
-    Optional<String> why = refusal.apply(chain[0]);
+    Optional<String> why = rejection.apply(chain[0]);
     if (why.isPresent()) {
       throw new CertificateException(why.get());
     }

@@ -56,11 +56,11 @@ record GroupPluginLoader(BrokerConfig config, String setting, List<Runnable> clo
       Loaded<T> its =
           builtIn.has(name) ? new Loaded<>(name, builtIn.get(name)) : own(entry, builtIn, plugin);
       if (byName.put(its.name(), its.assignor()) != null) {
-        throw refusal("two assignors are named " + its.name());
+        throw rejection("two assignors are named " + its.name());
       }
     }
     if (byName.isEmpty()) {
-      throw refusal("it must name an assignor");
+      throw rejection("it must name an assignor");
     }
     return new Assignors<>(byName);
   }
@@ -71,9 +71,9 @@ record GroupPluginLoader(BrokerConfig config, String setting, List<Runnable> clo
       BiFunction<GroupPluginLoader, String, Loaded<T>> plugin) {
     Loaded<T> its = starting(className, () -> plugin.apply(this, className));
     if (its.name() == null || its.name().isEmpty()) {
-      throw refusal(className + " has no name");
+      throw rejection(className + " has no name");
     } else if (builtIn.has(its.name())) {
-      throw refusal(className + " calls itself " + its.name() + ", which is a built-in assignor");
+      throw rejection(className + " calls itself " + its.name() + ", which is a built-in assignor");
     }
     return its;
   }
@@ -120,7 +120,7 @@ record GroupPluginLoader(BrokerConfig config, String setting, List<Runnable> clo
     }
   }
 
-  StartFailure refusal(String why) {
+  StartFailure rejection(String why) {
     return new StartFailure(setting + ": " + why + ".");
   }
 }

@@ -77,12 +77,12 @@ public final class NodeAuthorizer implements AutoCloseable {
     }
     try {
       AclAuthorizer store = builtIn.apply(new AclDecisions(Set.of(), false));
-      Authorizer asked = new PluginAuthorizer(plugin.get(), images, store);
-      asked
+      Authorizer requested = new PluginAuthorizer(plugin.get(), images, store);
+      requested
           .start(info(images, advertised, ofNodes))
           .values()
           .forEach(ready -> ready.toCompletableFuture().join());
-      return Optional.of(asked);
+      return Optional.of(requested);
     } catch (RuntimeException | LinkageError e) {
       throw ConfiguredPlugins.failure(AclSettings.CLASS_NAME, plugin.get().getClass().getName(), e);
     }
@@ -100,9 +100,9 @@ public final class NodeAuthorizer implements AutoCloseable {
     }
     BrokerImage broker = image.brokers().get(config.nodeId());
     String host = broker.listeners().get(config.listeners().interBroker()).host();
-    Optional<String> refusal = whyNoReplication(config, image, self, host);
-    if (refusal.isPresent()) {
-      throw new StartFailure(refusal.get());
+    Optional<String> rejection = whyNoReplication(config, image, self, host);
+    if (rejection.isPresent()) {
+      throw new StartFailure(rejection.get());
     }
   }
 

@@ -60,7 +60,7 @@ public final class NodeGroupPlugins implements NodeFeature {
         ofSetting.assignors(
             BUILT_IN.share(), (loader, name) -> PartitionPlugin.forShareGroups(loader, name));
     if (all.names().size() > 1) {
-      throw ofSetting.refusal("it must name one assignor, not " + all.names().size());
+      throw ofSetting.rejection("it must name one assignor, not " + all.names().size());
     }
     return all;
   }

@@ -140,27 +140,28 @@ public final class BrokerWiring {
         new ShareStateClient(
             parts.nodeId(), parts.images(), stateTopic, coordinators.shareStates(), brokers());
     GroupStates groupStates = new GroupStates(groups, states);
-    DeadLetterCounters letterCounts = new DeadLetterCounters(Time.SYSTEM::hiResClockMs);
-    core.metrics().add(letterCounts);
-    DeadLetterTopics letterTopics =
-        new DeadLetterTopics(parts.nodeId(), parts.images(), parts.settings(), forLetters(self));
-    DeadLetterProblems letterProblems =
+    DeadLetterCounters deadLetterCounts = new DeadLetterCounters(Time.SYSTEM::hiResClockMs);
+    core.metrics().add(deadLetterCounts);
+    DeadLetterTopics deadLetterTopics =
+        new DeadLetterTopics(
+            parts.nodeId(), parts.images(), parts.settings(), forDeadLetters(self));
+    DeadLetterProblems deadLetterProblems =
         new DeadLetterProblems(
-            letterTopics,
+            deadLetterTopics,
             core.problems(),
             (delay, task) ->
                 core.system()
                     .scheduler()
                     .scheduleOnce(delay, task, core.system().executionContext()));
-    parts.images().subscribe((old, now) -> letterProblems.onImage(now));
-    DeadLetterSender letters =
+    parts.images().subscribe((old, now) -> deadLetterProblems.onImage(now));
+    DeadLetterSender deadLetters =
         new DeadLetterSender(
-            letterTopics,
-            forLetters(self),
+            deadLetterTopics,
+            forDeadLetters(self),
             ids::take,
             readAhead.disk(),
-            letterCounts,
-            letterProblems);
+            deadLetterCounts,
+            deadLetterProblems);
     FindCoordinatorHandler findCoordinator =
         new FindCoordinatorHandler(
             parts.images(),
@@ -203,8 +204,8 @@ public final class BrokerWiring {
                 protocols,
                 groupStates,
                 new ClusterOffsets(brokers(), parts.images()::current)::ends,
-                letterCounts::lostOf),
-            ShareWiring.apis(parts, protocols, states, letters, readAhead, core.metrics()),
+                deadLetterCounts::lostOf),
+            ShareWiring.apis(parts, protocols, states, deadLetters, readAhead, core.metrics()),
             ShareStateWiring.apis(states),
             UserWiring.apis(parts),
             LoginWiring.apis(),
@@ -269,7 +270,7 @@ public final class BrokerWiring {
    * Sends dead-letter records as the broker's user. With ACLs, even those for this broker pass its
    * listener, so that the ACLs see the same user and address wherever a partition's leader is.
    */
-  private BrokerClient forLetters(BrokerClient self) {
+  private BrokerClient forDeadLetters(BrokerClient self) {
     BrokerClient others =
         new BrokerRequests(
             connections,

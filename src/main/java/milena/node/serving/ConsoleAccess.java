@@ -107,6 +107,7 @@ record ConsoleAccess(
   public CompletionStage<Chunk> read(
       int leader, TopicIdPartition partition, long offset, int maxBytes) {
     return link.read(leader, new ReadRequest(partition, offset, maxBytes, 0, false))
-        .thenApply(answer -> new Chunk(answer.error(), answer.highWatermark(), answer.records()));
+        .thenApply(
+            response -> new Chunk(response.error(), response.highWatermark(), response.records()));
   }
 }

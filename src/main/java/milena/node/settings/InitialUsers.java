@@ -39,7 +39,7 @@ public final class InitialUsers {
       ScramMechanism mechanism =
           parts.matches() ? ScramMechanism.forMechanismName(parts.group(1)) : null;
       if (mechanism == null) {
-        throw refused("a user looks like SCRAM-SHA-512=[name=admin,password=secret]");
+        throw rejected("a user looks like SCRAM-SHA-512=[name=admin,password=secret]");
       }
       users.add(user(mechanism, fields(parts.group(2))));
     }
@@ -55,7 +55,7 @@ public final class InitialUsers {
     for (String field : text.split(",")) {
       String[] parts = field.split("=", 2);
       if (parts.length < 2) {
-        throw refused("each field of a user has the form name=value");
+        throw rejected("each field of a user has the form name=value");
       }
       fields.put(parts[0].trim(), parts[1].trim().replaceAll("^\"|\"$", ""));
     }
@@ -69,22 +69,22 @@ public final class InitialUsers {
     String saltedText = fields.remove("saltedpassword");
     String password = fields.remove("password");
     if (name == null || name.isEmpty()) {
-      throw refused("a user has no name");
+      throw rejected("a user has no name");
     } else if (!fields.isEmpty()) {
       // Not named here: it may be the rest of a password.
-      throw refused(
+      throw rejected(
           "the user %s has a field besides name, password, salt, saltedpassword and iterations"
               .formatted(name));
     } else if ((password == null) == (saltedText == null)) {
-      throw refused("the user %s needs a password or a saltedpassword".formatted(name));
+      throw rejected("the user %s needs a password or a saltedpassword".formatted(name));
     } else if (saltedText != null && saltText == null) {
-      throw refused("the user %s has a saltedpassword, but no salt".formatted(name));
+      throw rejected("the user %s has a saltedpassword, but no salt".formatted(name));
     }
     try {
       int iterations =
           iterationsText == null ? mechanism.minIterations() : Integer.parseInt(iterationsText);
       if (iterations < mechanism.minIterations() || iterations > mechanism.maxIterations()) {
-        throw refused(
+        throw rejected(
             "iterations must be from %d to %d"
                 .formatted(mechanism.minIterations(), mechanism.maxIterations()));
       }
@@ -98,12 +98,12 @@ public final class InitialUsers {
       ScramCredential credential = formatter.generateCredential(salt, salted, iterations);
       return new ScramKeysSet(name, mechanism, ScramKeys.of(credential));
     } catch (GeneralSecurityException | IllegalArgumentException e) {
-      throw refused(
+      throw rejected(
           "the user %s has a password, salt or iterations that can't be read".formatted(name));
     }
   }
 
-  private static StartFailure refused(String why) {
+  private static StartFailure rejected(String why) {
     return new StartFailure(SETTING + ": " + why + ".");
   }
 }

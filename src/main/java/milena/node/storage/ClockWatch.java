@@ -12,7 +12,7 @@ import milena.common.Problems;
  */
 public final class ClockWatch {
   static final long JUMP_MIN_MS = TimeUnit.HOURS.toMillis(1);
-  static final long PATIENCE_MS = TimeUnit.HOURS.toMillis(1);
+  static final long TIMEOUT_MS = TimeUnit.HOURS.toMillis(1);
 
   private static final String KEY = "clock";
   private static final String AHEAD_KEY = "clock ahead";
@@ -31,9 +31,9 @@ public final class ClockWatch {
   }
 
   /** Returns by how much retention must distrust the system clock; usually 0. */
-  public long look(long wallMs, long monotonicMs) {
+  public long check(long wallMs, long monotonicMs) {
     long jumpMs = wallMs - monotonicMs - trustedOffsetMs;
-    if (jumpMs < JUMP_MIN_MS || monotonicMs - trustedAtMs >= PATIENCE_MS) {
+    if (jumpMs < JUMP_MIN_MS || monotonicMs - trustedAtMs >= TIMEOUT_MS) {
       trustedOffsetMs = wallMs - monotonicMs;
       trustedAtMs = monotonicMs;
       problems.end(KEY, "Retention follows the system clock again.");

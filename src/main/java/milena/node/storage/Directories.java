@@ -135,7 +135,7 @@ public final class Directories implements Closeable {
       throw unusable(path, e);
     }
     try {
-      KafkaData.refuse(path);
+      KafkaData.reject(path);
       Identity found = directory.identity();
       among.add(new Owned(directory, found == null, identify(directory, found)));
     } catch (IOException | RuntimeException e) {

@@ -18,7 +18,7 @@ public record DiskWatch(Problems problems) {
   private static final int LOW_PERCENT = 5;
 
   /** Asks the system for the free space, which may block. */
-  public void look(Collection<Path> directories) {
+  public void check(Collection<Path> directories) {
     for (Path directory : directories) {
       File file = directory.toFile();
       space(directory, file.getUsableSpace(), file.getTotalSpace());

@@ -19,7 +19,7 @@ public final class KafkaData {
   /**
    * @throws StartFailure when the directory holds Apache Kafka's data
    */
-  static void refuse(Path directory) throws IOException {
+  static void reject(Path directory) throws IOException {
     if (holdsMetadata(directory) || hasZooKeeperFormat(directory)) {
       throw new StartFailure(
           "The log directory "

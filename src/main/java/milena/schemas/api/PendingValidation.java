@@ -66,7 +66,7 @@ record PendingValidation(
             rejection ->
                 rejection
                     .filter(result -> check.config().rejects())
-                    .ifPresentOrElse(append::refuse, () -> replica.accept(append)));
+                    .ifPresentOrElse(append::reject, () -> replica.accept(append)));
   }
 
   private CompletableFuture<BatchVerdict> confirm(BatchVerdict verdict, SchemaImage known) {
@@ -111,15 +111,15 @@ record PendingValidation(
   private AppendResult rejectionFor(Throwable failure) {
     if (failure instanceof RegistryError) {
       // Producers retry this error, and don't look for another leader.
-      return AppendResult.refused(Errors.NOT_ENOUGH_REPLICAS, failure.getMessage(), -1);
+      return AppendResult.rejected(Errors.NOT_ENOUGH_REPLICAS, failure.getMessage(), -1);
     }
     if (failure instanceof TimeoutException) {
-      return AppendResult.refused(Errors.REQUEST_TIMED_OUT, failure.getMessage(), -1);
+      return AppendResult.rejected(Errors.REQUEST_TIMED_OUT, failure.getMessage(), -1);
     }
     if (failure instanceof CodecUnavailableException) {
-      return AppendResult.refused(Errors.KAFKA_STORAGE_ERROR, failure.getMessage(), -1);
+      return AppendResult.rejected(Errors.KAFKA_STORAGE_ERROR, failure.getMessage(), -1);
     }
     LOG.error("Schema validation for topic {} failed unexpectedly.", check.topic(), failure);
-    return AppendResult.refused(Errors.UNKNOWN_SERVER_ERROR, null, -1);
+    return AppendResult.rejected(Errors.UNKNOWN_SERVER_ERROR, null, -1);
   }
 }

@@ -8,9 +8,9 @@ import java.util.concurrent.CompletionStage;
 import milena.client.BrokerClient;
 import milena.common.LibraryBridge;
 import milena.common.TaggedField;
-import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.Responses;
 import milena.schemas.api.ValidationFailures.Tally;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;
@@ -32,7 +32,7 @@ public record ValidationFailuresQuery(
   /** Returns the sum and the latest reason of the brokers that respond. */
   public static CompletionStage<Optional<Tally>> send(
       String topic, Collection<Integer> brokers, BrokerClient sender) {
-    return Answers.all(brokers.stream().map(broker -> send(topic, broker, sender)).toList())
+    return Responses.all(brokers.stream().map(broker -> send(topic, broker, sender)).toList())
         .thenApply(
             all -> all.stream().flatMap(Optional::stream).reduce(ValidationFailuresQuery::sum));
   }

@@ -4,8 +4,8 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import milena.http.HttpAnswer;
 import milena.http.HttpHandler;
+import milena.http.HttpReply;
 import milena.http.HttpRequest;
 
 /**
@@ -17,22 +17,22 @@ public record AllowedOrigins(List<String> origins, HttpHandler handler) implemen
   public static final String SETTING = "milena.rest.origins";
 
   @Override
-  public CompletionStage<HttpAnswer> answer(HttpRequest request) {
+  public CompletionStage<HttpReply> respond(HttpRequest request) {
     String origin = request.headers().get(HttpHeaderNames.ORIGIN);
     if (origin == null) {
-      return handler.answer(request);
+      return handler.respond(request);
     }
     if (origins.stream().noneMatch(origin::equalsIgnoreCase)) {
       return CompletableFuture.completedFuture(
           RegistryResponses.error(403, "This origin is not listed in " + SETTING + "."));
     }
-    CompletionStage<HttpAnswer> response =
-        request.method().equals("OPTIONS") ? preflight() : handler.answer(request);
+    CompletionStage<HttpReply> response =
+        request.method().equals("OPTIONS") ? preflight() : handler.respond(request);
     return response.thenApply(
         each -> each.with("Access-Control-Allow-Origin", origin).with("Vary", "Origin"));
   }
 
-  private static CompletionStage<HttpAnswer> preflight() {
+  private static CompletionStage<HttpReply> preflight() {
     return CompletableFuture.completedFuture(
         RegistryResponses.text("{}")
             .with("Access-Control-Allow-Methods", "GET, POST, PUT, DELETE")

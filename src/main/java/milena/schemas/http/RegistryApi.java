@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import milena.broker.schema.SchemaRegistry;
-import milena.http.HttpAnswer;
 import milena.http.HttpHandler;
+import milena.http.HttpReply;
 import milena.http.HttpRequest;
 import milena.kafka.api.RateLimitedLog;
 import milena.schemas.core.RegistryError;
@@ -30,7 +30,7 @@ public final class RegistryApi implements HttpHandler {
       new RateLimitedLog(LoggerFactory.getLogger("milena.http"));
 
   private interface Handler {
-    CompletionStage<HttpAnswer> handle(RegistryRequest request);
+    CompletionStage<HttpReply> handle(RegistryRequest request);
   }
 
   private record Route(String method, List<String> pattern, Handler handler) {
@@ -117,14 +117,14 @@ public final class RegistryApi implements HttpHandler {
   }
 
   @Override
-  public CompletionStage<HttpAnswer> answer(HttpRequest request) {
+  public CompletionStage<HttpReply> respond(HttpRequest request) {
     return authenticate
         .apply(request)
         .thenCompose(user -> route(request, user))
         .exceptionally(RegistryApi::failed);
   }
 
-  private CompletionStage<HttpAnswer> route(HttpRequest request, RegistryUser user) {
+  private CompletionStage<HttpReply> route(HttpRequest request, RegistryUser user) {
     List<String> path = request.segments();
     List<String> otherMethods = new ArrayList<>();
     for (Route route : routes) {
@@ -144,7 +144,7 @@ public final class RegistryApi implements HttpHandler {
                 .with("Allow", allowed));
   }
 
-  private static HttpAnswer failed(Throwable failure) {
+  private static HttpReply failed(Throwable failure) {
     Throwable cause = Errors.maybeUnwrapException(failure);
     if (cause instanceof RegistryError error) {
       return RegistryResponses.error(error);

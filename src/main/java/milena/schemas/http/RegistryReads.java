@@ -13,7 +13,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import milena.broker.schema.SchemaRegistry;
-import milena.http.HttpAnswer;
+import milena.http.HttpReply;
 import milena.schemas.core.RegistryError;
 import milena.schemas.core.SchemaImage;
 import milena.schemas.core.SchemaVersion;
@@ -25,11 +25,11 @@ import org.apache.kafka.common.acl.AclOperation;
  * Handles the requests that change nothing. Responses contain only subjects that the user may read.
  */
 record RegistryReads(SchemaRegistry registry) {
-  CompletionStage<HttpAnswer> subjects(RegistryRequest request) {
+  CompletionStage<HttpReply> subjects(RegistryRequest request) {
     return list(request, image -> subjects(image, request));
   }
 
-  CompletionStage<HttpAnswer> versions(RegistryRequest request) {
+  CompletionStage<HttpReply> versions(RegistryRequest request) {
     return list(
         request,
         image ->
@@ -37,15 +37,15 @@ record RegistryReads(SchemaRegistry registry) {
                 .map(SchemaVersion::version));
   }
 
-  CompletionStage<HttpAnswer> version(RegistryRequest request) {
+  CompletionStage<HttpReply> version(RegistryRequest request) {
     return registry.read(image -> json(entity(image, version(image, request), request)));
   }
 
-  CompletionStage<HttpAnswer> versionText(RegistryRequest request) {
+  CompletionStage<HttpReply> versionText(RegistryRequest request) {
     return registry.read(image -> text(schemaText(image, version(image, request), request)));
   }
 
-  CompletionStage<HttpAnswer> referencedBy(RegistryRequest request) {
+  CompletionStage<HttpReply> referencedBy(RegistryRequest request) {
     return list(
         request,
         image -> {
@@ -58,7 +58,7 @@ record RegistryReads(SchemaRegistry registry) {
         });
   }
 
-  CompletionStage<HttpAnswer> latestWithMetadata(RegistryRequest request) {
+  CompletionStage<HttpReply> latestWithMetadata(RegistryRequest request) {
     return registry.read(
         image -> {
           SchemaVersion found =
@@ -67,7 +67,7 @@ record RegistryReads(SchemaRegistry registry) {
         });
   }
 
-  CompletionStage<HttpAnswer> lookUp(RegistryRequest request) {
+  CompletionStage<HttpReply> lookUp(RegistryRequest request) {
     return withSchema(
             request,
             (subject, body) ->
@@ -76,7 +76,7 @@ record RegistryReads(SchemaRegistry registry) {
             found -> json(entity(registry.image(), found, request)), registry.executor());
   }
 
-  CompletionStage<HttpAnswer> compatibility(RegistryRequest request) {
+  CompletionStage<HttpReply> compatibility(RegistryRequest request) {
     return withSchema(
             request, (subject, body) -> registry.whyIncompatible(subject, request.version(), body))
         .thenApply(
@@ -87,7 +87,7 @@ record RegistryReads(SchemaRegistry registry) {
             });
   }
 
-  CompletionStage<HttpAnswer> schemas(RegistryRequest request) {
+  CompletionStage<HttpReply> schemas(RegistryRequest request) {
     return registry.read(
         image -> {
           Stream<SchemaVersion> all =
@@ -102,7 +102,7 @@ record RegistryReads(SchemaRegistry registry) {
         });
   }
 
-  CompletionStage<HttpAnswer> schema(RegistryRequest request) {
+  CompletionStage<HttpReply> schema(RegistryRequest request) {
     return readById(
         request,
         image -> {
@@ -111,23 +111,23 @@ record RegistryReads(SchemaRegistry registry) {
         });
   }
 
-  CompletionStage<HttpAnswer> schemaText(RegistryRequest request) {
+  CompletionStage<HttpReply> schemaText(RegistryRequest request) {
     return readById(
         request, image -> text(schemaText(image, preferredUse(image, request), request)));
   }
 
-  CompletionStage<HttpAnswer> subjectsOfId(RegistryRequest request) {
+  CompletionStage<HttpReply> subjectsOfId(RegistryRequest request) {
     return list(
         request, image -> visibleUses(image, request).map(SchemaVersion::subject).distinct());
   }
 
-  CompletionStage<HttpAnswer> versionsOfId(RegistryRequest request) {
+  CompletionStage<HttpReply> versionsOfId(RegistryRequest request) {
     return list(
         request,
         image -> visibleUses(image, request).map(use -> use.toJson().retain("subject", "version")));
   }
 
-  CompletionStage<HttpAnswer> idsOfGuid(RegistryRequest request) {
+  CompletionStage<HttpReply> idsOfGuid(RegistryRequest request) {
     return list(
         request,
         image ->
@@ -139,17 +139,17 @@ record RegistryReads(SchemaRegistry registry) {
                     id -> JsonNodeFactory.instance.objectNode().put("context", ".").put("id", id)));
   }
 
-  CompletionStage<HttpAnswer> config(RegistryRequest request) {
+  CompletionStage<HttpReply> config(RegistryRequest request) {
     return registry.read(
         image -> json(image.config(scope(image, request), request.flag("defaultToGlobal"))));
   }
 
-  CompletionStage<HttpAnswer> mode(RegistryRequest request) {
+  CompletionStage<HttpReply> mode(RegistryRequest request) {
     return registry.read(
         image -> json(image.mode(scope(image, request), request.flag("defaultToGlobal"))));
   }
 
-  private CompletionStage<HttpAnswer> list(
+  private CompletionStage<HttpReply> list(
       RegistryRequest request, Function<SchemaImage, Stream<?>> items) {
     return registry.read(image -> json(request.page(items.apply(image))));
   }
@@ -162,8 +162,8 @@ record RegistryReads(SchemaRegistry registry) {
   }
 
   /** The schema of an id never changes, so the event loop can usually respond at once. */
-  private CompletionStage<HttpAnswer> readById(
-      RegistryRequest request, Function<SchemaImage, HttpAnswer> query) {
+  private CompletionStage<HttpReply> readById(
+      RegistryRequest request, Function<SchemaImage, HttpReply> query) {
     if (request.flag("fetchMaxId")) {
       return registry.read(query);
     }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
-import milena.http.HttpAnswer;
+import milena.http.HttpReply;
 import milena.schemas.core.RegistryError;
 
 /** Builds responses with the registry's media type. */
@@ -16,33 +16,33 @@ public final class RegistryResponses {
   /**
    * @param code an HTTP status, or a code of five digits that begins with one
    */
-  public static HttpAnswer error(int code, String message) {
+  public static HttpReply error(int code, String message) {
     return error(new RegistryError(code, message));
   }
 
-  static HttpAnswer error(RegistryError error) {
+  static HttpReply error(RegistryError error) {
     JsonNode body =
         JsonNodeFactory.instance
             .objectNode()
             .put("error_code", error.code())
             .put("message", error.getMessage());
-    HttpAnswer response = of(error.status(), body.toString());
+    HttpReply response = of(error.status(), body.toString());
     return error.status() == 401
         ? response.with("WWW-Authenticate", "Basic realm=\"Milena\", charset=\"UTF-8\"")
         : response;
   }
 
   /** A successful response; the body consists of collections, JSON trees and plain values. */
-  static HttpAnswer json(Object body) {
+  static HttpReply json(Object body) {
     return text(JsonNodeFactory.instance.pojoNode(body).toString());
   }
 
-  static HttpAnswer text(String body) {
+  static HttpReply text(String body) {
     return of(200, body);
   }
 
-  private static HttpAnswer of(int status, String body) {
-    return HttpAnswer.of(
+  private static HttpReply of(int status, String body) {
+    return HttpReply.of(
         status, MEDIA_TYPE, Unpooled.wrappedBuffer(body.getBytes(StandardCharsets.UTF_8)));
   }
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import milena.broker.schema.SchemaRegistry;
-import milena.http.HttpAnswer;
+import milena.http.HttpReply;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.changes.ChangeLog;
 import milena.schemas.core.RegistryError;
@@ -28,7 +28,7 @@ record RegistryWrites(SchemaRegistry registry) {
    */
   private record Authorized(SchemaChange change, Function<JsonNode, String> description) {}
 
-  CompletionStage<HttpAnswer> register(RegistryRequest request) {
+  CompletionStage<HttpReply> register(RegistryRequest request) {
     return commit(
             request,
             image -> {
@@ -56,7 +56,7 @@ record RegistryWrites(SchemaRegistry registry) {
         });
   }
 
-  CompletionStage<HttpAnswer> delete(RegistryRequest request) {
+  CompletionStage<HttpReply> delete(RegistryRequest request) {
     return respond(
         request,
         image -> {
@@ -74,7 +74,7 @@ record RegistryWrites(SchemaRegistry registry) {
         });
   }
 
-  CompletionStage<HttpAnswer> setConfig(RegistryRequest request) {
+  CompletionStage<HttpReply> setConfig(RegistryRequest request) {
     return respond(
         request,
         image -> {
@@ -87,7 +87,7 @@ record RegistryWrites(SchemaRegistry registry) {
         });
   }
 
-  CompletionStage<HttpAnswer> deleteConfig(RegistryRequest request) {
+  CompletionStage<HttpReply> deleteConfig(RegistryRequest request) {
     return respond(
         request,
         image -> {
@@ -98,7 +98,7 @@ record RegistryWrites(SchemaRegistry registry) {
         });
   }
 
-  CompletionStage<HttpAnswer> setMode(RegistryRequest request) {
+  CompletionStage<HttpReply> setMode(RegistryRequest request) {
     return respond(
         request,
         image -> {
@@ -110,7 +110,7 @@ record RegistryWrites(SchemaRegistry registry) {
         });
   }
 
-  CompletionStage<HttpAnswer> deleteMode(RegistryRequest request) {
+  CompletionStage<HttpReply> deleteMode(RegistryRequest request) {
     return respond(
         request,
         image -> {
@@ -121,7 +121,7 @@ record RegistryWrites(SchemaRegistry registry) {
         });
   }
 
-  private CompletionStage<HttpAnswer> respond(
+  private CompletionStage<HttpReply> respond(
       RegistryRequest request, Function<SchemaImage, Authorized> authorize) {
     return commit(request, authorize).thenApply(RegistryResponses::json);
   }

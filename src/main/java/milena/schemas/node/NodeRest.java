@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import milena.common.StartFailure;
-import milena.http.HttpAnswer;
 import milena.http.HttpProfile;
+import milena.http.HttpReply;
 import milena.http.HttpRequest;
 import milena.http.HttpServer;
 import milena.node.serving.BrokerNetwork;
@@ -55,7 +55,7 @@ public final class NodeRest implements AutoCloseable {
     } catch (IOException e) {
       throw new StartFailure(RestSettings.LISTENER + ": " + e.getMessage(), e);
     }
-    server.serve("/", new AllowedOrigins(settings.origins(), this::answer));
+    server.serve("/", new AllowedOrigins(settings.origins(), this::respond));
     int configured = settings.port().address().getPort();
     if (configured != 0 && configured != server.address().getPort()) {
       LOG.warn(
@@ -73,13 +73,13 @@ public final class NodeRest implements AutoCloseable {
         .thenAcceptAsync(ready -> ready.prepare(channel), channel.eventLoop());
   }
 
-  private CompletionStage<HttpAnswer> answer(HttpRequest request) {
+  private CompletionStage<HttpReply> respond(HttpRequest request) {
     RegistryEndpoint current = endpoint.getNow(null);
     return current == null
         ? CompletableFuture.completedFuture(
             RegistryResponses.error(
                 RegistryError.NO_LEADER, "The node is restarting. Retry shortly."))
-        : current.answer(request);
+        : current.respond(request);
   }
 
   /** A run serves clients. */

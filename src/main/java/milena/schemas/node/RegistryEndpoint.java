@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.access.Requester;
-import milena.http.HttpAnswer;
 import milena.http.HttpHandler;
+import milena.http.HttpReply;
 import milena.http.HttpRequest;
 import milena.http.login.HttpAuthenticator;
 import milena.kafka.authentication.SecureListener;
@@ -70,7 +70,7 @@ public final class RegistryEndpoint implements HttpHandler {
   }
 
   @Override
-  public CompletionStage<HttpAnswer> answer(HttpRequest request) {
+  public CompletionStage<HttpReply> respond(HttpRequest request) {
     if (isListenerRemoved()) {
       return CompletableFuture.completedFuture(
           RegistryResponses.error(
@@ -79,7 +79,7 @@ public final class RegistryEndpoint implements HttpHandler {
                   + listener
                   + ", which secures this port, is closed. Use another node."));
     }
-    return api().answer(request);
+    return api().respond(request);
   }
 
   /**

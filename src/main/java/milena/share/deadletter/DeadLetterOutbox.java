@@ -24,7 +24,7 @@ public final class DeadLetterOutbox {
    * Dead-letter records are given up after this time of errors, and only if they crowd the
    * partition.
    */
-  static final long PATIENCE_MS = 5 * 60_000;
+  static final long TIMEOUT_MS = 5 * 60_000;
 
   /** Errors that last this long are reported once. */
   static final long LATE_MS = 10_000;
@@ -81,7 +81,7 @@ public final class DeadLetterOutbox {
       return null;
     }
     if (pending.isEmpty()) {
-      pending = partition.lettersDue();
+      pending = partition.deadLettersDue();
       form = Form.MANY;
     }
     isSending = !pending.isEmpty();
@@ -96,13 +96,13 @@ public final class DeadLetterOutbox {
    * @param mayDrop false to retry every error indefinitely
    * @param nowMs of a monotonic clock
    */
-  public Outcome answered(DeadLetterResult receipt, boolean mayDrop, long nowMs) {
+  public Outcome responded(DeadLetterResult receipt, boolean mayDrop, long nowMs) {
     isSending = false;
     producerId = receipt.producerId();
     Errors error = receipt.error();
     List<DeadRecords> tried = pendingWithin(0, receipt.lastOffset());
     boolean hasSmallerForm = OF_CONTENT.contains(error) && form != Form.BARE;
-    if (isPassing(error) || error != Errors.NONE && !mayDrop && !hasSmallerForm) {
+    if (isRetriable(error) || error != Errors.NONE && !mayDrop && !hasSmallerForm) {
       pending = tried;
       return tryAgain(error, mayDrop, nowMs);
     }
@@ -122,7 +122,7 @@ public final class DeadLetterOutbox {
     return error == Errors.NONE ? Outcome.GO_ON : new Outcome(tried, 0, false);
   }
 
-  private static boolean isPassing(Errors error) {
+  private static boolean isRetriable(Errors error) {
     return error.exception() instanceof RetriableException
         || error == Errors.UNKNOWN_SERVER_ERROR
         || OF_SEQUENCES.contains(error);
@@ -134,8 +134,8 @@ public final class DeadLetterOutbox {
       wasLate = false;
     }
     pauseMs = BACKOFF_MS.next(pauseMs);
-    if (mayDrop && nowMs - failingSinceMs >= PATIENCE_MS && partition.isCrowdedByLetters()) {
-      List<DeadRecords> lost = partition.lettersDue();
+    if (mayDrop && nowMs - failingSinceMs >= TIMEOUT_MS && partition.isCrowdedByDeadLetters()) {
+      List<DeadRecords> lost = partition.deadLettersDue();
       lost.forEach(partition::archive);
       pending = List.of();
       newEpoch();

@@ -18,7 +18,7 @@ public record DeadLetterTopic(
   /**
    * Why the topic gets no dead-letter records about records of this source topic; empty if it does.
    */
-  public Optional<String> refusal(String source) {
+  public Optional<String> rejection(String source) {
     if (name.isEmpty()) {
       return Optional.of("the dead-letter queue was turned off before they were written");
     } else if (name.startsWith("__")) {
@@ -43,7 +43,7 @@ public record DeadLetterTopic(
    * @param copies whether the group copies keys and values
    */
   public Optional<String> defect(boolean isCompacted, boolean copies) {
-    return refusal("")
+    return rejection("")
         .or(
             () ->
                 isCompacted && !copies

@@ -91,7 +91,7 @@ final class Acquisition {
       if (!run.isAvailable()) {
         continue;
       }
-      boolean suspect = run.deliveries >= patience();
+      boolean suspect = run.deliveries >= timeout();
       if (wanted <= 0 || suspect && !acquired.isEmpty()) {
         return;
       }
@@ -110,14 +110,14 @@ final class Acquisition {
   }
 
   /** How often a batch is delivered whole. */
-  private int patience() {
+  private int timeout() {
     return Math.max(2, (settings.deliveriesMax() + 1) / 2);
   }
 
   /** How many records of a suspect batch are delivered together: half, then a quarter ... */
   private long partOf(InFlightBatch run) {
     boolean isLastAttempt = run.deliveries >= settings.deliveriesMax() - 1;
-    int halvings = Math.min(Long.SIZE - 1, run.deliveries - patience() + 1);
+    int halvings = Math.min(Long.SIZE - 1, run.deliveries - timeout() + 1);
     return isLastAttempt ? 1 : Math.max(1, run.batchSize >> halvings);
   }
 

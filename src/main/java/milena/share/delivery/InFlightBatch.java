@@ -35,7 +35,7 @@ final class InFlightBatch {
   /**
    * Whether archiving records have had their write, so that their dead-letter records may be sent.
    */
-  boolean isLetterDue;
+  boolean isDeadLetterDue;
 
   InFlightBatch(long first, long last) {
     this.first = first;
@@ -55,7 +55,7 @@ final class InFlightBatch {
     rest.changed = changed;
     rest.writing = writing;
     rest.isRejected = isRejected;
-    rest.isLetterDue = isLetterDue;
+    rest.isDeadLetterDue = isDeadLetterDue;
     last = offset - 1;
     return rest;
   }
@@ -66,7 +66,7 @@ final class InFlightBatch {
     return (alike || isDone())
         && state != DeliveryState.ACQUIRED
         && state == following.state
-        && isLetterDue == following.isLetterDue
+        && isDeadLetterDue == following.isDeadLetterDue
         && (state != DeliveryState.ARCHIVING || isRejected == following.isRejected)
         && changed == following.changed
         && writing == following.writing;

@@ -48,7 +48,7 @@ public final class SharePartition {
   private long logStart;
 
   /** The number of offsets whose dead-letter records are due. */
-  private long lettersDue;
+  private long deadLettersDue;
 
   /**
    * Begins with what earlier leaders have stored. Records that they delivered without an
@@ -83,7 +83,7 @@ public final class SharePartition {
     run.deliveries = batch.deliveryCount();
     run.batchSize = run.size();
     run.isRejected = run.deliveries < settings.deliveriesMax(); // the cause isn't stored
-    noteLetters(run);
+    noteDeadLetters(run);
   }
 
   /** Follows the group's settings from now on. */
@@ -213,15 +213,15 @@ public final class SharePartition {
   private void apply(byte type, InFlightBatch run, long nowMs) {
     switch (type) {
       case Type.RENEW -> run.lockEndMs = nowMs + settings.lockMs();
-      case Type.ACCEPT -> answer(run, DeliveryState.ACKNOWLEDGED);
-      case Type.RELEASE -> answer(run, afterFailure(run));
-      case Type.REJECT -> answer(run, givenUp(run));
-      default -> answer(run, DeliveryState.ARCHIVED);
+      case Type.ACCEPT -> respond(run, DeliveryState.ACKNOWLEDGED);
+      case Type.RELEASE -> respond(run, afterFailure(run));
+      case Type.REJECT -> respond(run, givenUp(run));
+      default -> respond(run, DeliveryState.ARCHIVED);
     }
     run.isRejected = type == Type.REJECT;
   }
 
-  private static void answer(InFlightBatch run, DeliveryState next) {
+  private static void respond(InFlightBatch run, DeliveryState next) {
     run.next = next;
     run.changed = true;
   }
@@ -285,40 +285,40 @@ public final class SharePartition {
 
   // Dead letters ----------------------------------------------------------------------------
 
-  private void noteLetters(InFlightBatch run) {
-    if (run.state == DeliveryState.ARCHIVING && !run.isLetterDue) {
-      run.isLetterDue = true;
-      lettersDue += run.size();
+  private void noteDeadLetters(InFlightBatch run) {
+    if (run.state == DeliveryState.ARCHIVING && !run.isDeadLetterDue) {
+      run.isDeadLetterDue = true;
+      deadLettersDue += run.size();
     }
   }
 
   /** The records that wait for their dead-letter records, in order, until they are archived. */
-  public List<DeadRecords> lettersDue() {
-    return lettersDue == 0
+  public List<DeadRecords> deadLettersDue() {
+    return deadLettersDue == 0
         ? List.of()
         : runs.all().stream()
-            .filter(run -> run.isLetterDue)
+            .filter(run -> run.isDeadLetterDue)
             .map(run -> new DeadRecords(run.first, run.last, run.deliveries, run.isRejected))
             .toList();
   }
 
-  public boolean hasLettersDue() {
-    return lettersDue > 0;
+  public boolean hasDeadLettersDue() {
+    return deadLettersDue > 0;
   }
 
   /** Whether dead-letter records that are due take half of the partition's locks. */
-  public boolean isCrowdedByLetters() {
-    return 2 * lettersDue >= settings.locksMax();
+  public boolean isCrowdedByDeadLetters() {
+    return 2 * deadLettersDue >= settings.locksMax();
   }
 
   /** Archives records whose dead-letter records were due, and are now written or given up. */
   public void archive(DeadRecords records) {
     for (InFlightBatch run : runs.exactly(records.first(), records.last())) {
       run.state = DeliveryState.ARCHIVED;
-      run.isLetterDue = false;
+      run.isDeadLetterDue = false;
       run.changed = true;
     }
-    lettersDue -= records.size();
+    deadLettersDue -= records.size();
   }
 
   // Storing ---------------------------------------------------------------------------------
@@ -387,11 +387,11 @@ public final class SharePartition {
     run.next = null;
     if (next == null) {
       run.changed = !succeeded;
-      noteLetters(run); // the end of a lock counts even if it isn't stored
+      noteDeadLetters(run); // the end of a lock counts even if it isn't stored
     } else if (succeeded) {
       run.state = next;
       run.unlocked = false;
-      noteLetters(run);
+      noteDeadLetters(run);
     } else if (run.unlocked) {
       free(run);
     }

@@ -12,7 +12,7 @@ import milena.share.state.ShareStateRequest.Read;
 import milena.share.state.ShareStateRequest.ReadSummary;
 import milena.share.state.ShareStateRequest.Write;
 import milena.share.state.ShareStateResponse.Done;
-import milena.share.state.ShareStateResponse.Refused;
+import milena.share.state.ShareStateResponse.Rejected;
 import milena.share.state.ShareStateResponse.State;
 import milena.share.state.ShareStateResponse.Summary;
 import org.apache.kafka.common.protocol.Errors;
@@ -53,7 +53,7 @@ public final class ShareStateDecisions {
       return initialize(initialize);
     }
     if (request instanceof ReadSummary) {
-      return answer(
+      return respond(
           state == null
               ? new Summary(0, 0, NO_START_OFFSET, -1)
               : new Summary(
@@ -66,7 +66,7 @@ public final class ShareStateDecisions {
       return new ShareStateDecision(state == null ? null : new Deleted(), new Done());
     }
     if (state == null) {
-      return refuse(Errors.INVALID_REQUEST);
+      return reject(Errors.INVALID_REQUEST);
     }
     if (request instanceof Read read) {
       return read(read);
@@ -79,7 +79,7 @@ public final class ShareStateDecisions {
 
   private ShareStateDecision initialize(Initialize request) {
     if (state != null && isOld(request.stateEpoch(), state.stateEpoch())) {
-      return refuse(Errors.FENCED_STATE_EPOCH);
+      return reject(Errors.FENCED_STATE_EPOCH);
     }
     ShareState fresh =
         new ShareState(
@@ -94,7 +94,7 @@ public final class ShareStateDecisions {
 
   private ShareStateDecision read(Read request) {
     if (isOld(request.leaderEpoch(), state.leaderEpoch())) {
-      return refuse(Errors.FENCED_LEADER_EPOCH);
+      return reject(Errors.FENCED_LEADER_EPOCH);
     }
     return new ShareStateDecision(
         request.leaderEpoch() > state.leaderEpoch()
@@ -105,10 +105,10 @@ public final class ShareStateDecisions {
 
   private ShareStateDecision write(Write request) {
     if (isOld(request.leaderEpoch(), state.leaderEpoch())) {
-      return refuse(Errors.FENCED_LEADER_EPOCH);
+      return reject(Errors.FENCED_LEADER_EPOCH);
     }
     if (isOld(request.stateEpoch(), state.stateEpoch())) {
-      return refuse(Errors.FENCED_STATE_EPOCH);
+      return reject(Errors.FENCED_STATE_EPOCH);
     }
     return new ShareStateDecision(
         change(state.leaderEpoch(), request.startOffset(), request.batches()), new Done());
@@ -143,11 +143,11 @@ public final class ShareStateDecisions {
         nowMs);
   }
 
-  private static ShareStateDecision answer(ShareStateResponse response) {
+  private static ShareStateDecision respond(ShareStateResponse response) {
     return new ShareStateDecision(null, response);
   }
 
-  private static ShareStateDecision refuse(Errors error) {
-    return answer(new Refused(error));
+  private static ShareStateDecision reject(Errors error) {
+    return respond(new Rejected(error));
   }
 }

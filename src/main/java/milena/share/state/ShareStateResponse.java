@@ -3,7 +3,7 @@ package milena.share.state;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Defines the responses to a {@link ShareStateRequest}. Any request may get {@link Refused}. */
+/** Defines the responses to a {@link ShareStateRequest}. Any request may get {@link Rejected}. */
 public sealed interface ShareStateResponse {
 
   /** NONE unless the request was rejected. */
@@ -11,7 +11,7 @@ public sealed interface ShareStateResponse {
     return Errors.NONE;
   }
 
-  record Refused(Errors error) implements ShareStateResponse {}
+  record Rejected(Errors error) implements ShareStateResponse {}
 
   record Done() implements ShareStateResponse {}
 

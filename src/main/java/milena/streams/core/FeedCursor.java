@@ -2,7 +2,7 @@ package milena.streams.core;
 
 import java.util.concurrent.atomic.AtomicLong;
 import milena.streams.core.ReadPosition.Deliver;
-import milena.streams.core.ReadPosition.Question;
+import milena.streams.core.ReadPosition.Request;
 import milena.streams.core.ReadPosition.Verdict;
 
 /**
@@ -65,7 +65,7 @@ public final class FeedCursor {
   /**
    * Starts the next request; null if none is due. One that may end the run waits for the chunks.
    */
-  public Question ask() {
+  public Request ask() {
     if (!mayAsk() || !fetching.isValid() && !isDrained()) {
       return null;
     }
@@ -74,7 +74,7 @@ public final class FeedCursor {
   }
 
   /** Ends the request; for a retry, after its backoff. */
-  public void answered(Verdict verdict) {
+  public void responded(Verdict verdict) {
     isAsking = false;
     if (verdict instanceof Deliver deliver) {
       ahead = deliver.chunk();

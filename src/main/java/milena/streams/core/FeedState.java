@@ -82,8 +82,8 @@ public final class FeedState {
   }
 
   /** Ends the cursor's request, which has succeeded. */
-  public void answered(Verdict verdict) {
-    cursor.answered(verdict);
+  public void responded(Verdict verdict) {
+    cursor.responded(verdict);
     if (verdict instanceof Deliver deliver) {
       lowestOffset = Math.min(lowestOffset, deliver.chunk().fromOffset());
     } else if (verdict instanceof Reset reset && cursor.fetching().offset() < reset.fromOffset()) {

@@ -58,7 +58,7 @@ public final class GroupMember implements CommittingMember {
   /** A step for the caller to carry out. */
   public sealed interface Step {}
 
-  /** Send a request to the coordinator, then call {@link #answered} or {@link #unanswered}. */
+  /** Send a request to the coordinator, then call {@link #responded} or {@link #pending}. */
   public record Ask(ApiMessage request, short version, int timeoutMs) implements Step {}
 
   /** Look up these topics, then call {@link #described}. */
@@ -128,7 +128,7 @@ public final class GroupMember implements CommittingMember {
     return state == State.STABLE;
   }
 
-  /** A heartbeat outside the steps, whose response must not be passed to {@link #answered}. */
+  /** A heartbeat outside the steps, whose response must not be passed to {@link #responded}. */
   public Ask heartbeat() {
     return messages.beat(memberId, generation);
   }
@@ -146,7 +146,7 @@ public final class GroupMember implements CommittingMember {
   }
 
   /** Makes a leader reassign the partitions with the next heartbeat, since topics have changed. */
-  public void assignAnew() {
+  public void reassign() {
     wantsToJoin = true;
   }
 
@@ -161,19 +161,19 @@ public final class GroupMember implements CommittingMember {
   }
 
   /** Handles the coordinator's response. */
-  public List<Step> answered(ApiMessage answer) {
-    if (state == State.JOINING && answer instanceof JoinGroupResponseData join) {
+  public List<Step> responded(ApiMessage response) {
+    if (state == State.JOINING && response instanceof JoinGroupResponseData join) {
       return onJoined(join);
-    } else if (state == State.SYNCING && answer instanceof SyncGroupResponseData sync) {
+    } else if (state == State.SYNCING && response instanceof SyncGroupResponseData sync) {
       return onSynced(sync);
-    } else if (state == State.STABLE && answer instanceof HeartbeatResponseData beat) {
+    } else if (state == State.STABLE && response instanceof HeartbeatResponseData beat) {
       return onBeat(Errors.forCode(beat.errorCode()));
     }
     return List.of();
   }
 
   /** Handles a failed request or a missing coordinator. */
-  public List<Step> unanswered(RuntimeException cause) {
+  public List<Step> pending(RuntimeException cause) {
     if (state == State.LEFT) {
       return List.of();
     }
@@ -217,18 +217,18 @@ public final class GroupMember implements CommittingMember {
     return steps;
   }
 
-  private List<Step> onJoined(JoinGroupResponseData answer) {
-    Errors error = Errors.forCode(answer.errorCode());
+  private List<Step> onJoined(JoinGroupResponseData response) {
+    Errors error = Errors.forCode(response.errorCode());
     if (error == Errors.MEMBER_ID_REQUIRED) {
-      memberId = answer.memberId();
+      memberId = response.memberId();
       return join();
     }
     if (error != Errors.NONE) {
       return onTrouble(error);
     }
-    joined = answer;
-    memberId = answer.memberId();
-    generation = answer.generationId();
+    joined = response;
+    memberId = response.memberId();
+    generation = response.generationId();
     if (isLeader()) {
       state = State.DESCRIBING;
       return describe();
@@ -245,12 +245,12 @@ public final class GroupMember implements CommittingMember {
     return List.of(messages.sync(joined, assignments));
   }
 
-  private List<Step> onSynced(SyncGroupResponseData answer) {
-    Errors error = Errors.forCode(answer.errorCode());
+  private List<Step> onSynced(SyncGroupResponseData response) {
+    Errors error = Errors.forCode(response.errorCode());
     if (error != Errors.NONE) {
       return onTrouble(error);
     }
-    Set<TopicPartition> now = messages.assigned(joined, answer);
+    Set<TopicPartition> now = messages.assigned(joined, response);
     boolean unbroken = cooperative || generation == ownedGeneration + 1;
     Set<TopicPartition> kept = unbroken ? common(owned, now) : Set.of();
     Set<TopicPartition> gone = without(owned, kept);

@@ -166,9 +166,9 @@ final class MemberMessages {
   }
 
   /** Parses this member's assignment and tells its assignor. */
-  Set<TopicPartition> assigned(JoinGroupResponseData joined, SyncGroupResponseData answer) {
+  Set<TopicPartition> assigned(JoinGroupResponseData joined, SyncGroupResponseData response) {
     Assignment assignment =
-        ConsumerProtocol.deserializeAssignment(ByteBuffer.wrap(answer.assignment()));
+        ConsumerProtocol.deserializeAssignment(ByteBuffer.wrap(response.assignment()));
     assignorOf(joined).onAssignment(assignment, metadata(joined));
     return Set.copyOf(assignment.partitions());
   }

@@ -3,7 +3,7 @@ package milena.streams.core;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import milena.streams.link.WriteAnswer;
+import milena.streams.link.WriteResponse;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -87,7 +87,7 @@ public final class ProducerWindow<B> {
   private final Deque<Entry<B>> inFlight = new ArrayDeque<>();
   private long added;
   private long newestAcknowledged = -1;
-  private int unanswered;
+  private int pending;
   private int attempt = 1;
   private State state = State.FLOWING;
 
@@ -122,7 +122,7 @@ public final class ProducerWindow<B> {
     Entry<B> entry = waiting.poll();
     entry.attempt = attempt;
     inFlight.add(entry);
-    unanswered++;
+    pending++;
     return entry;
   }
 
@@ -144,22 +144,22 @@ public final class ProducerWindow<B> {
    *
    * @param sentAttempt the entry's attempt when it was sent
    */
-  public Verdict answered(Entry<B> entry, int sentAttempt, WriteAnswer answer) {
+  public Verdict responded(Entry<B> entry, int sentAttempt, WriteResponse response) {
     if (sentAttempt != attempt) {
       return Verdict.STALE;
     }
-    unanswered--;
-    Errors error = answer.error();
-    if (isAcknowledged(answer)) {
+    pending--;
+    Errors error = response.error();
+    if (isAcknowledged(response)) {
       isFirstAlone = false;
       newestAcknowledged = Math.max(newestAcknowledged, entry.index);
       inFlight.remove(entry);
-      return state == State.SETTLING && unanswered == 0 ? settled() : Verdict.ACKNOWLEDGED;
+      return state == State.SETTLING && pending == 0 ? settled() : Verdict.ACKNOWLEDGED;
     }
     boolean behindAFailed =
         error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER && entry != inFlight.peek();
     state = State.SETTLING;
-    Verdict verdict = unanswered == 0 ? settled() : Verdict.SETTLING;
+    Verdict verdict = pending == 0 ? settled() : Verdict.SETTLING;
     return behindAFailed || error.exception() instanceof RetriableException
         ? verdict
         : Verdict.FATAL;
@@ -183,8 +183,8 @@ public final class ProducerWindow<B> {
   }
 
   /** Whether the leader has the batch. */
-  public static boolean isAcknowledged(WriteAnswer answer) {
-    return answer.error() == Errors.NONE || answer.error() == Errors.DUPLICATE_SEQUENCE_NUMBER;
+  public static boolean isAcknowledged(WriteResponse response) {
+    return response.error() == Errors.NONE || response.error() == Errors.DUPLICATE_SEQUENCE_NUMBER;
   }
 
   private Verdict settled() {

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import milena.common.OffsetAndEpoch;
 import milena.record.RecordBatches;
-import milena.streams.link.ReadAnswer;
+import milena.streams.link.ReadResponse;
 import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.NoOffsetForPartitionException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -50,16 +50,16 @@ public final class ReadPosition {
   private long lostOffset = UNKNOWN;
 
   /** A request to the leader. */
-  public sealed interface Question {}
+  public sealed interface Request {}
 
   /** Fetches records from this offset on. */
-  public record Read(long offset) implements Question {}
+  public record Read(long offset) implements Request {}
 
   /** Looks up the offset for a timestamp, or for one of Kafka's special values. */
-  public record Lookup(long timestamp) implements Question {}
+  public record Lookup(long timestamp) implements Request {}
 
   /** Looks up where this leader epoch ends, to detect a truncation (KIP-320). */
-  public record Validate(int epoch) implements Question {}
+  public record Validate(int epoch) implements Request {}
 
   /** The next step after a response. */
   public sealed interface Verdict {}
@@ -176,7 +176,7 @@ public final class ReadPosition {
    *
    * @throws NoOffsetForPartitionException when the position is unknown and there is no reset policy
    */
-  public Question next() {
+  public Request next() {
     if (offset != UNKNOWN) {
       return needsValidation ? new Validate(lastEpoch) : new Read(offset);
     }
@@ -231,8 +231,8 @@ public final class ReadPosition {
   }
 
   /** Handles the response to a {@link Read}. */
-  public Verdict read(ReadAnswer answer) {
-    if (answer.error() == Errors.OFFSET_OUT_OF_RANGE) {
+  public Verdict read(ReadResponse response) {
+    if (response.error() == Errors.OFFSET_OUT_OF_RANGE) {
       if (reset == OffsetReset.NONE) {
         return new Fail(new OffsetOutOfRangeException(Map.of(partition, offset)));
       }
@@ -242,17 +242,17 @@ public final class ReadPosition {
       lookupTimestamp = timestampOf(reset);
       return new FetchNext();
     }
-    if (answer.error() != Errors.NONE) {
-      return failure(answer.error());
+    if (response.error() != Errors.NONE) {
+      return failure(response.error());
     }
-    if (!answer.records().hasRemaining()) {
+    if (!response.records().hasRemaining()) {
       if (lastEpoch < 0) {
         enterEpoch(leaderEpoch, offset);
       }
       return new FetchNext();
     }
     long behind = UNKNOWN;
-    RecordBatches batches = new RecordBatches().wrap(answer.records());
+    RecordBatches batches = new RecordBatches().wrap(response.records());
     while (batches.next()) {
       if (batches.batch().partitionLeaderEpoch() != lastEpoch) {
         enterEpoch(batches.batch().partitionLeaderEpoch(), Math.max(offset, behind));
@@ -264,7 +264,7 @@ public final class ReadPosition {
           new CorruptRecordException(
               "The data of " + partition + " at offset " + offset + " is not a record batch"));
     }
-    Chunk chunk = new Chunk(partition, offset, answer.records(), answer.aborted());
+    Chunk chunk = new Chunk(partition, offset, response.records(), response.aborted());
     offset = behind;
     return new Deliver(chunk);
   }

@@ -48,7 +48,7 @@ public final class TransactionalProducer {
   /** A step for the caller to carry out. */
   public sealed interface Step {}
 
-  /** Send a request to the coordinator, then call {@link #answered} or {@link #unanswered}. */
+  /** Send a request to the coordinator, then call {@link #responded} or {@link #pending}. */
   public record Ask(ApiMessage request, short version) implements Step {}
 
   /** Wait, then call {@link #waited}. */
@@ -198,19 +198,19 @@ public final class TransactionalProducer {
   }
 
   /** Handles the coordinator's response. */
-  public List<Step> answered(ApiMessage answer, long nowMs) {
-    if (state == State.INITIALIZING && answer instanceof InitProducerIdResponseData init) {
-      return answered(
+  public List<Step> responded(ApiMessage response, long nowMs) {
+    if (state == State.INITIALIZING && response instanceof InitProducerIdResponseData init) {
+      return responded(
           Errors.forCode(init.errorCode()), init.producerId(), init.producerEpoch(), nowMs);
     } else if ((state == State.COMMITTING || state == State.ABORTING)
-        && answer instanceof EndTxnResponseData end) {
-      return answered(
+        && response instanceof EndTxnResponseData end) {
+      return responded(
           Errors.forCode(end.errorCode()), end.producerId(), end.producerEpoch(), nowMs);
     }
     return List.of();
   }
 
-  private List<Step> answered(Errors error, long producerId, short producerEpoch, long nowMs) {
+  private List<Step> responded(Errors error, long producerId, short producerEpoch, long nowMs) {
     if (error == Errors.NONE) {
       if (failure != null) {
         return failed(failure);
@@ -220,15 +220,15 @@ public final class TransactionalProducer {
       return List.of(new Ready(producer));
     }
     boolean hasMoved = error == Errors.NOT_COORDINATOR || error == Errors.COORDINATOR_NOT_AVAILABLE;
-    return refused(error.exception(), hasMoved, nowMs);
+    return rejected(error.exception(), hasMoved, nowMs);
   }
 
   /** Handles a failed request or a missing coordinator. */
-  public List<Step> unanswered(RuntimeException cause, long nowMs) {
-    return refused(cause, true, nowMs);
+  public List<Step> pending(RuntimeException cause, long nowMs) {
+    return rejected(cause, true, nowMs);
   }
 
-  private List<Step> refused(RuntimeException cause, boolean hasMoved, long nowMs) {
+  private List<Step> rejected(RuntimeException cause, boolean hasMoved, long nowMs) {
     if (state == State.FAILED) {
       return List.of();
     }

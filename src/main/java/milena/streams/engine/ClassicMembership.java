@@ -86,10 +86,10 @@ final class ClassicMembership implements GroupMembership {
       int generation = member.generation();
       ask(member.heartbeat())
           .thenAccept(
-              answer ->
+              response ->
                   owner.then(
                       () -> {
-                        if (((HeartbeatResponseData) answer).errorCode() == Errors.NONE.code()
+                        if (((HeartbeatResponseData) response).errorCode() == Errors.NONE.code()
                             && generation == member.generation()
                             && isStable()) {
                           task.run();
@@ -183,13 +183,13 @@ final class ClassicMembership implements GroupMembership {
   private void send(GroupMember.Ask ask, long now) {
     ask(ask)
         .whenComplete(
-            (answer, failure) ->
+            (response, failure) ->
                 resume(
                     now,
                     () ->
                         failure == null
-                            ? member.answered(answer)
-                            : member.unanswered(Calls.cause(failure))));
+                            ? member.responded(response)
+                            : member.pending(Calls.cause(failure))));
   }
 
   private CompletionStage<ApiMessage> ask(GroupMember.Ask ask) {
@@ -204,7 +204,7 @@ final class ClassicMembership implements GroupMembership {
                     now,
                     () -> {
                       if (failure != null) {
-                        return member.unanswered(Calls.cause(failure));
+                        return member.pending(Calls.cause(failure));
                       }
                       described = names;
                       assignedBy = sizes(cluster);
@@ -234,10 +234,10 @@ final class ClassicMembership implements GroupMembership {
   }
 
   /** Ignores late responses to earlier steps. */
-  private void resume(long asked, Supplier<List<Step>> next) {
+  private void resume(long requested, Supplier<List<Step>> next) {
     owner.then(
         () -> {
-          if (asked == turn && !isOver) {
+          if (requested == turn && !isOver) {
             carryOut(next.get());
           }
         });
@@ -254,7 +254,7 @@ final class ClassicMembership implements GroupMembership {
           lookUp(described),
           (cluster, failure) -> {
             if (failure == null && !sizes(cluster).equals(assignedBy)) {
-              member.assignAnew();
+              member.reassign();
             }
           });
     }

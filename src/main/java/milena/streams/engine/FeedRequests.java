@@ -8,8 +8,8 @@ import java.util.function.Function;
 import milena.common.Keyed;
 import milena.streams.core.ReadPosition;
 import milena.streams.core.ReadPosition.Lookup;
-import milena.streams.core.ReadPosition.Question;
 import milena.streams.core.ReadPosition.Read;
+import milena.streams.core.ReadPosition.Request;
 import milena.streams.core.ReadPosition.Validate;
 import milena.streams.core.ReadPosition.Verdict;
 import milena.streams.link.BrokerLink;
@@ -44,14 +44,14 @@ record FeedRequests(
   /**
    * @param emptyReads how many reads in a row had no records
    */
-  CompletionStage<Response> send(Topic topic, int partition, Question question, long emptyReads) {
-    if (question instanceof Read read) {
+  CompletionStage<Response> send(Topic topic, int partition, Request request, long emptyReads) {
+    if (request instanceof Read read) {
       long waitMs = (long) maxWaitMs << Math.min(emptyReads, WAIT_DOUBLINGS_MAX);
       return read(topic, partition, read.offset(), (int) Math.min(waitMs, Integer.MAX_VALUE));
     }
-    return question instanceof Lookup lookup
+    return request instanceof Lookup lookup
         ? lookUp(topic, partition, lookup.timestamp())
-        : validate(topic, partition, ((Validate) question).epoch());
+        : validate(topic, partition, ((Validate) request).epoch());
   }
 
   private CompletionStage<Response> read(Topic topic, int partition, long offset, int waitMs) {
@@ -65,11 +65,11 @@ record FeedRequests(
             topic.leaderEpoch(partition));
     return link.read(topic.leader(partition), request)
         .thenApply(
-            answer -> {
-              metrics.fetched(answer.records().remaining());
+            response -> {
+              metrics.fetched(response.records().remaining());
               return new Response(
-                  position -> position.read(answer),
-                  answer.error() == Errors.NONE ? answer.highWatermark() : -1);
+                  position -> position.read(response),
+                  response.error() == Errors.NONE ? response.highWatermark() : -1);
             });
   }
 

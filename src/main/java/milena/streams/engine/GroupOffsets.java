@@ -86,7 +86,7 @@ final class GroupOffsets {
         interval,
         () -> {
           if (isIdle()) {
-            commitUnasked(positions.get());
+            commitUnrequested(positions.get());
           }
           repeat(interval, positions);
         });
@@ -102,11 +102,11 @@ final class GroupOffsets {
    * Completes when the requested commits have ended, and with auto-commit the present positions.
    */
   CompletionStage<Done> flush() {
-    return commitUnasked(autoCommits())
+    return commitUnrequested(autoCommits())
         .completeOnTimeout(Done.getInstance(), FLUSH_TIMEOUT_MS, TimeUnit.MILLISECONDS);
   }
 
-  private CompletableFuture<Done> commitUnasked(List<Position> positions) {
+  private CompletableFuture<Done> commitUnrequested(List<Position> positions) {
     CompletableFuture<Done> done = new CompletableFuture<>();
     commit(positions, done);
     return done.exceptionally(

@@ -19,7 +19,7 @@ import milena.streams.core.ReadPosition;
 import milena.streams.core.ReadPosition.Deliver;
 import milena.streams.core.ReadPosition.Fail;
 import milena.streams.core.ReadPosition.FetchNext;
-import milena.streams.core.ReadPosition.Question;
+import milena.streams.core.ReadPosition.Request;
 import milena.streams.core.ReadPosition.Reset;
 import milena.streams.core.ReadPosition.Retry;
 import milena.streams.core.ReadPosition.Verdict;
@@ -294,7 +294,7 @@ public final class PartitionFeed {
 
   private void fetchNext() {
     FeedCursor asking;
-    Question question;
+    Request request;
     Topic topic;
     long empty;
     synchronized (this) {
@@ -307,7 +307,7 @@ public final class PartitionFeed {
         if (route != null) {
           asking.fetching().onLeaderEpoch(route.leaderEpoch(partition.partition()));
         }
-        question = asking.ask();
+        request = asking.ask();
       } catch (RuntimeException e) {
         failed(e);
         return;
@@ -315,7 +315,7 @@ public final class PartitionFeed {
       topic = route;
       empty = emptyReads;
     }
-    if (question == null) {
+    if (request == null) {
       return;
     }
     if (topic == null) {
@@ -324,7 +324,7 @@ public final class PartitionFeed {
     }
     readSettings
         .requests()
-        .send(topic, partition.partition(), question, empty)
+        .send(topic, partition.partition(), request, empty)
         .whenComplete(
             (response, thrown) -> {
               if (thrown == null) {
@@ -394,7 +394,7 @@ public final class PartitionFeed {
     if (verdict instanceof Reset reset) {
       log(reset, state.cursor().fetching().offset());
     }
-    state.answered(verdict);
+    state.responded(verdict);
     if (fetchedHighWatermark >= 0) {
       highWatermark = fetchedHighWatermark;
       state.onHighWatermark(highWatermark);
@@ -467,7 +467,7 @@ public final class PartitionFeed {
   private void rested(FeedCursor asking) {
     boolean isSilent;
     synchronized (this) {
-      asking.answered(new FetchNext());
+      asking.responded(new FetchNext());
       route = null;
       isSilent = !isClosed && System.nanoTime() - workedNanos > SILENCE_NANOS;
       if (isSilent) {

@@ -70,8 +70,8 @@ final class PlainSession<K, V, P> extends ProducerSession<K, V, P> {
         (producer, cause) -> onIdentified(producer, cause, sinceNanos));
   }
 
-  private static ProducerIdAndEpoch identity(ApiMessage answer) {
-    InitProducerIdResponseData got = (InitProducerIdResponseData) answer;
+  private static ProducerIdAndEpoch identity(ApiMessage response) {
+    InitProducerIdResponseData got = (InitProducerIdResponseData) response;
     Errors.forCode(got.errorCode()).maybeThrow();
     return new ProducerIdAndEpoch(got.producerId(), got.producerEpoch());
   }

@@ -8,7 +8,7 @@ import milena.common.ProducerIdAndEpoch;
 import milena.record.BatchBuilder;
 import milena.record.RecordBatch;
 import milena.record.RecordCursor;
-import milena.streams.link.WriteAnswer;
+import milena.streams.link.WriteResponse;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
@@ -129,7 +129,7 @@ final class ProducerBatch {
    *
    * @param isFinal whether another attempt is useless
    */
-  void refused(Errors error, RuntimeException cause, boolean isFinal) {
+  void rejected(Errors error, RuntimeException cause, boolean isFinal) {
     lastError = cause;
     rejection = isFinal ? error : Errors.NONE;
     if (cause instanceof RetriableException && error != Errors.LEADER_NOT_AVAILABLE) {
@@ -175,19 +175,19 @@ final class ProducerBatch {
   }
 
   /** The leader has acknowledged the batch. */
-  void acknowledged(TopicPartition partition, WriteAnswer answer) {
+  void acknowledged(TopicPartition partition, WriteResponse response) {
     for (int i = 0; i < slots.size(); i++) {
       Slot slot = slots.get(i);
       long timestampMs =
-          answer.logAppendTimeMs() >= 0 ? answer.logAppendTimeMs() : slot.timestampMs();
+          response.logAppendTimeMs() >= 0 ? response.logAppendTimeMs() : slot.timestampMs();
       // Without the batch's offset, its records have none either.
       slot.pending()
           .acknowledged(
               slot.index(),
               new RecordMetadata(
                   partition,
-                  answer.baseOffset(),
-                  answer.baseOffset() < 0 ? 0 : i,
+                  response.baseOffset(),
+                  response.baseOffset() < 0 ? 0 : i,
                   timestampMs,
                   slot.keySize(),
                   slot.valueSize()));

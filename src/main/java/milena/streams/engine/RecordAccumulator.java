@@ -14,8 +14,8 @@ import milena.streams.core.ProducerWindow.Entry;
 import milena.streams.core.SinkConfig;
 import milena.streams.engine.ProducerSession.Parts;
 import milena.streams.link.BrokerLink;
-import milena.streams.link.WriteAnswer;
 import milena.streams.link.WriteRequest;
+import milena.streams.link.WriteResponse;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
@@ -36,20 +36,20 @@ final class RecordAccumulator {
    * @param attempt the entry's attempt when it was sent
    * @param failure of the link if there was no response, otherwise null
    */
-  record Answered(
+  record Responded(
       PartitionBatches from,
       Entry<ProducerBatch> entry,
       int attempt,
-      WriteAnswer answer,
+      WriteResponse response,
       Throwable failure) {
     /** The exception for an answer with an error. */
     RuntimeException exception() {
       if (failure != null) {
         return Calls.cause(failure);
       }
-      return answer.error() == Errors.TOPIC_AUTHORIZATION_FAILED
+      return response.error() == Errors.TOPIC_AUTHORIZATION_FAILED
           ? new TopicAuthorizationException(Set.of(from.partition().topic()))
-          : answer.error().exception(answer.message());
+          : response.error().exception(response.message());
     }
   }
 
@@ -62,16 +62,16 @@ final class RecordAccumulator {
   private final int inFlightMax;
   private final long lingerNanos;
   private final Compression compression;
-  private final Consumer<Answered> onAnswer;
+  private final Consumer<Responded> onResponse;
   private final Map<String, TopicBatches> topics = new HashMap<>();
   private final Set<PartitionBatches> filled = new LinkedHashSet<>();
   private ProducerIdAndEpoch producer;
 
   /**
    * @param transactionalId null without transactions
-   * @param onAnswer called on any thread
+   * @param onResponse called on any thread
    */
-  RecordAccumulator(Parts<?, ?, ?> parts, String transactionalId, Consumer<Answered> onAnswer) {
+  RecordAccumulator(Parts<?, ?, ?> parts, String transactionalId, Consumer<Responded> onResponse) {
     SinkConfig config = parts.config();
     this.link = parts.link();
     this.metrics = parts.metrics();
@@ -82,7 +82,7 @@ final class RecordAccumulator {
     this.inFlightMax = config.getInt("max.in.flight.requests.per.connection");
     this.lingerNanos = TimeUnit.MILLISECONDS.toNanos(config.getLong("linger.ms"));
     this.compression = config.compression();
-    this.onAnswer = onAnswer;
+    this.onResponse = onResponse;
   }
 
   /**
@@ -173,9 +173,9 @@ final class RecordAccumulator {
     int attempt = entry.attempt();
     int leader = topic.leader(batches.partition().partition());
     if (leader < 0) {
-      onAnswer.accept(
-          new Answered(
-              batches, entry, attempt, WriteAnswer.refused(Errors.LEADER_NOT_AVAILABLE), null));
+      onResponse.accept(
+          new Responded(
+              batches, entry, attempt, WriteResponse.rejected(Errors.LEADER_NOT_AVAILABLE), null));
       return;
     }
     WriteRequest request =
@@ -188,15 +188,15 @@ final class RecordAccumulator {
     long sentNanos = System.nanoTime();
     metrics.sent(topic.name(), entry.batch(), request.batch().remaining(), sentNanos);
     link.write(leader, request)
-        .whenComplete((answer, failure) -> metrics.responded(sentNanos))
+        .whenComplete((response, failure) -> metrics.responded(sentNanos))
         .whenComplete(
-            (answer, failure) ->
-                onAnswer.accept(
-                    new Answered(
+            (response, failure) ->
+                onResponse.accept(
+                    new Responded(
                         batches,
                         entry,
                         attempt,
-                        failure == null ? answer : WriteAnswer.refused(Calls.error(failure)),
+                        failure == null ? response : WriteResponse.rejected(Calls.error(failure)),
                         failure)));
   }
 }

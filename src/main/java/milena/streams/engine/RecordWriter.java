@@ -10,7 +10,7 @@ import milena.streams.core.ProducerWindow;
 import milena.streams.core.ProducerWindow.Verdict;
 import milena.streams.core.SinkConfig;
 import milena.streams.engine.ProducerSession.Parts;
-import milena.streams.engine.RecordAccumulator.Answered;
+import milena.streams.engine.RecordAccumulator.Responded;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -55,7 +55,7 @@ final class RecordWriter<K, V> {
     this.mayLinger = mayLinger;
     this.accumulator =
         new RecordAccumulator(
-            parts, transactionalId, answer -> owner.then(() -> onAnswered(answer)));
+            parts, transactionalId, response -> owner.then(() -> onResponded(response)));
     this.topics = new SinkTopics(parts, accumulator, owner);
     this.deliveryNanos = TimeUnit.MILLISECONDS.toNanos(config.getInt("delivery.timeout.ms"));
     this.backoff = config.retryBackoff();
@@ -170,17 +170,18 @@ final class RecordWriter<K, V> {
     }
   }
 
-  private void onAnswered(Answered result) {
+  private void onResponded(Responded result) {
     PartitionBatches batches = result.from();
-    Verdict verdict = batches.window().answered(result.entry(), result.attempt(), result.answer());
+    Verdict verdict =
+        batches.window().responded(result.entry(), result.attempt(), result.response());
     if (verdict == Verdict.STALE) {
       return;
     }
     ProducerBatch batch = result.entry().batch();
-    if (ProducerWindow.isAcknowledged(result.answer())) {
-      batch.acknowledged(batches.partition(), result.answer());
+    if (ProducerWindow.isAcknowledged(result.response())) {
+      batch.acknowledged(batches.partition(), result.response());
     } else {
-      batch.refused(result.answer().error(), result.exception(), verdict == Verdict.FATAL);
+      batch.rejected(result.response().error(), result.exception(), verdict == Verdict.FATAL);
     }
     if (!batches.window().isResting()) {
       send(batches);

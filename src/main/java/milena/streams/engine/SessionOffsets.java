@@ -27,7 +27,7 @@ final class SessionOffsets implements OffsetKeeper {
   private final SessionControl control;
 
   /** The actions that complete pending requests if the session stops without responding. */
-  private final Set<Runnable> unanswered = ConcurrentHashMap.newKeySet();
+  private final Set<Runnable> pending = ConcurrentHashMap.newKeySet();
 
   /** The sinks that hold a lease or wait for one. */
   private final Set<SourceLeases.Holder> holders = ConcurrentHashMap.newKeySet();
@@ -38,7 +38,7 @@ final class SessionOffsets implements OffsetKeeper {
     this.feeds = parts.assigned();
     this.control = parts.control();
     this.timeout = parts.settings().commitTimeout();
-    closed.thenRun(() -> unanswered.forEach(Runnable::run));
+    closed.thenRun(() -> pending.forEach(Runnable::run));
     closed.thenRun(() -> holders.forEach(this::grantIfClosed));
   }
 
@@ -81,8 +81,8 @@ final class SessionOffsets implements OffsetKeeper {
 
   private CompletableFuture<Done> ask(
       ConsumerSession.Command command, CompletableFuture<Done> done, Runnable ifClosed) {
-    unanswered.add(ifClosed);
-    done.whenComplete((result, failure) -> unanswered.remove(ifClosed));
+    pending.add(ifClosed);
+    done.whenComplete((result, failure) -> pending.remove(ifClosed));
     if (closed.isDone()) {
       ifClosed.run();
     } else {

@@ -173,8 +173,8 @@ public final class TopicDirectory {
   CompletionStage<Set<String>> matching(Pattern pattern, boolean includesInternal) {
     return ask(null, false)
         .thenApply(
-            answer ->
-                answer.topics().stream()
+            response ->
+                response.topics().stream()
                     .filter(topic -> includesInternal || !topic.isInternal())
                     .map(MetadataResponseTopic::name)
                     .filter(pattern.asMatchPredicate())
@@ -185,12 +185,12 @@ public final class TopicDirectory {
   CompletionStage<Map<String, List<PartitionInfo>>> all() {
     return ask(null, false)
         .thenApply(
-            answer ->
-                answer.topics().stream()
+            response ->
+                response.topics().stream()
                     .collect(
                         Collectors.toMap(
                             MetadataResponseTopic::name,
-                            topic -> clusterOf(topic, answer).partitionsForTopic(topic.name()))));
+                            topic -> clusterOf(topic, response).partitionsForTopic(topic.name()))));
   }
 
   /** Requests the ids of those topics that one broker knows, without caching them. */
@@ -224,17 +224,17 @@ public final class TopicDirectory {
     MetadataRequestData request =
         new MetadataRequestData().setTopics(topics).setAllowAutoTopicCreation(creates);
     return link.call(BrokerLink.ANY, request, VERSION, TIMEOUT)
-        .thenApply(answer -> (MetadataResponseData) answer);
+        .thenApply(response -> (MetadataResponseData) response);
   }
 
-  private static Topic topicOf(MetadataResponseTopic found, MetadataResponseData answer) {
+  private static Topic topicOf(MetadataResponseTopic found, MetadataResponseData response) {
     List<PartitionLeader> leaders = List.copyOf(PartitionLeader.allOf(found).values());
-    return new Topic(found.name(), found.topicId(), leaders, clusterOf(found, answer));
+    return new Topic(found.name(), found.topicId(), leaders, clusterOf(found, response));
   }
 
-  private static Cluster clusterOf(MetadataResponseTopic found, MetadataResponseData answer) {
+  private static Cluster clusterOf(MetadataResponseTopic found, MetadataResponseData response) {
     Map<Integer, Node> nodes = new HashMap<>();
-    for (MetadataResponseBroker each : answer.brokers()) {
+    for (MetadataResponseBroker each : response.brokers()) {
       nodes.put(each.nodeId(), new Node(each.nodeId(), each.host(), each.port(), each.rack()));
     }
     List<PartitionInfo> partitions = new ArrayList<>();
@@ -250,13 +250,13 @@ public final class TopicDirectory {
     }
     partitions.sort(Comparator.comparingInt(PartitionInfo::partition));
     return new Cluster(
-        answer.clusterId(),
+        response.clusterId(),
         nodes.values(),
         partitions,
         Set.of(),
         Set.of(),
         found.isInternal() ? Set.of(found.name()) : Set.of(),
-        nodes.get(answer.controllerId()),
+        nodes.get(response.controllerId()),
         Map.of(found.name(), found.topicId()));
   }
 

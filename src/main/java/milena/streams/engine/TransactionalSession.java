@@ -89,11 +89,11 @@ final class TransactionalSession<K, V, C extends Committable> extends ProducerSe
       if (step instanceof Ask ask) {
         onComplete(
             coordinator.ask(ask.request(), ask.version(), REQUEST_TIMEOUT),
-            (answer, failure) ->
+            (response, failure) ->
                 carryOut(
                     failure == null
-                        ? producer.answered(answer, nowMs())
-                        : producer.unanswered(Calls.cause(failure), nowMs())));
+                        ? producer.responded(response, nowMs())
+                        : producer.pending(Calls.cause(failure), nowMs())));
       } else if (step instanceof Wait wait) {
         later(Duration.ofMillis(wait.millis()), () -> carryOut(producer.waited()));
       } else if (step instanceof ForgetCoordinator) {

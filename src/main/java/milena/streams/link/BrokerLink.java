@@ -14,9 +14,9 @@ import milena.client.BrokerClient;
  */
 public interface BrokerLink extends BrokerClient {
 
-  CompletionStage<ReadAnswer> read(int broker, ReadRequest request);
+  CompletionStage<ReadResponse> read(int broker, ReadRequest request);
 
-  CompletionStage<WriteAnswer> write(int broker, WriteRequest request);
+  CompletionStage<WriteResponse> write(int broker, WriteRequest request);
 
   /**
    * Returns the link of one source or sink, which closes it when it ends. Does not block.

@@ -109,12 +109,12 @@ public final class ClientGuardian extends AbstractBehavior<ClientGuardian.Comman
   }
 
   private Behavior<Command> onJoined() {
-    PendingAnswers answers = new PendingAnswers();
+    PendingResponses responses = new PendingResponses();
     ActorRef<StreamLink.Command> brokers =
-        getContext().spawn(StreamLink.create(answers), StreamLink.NAME);
+        getContext().spawn(StreamLink.create(responses), StreamLink.NAME);
     link.complete(
         new MemberLink(
-            brokers, answers, null, "client-" + cluster.selfMember().address().hostPort()));
+            brokers, responses, null, "client-" + cluster.selfMember().address().hostPort()));
     return this;
   }
 

@@ -16,12 +16,12 @@ public interface DelegatingLink extends BrokerLink {
   }
 
   @Override
-  default CompletionStage<ReadAnswer> read(int broker, ReadRequest request) {
+  default CompletionStage<ReadResponse> read(int broker, ReadRequest request) {
     return delegate(link -> link.read(broker, request));
   }
 
   @Override
-  default CompletionStage<WriteAnswer> write(int broker, WriteRequest request) {
+  default CompletionStage<WriteResponse> write(int broker, WriteRequest request) {
     return delegate(link -> link.write(broker, request));
   }
 }

@@ -18,7 +18,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * clients, and those that need a certificate.
  */
 public final class JoinPortCheck {
-  private static final int PATIENCE_MS = 1_000;
+  private static final int TIMEOUT_MS = 1_000;
 
   /** The first bytes of an Akka remoting connection, with a stream's number. */
   private static final byte[] AKKA = "AKKA\1".getBytes(StandardCharsets.US_ASCII);
@@ -89,7 +89,7 @@ public final class JoinPortCheck {
   }
 
   private static void connect(Socket socket, Address address) throws IOException {
-    socket.setSoTimeout(PATIENCE_MS);
-    socket.connect(new InetSocketAddress(address.host(), address.port()), PATIENCE_MS);
+    socket.setSoTimeout(TIMEOUT_MS);
+    socket.connect(new InetSocketAddress(address.host(), address.port()), TIMEOUT_MS);
   }
 }

@@ -60,10 +60,10 @@ public record LocalBroker(
   private static final short PRODUCE_VERSION = 13;
 
   CompletionStage<ApiMessage> call(String clientId, ApiMessage request, short version) {
-    return apis.handle(clientId, version, request).thenApply(answer -> answer);
+    return apis.handle(clientId, version, request).thenApply(response -> response);
   }
 
-  CompletionStage<WriteAnswer> write(WriteRequest request) {
+  CompletionStage<WriteResponse> write(WriteRequest request) {
     // The replica changes the batch, and the sender may have to send it again.
     ByteBuffer own = ByteBuffer.allocate(request.batch().remaining());
     own.put(request.batch().duplicate()).flip();
@@ -72,7 +72,7 @@ public record LocalBroker(
             : produce(request, own))
         .toCompletableFuture()
         .completeOnTimeout(
-            WriteAnswer.refused(Errors.REQUEST_TIMED_OUT),
+            WriteResponse.rejected(Errors.REQUEST_TIMED_OUT),
             (long) request.timeoutMs() + GRACE_MS,
             TimeUnit.MILLISECONDS);
   }
@@ -85,7 +85,7 @@ public record LocalBroker(
             image.config(new ConfigResource(ConfigResource.Type.TOPIC, topic.name())));
   }
 
-  private CompletionStage<WriteAnswer> produce(WriteRequest request, ByteBuffer batch) {
+  private CompletionStage<WriteResponse> produce(WriteRequest request, ByteBuffer batch) {
     PartitionProduceData partition =
         new PartitionProduceData()
             .setIndex(request.partition().partition())
@@ -103,15 +103,15 @@ public record LocalBroker(
             .setTopicData(new TopicProduceDataCollection(List.of(topic).iterator()));
     return apis.handle(null, PRODUCE_VERSION, produce)
         .thenApply(
-            answer -> {
+            response -> {
               PartitionProduceResponse produced =
-                  ((ProduceResponseData) answer)
+                  ((ProduceResponseData) response)
                       .responses()
                       .iterator()
                       .next()
                       .partitionResponses()
                       .get(0);
-              return new WriteAnswer(
+              return new WriteResponse(
                   Errors.forCode(produced.errorCode()),
                   produced.errorMessage(),
                   produced.baseOffset(),
@@ -119,15 +119,15 @@ public record LocalBroker(
             });
   }
 
-  private CompletionStage<WriteAnswer> append(WriteRequest request, ByteBuffer batch) {
+  private CompletionStage<WriteResponse> append(WriteRequest request, ByteBuffer batch) {
     PartitionHandle handle = registry.find(request.partition());
     if (handle == null) {
-      return done(WriteAnswer.refused(Errors.NOT_LEADER_OR_FOLLOWER));
+      return done(WriteResponse.rejected(Errors.NOT_LEADER_OR_FOLLOWER));
     }
     if (Topic.isInternal(handle.view().name().topic())) {
-      return done(WriteAnswer.refused(Errors.INVALID_TOPIC_EXCEPTION));
+      return done(WriteResponse.rejected(Errors.INVALID_TOPIC_EXCEPTION));
     }
-    CompletableFuture<WriteAnswer> answer = new CompletableFuture<>();
+    CompletableFuture<WriteResponse> response = new CompletableFuture<>();
     handle
         .replica()
         .tell(
@@ -138,32 +138,32 @@ public record LocalBroker(
                 -1,
                 System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.timeoutMs()),
                 result ->
-                    answer.complete(
-                        new WriteAnswer(
+                    response.complete(
+                        new WriteResponse(
                             result.error(),
                             result.message(),
                             result.baseOffset(),
                             result.logAppendTimeMs()))));
-    return answer;
+    return response;
   }
 
-  CompletionStage<ReadAnswer> read(ReadRequest request) {
+  CompletionStage<ReadResponse> read(ReadRequest request) {
     PartitionHandle handle = registry.find(request.partition());
     if (handle == null) {
-      return done(ReadAnswer.empty(Errors.NOT_LEADER_OR_FOLLOWER, -1));
+      return done(ReadResponse.empty(Errors.NOT_LEADER_OR_FOLLOWER, -1));
     }
     PartitionView view = handle.view();
     PartitionReader reader = new PartitionReader(handle, view, isolation(request));
     Errors error = check(reader, request);
     if (error != Errors.NONE) {
-      return done(ReadAnswer.empty(error, view.highWatermark()));
+      return done(ReadResponse.empty(error, view.highWatermark()));
     }
     if (request.offset() < reader.end()) {
       return CompletableFuture.supplyAsync(() -> readBlocking(handle, request), blocking)
           .thenCompose(Function.identity());
     }
     if (request.maxWaitMs() <= 0) {
-      return done(ReadAnswer.empty(Errors.NONE, view.highWatermark()));
+      return done(ReadResponse.empty(Errors.NONE, view.highWatermark()));
     }
     return new ParkedRead(handle, request).start();
   }
@@ -183,32 +183,32 @@ public record LocalBroker(
   /**
    * Always waits for downloads: a response without records or an error means that there are none.
    */
-  private CompletionStage<ReadAnswer> readBlocking(PartitionHandle handle, ReadRequest request) {
+  private CompletionStage<ReadResponse> readBlocking(PartitionHandle handle, ReadRequest request) {
     PartitionReader reader = new PartitionReader(handle, handle.view(), isolation(request));
     Errors error = check(reader, request);
     if (error != Errors.NONE) {
-      return done(ReadAnswer.empty(error, reader.view().highWatermark()));
+      return done(ReadResponse.empty(error, reader.view().highWatermark()));
     }
     int maxBytes = Math.max(0, Math.min(request.maxBytes(), maxReadBytes));
     return reader
         .readWhenLoaded(request.offset(), maxBytes, STORE_WAIT_MS, blocking)
-        .thenApply(result -> toAnswer(reader, result));
+        .thenApply(result -> toResponse(reader, result));
   }
 
-  private static ReadAnswer toAnswer(PartitionReader reader, ReadResult result) {
+  private static ReadResponse toResponse(PartitionReader reader, ReadResult result) {
     long highWatermark = reader.view().highWatermark();
     if (result instanceof ReadResult.Failed failed) {
-      return ReadAnswer.empty(failed.error(), highWatermark);
+      return ReadResponse.empty(failed.error(), highWatermark);
     }
     try (ReadRecords records = result.orThrow()) {
-      return new ReadAnswer(Errors.NONE, highWatermark, records.aborted(), records.takeBytes());
+      return new ReadResponse(Errors.NONE, highWatermark, records.aborted(), records.takeBytes());
     } catch (IOException e) {
-      return ReadAnswer.empty(reader.errorOf(e), highWatermark);
+      return ReadResponse.empty(reader.errorOf(e), highWatermark);
     }
   }
 
-  private static <T> CompletionStage<T> done(T answer) {
-    return CompletableFuture.completedFuture(answer);
+  private static <T> CompletionStage<T> done(T response) {
+    return CompletableFuture.completedFuture(response);
   }
 
   /** A read that waits for records, a change of the leader, or its timeout. */
@@ -222,8 +222,8 @@ public record LocalBroker(
       this.request = request;
     }
 
-    CompletionStage<ReadAnswer> start() {
-      CompletableFuture<ReadAnswer> answer =
+    CompletionStage<ReadResponse> start() {
+      CompletableFuture<ReadResponse> response =
           due.completeOnTimeout(null, request.maxWaitMs(), TimeUnit.MILLISECONDS)
               .thenComposeAsync(
                   over -> {
@@ -233,7 +233,7 @@ public record LocalBroker(
                   blocking);
       handle.watch(this);
       published(handle.view());
-      return answer;
+      return response;
     }
 
     @Override

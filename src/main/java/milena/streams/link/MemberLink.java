@@ -13,12 +13,15 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * Links a member of the actor cluster to the brokers. It calls its own node's broker directly, and
  * all others through their gateways.
  *
- * @param answers the pending responses of {@code others}
+ * @param responses the pending responses of {@code others}
  * @param own null if this member is not a broker
  * @param clientId the client id that brokers see
  */
 public record MemberLink(
-    ActorRef<StreamLink.Command> others, PendingAnswers answers, LocalBroker own, String clientId)
+    ActorRef<StreamLink.Command> others,
+    PendingResponses responses,
+    LocalBroker own,
+    String clientId)
     implements BrokerLink {
   /** Additional time for the network, beyond the broker's timeout. */
   private static final Duration NETWORK_TIME = Duration.ofSeconds(5);
@@ -33,7 +36,7 @@ public record MemberLink(
   @Override
   public BrokerLink open(Map<String, String> properties) {
     String id = properties.getOrDefault("client.id", "");
-    return id.isEmpty() ? this : new MemberLink(others, answers, own, id);
+    return id.isEmpty() ? this : new MemberLink(others, responses, own, id);
   }
 
   @Override
@@ -49,7 +52,7 @@ public record MemberLink(
   }
 
   @Override
-  public CompletionStage<ReadAnswer> read(int broker, ReadRequest request) {
+  public CompletionStage<ReadResponse> read(int broker, ReadRequest request) {
     return isOwn(broker)
         ? own.read(request)
         : send(
@@ -57,11 +60,11 @@ public record MemberLink(
                 Payloads.of(request),
                 Duration.ofMillis(Math.min(request.maxWaitMs(), READ_GRACE_MAX_MS)),
                 NETWORK_TIME.plusMillis(request.maxWaitMs()))
-            .thenApply(Payloads::readAnswer);
+            .thenApply(Payloads::readResponse);
   }
 
   @Override
-  public CompletionStage<WriteAnswer> write(int broker, WriteRequest request) {
+  public CompletionStage<WriteResponse> write(int broker, WriteRequest request) {
     return isOwn(broker)
         ? own.write(request)
         : send(
@@ -69,12 +72,12 @@ public record MemberLink(
                 Payloads.of(request),
                 Duration.ZERO,
                 NETWORK_TIME.plusMillis(request.timeoutMs()))
-            .thenApply(Payloads::writeAnswer);
+            .thenApply(Payloads::writeResponse);
   }
 
   private CompletableFuture<ByteString> send(
       int broker, ByteString request, Duration grace, Duration timeout) {
-    CompletableFuture<ByteString> done = answers.next();
+    CompletableFuture<ByteString> done = responses.next();
     others.tell(new StreamLink.Send(broker, request, grace, timeout, done));
     return done;
   }

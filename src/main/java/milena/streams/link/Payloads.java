@@ -105,8 +105,8 @@ final class Payloads {
         partition(from), from.getShort(), from.getInt(), transactionalId, from.slice());
   }
 
-  static ByteString called(ApiMessage answer, short version) {
-    return join(ByteBuffer.allocate(2).putShort(Errors.NONE.code()), message(answer, version));
+  static ByteString called(ApiMessage response, short version) {
+    return join(ByteBuffer.allocate(2).putShort(Errors.NONE.code()), message(response, version));
   }
 
   static ByteString failed(Errors error) {
@@ -117,26 +117,26 @@ final class Payloads {
   static ApiMessage called(ByteString bytes, short api, short version) {
     ByteBuffer from = bytes.asByteBuffer();
     Errors.forCode(from.getShort()).maybeThrow();
-    ApiMessage answer = ApiMessageType.fromApiKey(api).newResponse();
-    answer.read(new ByteBufferAccessor(from), version);
-    return answer;
+    ApiMessage response = ApiMessageType.fromApiKey(api).newResponse();
+    response.read(new ByteBufferAccessor(from), version);
+    return response;
   }
 
-  static ByteString of(ReadAnswer answer) {
-    ByteBuffer head = ByteBuffer.allocate(14 + 24 * answer.aborted().size());
-    head.putShort(answer.error().code()).putLong(answer.highWatermark());
-    head.putInt(answer.aborted().size());
-    for (AbortedTransaction each : answer.aborted()) {
+  static ByteString of(ReadResponse response) {
+    ByteBuffer head = ByteBuffer.allocate(14 + 24 * response.aborted().size());
+    head.putShort(response.error().code()).putLong(response.highWatermark());
+    head.putInt(response.aborted().size());
+    for (AbortedTransaction each : response.aborted()) {
       head.putLong(each.producerId()).putLong(each.firstOffset()).putLong(each.lastOffset());
     }
-    return join(head, answer.records());
+    return join(head, response.records());
   }
 
-  static ReadAnswer readAnswer(ByteString bytes) {
+  static ReadResponse readResponse(ByteString bytes) {
     ByteBuffer from = bytes.asByteBuffer();
     Errors error = Errors.forCode(from.getShort());
     if (!from.hasRemaining()) {
-      return ReadAnswer.empty(error, -1);
+      return ReadResponse.empty(error, -1);
     }
     long highWatermark = from.getLong();
     int count = from.getInt();
@@ -144,31 +144,31 @@ final class Payloads {
     for (int i = 0; i < count; i++) {
       aborted.add(new AbortedTransaction(from.getLong(), from.getLong(), from.getLong()));
     }
-    return new ReadAnswer(error, highWatermark, aborted, from.slice());
+    return new ReadResponse(error, highWatermark, aborted, from.slice());
   }
 
-  static ByteString of(WriteAnswer answer) {
+  static ByteString of(WriteResponse response) {
     byte[] message =
-        answer.message() == null ? null : answer.message().getBytes(StandardCharsets.UTF_8);
+        response.message() == null ? null : response.message().getBytes(StandardCharsets.UTF_8);
     ByteBuffer head = ByteBuffer.allocate(20 + (message == null ? 0 : message.length));
-    head.putShort(answer.error().code()).putLong(answer.baseOffset());
-    head.putLong(answer.logAppendTimeMs()).putShort((short) (message == null ? -1 : 0));
+    head.putShort(response.error().code()).putLong(response.baseOffset());
+    head.putLong(response.logAppendTimeMs()).putShort((short) (message == null ? -1 : 0));
     if (message != null) {
       head.put(message);
     }
     return ByteString.fromArrayUnsafe(head.array());
   }
 
-  static WriteAnswer writeAnswer(ByteString bytes) {
+  static WriteResponse writeResponse(ByteString bytes) {
     ByteBuffer from = bytes.asByteBuffer();
     Errors error = Errors.forCode(from.getShort());
     if (!from.hasRemaining()) {
-      return WriteAnswer.refused(error);
+      return WriteResponse.rejected(error);
     }
     long baseOffset = from.getLong();
     long appendTimeMs = from.getLong();
     String message = from.getShort() < 0 ? null : Utils.utf8(from);
-    return new WriteAnswer(error, message, baseOffset, appendTimeMs);
+    return new WriteResponse(error, message, baseOffset, appendTimeMs);
   }
 
   private static ByteBuffer message(ApiMessage message, short version) {

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import milena.streams.link.StreamMessage.Answer;
+import milena.streams.link.StreamMessage.Response;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.TimeoutException;
 
@@ -23,7 +23,7 @@ import org.apache.kafka.common.errors.TimeoutException;
  */
 final class PendingRequests {
   /** Silence after a request's expected time before a broker is suspected. */
-  static final Duration PATIENCE = Duration.ofMillis(500);
+  static final Duration TIMEOUT = Duration.ofMillis(500);
 
   private record Pending(
       int broker,
@@ -48,7 +48,7 @@ final class PendingRequests {
       Duration grace,
       Duration timeout,
       CompletableFuture<ByteString> done) {
-    long expected = nowNanos + grace.toNanos() + PATIENCE.toNanos();
+    long expected = nowNanos + grace.toNanos() + TIMEOUT.toNanos();
     pending.put(
         ++lastId,
         new Pending(broker, expected, nowNanos + timeout.toNanos(), done, new MessageAssembler()));
@@ -60,17 +60,17 @@ final class PendingRequests {
   }
 
   /** Handles a part of a response; ignores late ones. */
-  void arrived(Answer answer, long nowNanos) {
-    Pending asked = pending.get(answer.id());
-    if (asked == null) {
+  void arrived(Response response, long nowNanos) {
+    Pending requested = pending.get(response.id());
+    if (requested == null) {
       return;
     }
-    heardNanos.put(asked.broker, nowNanos);
-    suspects.remove(asked.broker);
-    ByteString whole = asked.parts.add(answer);
+    heardNanos.put(requested.broker, nowNanos);
+    suspects.remove(requested.broker);
+    ByteString whole = requested.parts.add(response);
     if (whole != null) {
-      pending.remove(answer.id());
-      asked.done.complete(whole);
+      pending.remove(response.id());
+      requested.done.complete(whole);
     }
   }
 
@@ -114,7 +114,7 @@ final class PendingRequests {
     for (Pending each : pending.values()) {
       if (each.expectedNanos - nowNanos < 0) {
         Long heard = heardNanos.get(each.broker);
-        if (heard == null || nowNanos - heard > PATIENCE.toNanos()) {
+        if (heard == null || nowNanos - heard > TIMEOUT.toNanos()) {
           quiet.add(each.broker);
         }
       }

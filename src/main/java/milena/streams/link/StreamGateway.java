@@ -10,8 +10,8 @@ import akka.util.ByteString;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import milena.streams.link.StreamMessage.Answer;
 import milena.streams.link.StreamMessage.Ask;
+import milena.streams.link.StreamMessage.Response;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -53,7 +53,7 @@ public final class StreamGateway extends AbstractBehavior<StreamMessage> {
         serve(ask, Payloads.request(whole));
       } catch (RuntimeException e) {
         getContext().getLog().warn("Invalid stream request from {}", ask.replyTo().path(), e);
-        answer(ask, Payloads.failed(Errors.INVALID_REQUEST));
+        respond(ask, Payloads.failed(Errors.INVALID_REQUEST));
       }
     }
     return this;
@@ -75,30 +75,30 @@ public final class StreamGateway extends AbstractBehavior<StreamMessage> {
 
   private void serve(Ask ask, Object request) {
     if (request instanceof ReadRequest read) {
-      answerWhenDone(ask, broker.read(read).thenApply(Payloads::of));
+      respondWhenDone(ask, broker.read(read).thenApply(Payloads::of));
     } else if (request instanceof WriteRequest write) {
-      answerWhenDone(ask, broker.write(write).thenApply(Payloads::of));
+      respondWhenDone(ask, broker.write(write).thenApply(Payloads::of));
     } else {
       Payloads.Call call = (Payloads.Call) request;
-      answerWhenDone(
+      respondWhenDone(
           ask,
           broker
               .call(call.clientId(), call.request(), call.version())
-              .thenApply(answer -> Payloads.called(answer, call.version())));
+              .thenApply(response -> Payloads.called(response, call.version())));
     }
   }
 
   /** May run on any thread, since sending to an actor is thread-safe. */
-  private static void answerWhenDone(Ask ask, CompletionStage<ByteString> answer) {
-    answer.whenComplete(
+  private static void respondWhenDone(Ask ask, CompletionStage<ByteString> response) {
+    response.whenComplete(
         (bytes, failure) ->
-            answer(ask, failure == null ? bytes : Payloads.failed(Errors.forException(failure))));
+            respond(ask, failure == null ? bytes : Payloads.failed(Errors.forException(failure))));
   }
 
-  private static void answer(Ask ask, ByteString bytes) {
+  private static void respond(Ask ask, ByteString bytes) {
     int parts = StreamMessage.partsOf(bytes);
     for (int part = 0; part < parts; part++) {
-      ask.replyTo().tell(new Answer(ask.id(), part, parts, StreamMessage.part(bytes, part)));
+      ask.replyTo().tell(new Response(ask.id(), part, parts, StreamMessage.part(bytes, part)));
     }
   }
 }

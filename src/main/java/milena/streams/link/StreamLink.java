@@ -26,8 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import milena.streams.link.StreamMessage.Answer;
 import milena.streams.link.StreamMessage.Ask;
+import milena.streams.link.StreamMessage.Response;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 
@@ -44,7 +44,7 @@ public final class StreamLink extends AbstractBehavior<StreamLink.Command> {
   private static final String BROKER = "broker-";
   private static final Duration CHECK = Duration.ofMillis(200);
   private static final short INQUIRY_VERSION = 12;
-  private static final Duration INQUIRY_TIMEOUT = PendingRequests.PATIENCE;
+  private static final Duration INQUIRY_TIMEOUT = PendingRequests.TIMEOUT;
 
   public sealed interface Command {}
 
@@ -74,22 +74,22 @@ public final class StreamLink extends AbstractBehavior<StreamLink.Command> {
 
   private final Cluster cluster;
   private final ActorRefResolver resolver;
-  private final ActorRef<StreamMessage> answers;
+  private final ActorRef<StreamMessage> responses;
   private final Map<Integer, ActorRef<StreamMessage>> gateways = new HashMap<>();
   private final Map<Integer, UniqueAddress> runs = new HashMap<>();
   private final PendingRequests outstanding = new PendingRequests();
-  private final PendingAnswers open;
+  private final PendingResponses open;
   private final TimerScheduler<Command> timers;
   private boolean isInquiring;
   private int turn;
 
   private StreamLink(
-      ActorContext<Command> context, TimerScheduler<Command> timers, PendingAnswers open) {
+      ActorContext<Command> context, TimerScheduler<Command> timers, PendingResponses open) {
     super(context);
     this.open = open;
     this.cluster = Cluster.get(context.getSystem());
     this.resolver = ActorRefResolver.get(context.getSystem());
-    this.answers = context.messageAdapter(StreamMessage.class, Arrived::new);
+    this.responses = context.messageAdapter(StreamMessage.class, Arrived::new);
     hear(MemberEvent.class);
     hear(ReachabilityEvent.class);
     this.timers = timers;
@@ -107,7 +107,7 @@ public final class StreamLink extends AbstractBehavior<StreamLink.Command> {
    *
    * @param open the pending responses, which fail when the link ends
    */
-  public static Behavior<Command> create(PendingAnswers open) {
+  public static Behavior<Command> create(PendingResponses open) {
     return Behaviors.setup(
         context -> Behaviors.withTimers(timers -> new StreamLink(context, timers, open)));
   }
@@ -132,10 +132,10 @@ public final class StreamLink extends AbstractBehavior<StreamLink.Command> {
       return this;
     }
     long id = outstanding.add(broker, System.nanoTime(), send.grace(), send.timeout(), send.done());
-    lookSoon();
+    checkSoon();
     int parts = StreamMessage.partsOf(send.request());
     for (int part = 0; part < parts; part++) {
-      gateway.tell(new Ask(id, answers, part, parts, StreamMessage.part(send.request(), part)));
+      gateway.tell(new Ask(id, responses, part, parts, StreamMessage.part(send.request(), part)));
     }
     return this;
   }
@@ -150,27 +150,27 @@ public final class StreamLink extends AbstractBehavior<StreamLink.Command> {
   }
 
   private Behavior<Command> onArrived(Arrived arrived) {
-    if (arrived.message() instanceof Answer answer) {
-      outstanding.arrived(answer, System.nanoTime());
+    if (arrived.message() instanceof Response response) {
+      outstanding.arrived(response, System.nanoTime());
     }
     return this;
   }
 
   /** The cluster state may change a little later than the event arrives. */
   private Behavior<Command> onChanged() {
-    look();
-    lookSoon();
+    check();
+    checkSoon();
     return this;
   }
 
-  private void lookSoon() {
+  private void checkSoon() {
     if (!timers.isTimerActive(Check.INSTANCE)) {
       timers.startSingleTimer(Check.INSTANCE, CHECK);
     }
   }
 
   /** Updates the reachable brokers from this member's cluster state. */
-  private void look() {
+  private void check() {
     Map<Integer, UniqueAddress> now = new HashMap<>();
     for (Member member : cluster.state().getMembers()) {
       boolean usable =
@@ -203,7 +203,7 @@ public final class StreamLink extends AbstractBehavior<StreamLink.Command> {
   }
 
   private Behavior<Command> onCheck() {
-    look();
+    check();
     long now = System.nanoTime();
     outstanding.failLate(now);
     Set<Integer> quiet = outstanding.quiet(now);
@@ -211,7 +211,7 @@ public final class StreamLink extends AbstractBehavior<StreamLink.Command> {
       inquire(quiet);
     }
     if (!outstanding.isEmpty()) {
-      lookSoon();
+      checkSoon();
     }
     return this;
   }
@@ -234,8 +234,8 @@ public final class StreamLink extends AbstractBehavior<StreamLink.Command> {
     isInquiring = true;
     MetadataRequestData request = new MetadataRequestData().setTopics(List.of());
     ActorRef<Command> self = getContext().getSelf();
-    CompletableFuture<ByteString> answer = new CompletableFuture<>();
-    answer
+    CompletableFuture<ByteString> response = new CompletableFuture<>();
+    response
         .thenApply(bytes -> Payloads.called(bytes, request.apiKey(), INQUIRY_VERSION))
         .whenComplete(
             (told, failure) -> {
@@ -248,7 +248,7 @@ public final class StreamLink extends AbstractBehavior<StreamLink.Command> {
               self.tell(new InService(inService));
             });
     Payloads.Call call = new Payloads.Call("streams-link", INQUIRY_VERSION, request);
-    onSend(new Send(other, Payloads.of(call), Duration.ZERO, INQUIRY_TIMEOUT, answer));
+    onSend(new Send(other, Payloads.of(call), Duration.ZERO, INQUIRY_TIMEOUT, response));
   }
 
   /** Fails requests to fenced brokers, so that they are sent to the new leaders. */

@@ -29,7 +29,7 @@ public sealed interface StreamMessage {
   record Ask(long id, ActorRef<StreamMessage> replyTo, int part, int parts, ByteString bytes)
       implements StreamMessage {}
 
-  record Answer(long id, int part, int parts, ByteString bytes) implements StreamMessage {}
+  record Response(long id, int part, int parts, ByteString bytes) implements StreamMessage {}
 
   /** The number of parts for these bytes. */
   static int partsOf(ByteString bytes) {

@@ -11,8 +11,8 @@ import java.io.NotSerializableException;
 import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import milena.streams.link.StreamMessage.Answer;
 import milena.streams.link.StreamMessage.Ask;
+import milena.streams.link.StreamMessage.Response;
 import org.apache.kafka.common.utils.Utils;
 
 /**
@@ -27,7 +27,7 @@ public final class StreamSerializer extends SerializerWithStringManifest
     implements ByteBufferSerializer {
   private static final int ID = 0x4d53; // "MS"
   private static final String ASK = "A";
-  private static final String ANSWER = "R";
+  private static final String RESPONSE = "R";
   private static final int HEAD = 12;
 
   private final ActorRefResolver resolver;
@@ -44,7 +44,7 @@ public final class StreamSerializer extends SerializerWithStringManifest
 
   @Override
   public String manifest(Object message) {
-    return message instanceof Ask ? ASK : ANSWER;
+    return message instanceof Ask ? ASK : RESPONSE;
   }
 
   @Override
@@ -99,8 +99,8 @@ public final class StreamSerializer extends SerializerWithStringManifest
           resolver.resolveActorRef(new String(address, StandardCharsets.UTF_8));
       return new Ask(id, replyTo, part, parts, rest(from));
     }
-    if (ANSWER.equals(manifest)) {
-      return new Answer(id, part, parts, rest(from));
+    if (RESPONSE.equals(manifest)) {
+      return new Response(id, part, parts, rest(from));
     }
     throw new NotSerializableException("Unknown stream message: " + manifest);
   }

@@ -8,7 +8,7 @@ import milena.client.network.NetworkCall;
 import milena.client.network.PortConfig;
 import milena.client.network.PortConnection;
 import milena.common.TopicIdPartition;
-import milena.streams.link.ReadAnswer;
+import milena.streams.link.ReadResponse;
 import milena.streams.port.FetchSchedule.Fetch;
 import milena.streams.port.FetchSchedule.Read;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -86,7 +86,7 @@ final class FetchLane implements Lane {
                 fetch
                     .reads()
                     .values()
-                    .forEach(read -> read.answer().completeExceptionally(failure));
+                    .forEach(read -> read.response().completeExceptionally(failure));
               }
             });
     connections.get(due).send(request, nowMs);
@@ -114,13 +114,15 @@ final class FetchLane implements Lane {
                 replicas.prefer(
                     partition, data.preferredReadReplica(), topics.leaderEpoch(partition), nowMs);
               }
-              ReadAnswer answer = FetchResults.answer(data);
-              if (answer.records().hasRemaining()) {
+              ReadResponse reply = FetchResults.respond(data);
+              if (reply.records().hasRemaining()) {
                 withRecords.add(partition);
               }
-              fetch.reads().get(partition).answer().complete(answer);
+              fetch.reads().get(partition).response().complete(reply);
             });
-    fetch.reads().forEach((partition, read) -> read.answer().complete(session.unlisted(partition)));
+    fetch
+        .reads()
+        .forEach((partition, read) -> read.response().complete(session.unlisted(partition)));
     return withRecords;
   }
 
@@ -135,6 +137,6 @@ final class FetchLane implements Lane {
 
   @Override
   public void failWaiting(RuntimeException cause) {
-    schedule.takeWaiting().forEach(read -> read.answer().completeExceptionally(cause));
+    schedule.takeWaiting().forEach(read -> read.response().completeExceptionally(cause));
   }
 }

@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import milena.record.AbortedTransaction;
 import milena.record.RecordBatch;
 import milena.record.RecordBatches;
-import milena.streams.link.ReadAnswer;
+import milena.streams.link.ReadResponse;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
@@ -23,10 +23,10 @@ final class FetchResults {
    * Drops the incomplete batch with which Apache Kafka may end the records, and finds the end of
    * each aborted transaction, since a response only says where they begin.
    */
-  static ReadAnswer answer(PartitionData data) {
+  static ReadResponse respond(PartitionData data) {
     Errors error = Errors.forCode(data.errorCode());
     if (error != Errors.NONE || !(data.records() instanceof MemoryRecords fetched)) {
-      return ReadAnswer.empty(error, data.highWatermark());
+      return ReadResponse.empty(error, data.highWatermark());
     }
     ByteBuffer records = fetched.buffer().slice();
     Map<Long, TreeSet<Long>> markersByProducer = new HashMap<>();
@@ -52,6 +52,6 @@ final class FetchResults {
                 each.producerId(), each.firstOffset(), end == null ? Long.MAX_VALUE : end));
       }
     }
-    return new ReadAnswer(Errors.NONE, data.highWatermark(), aborted, records);
+    return new ReadResponse(Errors.NONE, data.highWatermark(), aborted, records);
   }
 }

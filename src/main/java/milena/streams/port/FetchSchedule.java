@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import milena.common.TopicIdPartition;
-import milena.streams.link.ReadAnswer;
 import milena.streams.link.ReadRequest;
+import milena.streams.link.ReadResponse;
 
 /**
  * Gathers the reads for one broker into fetches on two connections.
@@ -27,7 +27,7 @@ final class FetchSchedule {
   /** How long idle partitions wait for the stream to request the served ones again. */
   static final int LINGER_MS = 20;
 
-  record Read(ReadRequest request, CompletableFuture<ReadAnswer> answer) {}
+  record Read(ReadRequest request, CompletableFuture<ReadResponse> response) {}
 
   /** Reads of distinct partitions, with one isolation level. */
   record Fetch(Map<TopicIdPartition, Read> reads, boolean committedOnly, int waitMs) {}

@@ -8,10 +8,10 @@ import milena.client.network.NetworkCall;
 import milena.client.network.NetworkLoop;
 import milena.client.network.PortConfig;
 import milena.streams.link.BrokerLink;
-import milena.streams.link.ReadAnswer;
 import milena.streams.link.ReadRequest;
-import milena.streams.link.WriteAnswer;
+import milena.streams.link.ReadResponse;
 import milena.streams.link.WriteRequest;
+import milena.streams.link.WriteResponse;
 import org.apache.kafka.common.errors.BrokerNotAvailableException;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -45,12 +45,12 @@ final class PortLink extends NetworkLoop<Router> implements BrokerLink {
   }
 
   @Override
-  public CompletionStage<ReadAnswer> read(int broker, ReadRequest request) {
+  public CompletionStage<ReadResponse> read(int broker, ReadRequest request) {
     return submit(router -> router.read(broker, request));
   }
 
   @Override
-  public CompletionStage<WriteAnswer> write(int broker, WriteRequest request) {
+  public CompletionStage<WriteResponse> write(int broker, WriteRequest request) {
     return submit(router -> router.write(broker, request));
   }
 }

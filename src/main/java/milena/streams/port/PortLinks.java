@@ -12,10 +12,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import milena.client.network.PortConfig;
 import milena.streams.link.BrokerLink;
-import milena.streams.link.ReadAnswer;
 import milena.streams.link.ReadRequest;
-import milena.streams.link.WriteAnswer;
+import milena.streams.link.ReadResponse;
 import milena.streams.link.WriteRequest;
+import milena.streams.link.WriteResponse;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -87,12 +87,12 @@ public final class PortLinks implements BrokerLink {
   }
 
   @Override
-  public CompletionStage<ReadAnswer> read(int broker, ReadRequest request) {
+  public CompletionStage<ReadResponse> read(int broker, ReadRequest request) {
     return withShared(link -> link.read(broker, request));
   }
 
   @Override
-  public CompletionStage<WriteAnswer> write(int broker, WriteRequest request) {
+  public CompletionStage<WriteResponse> write(int broker, WriteRequest request) {
     return withShared(link -> link.write(broker, request));
   }
 

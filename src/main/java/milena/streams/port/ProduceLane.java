@@ -8,8 +8,8 @@ import milena.client.network.PortConfig;
 import milena.client.network.PortConnection;
 import milena.common.Keyed;
 import milena.common.TopicIdPartition;
-import milena.streams.link.WriteAnswer;
 import milena.streams.link.WriteRequest;
+import milena.streams.link.WriteResponse;
 import milena.streams.port.ProduceQueue.Write;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.DisconnectException;
@@ -47,8 +47,8 @@ final class ProduceLane implements Lane {
       // With acks=0, a broker reports an error by closing the connection. Unless the sink looks
       // the leaders up again, it may lose all further records.
       hasSentWithoutAcks = false;
-      WriteAnswer unsent = WriteAnswer.refused(Errors.LEADER_NOT_AVAILABLE);
-      waiting.takeAll().forEach(write -> write.answer().complete(unsent));
+      WriteResponse unsent = WriteResponse.rejected(Errors.LEADER_NOT_AVAILABLE);
+      waiting.takeAll().forEach(write -> write.response().complete(unsent));
     }
     while (!waiting.isEmpty() && connection.isReady(nowMs)) {
       send(waiting.take(), nowMs);
@@ -61,10 +61,10 @@ final class ProduceLane implements Lane {
     NetworkCall request = NetworkCall.of(message, LATEST_VERSION, nowMs + message.timeoutMs());
     request
         .responseData()
-        .thenAccept(response -> answer(writes, (ProduceResponseData) response))
+        .thenAccept(response -> respond(writes, (ProduceResponseData) response))
         .exceptionally(
             failure -> {
-              writes.values().forEach(write -> write.answer().completeExceptionally(failure));
+              writes.values().forEach(write -> write.response().completeExceptionally(failure));
               // On a new connection, they would overtake the retries of the lost writes.
               failWaiting(new DisconnectException("An earlier write to this broker has failed"));
               return null;
@@ -100,7 +100,7 @@ final class ProduceLane implements Lane {
   /**
    * @param response null with acks=0
    */
-  private void answer(Map<TopicIdPartition, Write> writes, ProduceResponseData response) {
+  private void respond(Map<TopicIdPartition, Write> writes, ProduceResponseData response) {
     if (response != null) {
       Iterable<TopicProduceResponse> responses = response.responses();
       for (TopicProduceResponse topic : responses) {
@@ -108,18 +108,18 @@ final class ProduceLane implements Lane {
         for (PartitionProduceResponse each : topic.partitionResponses()) {
           Write write = writes.get(new TopicIdPartition(id, each.index()));
           if (write != null) {
-            write.answer().complete(answer(each));
+            write.response().complete(respond(each));
           }
         }
       }
     }
-    WriteAnswer unnamed =
-        new WriteAnswer(response == null ? Errors.NONE : Errors.NETWORK_EXCEPTION, null, -1, -1);
-    writes.values().forEach(write -> write.answer().complete(unnamed));
+    WriteResponse unnamed =
+        new WriteResponse(response == null ? Errors.NONE : Errors.NETWORK_EXCEPTION, null, -1, -1);
+    writes.values().forEach(write -> write.response().complete(unnamed));
   }
 
-  private static WriteAnswer answer(PartitionProduceResponse response) {
-    return new WriteAnswer(
+  private static WriteResponse respond(PartitionProduceResponse response) {
+    return new WriteResponse(
         Errors.forCode(response.errorCode()),
         response.errorMessage(),
         response.baseOffset(),
@@ -128,6 +128,6 @@ final class ProduceLane implements Lane {
 
   @Override
   public void failWaiting(RuntimeException cause) {
-    waiting.takeAll().forEach(write -> write.answer().completeExceptionally(cause));
+    waiting.takeAll().forEach(write -> write.response().completeExceptionally(cause));
   }
 }

@@ -9,12 +9,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import milena.common.TopicIdPartition;
-import milena.streams.link.WriteAnswer;
 import milena.streams.link.WriteRequest;
+import milena.streams.link.WriteResponse;
 
 /** Gathers the writes for one broker into requests, and keeps each partition's writes in order. */
 final class ProduceQueue {
-  record Write(WriteRequest request, CompletableFuture<WriteAnswer> answer) {}
+  record Write(WriteRequest request, CompletableFuture<WriteResponse> response) {}
 
   private final int requestBytesMax;
   private List<Write> waiting = new ArrayList<>();

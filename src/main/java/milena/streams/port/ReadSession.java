@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import milena.client.FetcherSession;
 import milena.common.TopicIdPartition;
-import milena.streams.link.ReadAnswer;
 import milena.streams.link.ReadRequest;
+import milena.streams.link.ReadResponse;
 import milena.streams.port.FetchSchedule.Read;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -79,7 +79,7 @@ final class ReadSession {
       session.restart();
       return Map.of();
     }
-    session.answered(response);
+    session.responded(response);
     Map<TopicIdPartition, PartitionData> listed = new HashMap<>();
     for (FetchableTopicResponse topic : response.responses()) {
       Uuid id = topics.id(topic.topicId(), topic.topic());
@@ -95,8 +95,8 @@ final class ReadSession {
   }
 
   /** The result for a partition that the last response did not list. */
-  ReadAnswer unlisted(TopicIdPartition partition) {
-    return ReadAnswer.empty(lastError, highWatermarks.getOrDefault(partition, -1L));
+  ReadResponse unlisted(TopicIdPartition partition) {
+    return ReadResponse.empty(lastError, highWatermarks.getOrDefault(partition, -1L));
   }
 
   /** The broker may or may not have seen the last request. */

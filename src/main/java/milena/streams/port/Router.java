@@ -17,10 +17,10 @@ import milena.client.network.NetworkCall;
 import milena.client.network.NetworkLoop;
 import milena.common.TopicIdPartition;
 import milena.streams.link.BrokerLink;
-import milena.streams.link.ReadAnswer;
 import milena.streams.link.ReadRequest;
-import milena.streams.link.WriteAnswer;
+import milena.streams.link.ReadResponse;
 import milena.streams.link.WriteRequest;
+import milena.streams.link.WriteResponse;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
@@ -83,7 +83,7 @@ final class Router implements NetworkLoop.Routes {
     return call.responseData().thenApply(this::learn);
   }
 
-  CompletionStage<ReadAnswer> read(int leader, ReadRequest request) {
+  CompletionStage<ReadResponse> read(int leader, ReadRequest request) {
     TopicIdPartition partition = request.partition();
     if (!brokers.containsKey(leader) || !topics.isLedBy(partition, leader)) {
       return CompletableFuture.completedFuture(wrongBroker());
@@ -99,36 +99,37 @@ final class Router implements NetworkLoop.Routes {
     }
     return fetch(replica, request)
         .handle(
-            (answer, failure) ->
-                failure == null && answer.error() == Errors.NONE
-                    ? answer
+            (response, failure) ->
+                failure == null && response.error() == Errors.NONE
+                    ? response
                     : followerFailed(partition));
   }
 
   /** Hides the follower's error: only the leader can tell that an offset is out of range. */
-  private ReadAnswer followerFailed(TopicIdPartition partition) {
+  private ReadResponse followerFailed(TopicIdPartition partition) {
     replicas.failed(partition, System.currentTimeMillis());
     return wrongBroker();
   }
 
   /** Makes the stream refresh its metadata, and retry after a backoff. */
-  private static ReadAnswer wrongBroker() {
-    return ReadAnswer.empty(Errors.NOT_LEADER_OR_FOLLOWER, -1);
+  private static ReadResponse wrongBroker() {
+    return ReadResponse.empty(Errors.NOT_LEADER_OR_FOLLOWER, -1);
   }
 
-  private CompletionStage<ReadAnswer> fetch(int broker, ReadRequest request) {
+  private CompletionStage<ReadResponse> fetch(int broker, ReadRequest request) {
     var read = new FetchSchedule.Read(request, new CompletableFuture<>());
     brokers.get(broker).fetches.add(read);
-    return read.answer();
+    return read.response();
   }
 
-  CompletionStage<WriteAnswer> write(int broker, WriteRequest request) {
+  CompletionStage<WriteResponse> write(int broker, WriteRequest request) {
     if (!brokers.containsKey(broker)) {
-      return CompletableFuture.completedFuture(WriteAnswer.refused(Errors.NOT_LEADER_OR_FOLLOWER));
+      return CompletableFuture.completedFuture(
+          WriteResponse.rejected(Errors.NOT_LEADER_OR_FOLLOWER));
     }
     var write = new ProduceQueue.Write(request, new CompletableFuture<>());
     brokers.get(broker).writes.add(write);
-    return write.answer();
+    return write.response();
   }
 
   private ApiMessage learn(ApiMessage response) {
@@ -217,10 +218,10 @@ final class Router implements NetworkLoop.Routes {
     call(BrokerLink.ANY, NetworkCall.brokers(nowMs + INQUIRY_TIMEOUT_MS))
         .whenComplete(
             (response, failure) -> {
-              long answeredMs = System.currentTimeMillis();
-              nextInquiryMs = answeredMs + BrokerLanes.SILENCE_MS;
+              long responseMs = System.currentTimeMillis();
+              nextInquiryMs = responseMs + BrokerLanes.SILENCE_MS;
               if (failure == null && !inService.isEmpty()) {
-                disconnectFenced(answeredMs);
+                disconnectFenced(responseMs);
               }
             });
   }

@@ -130,7 +130,7 @@ final class ShareMembership {
 
   private void heartbeat() {
     if (epoch != LEAVES) {
-      owner.onComplete(send(), (response, failure) -> answered(response, failure));
+      owner.onComplete(send(), (response, failure) -> responded(response, failure));
     }
   }
 
@@ -146,7 +146,7 @@ final class ShareMembership {
         TIMEOUT);
   }
 
-  private void answered(ApiMessage message, Throwable failure) {
+  private void responded(ApiMessage message, Throwable failure) {
     if (epoch == LEAVES) {
       return;
     }

@@ -110,11 +110,11 @@ final class ShareReader implements AutoCloseable {
           queries
               .link()
               .call(broker, request, VERSION, TIMEOUT.plusMillis(options.fetchMaxWaitMs())),
-          (response, failure) -> answered(fetchers.get(broker), response, failure));
+          (response, failure) -> responded(fetchers.get(broker), response, failure));
     }
   }
 
-  private void answered(ShareFetcher fetcher, ApiMessage response, Throwable failure) {
+  private void responded(ShareFetcher fetcher, ApiMessage response, Throwable failure) {
     try {
       if (response instanceof ShareFetchResponseData fetched) {
         throwIfAny(fetched.errorCode());

@@ -18,12 +18,12 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * thread-safe.
  */
 record FaultFilter(
-    RefusedWrites writes, Rejoins rejoins, ResetStarts starts, ResponseFaults answers) {
+    RejectedWrites writes, Rejoins rejoins, ResetStarts starts, ResponseFaults responses) {
   /** The client id with which brokers ask each other. */
   private static final Pattern BROKER = Pattern.compile("broker-\\d+");
 
   FaultFilter() {
-    this(new RefusedWrites(), new Rejoins(), new ResetStarts(), new ResponseFaults());
+    this(new RejectedWrites(), new Rejoins(), new ResetStarts(), new ResponseFaults());
   }
 
   ApiRegistry around(ApiRegistry handlers, BrokerParts broker) {
@@ -34,7 +34,7 @@ record FaultFilter(
   void clear() {
     writes.clear();
     rejoins.clear();
-    answers.clear();
+    responses.clear();
   }
 
   private record Filtered(FaultFilter filter, BrokerParts broker, ApiHandler<ApiMessage> handler)
@@ -55,7 +55,7 @@ record FaultFilter(
       } else {
         served = filter.rejoins.serve(context, request, handler);
       }
-      return filter.answers.pass(context, image, served.toCompletableFuture());
+      return filter.responses.pass(context, image, served.toCompletableFuture());
     }
   }
 }

@@ -24,11 +24,11 @@ public final class HostProcess {
   public static void main(String[] arguments) throws IOException {
     // Standard output carries the answers.
     System.setOut(System.err);
-    HostDirectory folder = HostDirectory.create(Path.of(System.getProperty("java.io.tmpdir")));
+    HostDirectory directory = HostDirectory.create(Path.of(System.getProperty("java.io.tmpdir")));
     Logger log = (Logger) LoggerFactory.getLogger("milena");
     log.setLevel(Level.toLevel(System.getProperty(LOG_PROPERTY), Level.WARN));
-    LocalHost host = new LocalHost(folder.path());
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> end(host, folder)));
+    LocalHost host = new LocalHost(directory.path());
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> end(host, directory)));
     try {
       Callee.serve(Nodes.Host.class, host, System.in, new FileOutputStream(FileDescriptor.out));
     } finally {
@@ -37,11 +37,11 @@ public final class HostProcess {
   }
 
   /** Stops the nodes first, since they would create new files. */
-  private static void end(LocalHost host, HostDirectory folder) {
+  private static void end(LocalHost host, HostDirectory directory) {
     CompletableFuture.runAsync(host::closeAll)
         .orTimeout(CLOSED_WITHIN_S, TimeUnit.SECONDS)
         .exceptionally(failure -> null)
         .join();
-    folder.delete();
+    directory.delete();
   }
 }

@@ -186,9 +186,9 @@ final class LiveBrokers {
         : node.brokers().link().call(broker, request, version, timeout);
   }
 
-  static <T> T join(CompletionStage<T> answer) {
+  static <T> T join(CompletionStage<T> response) {
     try {
-      return answer
+      return response
           .toCompletableFuture()
           .copy()
           .orTimeout(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)

@@ -23,17 +23,17 @@ record LocalFaults(LiveBrokers brokers, Transactions transactions, FaultFilter f
 
   @Override
   public void refuseWrites(String topic, int count, String error) {
-    filter.writes().refuse(brokers.topic(topic).name(), counted(count), error(error));
+    filter.writes().reject(brokers.topic(topic).name(), counted(count), error(error));
   }
 
   @Override
   public void delayAnswers(String api, Duration delay) {
-    filter.answers().delay(api(api), millis(delay));
+    filter.responses().delay(api(api), millis(delay));
   }
 
   @Override
   public void dropAnswers(String api, int count) {
-    filter.answers().drop(api(api), counted(count));
+    filter.responses().drop(api(api), counted(count));
   }
 
   @Override
@@ -44,7 +44,7 @@ record LocalFaults(LiveBrokers brokers, Transactions transactions, FaultFilter f
           "The topic %s has no partition %d, only 0 to %d"
               .formatted(name, partition, topic.partitions().size() - 1));
     }
-    filter.answers().slow(new TopicPartition(name, partition), millis(delay));
+    filter.responses().slow(new TopicPartition(name, partition), millis(delay));
   }
 
   @Override

@@ -38,7 +38,7 @@ public final class LocalHost implements Nodes.Host {
     ListenerRules.check(plan);
     ClusterLayout layout = plan.roles() == null ? null : new ClusterLayout(plan);
     boolean isKept = plan.directory() != null;
-    Path directory = isKept ? Path.of(plan.directory()) : newFolder(plan);
+    Path directory = isKept ? Path.of(plan.directory()) : newDirectory(plan);
     LocalNodes nodes =
         new LocalNodes(
             plan,
@@ -60,7 +60,7 @@ public final class LocalHost implements Nodes.Host {
     }
   }
 
-  private Path newFolder(Nodes.Plan plan) {
+  private Path newDirectory(Nodes.Plan plan) {
     String prefix =
         plan.roles() == null
             ? "milena-test-" + ProcessHandle.current().pid() + "-"

@@ -50,22 +50,22 @@ final class ResetStarts {
     }
     CompletableFuture<? extends ApiMessage> served =
         handler.handle(context, request).toCompletableFuture();
-    CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
-    answer.whenComplete((response, failure) -> served.cancel(false));
+    CompletableFuture<ApiMessage> reply = new CompletableFuture<>();
+    reply.whenComplete((response, failure) -> served.cancel(false));
     served.whenComplete(
         (response, failure) -> {
           // A session, or a fetch that has waited, may have offsets from before the reset.
           boolean mayBeOld = starts != applied || request.sessionEpoch() > 0 && !starts.isEmpty();
           if (failure != null) {
-            answer.completeExceptionally(failure);
+            reply.completeExceptionally(failure);
           } else if (mayBeOld && isOutOfRange((FetchResponseData) response)) {
             ResponseFaults.discard(response);
-            answer.complete(askAgain());
+            reply.complete(askAgain());
           } else {
-            ResponseFaults.send(response, answer);
+            ResponseFaults.send(response, reply);
           }
         });
-    return answer;
+    return reply;
   }
 
   private static boolean isOutOfRange(FetchResponseData response) {

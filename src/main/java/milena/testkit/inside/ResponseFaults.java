@@ -59,24 +59,24 @@ final class ResponseFaults {
   /** Applies the faults to a response. Cancelling the result cancels the request. */
   CompletableFuture<ApiMessage> pass(
       RequestContext context, ClusterImage image, CompletableFuture<? extends ApiMessage> served) {
-    CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
-    answer.whenComplete((response, failure) -> served.cancel(false));
+    CompletableFuture<ApiMessage> reply = new CompletableFuture<>();
+    reply.whenComplete((response, failure) -> served.cancel(false));
     served.whenComplete(
         (response, failure) -> {
           if (failure != null) {
-            answer.completeExceptionally(failure);
+            reply.completeExceptionally(failure);
           } else if (response == null) {
-            answer.complete(null);
+            reply.complete(null);
           } else if (takeDrop(context.api())) {
             discard(response);
-            answer.completeExceptionally(new ConnectionClosing("the test has dropped a response"));
+            reply.completeExceptionally(new ConnectionClosing("the test has dropped a response"));
           } else {
             CompletableFuture<Void> due = hold(context, image, response);
-            answer.whenComplete((sent, cancelled) -> due.complete(null));
-            due.thenRun(() -> send(response, answer));
+            reply.whenComplete((sent, cancelled) -> due.complete(null));
+            due.thenRun(() -> send(response, reply));
           }
         });
-    return answer;
+    return reply;
   }
 
   private synchronized boolean takeDrop(ApiKeys api) {
@@ -136,8 +136,8 @@ final class ResponseFaults {
   }
 
   /** Discards the response if its request was cancelled. */
-  static void send(ApiMessage response, CompletableFuture<ApiMessage> answer) {
-    if (!answer.complete(response)) {
+  static void send(ApiMessage response, CompletableFuture<ApiMessage> reply) {
+    if (!reply.complete(response)) {
       discard(response);
     }
   }

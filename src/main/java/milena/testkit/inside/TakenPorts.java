@@ -11,12 +11,12 @@ import milena.node.MilenaNode;
  */
 record TakenPorts(String bootstrapServers, String listeners) {
   /**
-   * @param asked the setting {@code listeners} of the first start
+   * @param requested the setting {@code listeners} of the first start
    */
-  static TakenPorts of(MilenaNode node, String asked) {
+  static TakenPorts of(MilenaNode node, String requested) {
     return new TakenPorts(
         node.bootstrapServers(),
-        Arrays.stream(asked.split(","))
+        Arrays.stream(requested.split(","))
             .map(listener -> withPort(listener.strip(), node))
             .collect(Collectors.joining(",")));
   }

@@ -41,13 +41,13 @@ final class TopicCreation {
     }
   }
 
-  private static CreatableTopic creatable(Topic asked, int replicas) {
+  private static CreatableTopic creatable(Topic requested, int replicas) {
     CreatableTopic topic =
         new CreatableTopic()
-            .setName(asked.name())
-            .setNumPartitions(asked.partitions())
+            .setName(requested.name())
+            .setNumPartitions(requested.partitions())
             .setReplicationFactor((short) replicas);
-    asked
+    requested
         .configs()
         .forEach(
             (name, value) ->

@@ -162,14 +162,14 @@ final class Transactions {
     if (topic != null) {
       BrokerParts coordinator =
           brokers.leader(topic, Coordinators.partitionFor(id, topic.partitions().size()));
-      TransactionResponse answer =
+      TransactionResponse response =
           LiveBrokers.join(
               coordinator.coordinators().transactions().ask(id, new TransactionRequest.Describe()));
-      if (answer instanceof TransactionResponse.Described described) {
+      if (response instanceof TransactionResponse.Described described) {
         note(id, described.metadata());
         return described.metadata();
-      } else if (answer.error() != Errors.TRANSACTIONAL_ID_NOT_FOUND) {
-        throw new NotYet("the coordinator of " + id + " returns " + answer.error());
+      } else if (response.error() != Errors.TRANSACTIONAL_ID_NOT_FOUND) {
+        throw new NotYet("the coordinator of " + id + " returns " + response.error());
       }
     }
     throw new NotYet("there is no transactional id " + id + ", only " + ids());

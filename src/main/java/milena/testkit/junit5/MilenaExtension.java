@@ -213,8 +213,8 @@ public final class MilenaExtension
       return Optional.of(kept(owner, "field", () -> startPlan(context.getRequiredTestClass())));
     }
     return hasSpring(context)
-        ? SpringBrokers.of(context).or(() -> asked(at, context))
-        : asked(at, context);
+        ? SpringBrokers.of(context).or(() -> requested(at, context))
+        : requested(at, context);
   }
 
   private InjectableBroker startPlan(Class<?> tests) {
@@ -225,17 +225,17 @@ public final class MilenaExtension
     return offered;
   }
 
-  private Optional<InjectableBroker> asked(ExtensionContext at, ExtensionContext context) {
-    MilenaTest asked =
+  private Optional<InjectableBroker> requested(ExtensionContext at, ExtensionContext context) {
+    MilenaTest requested =
         AnnotationSupport.findAnnotation(at.getElement(), MilenaTest.class).orElseThrow();
-    boolean isPerMethod = asked.per() == MilenaTest.Per.METHOD;
+    boolean isPerMethod = requested.per() == MilenaTest.Per.METHOD;
     if (isPerMethod && context.getTestMethod().isEmpty()) {
       return Optional.empty();
     }
     ExtensionContext owner = isPerMethod ? context : at;
     Supplier<InjectableBroker> start =
         () ->
-            new AnnotatedBroker(asked, UnaryOperator.identity())
+            new AnnotatedBroker(requested, UnaryOperator.identity())
                 .start(at.getRequiredTestClass(), false);
     return Optional.of(kept(owner, owner.getUniqueId(), start));
   }

@@ -101,8 +101,8 @@ record SpringCustomizer(MilenaTest asked) implements ContextCustomizer {
     @Override
     public void afterTestMethod(TestContext test) {
       annotationOf(test.getTestClass())
-          .filter(asked -> asked.per() == MilenaTest.Per.METHOD)
-          .ifPresent(asked -> dirtyContext(test, HierarchyMode.EXHAUSTIVE));
+          .filter(requested -> requested.per() == MilenaTest.Per.METHOD)
+          .ifPresent(requested -> dirtyContext(test, HierarchyMode.EXHAUSTIVE));
     }
   }
 }

@@ -13,12 +13,12 @@ import java.util.zip.ZipInputStream;
  * Locates {@code milena.jar} and its {@code lib/} directory. {@code milena-test} contains them, and
  * the first test of a machine unpacks them into the {@link Cache}.
  *
- * @param folder holds both
+ * @param directory holds both
  * @param cached this bundle's directory in the cache
  */
-public record Bundle(Path folder, Path cached) {
+public record Bundle(Path directory, Path cached) {
   /** The system property that names a directory to take instead, such as an unpacked archive. */
-  public static final String FOLDER_PROPERTY = "milena.test.bundle";
+  public static final String DIRECTORY_PROPERTY = "milena.test.bundle";
 
   private static final String JAR = "milena.jar";
   private static final String PACKED = "bundle.zip";
@@ -26,7 +26,7 @@ public record Bundle(Path folder, Path cached) {
 
   /** Whether the class path has one, or the property names one. */
   public static boolean exists() {
-    return System.getProperty(FOLDER_PROPERTY) != null
+    return System.getProperty(DIRECTORY_PROPERTY) != null
         || Bundle.class.getResource(CHECKSUM) != null;
   }
 
@@ -36,7 +36,7 @@ public record Bundle(Path folder, Path cached) {
    * @throws UncheckedIOException when it is missing, or the cache can't be written
    */
   public static Bundle open() {
-    String named = System.getProperty(FOLDER_PROPERTY);
+    String named = System.getProperty(DIRECTORY_PROPERTY);
     try {
       return named == null ? brought() : found(Path.of(named).toAbsolutePath());
     } catch (IOException e) {
@@ -44,23 +44,24 @@ public record Bundle(Path folder, Path cached) {
     }
   }
 
-  private static Bundle found(Path folder) throws IOException {
-    String version = folder + " " + Files.getLastModifiedTime(folder.resolve(JAR));
-    return new Bundle(folder, Cache.folder(Integer.toHexString(version.hashCode()), empty -> {}));
+  private static Bundle found(Path directory) throws IOException {
+    String version = directory + " " + Files.getLastModifiedTime(directory.resolve(JAR));
+    return new Bundle(
+        directory, Cache.directory(Integer.toHexString(version.hashCode()), empty -> {}));
   }
 
   private static Bundle brought() throws IOException {
     try (InputStream in = Bundle.class.getResourceAsStream(CHECKSUM)) {
       String checksum = new String(in.readNBytes(16), StandardCharsets.US_ASCII);
-      Path folder = Cache.folder(checksum, Bundle::unpack);
-      return new Bundle(folder, folder);
+      Path directory = Cache.directory(checksum, Bundle::unpack);
+      return new Bundle(directory, directory);
     }
   }
 
-  private static void unpack(Path folder) throws IOException {
+  private static void unpack(Path directory) throws IOException {
     try (ZipInputStream zip = new ZipInputStream(Bundle.class.getResourceAsStream(PACKED))) {
       for (ZipEntry entry; (entry = zip.getNextEntry()) != null; ) {
-        Path file = folder.resolve(entry.getName());
+        Path file = directory.resolve(entry.getName());
         if (!entry.isDirectory()) {
           Files.createDirectories(file.getParent());
           Files.copy(zip, file);
@@ -70,6 +71,6 @@ public record Bundle(Path folder, Path cached) {
   }
 
   Path jar() {
-    return folder.resolve(JAR);
+    return directory.resolve(JAR);
   }
 }

@@ -19,7 +19,7 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 final class Cache {
   /** A new directory replaces the one that wasn't used for longest. */
-  private static final int FOLDERS_MAX = 4;
+  private static final int DIRECTORIES_MAX = 4;
 
   /** The name prefix of entries that are being written or deleted. */
   private static final String UNFINISHED = "unfinished-";
@@ -38,44 +38,44 @@ final class Cache {
    * Returns the directory of this name. A missing one is filled first, and appears whole or not at
    * all.
    */
-  static Path folder(String name, Filling filling) throws IOException {
+  static Path directory(String name, Filling filling) throws IOException {
     Path root = root();
-    Path folder = root.resolve(name);
-    if (!Files.isDirectory(folder)) {
-      Path fresh = Files.createDirectory(unfinishedBeside(folder));
+    Path directory = root.resolve(name);
+    if (!Files.isDirectory(directory)) {
+      Path fresh = Files.createDirectory(unfinishedBeside(directory));
       try {
         filling.fill(fresh);
         // Fails if another JVM was quicker.
-        if (!fresh.toFile().renameTo(folder.toFile()) && !Files.isDirectory(folder)) {
-          throw new IOException("Can't create " + folder);
+        if (!fresh.toFile().renameTo(directory.toFile()) && !Files.isDirectory(directory)) {
+          throw new IOException("Can't create " + directory);
         }
       } finally {
         Folders.delete(fresh);
       }
     }
-    folder.toFile().setLastModified(System.currentTimeMillis());
+    directory.toFile().setLastModified(System.currentTimeMillis());
     try {
       dropOldest(root);
       dropAbandoned(root);
     } catch (UncheckedIOException anotherJvmDoes) {
       // The next run tries again.
     }
-    return folder;
+    return directory;
   }
 
   /** A new name for work on a directory of the cache. A later run deletes what is left there. */
-  static Path unfinishedBeside(Path folder) {
-    return folder.resolveSibling(
+  static Path unfinishedBeside(Path directory) {
+    return directory.resolveSibling(
         UNFINISHED + Long.toHexString(ThreadLocalRandom.current().nextLong()));
   }
 
   private static void dropOldest(Path root) {
-    File[] folders = root.toFile().listFiles((any, name) -> !name.startsWith(UNFINISHED));
-    Arrays.sort(folders, Comparator.comparingLong(File::lastModified).reversed());
-    for (int i = FOLDERS_MAX; i < folders.length; i++) {
+    File[] directories = root.toFile().listFiles((any, name) -> !name.startsWith(UNFINISHED));
+    Arrays.sort(directories, Comparator.comparingLong(File::lastModified).reversed());
+    for (int i = DIRECTORIES_MAX; i < directories.length; i++) {
       // A directory that is half deleted must not keep its name.
-      Path dropped = unfinishedBeside(folders[i].toPath());
-      if (folders[i].renameTo(dropped.toFile())) {
+      Path dropped = unfinishedBeside(directories[i].toPath());
+      if (directories[i].renameTo(dropped.toFile())) {
         Folders.delete(dropped);
       }
     }

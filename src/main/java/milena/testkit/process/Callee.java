@@ -37,14 +37,14 @@ public final class Callee {
     try {
       while (true) {
         Pipe.Message message = callee.pipe.receive();
-        threads.execute(() -> callee.answer(message));
+        threads.execute(() -> callee.respond(message));
       }
     } catch (IOException callerIsGone) {
       threads.shutdownNow();
     }
   }
 
-  private void answer(Pipe.Message message) {
+  private void respond(Pipe.Message message) {
     try {
       try {
         pipe.send(message.callId(), call((Pipe.Call) message.body()));

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 final class Caller {
   private final Pipe pipe;
   private final AtomicLong callIds = new AtomicLong();
-  private final Map<Long, CompletableFuture<Pipe.Message>> unanswered = new ConcurrentHashMap<>();
+  private final Map<Long, CompletableFuture<Pipe.Message>> pending = new ConcurrentHashMap<>();
   private volatile boolean hasEnded;
 
   private Caller(Pipe pipe) {
@@ -31,7 +31,7 @@ final class Caller {
 
   static Caller of(InputStream in, OutputStream out) {
     Caller caller = new Caller(new Pipe(in, out));
-    ChildJvm.daemon("milena-test-answers", caller::receiveAnswers);
+    ChildJvm.daemon("milena-test-answers", caller::receiveResponses);
     return caller;
   }
 
@@ -49,29 +49,29 @@ final class Caller {
         Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, new Remote(objectId)));
   }
 
-  private void receiveAnswers() {
+  private void receiveResponses() {
     try {
       while (true) {
-        Pipe.Message answer = pipe.receive();
-        CompletableFuture<Pipe.Message> waiting = unanswered.get(answer.callId());
+        Pipe.Message response = pipe.receive();
+        CompletableFuture<Pipe.Message> waiting = pending.get(response.callId());
         if (waiting != null) {
-          waiting.complete(answer);
+          waiting.complete(response);
         }
       }
     } catch (IOException ended) {
       hasEnded = true;
-      unanswered.values().forEach(waiting -> waiting.completeExceptionally(ended));
+      pending.values().forEach(waiting -> waiting.completeExceptionally(ended));
     }
   }
 
   private Object call(Pipe.Call call) {
     long callId = callIds.incrementAndGet();
-    CompletableFuture<Pipe.Message> answer = new CompletableFuture<>();
-    unanswered.put(callId, answer);
+    CompletableFuture<Pipe.Message> response = new CompletableFuture<>();
+    pending.put(callId, response);
     try {
       if (!hasEnded) {
         pipe.send(callId, call);
-        return answer.get().body();
+        return response.get().body();
       }
     } catch (IOException | ExecutionException ended) {
       hasEnded = true;
@@ -79,7 +79,7 @@ final class Caller {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("Interrupted while waiting for the nodes' process", e);
     } finally {
-      unanswered.remove(callId);
+      pending.remove(callId);
     }
     throw new IllegalStateException(
         "The nodes' process has exited; see standard error for the cause");
@@ -103,8 +103,8 @@ final class Caller {
       } else if (method.isDefault()) {
         return InvocationHandler.invokeDefault(proxy, method, arguments);
       }
-      Object answer = call(new Pipe.Call(objectId, method.toString(), arguments));
-      if (answer instanceof Pipe.Thrown thrown) {
+      Object response = call(new Pipe.Call(objectId, method.toString(), arguments));
+      if (response instanceof Pipe.Thrown thrown) {
         // The test's own line is the one that its author looks for.
         Throwable failure = thrown.failure();
         failure.setStackTrace(
@@ -113,9 +113,9 @@ final class Caller {
                 .toArray(StackTraceElement[]::new));
         throw failure;
       }
-      return answer instanceof Pipe.Reference reference
+      return response instanceof Pipe.Reference reference
           ? proxy(method.getReturnType(), reference.objectId())
-          : answer;
+          : response;
     }
   }
 }

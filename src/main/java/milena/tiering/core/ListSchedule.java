@@ -29,9 +29,9 @@ final class ListSchedule {
     return confirmed ? nextMs : Math.min(nextMs, confirmAtMs);
   }
 
-  void onListed(long askedMs, long nowMs) {
-    seenAll |= askedMs - beganMs >= settleMs;
-    confirmed |= askedMs >= confirmAtMs;
+  void onListed(long requestedMs, long nowMs) {
+    seenAll |= requestedMs - beganMs >= settleMs;
+    confirmed |= requestedMs >= confirmAtMs;
     nextMs = nowMs + INTERVAL_MS;
   }
 

@@ -15,18 +15,18 @@ public final class ListingWaits {
   /** A follower that asks again after this time waits for another listing. */
   static final long VALID_MS = 60_000;
 
-  private final Map<Integer, Long> askedMs = new HashMap<>();
+  private final Map<Integer, Long> requestedMs = new HashMap<>();
   private long listedAsOfMs = Long.MIN_VALUE;
   private long succeededAsOfMs = Long.MIN_VALUE;
 
   /** Whether the follower must keep its log for now. */
   public synchronized boolean mustWait(int follower, long nowMs) {
-    askedMs.values().removeIf(asked -> Math.abs(nowMs - asked) > VALID_MS);
-    return waits(askedMs.computeIfAbsent(follower, first -> nowMs), nowMs);
+    requestedMs.values().removeIf(requested -> Math.abs(nowMs - requested) > VALID_MS);
+    return waits(requestedMs.computeIfAbsent(follower, first -> nowMs), nowMs);
   }
 
   public synchronized boolean isListingAwaited(long nowMs) {
-    return askedMs.values().stream().anyMatch(asked -> waits(asked, nowMs));
+    return requestedMs.values().stream().anyMatch(requested -> waits(requested, nowMs));
   }
 
   /** A listing that began at this time has failed, or its result is published. */
@@ -39,10 +39,10 @@ public final class ListingWaits {
    * Whether a listing has succeeded since the follower's request. Otherwise it sets its log aside.
    */
   public synchronized boolean isListedFor(int follower) {
-    return succeededAsOfMs >= askedMs.getOrDefault(follower, Long.MAX_VALUE);
+    return succeededAsOfMs >= requestedMs.getOrDefault(follower, Long.MAX_VALUE);
   }
 
-  private boolean waits(long asked, long nowMs) {
-    return listedAsOfMs < asked && Math.abs(nowMs - asked) < WAIT_MS_MAX;
+  private boolean waits(long requested, long nowMs) {
+    return listedAsOfMs < requested && Math.abs(nowMs - requested) < WAIT_MS_MAX;
   }
 }

@@ -32,7 +32,7 @@ public final class ObjectName {
   private ObjectName() {}
 
   /** The directory of a partition's objects, with a "/" at its end. */
-  public static String folder(String clusterId, TieredPartition partition) {
+  public static String directory(String clusterId, TieredPartition partition) {
     String topic = partition.topic();
     String shown = topic.substring(0, Math.min(topic.length(), TOPIC_CHARS_MAX));
     return String.join("/", clusterId, shown + "." + partition.topicId(), partition.index() + "/");
@@ -42,8 +42,8 @@ public final class ObjectName {
    * The first partition of the topic that has this directory, whose name may be cut short; else
    * empty.
    */
-  public static Optional<TieredPartition> parseTopic(String folderName) {
-    Matcher name = TOPIC.matcher(folderName);
+  public static Optional<TieredPartition> parseTopic(String directoryName) {
+    Matcher name = TOPIC.matcher(directoryName);
     try {
       return name.matches()
           ? Optional.of(new TieredPartition(name.group(1), Uuid.fromString(name.group(2)), 0))

@@ -57,7 +57,7 @@ public final class StoreContents {
    * segments take long, so the thread that has listed calls this. It only reads what a task's
    * result alone changes, and a leader has one task at a time.
    */
-  StoreContents after(Listing listing, long askedMs, LocalLog log) {
+  StoreContents after(Listing listing, long requestedMs, LocalLog log) {
     Listing ours = listing.upTo(leaderEpoch);
     StoreContents next = new StoreContents(leaderEpoch, settleMs);
     next.listed = true;
@@ -65,8 +65,8 @@ public final class StoreContents {
         hasLaterLeader
             || ours.segments().size() < listing.segments().size()
             || ours.notes().size() < listing.notes().size();
-    next.notes.putAll(merged(notes, ours.notes(), askedMs));
-    Map<StoredSegment, Long> merged = merged(segments.knownSinceMs(), ours.segments(), askedMs);
+    next.notes.putAll(merged(notes, ours.notes(), requestedMs));
+    Map<StoredSegment, Long> merged = merged(segments.knownSinceMs(), ours.segments(), requestedMs);
     merged.forEach(next.segments::put);
     next.hasLost = !merged.keySet().containsAll(segments.all());
     next.fit(reaches, listing.damaged(), log);
@@ -76,14 +76,14 @@ public final class StoreContents {
   }
 
   /** Merges the listed objects with the known objects that are too new to appear in a listing. */
-  private <T> Map<T, Long> merged(Map<T, Long> known, List<T> found, long askedMs) {
+  private <T> Map<T, Long> merged(Map<T, Long> known, List<T> found, long requestedMs) {
     Set<T> present = new HashSet<>(found);
     Map<T, Long> merged = new LinkedHashMap<>(known);
     merged
         .entrySet()
         .removeIf(
-            each -> !present.contains(each.getKey()) && askedMs - each.getValue() >= settleMs);
-    found.forEach(each -> merged.putIfAbsent(each, askedMs));
+            each -> !present.contains(each.getKey()) && requestedMs - each.getValue() >= settleMs);
+    found.forEach(each -> merged.putIfAbsent(each, requestedMs));
     return merged;
   }
 

@@ -36,7 +36,7 @@ import milena.tiering.core.TierTask.Verify;
  */
 public final class TierState {
   /** How long a live replica that doesn't raise its log start holds up deletions, at least. */
-  static final long PATIENCE_MS = 300_000;
+  static final long TIMEOUT_MS = 300_000;
 
   /** Each try reads the whole segment, and only a change of the leader or the log start helps. */
   static final long DAMAGED_PAUSE_MS = 600_000;
@@ -87,20 +87,20 @@ public final class TierState {
     this.settleMs = settleMs;
   }
 
-  private void beginAnew(boolean on, long nowMs) {
+  private void restart(boolean on, long nowMs) {
     enabled = on;
     contents = new StoreContents(leaderEpoch, settleMs);
     lists = new ListSchedule(settleMs, nowMs);
     noted = -1;
     settledNote = new DelayedOffset(settleMs);
-    overdueNote = new DelayedOffset(Math.max(settleMs, PATIENCE_MS));
+    overdueNote = new DelayedOffset(Math.max(settleMs, TIMEOUT_MS));
     settledEnd = new DelayedOffset(settleMs);
     verification = new Verification();
   }
 
   private void follow(LocalLog log, long nowMs) {
     if (contents == null || enabled != log.tiering().enabled()) {
-      beginAnew(log.tiering().enabled(), nowMs);
+      restart(log.tiering().enabled(), nowMs);
     }
     SegmentChain found = enabled ? contents.chain(log) : SegmentChain.UNLISTED;
     boolean hasGap = !found.gaps().isEmpty();

@@ -201,7 +201,7 @@ public final class TieredStorage implements NodeFeature {
   /** Updates the health report, and drops the counters of deleted topics. */
   @Override
   public void check(ClusterImage image) {
-    health.look();
+    health.check();
     counters.keepOnly(topic -> image.topic(topic) != null);
     if (!isConfirmed && probe.isDone() && StoredImage.seal(image).isPresent()) {
       probe = threads.probe().submit(this::confirm);

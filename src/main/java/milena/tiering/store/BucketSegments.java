@@ -173,7 +173,7 @@ public final class BucketSegments implements SegmentStore {
   }
 
   private String key(TieredPartition partition, String name) {
-    return ObjectName.folder(clusterId.get(), partition) + name;
+    return ObjectName.directory(clusterId.get(), partition) + name;
   }
 
   @Override

@@ -105,7 +105,7 @@ public final class DirectoryObjects implements ObjectStore {
   private void move(Path unfinished, Path file) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
-        createFolder(file.getParent());
+        createDirectory(file.getParent());
         DurableFiles.move(unfinished, file);
         return;
       } catch (NoSuchFileException e) {
@@ -116,11 +116,11 @@ public final class DirectoryObjects implements ObjectStore {
     }
   }
 
-  private void createFolder(Path folder) throws IOException {
-    if (!folder.equals(root) && !Files.isDirectory(folder)) {
-      createFolder(folder.getParent());
+  private void createDirectory(Path directory) throws IOException {
+    if (!directory.equals(root) && !Files.isDirectory(directory)) {
+      createDirectory(directory.getParent());
       try {
-        Files.createDirectory(folder);
+        Files.createDirectory(directory);
       } catch (FileAlreadyExistsException e) {
         // Another put was faster. If it is a file, the move fails.
       }
@@ -210,10 +210,10 @@ public final class DirectoryObjects implements ObjectStore {
   }
 
   @Override
-  public SortedMap<String, Long> sizes(String folder) throws IOException {
+  public SortedMap<String, Long> sizes(String directory) throws IOException {
     SortedMap<String, Long> sizes = new TreeMap<>();
     try {
-      for (Path entry : entries(root.resolve(ObjectKeys.folder(folder)))) {
+      for (Path entry : entries(root.resolve(ObjectKeys.directory(directory)))) {
         try {
           if (!isUnfinished(entry)) {
             BasicFileAttributes found = attributes(entry);
@@ -243,9 +243,9 @@ public final class DirectoryObjects implements ObjectStore {
     } catch (IOException e) {
       throw failure(e);
     }
-    Path folder = file.getParent();
-    while (!folder.equals(root) && tryToDelete(folder)) {
-      folder = folder.getParent();
+    Path directory = file.getParent();
+    while (!directory.equals(root) && tryToDelete(directory)) {
+      directory = directory.getParent();
     }
   }
 
@@ -276,9 +276,9 @@ public final class DirectoryObjects implements ObjectStore {
   }
 
   /** None if the directory is missing. */
-  private static List<Path> entries(Path folder) throws IOException {
+  private static List<Path> entries(Path directory) throws IOException {
     List<Path> found = new ArrayList<>();
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
       entries.forEach(found::add);
       return found;
     } catch (NoSuchFileException e) {

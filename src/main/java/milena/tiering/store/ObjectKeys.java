@@ -22,13 +22,13 @@ final class ObjectKeys {
   /**
    * @throws IllegalArgumentException unless it is empty, or a key and a "/"
    */
-  static String folder(String folder) {
-    if (!folder.isEmpty()) {
-      if (!folder.endsWith("/")) {
-        throw new IllegalArgumentException("A directory's name ends with a slash: " + folder);
+  static String directory(String directory) {
+    if (!directory.isEmpty()) {
+      if (!directory.endsWith("/")) {
+        throw new IllegalArgumentException("A directory's name ends with a slash: " + directory);
       }
-      object(folder.substring(0, folder.length() - 1));
+      object(directory.substring(0, directory.length() - 1));
     }
-    return folder;
+    return directory;
   }
 }

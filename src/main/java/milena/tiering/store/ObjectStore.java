@@ -57,10 +57,10 @@ public interface ObjectStore extends AutoCloseable {
    * The sorted names in a directory, without its path; none if it doesn't exist. Those of
    * directories end with "/".
    *
-   * @param folder empty for the root, else it ends with "/"
+   * @param directory empty for the root, else it ends with "/"
    */
-  default List<String> list(String folder) throws IOException {
-    return List.copyOf(sizes(folder).keySet());
+  default List<String> list(String directory) throws IOException {
+    return List.copyOf(sizes(directory).keySet());
   }
 
   /**
@@ -68,7 +68,7 @@ public interface ObjectStore extends AutoCloseable {
    * crashed during an upload, or an interrupted copy of remote storage, can leave a truncated
    * object.
    */
-  SortedMap<String, Long> sizes(String folder) throws IOException;
+  SortedMap<String, Long> sizes(String directory) throws IOException;
 
   /** Deletes an object, if it is there. */
   void delete(String key) throws IOException;

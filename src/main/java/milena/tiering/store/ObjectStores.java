@@ -15,8 +15,8 @@ public final class ObjectStores {
    * @throws StartFailure if a library is missing, or remote storage is one of plugins
    */
   public static ObjectStore open(TierStore store) {
-    if (store instanceof TierStore.Folder folder) {
-      return new DirectoryObjects(folder.path());
+    if (store instanceof TierStore.Directory directory) {
+      return new DirectoryObjects(directory.path());
     }
     if (store instanceof TierStore.Bucket bucket) {
       requireSdk(bucket, ObjectStores.class.getClassLoader());

@@ -29,8 +29,8 @@ final class S3Failures {
     for (Throwable each = failure; each != null; each = each.getCause()) {
       if (each instanceof ContentStream.Failure own) {
         return own.getCause();
-      } else if (each instanceof S3Exception answer) {
-        return refusal(answer, key, server);
+      } else if (each instanceof S3Exception response) {
+        return rejection(response, key, server);
       } else if (each instanceof UnknownHostException) {
         return new StoreException("the host " + each.getMessage() + " is unknown", failure);
       } else if (each instanceof ConnectException) {
@@ -65,18 +65,19 @@ final class S3Failures {
     return failure.getMessage();
   }
 
-  private static StoreException refusal(S3Exception answer, String key, String server) {
-    String named = answer.awsErrorDetails() == null ? null : answer.awsErrorDetails().errorCode();
+  private static StoreException rejection(S3Exception response, String key, String server) {
+    String named =
+        response.awsErrorDetails() == null ? null : response.awsErrorDetails().errorCode();
     String code = named != null && named.matches("[\\w.]{1,60}") ? named : "";
     if (key != null && code.equals("NoSuchKey")) {
       return new StoreException.Missing(key);
     }
-    if (key != null && answer.statusCode() == 416) {
+    if (key != null && response.statusCode() == 416) {
       return StoreException.tooShort(key);
     }
-    String status = (answer.statusCode() + " " + code).strip();
+    String status = (response.statusCode() + " " + code).strip();
     return new StoreException(
-        "%s answers %s%s".formatted(server, status, advice(answer.statusCode(), code)));
+        "%s answers %s%s".formatted(server, status, advice(response.statusCode(), code)));
   }
 
   private static String advice(int status, String code) {

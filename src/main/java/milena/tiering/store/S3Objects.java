@@ -59,7 +59,7 @@ public final class S3Objects implements ObjectStore {
     String name = nameOf(key);
     // The server rejects a body that doesn't match. Buckets with Object Lock require the header.
     String md5 = Base64.getEncoder().encodeToString(content.md5());
-    PutObjectResponse answer =
+    PutObjectResponse response =
         call(
             key,
             s3 -> {
@@ -74,7 +74,7 @@ public final class S3Objects implements ObjectStore {
               }
             });
     // A proxy's page may come with 200, too. An S3 server returns an ETag.
-    if (answer.eTag() == null) {
+    if (response.eTag() == null) {
       throw new StoreException(NO_S3);
     }
   }
@@ -128,14 +128,14 @@ public final class S3Objects implements ObjectStore {
   }
 
   /** How many bytes the response has, which must begin where they were asked for. */
-  private static long lengthOf(String key, GetObjectResponse answer, long position)
+  private static long lengthOf(String key, GetObjectResponse response, long position)
       throws StoreException {
-    Long length = answer.contentLength();
+    Long length = response.contentLength();
     if (length == null || length < 0) {
       throw new StoreException(
           "it doesn't report how many bytes of the object " + key + " it returns");
     }
-    String range = answer.contentRange();
+    String range = response.contentRange();
     if (range == null
         ? position > 0
         : !range.startsWith("bytes " + position + "-" + (position + length - 1) + "/")) {
@@ -146,8 +146,8 @@ public final class S3Objects implements ObjectStore {
   }
 
   @Override
-  public SortedMap<String, Long> sizes(String folder) throws IOException {
-    String prefix = bucket.prefix() + ObjectKeys.folder(folder);
+  public SortedMap<String, Long> sizes(String directory) throws IOException {
+    String prefix = bucket.prefix() + ObjectKeys.directory(directory);
     ListObjectsV2Request.Builder request =
         ListObjectsV2Request.builder().bucket(bucket.name()).prefix(prefix).delimiter("/");
     SortedMap<String, Long> sizes = new TreeMap<>();

@@ -162,7 +162,7 @@ public final class StoreHealth implements Metrics.Source {
   }
 
   /** Brings the node's problems up to date. Call it every second or so. */
-  public synchronized void look() {
+  public synchronized void check() {
     long nowMs = clockMs.getAsLong();
     failures.values().removeIf(failure -> nowMs - failure.atMs() > FORGET_MS);
     Map<Task, String> troubled = new LinkedHashMap<>();

@@ -7,7 +7,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Defines the responses to a {@link TransactionRequest}. Any request may be answered with {@link
- * Refused} or {@link NeedsProducerId}.
+ * Rejected} or {@link NeedsProducerId}.
  */
 public sealed interface TransactionResponse {
 
@@ -20,7 +20,7 @@ public sealed interface TransactionResponse {
    * The request failed. PRODUCER_FENCED is told as such; handlers convert it for clients that don't
    * know it.
    */
-  record Refused(Errors error) implements TransactionResponse {}
+  record Rejected(Errors error) implements TransactionResponse {}
 
   /**
    * Nothing has happened yet, since a new producer id is needed. The caller takes one from the

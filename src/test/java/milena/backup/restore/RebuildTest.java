@@ -337,18 +337,18 @@ public class RebuildTest extends JUnitSuite {
   }
 
   @Test
-  public void aStoreWithSeveralClustersOrNoneIsRefused() throws IOException {
+  public void aStoreWithSeveralClustersOrNoneIsRejected() throws IOException {
     put("other/metadata/", 1, new byte[40]);
     assertTrue(
-        refusal(null).contains("--cluster: other (40 B of metadata, uploaded 10 min ago), shop"));
-    assertTrue(refusal("third").contains("Name one of the clusters"));
-    assertTrue(refusal("other").contains("All copies of the metadata are damaged"));
+        rejection(null).contains("--cluster: other (40 B of metadata, uploaded 10 min ago), shop"));
+    assertTrue(rejection("third").contains("Name one of the clusters"));
+    assertTrue(rejection("other").contains("All copies of the metadata are damaged"));
     assertEquals(image, StoredCluster.find(store, Optional.of("shop"), NOW_MS).image());
     store = new DirectoryObjects(folder.newFolder().toPath());
-    assertTrue(refusal(null).contains("nothing to restore"));
+    assertTrue(rejection(null).contains("nothing to restore"));
   }
 
-  private String refusal(String clusterId) {
+  private String rejection(String clusterId) {
     return Assert.assertThrows(
             StartFailure.class,
             () -> StoredCluster.find(store, Optional.ofNullable(clusterId), NOW_MS))

@@ -50,7 +50,7 @@ public final class FailoverTime {
 
   private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
 
-  private final AtomicInteger refused = new AtomicInteger();
+  private final AtomicInteger rejected = new AtomicInteger();
   private final AtomicLong lastAck = new AtomicLong();
 
   /** The first acknowledgement after the last pause of more than a second. */
@@ -110,7 +110,7 @@ public final class FailoverTime {
       final long watchedUntil = System.nanoTime();
       producer.flush();
       return "\"gap_ms\":%.1f,\"refused\":%d,\"lost\":%d,\"victim\":%d"
-          .formatted(longestGap(struck - SECOND, watchedUntil), refused.get(), lost(), victim);
+          .formatted(longestGap(struck - SECOND, watchedUntil), rejected.get(), lost(), victim);
     }
   }
 
@@ -169,7 +169,7 @@ public final class FailoverTime {
             if (problem == null) {
               acked(value);
             } else {
-              refused.incrementAndGet();
+              rejected.incrementAndGet();
             }
           });
     }

@@ -41,7 +41,7 @@ import org.scalatestplus.junit.JUnitSuite;
 /** Registration, heartbeats and stop, on a manual clock. */
 public class BrokerLifecycleTest extends JUnitSuite {
   private static final Uuid DIRECTORY = new Uuid(7, 7);
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Timing TIMING =
       new Timing(Duration.ofMillis(500), Duration.ofSeconds(3), Duration.ofSeconds(10));
 
@@ -117,17 +117,17 @@ public class BrokerLifecycleTest extends JUnitSuite {
   }
 
   /** Returns when the broker has handled the reply. */
-  private void answer(RegisterBroker question, Outcome outcome, long epoch) {
-    question.replyTo().tell(new Registered(outcome, epoch));
-    processed.fishForMessage(PATIENCE, this::untilAnswer);
+  private void respond(RegisterBroker request, Outcome outcome, long epoch) {
+    request.replyTo().tell(new Registered(outcome, epoch));
+    processed.fishForMessage(TIMEOUT, this::untilResponse);
   }
 
-  private void answer(BrokerHeartbeat question, HeartbeatReply reply) {
-    question.replyTo().tell(reply);
-    processed.fishForMessage(PATIENCE, this::untilAnswer);
+  private void respond(BrokerHeartbeat request, HeartbeatReply reply) {
+    request.replyTo().tell(reply);
+    processed.fishForMessage(TIMEOUT, this::untilResponse);
   }
 
-  private FishingOutcome untilAnswer(String message) {
+  private FishingOutcome untilResponse(String message) {
     return message.endsWith("Answer")
         ? FishingOutcomes.complete()
         : FishingOutcomes.continueAndIgnore();
@@ -142,8 +142,8 @@ public class BrokerLifecycleTest extends JUnitSuite {
   }
 
   private void letIn() {
-    answer(expectRegistration(), Outcome.SUCCESS, 5);
-    answer(expectHeartbeat(), in());
+    respond(expectRegistration(), Outcome.SUCCESS, 5);
+    respond(expectHeartbeat(), in());
     assertEquals(5L, (long) standing.whenActive().toCompletableFuture().join());
     assertFalse(standing.fenced());
   }
@@ -156,25 +156,25 @@ public class BrokerLifecycleTest extends JUnitSuite {
       time.timePasses(Duration.ofMillis(1));
       BrokerHeartbeat heartbeat = expectHeartbeat();
       assertEquals(5, heartbeat.brokerEpoch());
-      answer(heartbeat, in());
+      respond(heartbeat, in());
     }
   }
 
   @Test
-  public void aRefusedRegistrationIsTriedAgainAsTheSameIncarnation() {
+  public void aRejectedRegistrationIsTriedAgainAsTheSameIncarnation() {
     RegisterBroker first = expectRegistration();
-    answer(first, Outcome.of(Errors.NOT_CONTROLLER), -1);
+    respond(first, Outcome.of(Errors.NOT_CONTROLLER), -1);
     time.timePasses(Duration.ofMillis(100));
     assertEquals(first.incarnation(), expectRegistration().incarnation());
   }
 
   @Test
   public void whileItIsOutItAsksAtOnceAgain() {
-    answer(expectRegistration(), Outcome.SUCCESS, 5);
-    answer(expectHeartbeat(), out());
+    respond(expectRegistration(), Outcome.SUCCESS, 5);
+    respond(expectHeartbeat(), out());
     assertTrue(standing.fenced());
     time.timePasses(Duration.ofMillis(10));
-    answer(expectHeartbeat(), in());
+    respond(expectHeartbeat(), in());
     standing.whenActive().toCompletableFuture().join();
   }
 
@@ -188,7 +188,7 @@ public class BrokerLifecycleTest extends JUnitSuite {
     assertFalse(standing.fenced());
     time.timePasses(Duration.ofMillis(1500));
     processed.fishForMessage(
-        PATIENCE,
+        TIMEOUT,
         message ->
             standing.fenced() ? FishingOutcomes.complete() : FishingOutcomes.continueAndIgnore());
     assertTrue(standing.fenced());
@@ -199,10 +199,10 @@ public class BrokerLifecycleTest extends JUnitSuite {
     letIn();
     time.timePasses(Duration.ofMillis(500));
     Outcome unknown = Outcome.of(Errors.BROKER_ID_NOT_REGISTERED);
-    answer(expectHeartbeat(), new HeartbeatReply(unknown, false, true, false, 0, 0));
+    respond(expectHeartbeat(), new HeartbeatReply(unknown, false, true, false, 0, 0));
     assertTrue(standing.fenced());
     time.timePasses(Duration.ofMillis(100));
-    answer(expectRegistration(), Outcome.SUCCESS, 9);
+    respond(expectRegistration(), Outcome.SUCCESS, 9);
     assertEquals(9, expectHeartbeat().brokerEpoch());
   }
 
@@ -211,13 +211,13 @@ public class BrokerLifecycleTest extends JUnitSuite {
     letIn();
     Map<String, Endpoint> more = Map.of("EXTRA", new Endpoint("host", 9094, "PLAINTEXT"));
     lifecycle.tell(new BrokerLifecycle.Advertise(more));
-    answer(expectRegistration(), Outcome.of(Errors.NOT_CONTROLLER), -1);
+    respond(expectRegistration(), Outcome.of(Errors.NOT_CONTROLLER), -1);
     time.timePasses(Duration.ofMillis(100));
     RegisterBroker registration = expectRegistration();
     assertEquals(more, registration.listeners());
-    answer(registration, Outcome.SUCCESS, 5);
+    respond(registration, Outcome.SUCCESS, 5);
     assertFalse(standing.fenced());
-    answer(expectHeartbeat(), in());
+    respond(expectHeartbeat(), in());
   }
 
   @Test
@@ -227,9 +227,9 @@ public class BrokerLifecycleTest extends JUnitSuite {
     lifecycle.tell(new BrokerLifecycle.Stop(done.ref()));
     BrokerHeartbeat last = expectHeartbeat();
     assertTrue(last.wantShutDown());
-    answer(last, in());
+    respond(last, in());
     time.timePasses(Duration.ofMillis(10));
-    answer(expectHeartbeat(), new HeartbeatReply(Outcome.SUCCESS, true, true, true, 0, 0));
+    respond(expectHeartbeat(), new HeartbeatReply(Outcome.SUCCESS, true, true, true, 0, 0));
     done.expectMessage(Done.getInstance());
     done.expectTerminated(lifecycle);
   }

@@ -41,7 +41,7 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** Raft, journal, controller, broker and images of one node together, on a real disk. */
 public class ControlPlaneTest extends JUnitSuite {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Uuid DIRECTORY = new Uuid(7, 7);
 
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
@@ -90,7 +90,7 @@ public class ControlPlaneTest extends JUnitSuite {
                       (host, port) ->
                           CompletableFuture.completedFuture(NodeProbe.Finding.UNDECIDED),
                       new ControllerCounts()),
-                  PATIENCE));
+                  TIMEOUT));
       lifecycle =
           kit.spawn(
               BrokerLifecycle.create(
@@ -105,7 +105,7 @@ public class ControlPlaneTest extends JUnitSuite {
                           previousStop,
                           List.of()),
                       new BrokerLifecycle.Timing(
-                          Duration.ofMillis(500), Duration.ofSeconds(3), PATIENCE),
+                          Duration.ofMillis(500), Duration.ofSeconds(3), TIMEOUT),
                       gateway,
                       images,
                       standing,
@@ -116,7 +116,7 @@ public class ControlPlaneTest extends JUnitSuite {
     void stop() {
       TestProbe<Done> done = kit.createTestProbe(Done.class);
       lifecycle.tell(new BrokerLifecycle.Stop(done.ref()));
-      done.receiveMessage(PATIENCE);
+      done.receiveMessage(TIMEOUT);
       log.close();
       kit.shutdownTestKit();
     }
@@ -130,7 +130,7 @@ public class ControlPlaneTest extends JUnitSuite {
       TestProbe<Controller.TopicsCreated> probe =
           kit.createTestProbe(Controller.TopicsCreated.class);
       gateway.tell(new Controller.CreateTopics(List.of(topics), false, probe.ref()));
-      return probe.receiveMessage(PATIENCE);
+      return probe.receiveMessage(TIMEOUT);
     }
 
     ClusterImage await(Predicate<ClusterImage> condition) {
@@ -141,7 +141,7 @@ public class ControlPlaneTest extends JUnitSuite {
               probe.ref().tell(now);
             }
           });
-      return probe.receiveMessage(PATIENCE);
+      return probe.receiveMessage(TIMEOUT);
     }
   }
 

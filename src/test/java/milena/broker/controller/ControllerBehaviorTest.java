@@ -82,16 +82,16 @@ public class ControllerBehaviorTest extends ControllerFixture {
 
   @Test
   public void asManyAsMayWaitForAControllerAreAnsweredByIt() {
-    TestProbe<Controller.ProducerIdBlock> answers =
+    TestProbe<Controller.ProducerIdBlock> responses =
         kit.createTestProbe(Controller.ProducerIdBlock.class);
     for (int i = 0; i < CommandQueue.MAX_WAITING; i++) {
-      gateway.tell(new Controller.AllocateProducerIds(9, 9, answers.ref(), null));
+      gateway.tell(new Controller.AllocateProducerIds(9, 9, responses.ref(), null));
     }
     log.lead(1);
     for (int i = 0; i < CommandQueue.MAX_WAITING; i++) {
       assertEquals(
           Errors.STALE_BROKER_EPOCH,
-          answers.receiveMessage(Duration.ofSeconds(30)).outcome().toError());
+          responses.receiveMessage(Duration.ofSeconds(30)).outcome().toError());
     }
   }
 
@@ -141,8 +141,8 @@ public class ControllerBehaviorTest extends ControllerFixture {
         new Controller.CreateTopics(
             List.of(new NewTopic(topic, 1, (short) 1, List.of(), Map.of())), false, asker.ref()));
     started.receiveMessage(Duration.ofSeconds(30));
-    Controller.TopicsCreated refused = asker.receiveMessage(Duration.ofSeconds(30));
-    assertEquals(Errors.NOT_CONTROLLER, refused.topics().get(0).outcome().toError());
+    Controller.TopicsCreated rejected = asker.receiveMessage(Duration.ofSeconds(30));
+    assertEquals(Errors.NOT_CONTROLLER, rejected.topics().get(0).outcome().toError());
   }
 
   @Test

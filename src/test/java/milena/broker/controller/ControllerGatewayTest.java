@@ -96,8 +96,8 @@ public class ControllerGatewayTest extends JUnitSuite {
   private final TestProbe<Controller.ProducerIdBlock> replies =
       kit.createTestProbe(Controller.ProducerIdBlock.class);
 
-  private ActorRef<Controller.Command> gateway(Duration patience) {
-    return kit.spawn(TestSystems.gateway(log, this::controllerOf, patience));
+  private ActorRef<Controller.Command> gateway(Duration timeout) {
+    return kit.spawn(TestSystems.gateway(log, this::controllerOf, timeout));
   }
 
   private Behavior<Controller.Command> controllerOf(long term, int formerLeader) {
@@ -171,7 +171,7 @@ public class ControllerGatewayTest extends JUnitSuite {
   }
 
   @Test
-  public void withoutAControllerCommandsWaitAndAreThenRefused() {
+  public void withoutAControllerCommandsWaitAndAreThenRejected() {
     ActorRef<Controller.Command> gateway = gateway(Duration.ofMillis(50));
     gateway.tell(command(1));
     gateway.tell(command(2));

@@ -110,7 +110,7 @@ public class ControllerMembershipTest extends ControllerFixture {
   }
 
   @Test
-  public void aSecondMachineWithTheSameNodeIdIsRefusedAndTheFirstStays() {
+  public void aSecondMachineWithTheSameNodeIdIsRejectedAndTheFirstStays() {
     log.lead(1);
     assertTrue(announce(10, 1).ok());
     assertFalse(announce(11, 2).ok());

@@ -316,10 +316,10 @@ public class MessagesCrossNodesTest extends JUnitSuite {
     assertEquals(call.replyTo(), sameCall.replyTo());
     assertEquals("id", sameCall.clusterId());
     assertTrue(Arrays.equals(bytes, sameCall.request()));
-    RaftEndpoint.Answer answer =
+    RaftEndpoint.Answer response =
         serialization.verifySerialization(new RaftEndpoint.Answer(bytes, "why"), false);
-    assertTrue(Arrays.equals(bytes, answer.reply()));
-    assertEquals("why", answer.failure());
+    assertTrue(Arrays.equals(bytes, response.reply()));
+    assertEquals("why", response.failure());
     MetadataFeed.Ask ask =
         new MetadataFeed.Ask(
             1, 2, 3, 4, ref(MetadataFeed.Answer.class), MetadataHistory.of(ClusterImage.EMPTY));

@@ -36,7 +36,7 @@ import milena.group.message.GroupRequest.Protocol;
 import milena.group.message.GroupRequest.Sync;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Joined;
-import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupResponse.Rejected;
 import milena.group.message.GroupResponse.Synced;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
@@ -70,7 +70,7 @@ public final class CoordinatorWorld implements AutoCloseable {
   volatile LongPredicate permitsExpiry = nowMs -> true;
 
   /** The error with which appends are refused; NONE to take them. */
-  volatile Errors refusal = Errors.NONE;
+  volatile Errors rejection = Errors.NONE;
 
   /** Whether the high watermark stays where it is. */
   private boolean holds;
@@ -158,7 +158,7 @@ public final class CoordinatorWorld implements AutoCloseable {
     synchronized (this) {
       files.values().forEach(file -> file.leads(false, epoch));
     }
-    await(() -> ask("any", new Describe()).equals(new Refused(Errors.NOT_COORDINATOR)));
+    await(() -> ask("any", new Describe()).equals(new Rejected(Errors.NOT_COORDINATOR)));
   }
 
   public PartitionRegistry replicas() {
@@ -244,9 +244,9 @@ public final class CoordinatorWorld implements AutoCloseable {
 
   private synchronized void append(FilePartition file, Append append) {
     boolean isFenced = append.requiredLeaderEpoch() != file.view().leaderEpoch();
-    Errors error = isFenced ? Errors.FENCED_LEADER_EPOCH : refusal;
+    Errors error = isFenced ? Errors.FENCED_LEADER_EPOCH : rejection;
     if (error != Errors.NONE) {
-      append.refuse(error);
+      append.reject(error);
     } else {
       long base = file.view().log().logEndOffset();
       long end = base + RecordBatch.at(append.records(), 0).recordCount();

@@ -10,7 +10,7 @@ import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupRequest.FetchOffsets;
 import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.OffsetsFetched;
-import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupResponse.Rejected;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.Test;
@@ -25,12 +25,12 @@ public class DeletedTopicOffsetsTest extends GroupCoordinatorFixture {
         List.of(
             new OffsetToCommit(old, "t", 0, 1, -1, ""), new OffsetToCommit(old, "t", 1, 1, -1, ""));
     world.ask("g", new CommitOffsets("", null, -1, -1, two, true), OffsetsCommitted.class);
-    world.refusal = Errors.NOT_ENOUGH_REPLICAS;
+    world.rejection = Errors.NOT_ENOUGH_REPLICAS;
     int before = world.appends.size();
     world.deleteTopic("t");
     await(() -> world.appends.size() > before);
     Uuid again = world.makeTopic("t");
-    world.refusal = Errors.NONE;
+    world.rejection = Errors.NONE;
 
     assertEquals(COMMITTED, world.ask("g", commitOf(again, "t", 2)));
 
@@ -72,7 +72,7 @@ public class DeletedTopicOffsetsTest extends GroupCoordinatorFixture {
         () ->
             world
                 .ask("g", new Describe())
-                .equals(new Refused(Errors.COORDINATOR_LOAD_IN_PROGRESS)));
+                .equals(new Rejected(Errors.COORDINATOR_LOAD_IN_PROGRESS)));
     world.deleteTopic("t");
     world.makeTopic("t"); // another one, in which the group has read nothing
     world.file(0).publish(end, end);
@@ -95,10 +95,10 @@ public class DeletedTopicOffsetsTest extends GroupCoordinatorFixture {
     assertEquals(Errors.NONE, commit("g", "t", 1));
     assertEquals(Errors.NONE, commit("g", "u", 1));
     int before = world.appends.size();
-    world.refusal = Errors.NOT_ENOUGH_REPLICAS;
+    world.rejection = Errors.NOT_ENOUGH_REPLICAS;
     world.deleteTopic("t");
     await(() -> world.appends.size() > before);
-    world.refusal = Errors.NONE;
+    world.rejection = Errors.NONE;
     await(() -> fetch("g", "t") == -1);
     assertEquals(1, fetch("g", "u"));
   }

@@ -57,13 +57,13 @@ final class FaultyKind<Q, R, V> extends Coordinators<Q, R, V> {
   }
 
   @Override
-  public R refused(Errors error) {
-    return real.refused(error);
+  public R rejected(Errors error) {
+    return real.rejected(error);
   }
 
   @Override
-  public boolean isRefused(R response) {
-    return real.isRefused(response);
+  public boolean isRejected(R response) {
+    return real.isRejected(response);
   }
 
   @Override

@@ -17,7 +17,7 @@ import milena.group.message.GroupRequest.FetchOffsets.OffsetQuery;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.OffsetsFetched;
-import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupResponse.Rejected;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.After;
@@ -26,7 +26,7 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** Provides the group coordinator of one node, with the topics "t" and "u". */
 public abstract class GroupCoordinatorFixture extends JUnitSuite {
-  static final Refused ASK_AGAIN = new Refused(Errors.COORDINATOR_NOT_AVAILABLE);
+  static final Rejected ASK_AGAIN = new Rejected(Errors.COORDINATOR_NOT_AVAILABLE);
   static final OffsetsCommitted COMMITTED = new OffsetsCommitted(Errors.NONE, List.of(Errors.NONE));
 
   final CoordinatorWorld world =
@@ -55,17 +55,17 @@ public abstract class GroupCoordinatorFixture extends JUnitSuite {
     await(() -> world.groups().list(0) != null);
     world.holdWrites();
     int before = world.appends.size();
-    CompletableFuture<GroupResponse> answer = send(group, request);
+    CompletableFuture<GroupResponse> response = send(group, request);
     await(() -> world.appends.size() > before);
-    return answer;
+    return response;
   }
 
   CompletableFuture<GroupResponse> send(String group, GroupRequest request) {
     return world.groups().ask(group, request).toCompletableFuture();
   }
 
-  static GroupResponse get(CompletableFuture<GroupResponse> answer) throws Exception {
-    return answer.get(30, TimeUnit.SECONDS);
+  static GroupResponse get(CompletableFuture<GroupResponse> response) throws Exception {
+    return response.get(30, TimeUnit.SECONDS);
   }
 
   static GroupRequest joinOf(String memberId) {

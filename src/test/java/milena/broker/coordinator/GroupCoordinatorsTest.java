@@ -26,11 +26,11 @@ import milena.group.message.GroupRequest.Sync;
 import milena.group.message.GroupResponse;
 import milena.group.message.GroupResponse.Deleted;
 import milena.group.message.GroupResponse.Described;
-import milena.group.message.GroupResponse.HeartbeatAnswered;
+import milena.group.message.GroupResponse.HeartbeatAccepted;
 import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.OffsetsFetched;
-import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupResponse.Rejected;
 import milena.group.message.GroupType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -67,13 +67,13 @@ public class GroupCoordinatorsTest extends GroupCoordinatorFixture {
   }
 
   @Test
-  public void requestsAreRefusedWithoutALeader() {
-    assertEquals(new Refused(Errors.NOT_COORDINATOR), world.ask("g", new Describe()));
+  public void requestsAreRejectedWithoutALeader() {
+    assertEquals(new Rejected(Errors.NOT_COORDINATOR), world.ask("g", new Describe()));
     world.lead(3, 1);
     assertEquals(
         Errors.GROUP_ID_NOT_FOUND, world.ask("g", new Describe(), Described.class).error());
     world.follow(2);
-    assertEquals(new Refused(Errors.NOT_COORDINATOR), world.ask("g", new Describe()));
+    assertEquals(new Rejected(Errors.NOT_COORDINATOR), world.ask("g", new Describe()));
   }
 
   @Test
@@ -93,7 +93,7 @@ public class GroupCoordinatorsTest extends GroupCoordinatorFixture {
     assertEquals(
         Errors.NONE,
         world
-            .ask("g3", new Heartbeat(joined.memberId(), null, 1), HeartbeatAnswered.class)
+            .ask("g3", new Heartbeat(joined.memberId(), null, 1), HeartbeatAccepted.class)
             .error());
     assertEquals(Errors.NONE, commit("g1", "t", 300));
     assertEquals(300, fetch("g1", "t"));
@@ -258,13 +258,13 @@ public class GroupCoordinatorsTest extends GroupCoordinatorFixture {
     world.lead(1, 1);
     assertEquals(Errors.NONE, commit("g", "t", 1));
     Joined joined = world.ask("g", CoordinatorWorld.newMember(), Joined.class);
-    world.refusal = Errors.NOT_ENOUGH_REPLICAS;
+    world.rejection = Errors.NOT_ENOUGH_REPLICAS;
     assertEquals(
-        new Refused(Errors.COORDINATOR_NOT_AVAILABLE),
+        new Rejected(Errors.COORDINATOR_NOT_AVAILABLE),
         world.ask("g", new Sync(joined.memberId(), null, 1, null, null, Map.of())));
     assertEquals(1, fetch("g", "t"));
-    assertEquals(new Refused(Errors.COORDINATOR_NOT_AVAILABLE), world.ask("g", commitOf("t", 2)));
-    world.refusal = Errors.NONE;
+    assertEquals(new Rejected(Errors.COORDINATOR_NOT_AVAILABLE), world.ask("g", commitOf("t", 2)));
+    world.rejection = Errors.NONE;
     assertEquals("what was not stored is lost", Errors.NONE, commit("g", "t", 2));
     assertEquals(2, fetch("g", "t"));
   }
@@ -294,7 +294,7 @@ public class GroupCoordinatorsTest extends GroupCoordinatorFixture {
     assertEquals("PreparingRebalance", world.ask("g", new Describe(), Described.class).state());
     assertFalse(parked.isDone());
     world.follow(2);
-    assertEquals(new Refused(Errors.NOT_COORDINATOR), parked.get(30, TimeUnit.SECONDS));
+    assertEquals(new Rejected(Errors.NOT_COORDINATOR), parked.get(30, TimeUnit.SECONDS));
   }
 
   @Test
@@ -303,7 +303,7 @@ public class GroupCoordinatorsTest extends GroupCoordinatorFixture {
     assertEquals(Errors.NONE, commit("g", "t", 1));
     CompletableFuture<GroupResponse> hanging = held("g", commitOf("t", 2));
     world.follow(2);
-    assertEquals(new Refused(Errors.NOT_COORDINATOR), hanging.get(30, TimeUnit.SECONDS));
+    assertEquals(new Rejected(Errors.NOT_COORDINATOR), hanging.get(30, TimeUnit.SECONDS));
     world.commitWrites();
     world.lead(1, 3);
     assertEquals(2, fetch("g", "t"));
@@ -335,7 +335,7 @@ public class GroupCoordinatorsTest extends GroupCoordinatorFixture {
         () ->
             world
                 .ask("g", new Describe())
-                .equals(new Refused(Errors.COORDINATOR_LOAD_IN_PROGRESS)));
+                .equals(new Rejected(Errors.COORDINATOR_LOAD_IN_PROGRESS)));
     world.file(0).publish(1, 1);
     assertEquals(1, fetch("g", "t"));
   }

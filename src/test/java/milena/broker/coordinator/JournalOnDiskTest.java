@@ -31,7 +31,7 @@ import milena.group.message.GroupRequest.CommitOffsets.OffsetToCommit;
 import milena.group.message.GroupRequest.FetchOffsets;
 import milena.group.message.GroupRequest.Heartbeat;
 import milena.group.message.GroupResponse;
-import milena.group.message.GroupResponse.HeartbeatAnswered;
+import milena.group.message.GroupResponse.HeartbeatAccepted;
 import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.OffsetsFetched;
@@ -73,7 +73,7 @@ public class JournalOnDiskTest extends JUnitSuite {
                   .ask(
                       "members",
                       new Heartbeat(member.memberId(), null, member.generation()),
-                      HeartbeatAnswered.class)
+                      HeartbeatAccepted.class)
                   .error());
         } else {
           member = node.world.join("members");
@@ -104,7 +104,7 @@ public class JournalOnDiskTest extends JUnitSuite {
   }
 
   private void commitMany(CoordinatorWorld world, Random random) throws Exception {
-    List<CompletionStage<GroupResponse>> answers = new ArrayList<>();
+    List<CompletionStage<GroupResponse>> responses = new ArrayList<>();
     List<String> keys = new ArrayList<>();
     for (int i = 0; i < 400; i++) {
       String group = "g" + random.nextInt(GROUPS);
@@ -117,12 +117,12 @@ public class JournalOnDiskTest extends JUnitSuite {
               -1,
               List.of(new OffsetToCommit(Uuid.ZERO_UUID, topic, 0, i, -1, "m".repeat(50))),
               true);
-      answers.add(world.groups().ask(group, commit));
+      responses.add(world.groups().ask(group, commit));
       keys.add(group + "/" + topic);
     }
-    for (int i = 0; i < answers.size(); i++) {
-      GroupResponse answer = answers.get(i).toCompletableFuture().get(30, TimeUnit.SECONDS);
-      assertTrue(answer.toString(), answer instanceof OffsetsCommitted);
+    for (int i = 0; i < responses.size(); i++) {
+      GroupResponse response = responses.get(i).toCompletableFuture().get(30, TimeUnit.SECONDS);
+      assertTrue(response.toString(), response instanceof OffsetsCommitted);
       acknowledged.put(keys.get(i), (long) i);
     }
   }

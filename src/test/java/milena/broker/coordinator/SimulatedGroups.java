@@ -39,12 +39,12 @@ import milena.group.message.GroupRequest.Join;
 import milena.group.message.GroupRequest.Protocol;
 import milena.group.message.GroupRequest.Sync;
 import milena.group.message.GroupResponse;
-import milena.group.message.GroupResponse.HeartbeatAnswered;
+import milena.group.message.GroupResponse.HeartbeatAccepted;
 import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.OffsetsFetched;
 import milena.group.message.GroupResponse.OffsetsFetched.FetchedOffset;
-import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupResponse.Rejected;
 import milena.group.message.GroupResponse.Synced;
 import milena.group.message.GroupType;
 import milena.group.modern.CurrentAssignment;
@@ -188,8 +188,8 @@ final class SimulatedGroups {
     check(leader.actors() <= 3, "OnlyMembersNeedActors", leader.actors());
   }
 
-  void describe(Consumer<Object> onAnswer) {
-    leader.ask(BUSY, new Describe(GroupType.CONSUMER), onAnswer::accept);
+  void describe(Consumer<Object> onResponse) {
+    leader.ask(BUSY, new Describe(GroupType.CONSUMER), onResponse::accept);
   }
 
   // Clients ---------------------------------------------------------------------------------
@@ -204,7 +204,7 @@ final class SimulatedGroups {
     return response instanceof OffsetsCommitted committed && committed.error() == Errors.NONE;
   }
 
-  private void fetch(int partition, Consumer<FetchedOffset> onOffset, Runnable onRefusal) {
+  private void fetch(int partition, Consumer<FetchedOffset> onOffset, Runnable onRejection) {
     leader.ask(
         BUSY,
         new FetchOffsets(List.of(new OffsetQuery(TOPIC, "t", partition)), true, null, -1),
@@ -212,7 +212,7 @@ final class SimulatedGroups {
           if (response instanceof OffsetsFetched fetched) {
             onOffset.accept(fetched.offsets().get(0));
           } else {
-            onRefusal.run();
+            onRejection.run();
           }
         });
   }
@@ -259,7 +259,7 @@ final class SimulatedGroups {
         check(stored != null && stored.epoch() >= beat.epoch(), "AnswersAreCommitted", beat);
         epoch = beat.epoch();
         owned = beat.assignment();
-      } else if (!(response instanceof Refused refused && isRetriable(refused))) {
+      } else if (!(response instanceof Rejected rejected && isRetriable(rejected))) {
         epoch = 0;
         owned = Set.of();
       }
@@ -295,9 +295,9 @@ final class SimulatedGroups {
     }
   }
 
-  private static boolean isRetriable(Refused refused) {
+  private static boolean isRetriable(Rejected rejected) {
     return !Set.of(Errors.UNKNOWN_MEMBER_ID, Errors.FENCED_MEMBER_EPOCH, Errors.GROUP_ID_NOT_FOUND)
-        .contains(refused.error());
+        .contains(rejected.error());
   }
 
   private void join(String group, String name, String memberId) {
@@ -349,7 +349,7 @@ final class SimulatedGroups {
         group,
         new GroupRequest.Heartbeat(as.memberId(), null, as.generation()),
         response -> {
-          boolean stays = response.equals(new HeartbeatAnswered(Errors.NONE));
+          boolean stays = response.equals(new HeartbeatAccepted(Errors.NONE));
           if (stays && !world.isFaulty(10)) {
             world.in(1_000, () -> beat(group, name, as));
           } else {

@@ -68,25 +68,25 @@ final class SimulatedLeader<Q, R, V> implements CoordinatorEnvironment {
   // Clients ---------------------------------------------------------------------------------
 
   /** Asks a coordinator, which must answer within the time of one write. */
-  void ask(String id, Q request, Consumer<R> onAnswer) {
-    ask(id, request, WRITE_TIMEOUT_MS, onAnswer);
+  void ask(String id, Q request, Consumer<R> onResponse) {
+    ask(id, request, WRITE_TIMEOUT_MS, onResponse);
   }
 
-  void ask(String id, Q request, long withinMs, Consumer<R> onAnswer) {
-    await(served.ask(id, request), request, withinMs, onAnswer);
+  void ask(String id, Q request, long withinMs, Consumer<R> onResponse) {
+    await(served.ask(id, request), request, withinMs, onResponse);
   }
 
-  void writeMarker(boolean commit, ProducerIdAndEpoch producer, Consumer<Errors> onAnswer) {
+  void writeMarker(boolean commit, ProducerIdAndEpoch producer, Consumer<Errors> onResponse) {
     ControlRecord marker = new ControlRecord(commit, 0);
-    await(served.writeMarker(marker, producer, 2), marker, WRITE_TIMEOUT_MS, onAnswer);
+    await(served.writeMarker(marker, producer, 2), marker, WRITE_TIMEOUT_MS, onResponse);
   }
 
   private <T> void await(
-      CompletionStage<T> answer, Object request, long withinMs, Consumer<T> onAnswer) {
-    answer.thenAccept(response -> world.in(0, () -> onAnswer.accept(response)));
+      CompletionStage<T> reply, Object request, long withinMs, Consumer<T> onResponse) {
+    reply.thenAccept(response -> world.in(0, () -> onResponse.accept(response)));
     world.in(
         withinMs + 200,
-        () -> RuntimeWorld.check(answer.toCompletableFuture().isDone(), "AllAreAnswered", request));
+        () -> RuntimeWorld.check(reply.toCompletableFuture().isDone(), "AllAreAnswered", request));
   }
 
   /** The actors that groups have for themselves. */
@@ -157,10 +157,10 @@ final class SimulatedLeader<Q, R, V> implements CoordinatorEnvironment {
 
   private void take(ByteBuffer bytes, int leaderEpoch, AppendListener listener) {
     RecordBatch batch = RecordBatch.at(bytes, 0);
-    Errors refusal = refusal(batch, leaderEpoch);
-    if (refusal != Errors.NONE) {
+    Errors rejection = rejection(batch, leaderEpoch);
+    if (rejection != Errors.NONE) {
       listener.released();
-      listener.completed(AppendResult.refused(refusal, null, -1));
+      listener.completed(AppendResult.rejected(rejection, null, -1));
       return;
     }
     batch.assign(endOffset, epoch);
@@ -173,13 +173,13 @@ final class SimulatedLeader<Q, R, V> implements CoordinatorEnvironment {
         WRITE_TIMEOUT_MS,
         () -> {
           if (highWatermark < batch.nextOffset() && log.contains(bytes)) {
-            listener.completed(AppendResult.refused(Errors.REQUEST_TIMED_OUT, null, -1));
+            listener.completed(AppendResult.rejected(Errors.REQUEST_TIMED_OUT, null, -1));
             breakIf(RuntimeBug.RELOAD_ON_A_TIME_OUT);
           }
         });
   }
 
-  private Errors refusal(RecordBatch batch, int leaderEpoch) {
+  private Errors rejection(RecordBatch batch, int leaderEpoch) {
     if (!leads) {
       return Errors.NOT_LEADER_OR_FOLLOWER;
     } else if (leaderEpoch != epoch) {

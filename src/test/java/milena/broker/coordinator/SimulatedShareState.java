@@ -81,7 +81,7 @@ final class SimulatedShareState {
     }
   }
 
-  void describe(Consumer<Object> onAnswer) {
-    leader.ask(KEY, new ReadSummary(), onAnswer::accept);
+  void describe(Consumer<Object> onResponse) {
+    leader.ask(KEY, new ReadSummary(), onResponse::accept);
   }
 }

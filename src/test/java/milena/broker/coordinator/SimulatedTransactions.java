@@ -107,12 +107,12 @@ final class SimulatedTransactions {
         });
   }
 
-  void describe(Consumer<Object> onAnswer) {
+  void describe(Consumer<Object> onResponse) {
     leader.ask(
         ID,
         new Describe(),
         response ->
-            onAnswer.accept(
+            onResponse.accept(
                 response instanceof Described found
                     ? List.of(found.metadata().producer(), found.metadata().state())
                     : response));

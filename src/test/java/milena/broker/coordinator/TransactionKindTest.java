@@ -18,7 +18,7 @@ import milena.transaction.message.TransactionRequest.MarkersWritten;
 import milena.transaction.message.TransactionRequest.WithProducerId;
 import milena.transaction.message.TransactionResponse;
 import milena.transaction.message.TransactionResponse.Done;
-import milena.transaction.message.TransactionResponse.Refused;
+import milena.transaction.message.TransactionResponse.Rejected;
 import milena.transaction.message.TransactionState;
 import milena.transaction.message.TransactionView;
 import org.apache.kafka.common.TopicPartition;
@@ -32,7 +32,7 @@ public class TransactionKindTest extends JUnitSuite {
   private static final int MAX_WAIT_MS = 100;
   private static final TopicPartition FIRST = new TopicPartition("t", 0);
   private static final TopicPartition SECOND = new TopicPartition("t", 1);
-  private static final Refused CONCURRENT = new Refused(Errors.CONCURRENT_TRANSACTIONS);
+  private static final Rejected CONCURRENT = new Rejected(Errors.CONCURRENT_TRANSACTIONS);
 
   private final AtomicLong clockMs = new AtomicLong(1_000);
   private final CoordinatorState<TransactionRequest, TransactionResponse, TransactionView> id =
@@ -60,7 +60,7 @@ public class TransactionKindTest extends JUnitSuite {
   }
 
   @Test
-  public void itIsRefusedWhenTheMarkersTakeLong() {
+  public void itIsRejectedWhenTheMarkersTakeLong() {
     CompletableFuture<TransactionResponse> next = ask(addAfterMarkers(FIRST));
     clockMs.addAndGet(MAX_WAIT_MS - 1);
     carryOut(id.tick(0));
@@ -73,7 +73,7 @@ public class TransactionKindTest extends JUnitSuite {
   }
 
   @Test
-  public void otherRequestsAreRefusedAtOnce() {
+  public void otherRequestsAreRejectedAtOnce() {
     AddPartitions add = new AddPartitions(producer(), Set.of(FIRST), (short) 2);
     assertEquals(CONCURRENT, ask(add).getNow(null));
   }
@@ -84,7 +84,7 @@ public class TransactionKindTest extends JUnitSuite {
     markersWritten(SECOND);
     End commit = new End(producer(), true, (short) 2);
     assertEquals(CONCURRENT, ask(commit).getNow(null));
-    assertEquals(new Refused(Errors.INVALID_TXN_STATE), ask(commit).getNow(null));
+    assertEquals(new Rejected(Errors.INVALID_TXN_STATE), ask(commit).getNow(null));
     ask(new AddPartitions(producer(), Set.of(FIRST), (short) 2));
     ask(commit);
     assertEquals(TransactionState.PREPARE_COMMIT, metadata().state());

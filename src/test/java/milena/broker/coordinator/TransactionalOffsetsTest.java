@@ -76,7 +76,7 @@ public class TransactionalOffsetsTest extends JUnitSuite {
   }
 
   @Test
-  public void aPartitionThatIsBeingLoadedRefusesMarkers() throws Exception {
+  public void aPartitionThatIsBeingLoadedRejectsMarkers() throws Exception {
     world.follow(2);
     assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, end(true));
   }

@@ -34,7 +34,7 @@ public class FetcherPartitionsTest extends JUnitSuite {
   private List<String> request() {
     FetchRequestData request = new FetchRequestData();
     partitions.fill(request, 1_000);
-    partitions.answered(new FetchResponseData().setSessionId(9));
+    partitions.responded(new FetchResponseData().setSessionId(9));
     List<String> said = new ArrayList<>();
     request.topics().stream()
         .flatMap(topic -> topic.partitions().stream())
@@ -136,7 +136,7 @@ public class FetcherPartitionsTest extends JUnitSuite {
 
   /** The leader refuses at once, so both would be busy without a pause. */
   @Test
-  public void pausesARefusedPartitionEvenWithoutABackoff() {
+  public void pausesARejectedPartitionEvenWithoutABackoff() {
     FetcherPartitions eager = new FetcherPartitions(0);
     eager.add(new Follow(LEADER, new Position(Replicas.id(0), EPOCH, 10, EPOCH, 0), null));
     eager.fill(new FetchRequestData(), 1_000);

@@ -49,7 +49,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.ClusterImages;
 import milena.metadata.ImageSource;
 import milena.metadata.TopicImage;
-import milena.replication.FollowerState.Answer;
+import milena.replication.FollowerState.Response;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -77,7 +77,7 @@ public class ReplicaFetcherTest extends JUnitSuite {
           ConfigFactory.parseString("akka.actor.provider = local")
               .withFallback(ConfigFactory.load()));
   private final TestProbe<PartitionReplica.Command> replica = kit.createTestProbe();
-  private final BlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Requested> requested = new LinkedBlockingQueue<>();
   private final BlockingQueue<Link> links = new LinkedBlockingQueue<>();
   private final ReplicationThrottles throttles =
       new ReplicationThrottles(SELF, ThrottleConfig.of(ConfigLayers.of(Map.of())), () -> 0);
@@ -113,18 +113,18 @@ public class ReplicaFetcherTest extends JUnitSuite {
   public void namesEveryPartitionOnceAndThenOnlyChangedOnes() throws Exception {
     follow(0, 10);
     follow(1, 20);
-    Asked first = settled("0@10", "1@20");
+    Requested first = settled("0@10", "1@20");
     assertEquals(0, first.request.sessionEpoch());
     assertEquals(SELF, first.request.replicaState().replicaId());
     assertEquals(SELF_EPOCH, first.request.replicaState().replicaEpoch());
-    first.answer(data(0, 12));
+    first.respond(data(0, 12));
     processed(0, 15);
-    Asked second = next();
+    Requested second = next();
     assertEquals(List.of("0@15"), named(second));
     assertEquals(SESSION, second.request.sessionId());
     assertEquals(1, second.request.sessionEpoch());
-    second.answer(); // no records within the maximum wait
-    Asked third = next();
+    second.respond(); // no records within the maximum wait
+    Requested third = next();
     assertEquals(List.of(), named(third));
     assertEquals(2, third.request.sessionEpoch());
   }
@@ -139,7 +139,7 @@ public class ReplicaFetcherTest extends JUnitSuite {
     // A fetcher reconnects to add partitions, and then names the earlier ones again.
     List<List<String>> shares = new ArrayList<>();
     while (shares.stream().mapToInt(List::size).sum() < 100) {
-      Asked fetch = next();
+      Requested fetch = next();
       assertEquals(10_000 / 4, fetch.request.maxBytes());
       shares.removeIf(named(fetch)::containsAll);
       shares.add(named(fetch));
@@ -152,11 +152,11 @@ public class ReplicaFetcherTest extends JUnitSuite {
   public void fetchesAgainOnlyWhenEveryReplicaHasProcessedItsData() throws Exception {
     follow(0, 0);
     follow(1, 0);
-    settled("0@0", "1@0").answer(data(0, 5), data(1, 7));
-    assertEquals(5, replica.expectMessageClass(Fetched.class).answer().highWatermark());
-    assertEquals(7, replica.expectMessageClass(Fetched.class).answer().highWatermark());
+    settled("0@0", "1@0").respond(data(0, 5), data(1, 7));
+    assertEquals(5, replica.expectMessageClass(Fetched.class).response().highWatermark());
+    assertEquals(7, replica.expectMessageClass(Fetched.class).response().highWatermark());
     tell(new Position(id(1), LEADER_EPOCH, 9, LEADER_EPOCH, 0));
-    assertNull("fetched too early", asked.poll(100, TimeUnit.MILLISECONDS));
+    assertNull("fetched too early", requested.poll(100, TimeUnit.MILLISECONDS));
     tell(new Position(id(0), LEADER_EPOCH, 8, LEADER_EPOCH, 0));
     assertEquals(List.of("0@8", "1@9"), named(next()));
   }
@@ -165,8 +165,8 @@ public class ReplicaFetcherTest extends JUnitSuite {
   public void releasesTheMemoryAfterTheLastReplica() throws Exception {
     follow(0, 0);
     follow(1, 0);
-    Asked first = settled("0@0", "1@0");
-    first.answer(data(0, 5), data(1, 5));
+    Requested first = settled("0@0", "1@0");
+    first.respond(data(0, 5), data(1, 5));
     Fetched one = replica.expectMessageClass(Fetched.class);
     Fetched other = replica.expectMessageClass(Fetched.class);
     // The fetcher releases it before it handles the next message.
@@ -180,33 +180,33 @@ public class ReplicaFetcherTest extends JUnitSuite {
   }
 
   @Test
-  public void pausesOnlyThePartitionThatTheLeaderRefuses() throws Exception {
+  public void pausesOnlyThePartitionThatTheLeaderRejects() throws Exception {
     follow(0, 0);
     follow(1, 0);
     settled("0@0", "1@0")
-        .answer(data(0, 5), new PartitionData().setPartitionIndex(1).setErrorCode(error()));
+        .respond(data(0, 5), new PartitionData().setPartitionIndex(1).setErrorCode(error()));
     processed(0, 1);
-    Asked second = next();
+    Requested second = next();
     assertEquals(List.of("0@1"), named(second));
     assertEquals(
         List.of(1), second.request.forgottenTopicsData().get(0).partitions()); // until it resumes
     while (!named(second).contains("1@0")) { // its pause is over
-      second.answer();
+      second.respond();
       second = next();
     }
   }
 
   /** A follower may hear of a new leader before that leader does. */
   @Test
-  public void anIdlePartitionDoesNotHoldBackARefusedOne() throws Exception {
+  public void anIdlePartitionDoesNotHoldBackARejectedOne() throws Exception {
     follow(0, 0);
     follow(1, 0);
-    Asked first = settled("0@0", "1@0");
-    first.answer(new PartitionData().setPartitionIndex(1).setErrorCode(error()));
-    Asked later = next();
+    Requested first = settled("0@0", "1@0");
+    first.respond(new PartitionData().setPartitionIndex(1).setErrorCode(error()));
+    Requested later = next();
     while (!named(later).contains("1@0")) {
       assertTrue(later.request.maxWaitMs() <= FetcherPartitions.SHORTEST_PAUSE_MS + 1);
-      later.answer();
+      later.respond();
       later = next();
     }
     assertEquals(first.request.maxWaitMs(), later.request.maxWaitMs());
@@ -218,7 +218,7 @@ public class ReplicaFetcherTest extends JUnitSuite {
     follow(0, 0);
     follow(1, 0);
     follow(2, 0);
-    settled("0@0", "1@0", "2@0").answer(data(0, 9), data(1, 9), data(2, 5));
+    settled("0@0", "1@0", "2@0").respond(data(0, 9), data(1, 9), data(2, 5));
     throttles.followers().moved(1_000);
     processed(0, 1);
     processed(1, 1);
@@ -226,9 +226,9 @@ public class ReplicaFetcherTest extends JUnitSuite {
     assertEquals("1 waits, 0 is not throttled, 2 is in sync", List.of("0@1", "2@5"), named(next()));
     throttle(Long.MAX_VALUE);
     follow(3, 0); // closes the connection of the waiting fetch
-    Asked later = next();
+    Requested later = next();
     while (!named(later).contains("1@1")) {
-      later.answer();
+      later.respond();
       later = next();
     }
   }
@@ -257,7 +257,7 @@ public class ReplicaFetcherTest extends JUnitSuite {
   @Test
   public void fetchesRejectedDataAgainLater() throws Exception {
     follow(0, 0);
-    settled("0@0").answer(data(0, 5));
+    settled("0@0").respond(data(0, 5));
     replica.expectMessageClass(Fetched.class);
     tell(new Rejected(id(0), LEADER_EPOCH));
     assertEquals(List.of("0@0"), named(next()));
@@ -266,10 +266,10 @@ public class ReplicaFetcherTest extends JUnitSuite {
   @Test
   public void restartsALostSessionOnTheSameConnection() throws Exception {
     follow(0, 0);
-    settled("0@0").answer(data(0, 5));
+    settled("0@0").respond(data(0, 5));
     processed(0, 1);
     next().fail(Errors.FETCH_SESSION_ID_NOT_FOUND);
-    Asked again = next();
+    Requested again = next();
     assertEquals(0, again.request.sessionEpoch());
     assertEquals(List.of("0@1"), named(again));
     assertTrue("opened another connection", links.isEmpty());
@@ -278,16 +278,16 @@ public class ReplicaFetcherTest extends JUnitSuite {
   @Test
   public void reconnectsAndIgnoresResponsesOfTheOldConnection() throws Exception {
     follow(0, 0);
-    Asked first = settled("0@0");
-    first.answer.completeExceptionally(new IOException("broken"));
-    Asked second = next();
+    Requested first = settled("0@0");
+    first.reply.completeExceptionally(new IOException("broken"));
+    Requested second = next();
     assertEquals(0, second.request.sessionEpoch());
     assertEquals(List.of("0@0"), named(second));
     assertFalse(links.isEmpty());
     follow(1, 0); // closes the connection, since the waiting fetch doesn't include it
-    Asked third = next();
+    Requested third = next();
     assertEquals(List.of("0@0", "1@0"), named(third));
-    second.answer(data(0, 5));
+    second.respond(data(0, 5));
     replica.expectNoMessage(Duration.ofMillis(50));
   }
 
@@ -312,12 +312,12 @@ public class ReplicaFetcherTest extends JUnitSuite {
   public void doesNotWaitForARemovedPartition() throws Exception {
     follow(0, 0);
     follow(1, 0);
-    settled("0@0", "1@0").answer(data(0, 5), data(1, 5));
+    settled("0@0", "1@0").respond(data(0, 5), data(1, 5));
     replica.expectMessageClass(Fetched.class);
     replica.expectMessageClass(Fetched.class);
     tell(new Position(id(0), LEADER_EPOCH, 1, LEADER_EPOCH, 0));
     tell(new Unfollow(id(1)));
-    Asked second = next();
+    Requested second = next();
     assertEquals(List.of("0@1"), named(second));
     assertEquals(List.of(1), second.request.forgottenTopicsData().get(0).partitions());
   }
@@ -325,19 +325,19 @@ public class ReplicaFetcherTest extends JUnitSuite {
   @Test
   public void asksAgainUntilItHasTheHistoryOfTieredRecords() throws Exception {
     follow(0, 0);
-    Asked first = settled("0@0");
+    Requested first = settled("0@0");
     assertTrue(TierFields.skipsCopied(first.request.topics().get(0).partitions().get(0)));
-    first.answer(moved(null));
-    settled("0@0").answer(moved(new byte[3]));
+    first.respond(moved(null));
+    settled("0@0").respond(moved(new byte[3]));
     TieredHistory history = new TieredHistory(0, 100, LeaderEpochs.EMPTY.with(1, 0), List.of());
-    settled("0@0").answer(moved(history.toBytes()));
-    assertEquals(history, replica.expectMessageClass(Fetched.class).answer().moved());
+    settled("0@0").respond(moved(history.toBytes()));
+    assertEquals(history, replica.expectMessageClass(Fetched.class).response().moved());
 
     tell(new Position(id(0), LEADER_EPOCH, 100, 1, 0));
     PartitionData told = data(0, 250);
     TierFields.putTieredEnd(told, 200);
-    settled("0@100").answer(told);
-    assertEquals(200, replica.expectMessageClass(Fetched.class).answer().tieredEnd());
+    settled("0@100").respond(told);
+    assertEquals(200, replica.expectMessageClass(Fetched.class).response().tieredEnd());
   }
 
   private static PartitionData moved(byte[] history) {
@@ -367,8 +367,8 @@ public class ReplicaFetcherTest extends JUnitSuite {
   }
 
   /** The first request that names all of these; earlier ones were cancelled. */
-  private Asked settled(String... positions) throws InterruptedException {
-    Asked request = next();
+  private Requested settled(String... positions) throws InterruptedException {
+    Requested request = next();
     while (!named(request).equals(List.of(positions))) {
       request = next();
     }
@@ -376,16 +376,16 @@ public class ReplicaFetcherTest extends JUnitSuite {
     return request;
   }
 
-  private Asked next() throws InterruptedException {
-    Asked request = asked.poll(30, TimeUnit.SECONDS);
+  private Requested next() throws InterruptedException {
+    Requested request = requested.poll(30, TimeUnit.SECONDS);
     if (request == null) {
       throw new AssertionError("No request came");
     }
     return request;
   }
 
-  private static List<String> named(Asked asked) {
-    return asked.request.topics().stream()
+  private static List<String> named(Requested requested) {
+    return requested.request.topics().stream()
         .flatMap(topic -> topic.partitions().stream())
         .map(partition -> partition.partition() + "@" + partition.fetchOffset())
         .sorted()
@@ -422,16 +422,16 @@ public class ReplicaFetcherTest extends JUnitSuite {
                 false)));
   }
 
-  private static final class Asked {
+  private static final class Requested {
     private final FetchRequestData request;
-    private final CompletableFuture<FetcherConnection.Answer> answer = new CompletableFuture<>();
+    private final CompletableFuture<FetcherConnection.Response> reply = new CompletableFuture<>();
     private final AtomicBoolean free = new AtomicBoolean();
 
-    Asked(FetchRequestData request) {
+    Requested(FetchRequestData request) {
       this.request = request;
     }
 
-    void answer(PartitionData... data) {
+    void respond(PartitionData... data) {
       FetchResponseData response = new FetchResponseData().setSessionId(SESSION);
       if (data.length > 0) {
         response
@@ -449,18 +449,18 @@ public class ReplicaFetcherTest extends JUnitSuite {
     }
 
     private void complete(FetchResponseData response) {
-      answer.complete(
-          new FetcherConnection.Answer(
+      reply.complete(
+          new FetcherConnection.Response(
               response, new ResponseMemory(() -> assertFalse(free.getAndSet(true)))));
     }
   }
 
   private final class Link implements FetcherConnection {
     @Override
-    public CompletionStage<Answer> fetch(FetchRequestData request) {
-      Asked next = new Asked(request);
-      asked.add(next);
-      return next.answer;
+    public CompletionStage<Response> fetch(FetchRequestData request) {
+      Requested next = new Requested(request);
+      requested.add(next);
+      return next.reply;
     }
 
     @Override

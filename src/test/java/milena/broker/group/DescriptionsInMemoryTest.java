@@ -25,7 +25,7 @@ public class DescriptionsInMemoryTest extends JUnitSuite {
   }
 
   @Test
-  public void oneThatIsTooLargeIsRefusedForGood() {
+  public void oneThatIsTooLargeIsRejectedForGood() {
     assertTrue(set("large", new byte[EACH_BYTES_MAX + 1]).isFinal());
     assertFalse(has("large"));
   }

@@ -51,7 +51,7 @@ final class Admissions {
                           public void onAccepted(String clusterId) {}
 
                           @Override
-                          public void onRefused(String why) {}
+                          public void onRejected(String why) {}
                         }))));
   }
 

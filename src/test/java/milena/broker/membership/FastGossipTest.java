@@ -35,7 +35,7 @@ public class FastGossipTest extends JUnitSuite {
               """)
           .withFallback(ConfigFactory.load());
 
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   private final List<ActorSystem> systems = new ArrayList<>();
 
@@ -60,7 +60,7 @@ public class FastGossipTest extends JUnitSuite {
   }
 
   private void await(Supplier<Object> condition) {
-    new TestKit(systems.get(0)).awaitCond(PATIENCE, Duration.ofMillis(20), condition);
+    new TestKit(systems.get(0)).awaitCond(TIMEOUT, Duration.ofMillis(20), condition);
   }
 
   @Test

@@ -40,8 +40,8 @@ public class NodeOutagesTest extends JUnitSuite {
     }
     Problems problems = new Problems(1);
     NodeOutages absences = new NodeOutages(problems, () -> Set.of(1, 2, 3));
-    for (int i = 0; i < NodeOutages.LOOKS_WITHOUT_LEADER; i++) {
-      absences.look(image, -1, silent, refusing);
+    for (int i = 0; i < NodeOutages.CHECKS_WITHOUT_LEADER; i++) {
+      absences.check(image, -1, silent, refusing);
     }
     return problems.all().stream().map(Problem::text).toList();
   }

@@ -74,7 +74,7 @@ public class VoterAdmissionTest extends JUnitSuite {
     AnnounceNode announcement = controller.expectMessageClass(AnnounceNode.class, Await.LIMIT);
     MemberNode run = announcement.node();
     ClusterImage image = ClusterImage.EMPTY.apply(new MemberEvent.NodeGone(run.id(), run.uid()));
-    announcement.refuse(
+    announcement.reject(
         MembershipDecisions.announce(image, run, FormatVersion.LATEST, Claim.GRANTED).reply());
 
     restarted.get(Await.LIMIT.toSeconds(), TimeUnit.SECONDS);

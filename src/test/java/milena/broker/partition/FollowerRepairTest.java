@@ -21,7 +21,7 @@ import milena.log.TieredLog;
 import milena.log.disk.LogDirectory;
 import milena.log.disk.LogFiles;
 import milena.record.RecordBatch;
-import milena.replication.FollowerState.Answer;
+import milena.replication.FollowerState.Response;
 import milena.simulation.disk.MemoryDisk;
 import org.apache.kafka.common.Uuid;
 import org.junit.After;
@@ -136,7 +136,7 @@ public class FollowerRepairTest extends JUnitSuite {
         new Fetched(
             EPOCH,
             fetchOffset,
-            new Answer(400, 0, null, false),
+            new Response(400, 0, null, false),
             records,
             new ResponseMemory(() -> {}),
             results::add));

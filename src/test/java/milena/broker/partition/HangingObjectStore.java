@@ -60,13 +60,13 @@ final class HangingObjectStore implements ObjectStore {
   }
 
   @Override
-  public SortedMap<String, Long> sizes(String folder) throws IOException {
+  public SortedMap<String, Long> sizes(String directory) throws IOException {
     ensureThere();
     SortedMap<String, Long> sizes = new TreeMap<>();
     objects.forEach(
         (key, bytes) -> {
-          if (key.startsWith(folder)) {
-            sizes.put(key.substring(folder.length()), (long) bytes.length);
+          if (key.startsWith(directory)) {
+            sizes.put(key.substring(directory.length()), (long) bytes.length);
           }
         });
     return sizes;

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import milena.broker.controller.Controller;
 import milena.broker.controller.Controller.AlterInSync;
 import milena.broker.controller.Controller.InSyncAltered;
-import milena.broker.partition.PartitionReplica.InSyncAnswered;
+import milena.broker.partition.PartitionReplica.InSyncResponded;
 import milena.common.Outcome;
 import milena.metadata.InSyncChange;
 import milena.metadata.InSyncChange.Member;
@@ -59,8 +59,8 @@ public class LeaderProposalTest extends JUnitSuite {
                 3,
                 List.of(new Member(1, InSyncProposal.UNCHECKED), new Member(2, 77)))),
         proposals.changes());
-    answer(proposals, Errors.NONE);
-    replica.expectMessage(new InSyncAnswered(5, 3, Errors.NONE));
+    respond(proposals, Errors.NONE);
+    replica.expectMessage(new InSyncResponded(5, 3, Errors.NONE));
   }
 
   @Test
@@ -71,17 +71,17 @@ public class LeaderProposalTest extends JUnitSuite {
     propose(2, 1, Map.of(1, InSyncProposal.UNCHECKED));
     propose(1, 2, Map.of(1, InSyncProposal.UNCHECKED));
     controller.expectNoMessage(Duration.ofMillis(50));
-    answer(first, Errors.NOT_CONTROLLER);
-    replica.expectMessage(new InSyncAnswered(5, 1, Errors.NOT_CONTROLLER));
+    respond(first, Errors.NOT_CONTROLLER);
+    replica.expectMessage(new InSyncResponded(5, 1, Errors.NOT_CONTROLLER));
     AlterInSync second = controller.expectMessageClass(AlterInSync.class);
     assertEquals(
         List.of("1 in epoch 2", "2 in epoch 1"),
         second.changes().stream()
             .map(change -> change.id().partition() + " in epoch " + change.partitionEpoch())
             .toList());
-    answer(second, Errors.NONE, Errors.INVALID_UPDATE_VERSION);
-    replica.expectMessage(new InSyncAnswered(5, 2, Errors.NONE));
-    replica.expectMessage(new InSyncAnswered(5, 1, Errors.INVALID_UPDATE_VERSION));
+    respond(second, Errors.NONE, Errors.INVALID_UPDATE_VERSION);
+    replica.expectMessage(new InSyncResponded(5, 2, Errors.NONE));
+    replica.expectMessage(new InSyncResponded(5, 1, Errors.INVALID_UPDATE_VERSION));
   }
 
   @Test
@@ -89,7 +89,7 @@ public class LeaderProposalTest extends JUnitSuite {
     propose(0, 1, Map.of(1, InSyncProposal.UNCHECKED));
     controller.expectMessageClass(AlterInSync.class);
     time.timePasses(Duration.ofSeconds(6));
-    replica.expectMessage(new InSyncAnswered(5, 1, Errors.REQUEST_TIMED_OUT));
+    replica.expectMessage(new InSyncResponded(5, 1, Errors.REQUEST_TIMED_OUT));
     propose(0, 1, Map.of(1, InSyncProposal.UNCHECKED));
     controller.expectMessageClass(AlterInSync.class);
   }
@@ -102,7 +102,7 @@ public class LeaderProposalTest extends JUnitSuite {
             replica.getRef()::tell));
   }
 
-  private static void answer(AlterInSync proposals, Errors... errors) {
+  private static void respond(AlterInSync proposals, Errors... errors) {
     proposals.replyTo().tell(new InSyncAltered(List.of(errors).stream().map(Outcome::of).toList()));
   }
 }

@@ -396,7 +396,7 @@ public class LeaderTierTest extends JUnitSuite {
         () -> {
           // The leader reports the gap until it lists the upload.
           OffsetRange gap = store.baseOffsets().contains(1L) ? null : new OffsetRange(1, 2);
-          var moved = new FollowerState.Answer(9, 0, null, false, -1, at9, gap);
+          var moved = new FollowerState.Response(9, 0, null, false, -1, at9, gap);
           replica.tell(
               new PartitionReplica.Fetched(
                   1,

@@ -26,7 +26,7 @@ import milena.broker.partition.PartitionReplica.Command;
 import milena.broker.partition.PartitionReplica.Delete;
 import milena.broker.partition.PartitionReplica.Reconfigure;
 import milena.broker.partition.PartitionReplica.Stopped;
-import milena.broker.partition.Replicas.Answer;
+import milena.broker.partition.Replicas.Response;
 import milena.common.OffsetAndEpoch;
 import milena.common.config.LogConfig;
 import milena.common.config.TestSettings;
@@ -52,10 +52,10 @@ public class PartitionReplicaTest extends ReplicaFixture {
   public void appendsAreVisibleWhenAnswered() throws IOException {
     ActorRef<Command> leader = node.leader(0, DEFAULT);
     for (int acks : new int[] {1, -1, 0}) {
-      Answer answer = node.append(leader, acks, node.batch("a" + acks, "b" + acks));
-      AppendResult result = answer.await();
+      Response response = node.append(leader, acks, node.batch("a" + acks, "b" + acks));
+      AppendResult result = response.await();
       assertEquals(Errors.NONE, result.error());
-      assertEquals(List.of("released", "completed"), answer.calls());
+      assertEquals(List.of("released", "completed"), response.calls());
       PartitionView view = node.view(0);
       assertTrue(view.leading());
       assertEquals(result.baseOffset() + 2, view.highWatermark());
@@ -86,7 +86,7 @@ public class PartitionReplicaTest extends ReplicaFixture {
         new PartitionReplica.Fetched(
             1,
             3,
-            new FollowerState.Answer(1, 0, new OffsetAndEpoch(1, 0), false),
+            new FollowerState.Response(1, 0, new OffsetAndEpoch(1, 0), false),
             ByteBuffer.allocate(0),
             new ResponseMemory(() -> {}),
             fetcher.ref()::tell));
@@ -125,12 +125,12 @@ public class PartitionReplicaTest extends ReplicaFixture {
               @Override
               public void stopped() {}
             });
-    List<Answer> answers = new ArrayList<>();
+    List<Response> responses = new ArrayList<>();
     for (int i = 0; i < 1000; i++) {
-      answers.add(node.append(leader, i % 3 - 1, node.batch("v" + i)));
+      responses.add(node.append(leader, i % 3 - 1, node.batch("v" + i)));
     }
     for (int i = 0; i < 1000; i++) {
-      assertEquals(i, answers.get(i).await().baseOffset());
+      assertEquals(i, responses.get(i).await().baseOffset());
     }
     assertEquals(1000, node.view(0).highWatermark());
     long last = 0;
@@ -142,7 +142,7 @@ public class PartitionReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  public void refusals() {
+  public void rejections() {
     LogConfig strict = TestSettings.topic(Map.of("max.message.bytes", 100));
     ActorRef<Command> leader = node.leader(0, strict);
     assertEquals(
@@ -152,10 +152,10 @@ public class PartitionReplicaTest extends ReplicaFixture {
     corrupt.put(65, (byte) 99);
     assertEquals(Errors.CORRUPT_MESSAGE, node.append(leader, 1, corrupt).await().error());
     ByteBuffer late = Replicas.batch(node.nowMs.get() + 4_000_000, "z");
-    AppendResult refused = node.append(leader, 1, late).await();
-    assertEquals(Errors.INVALID_TIMESTAMP, refused.error());
-    assertEquals(1, refused.recordErrors().size());
-    assertEquals(0, refused.recordErrors().get(0).index());
+    AppendResult rejected = node.append(leader, 1, late).await();
+    assertEquals(Errors.INVALID_TIMESTAMP, rejected.error());
+    assertEquals(1, rejected.recordErrors().size());
+    assertEquals(0, rejected.recordErrors().get(0).index());
     Duration wait = Duration.ofSeconds(30);
     assertEquals(Errors.NONE, node.append(leader, 1, node.batch("0"), 0, wait).await().error());
     assertEquals(
@@ -199,7 +199,7 @@ public class PartitionReplicaTest extends ReplicaFixture {
     assertTrue(node.view(0).awaited());
     handle.unwatch(reader);
 
-    Answer all = node.append(leader, -1, node.batch("for its producer"));
+    Response all = node.append(leader, -1, node.batch("for its producer"));
     node.append(leader, 1, node.batch("behind it")).await();
     assertTrue(node.view(0).awaited());
     leader.tell(new PartitionReplica.FollowerFetched(2, 0, 0, 4, 0));
@@ -236,7 +236,7 @@ public class PartitionReplicaTest extends ReplicaFixture {
         new AppendOrigin.Client(handle.view().log().guard(7, (short) 0, 0, true));
     assertEquals(Errors.NONE, node.append(leader, 1, batch, verified).await().error());
     ByteBuffer marker = new ControlRecord(true, 0).toBatch(7, (short) 1, node.nowMs.get());
-    Answer ended = node.append(leader, -1, marker, new AppendOrigin.Marker(2));
+    Response ended = node.append(leader, -1, marker, new AppendOrigin.Marker(2));
     leader.tell(new PartitionReplica.FollowerFetched(2, 0, 0, 1, 0));
     node.append(leader, 1, node.batch("after it")).await();
     assertEquals(1, handle.view().highWatermark());
@@ -247,7 +247,7 @@ public class PartitionReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  public void refusesAppendsWithTooFewInSync() {
+  public void rejectsAppendsWithTooFewInSync() {
     ActorRef<Command> replica = node.spawn(0);
     LogConfig two = TestSettings.topic(Map.of("min.insync.replicas", 2));
     replica.tell(become(Replicas.image(0, 0, 1, List.of(1, 2), 1), two));
@@ -268,11 +268,11 @@ public class PartitionReplicaTest extends ReplicaFixture {
     assertEquals(Errors.NONE, node.append(replica, 1, node.batch("a")).await().error());
     assertEquals(0, node.view(0).highWatermark());
     replica.tell(new Reconfigure(null));
-    Answer answer = node.append(replica, 1, node.batch("b"));
-    while (answer.await().error() == Errors.NOT_LEADER_OR_FOLLOWER) {
-      answer = node.append(replica, 1, node.batch("b"));
+    Response response = node.append(replica, 1, node.batch("b"));
+    while (response.await().error() == Errors.NOT_LEADER_OR_FOLLOWER) {
+      response = node.append(replica, 1, node.batch("b"));
     }
-    assertEquals(1, answer.await().baseOffset());
+    assertEquals(1, response.await().baseOffset());
     assertEquals(0, node.view(0).highWatermark());
     replica.tell(new PartitionReplica.FollowerFetched(2, 5, 0, 2, 0));
     assertEquals(2, node.append(replica, 1, node.batch("c")).await().baseOffset());
@@ -283,8 +283,8 @@ public class PartitionReplicaTest extends ReplicaFixture {
   public void reportsATimeoutWhenRecordsAreNotCommittedInTime() {
     ActorRef<Command> replica = node.spawn(0);
     replica.tell(become(Replicas.image(0, 0, 1, 1, 2), DEFAULT));
-    Answer inTime = node.append(replica, -1, node.batch("a"), -1, Duration.ofSeconds(60));
-    Answer late = node.append(replica, -1, node.batch("b"), -1, Duration.ofMillis(50));
+    Response inTime = node.append(replica, -1, node.batch("a"), -1, Duration.ofSeconds(60));
+    Response late = node.append(replica, -1, node.batch("b"), -1, Duration.ofMillis(50));
     assertEquals(Errors.REQUEST_TIMED_OUT, late.await().error());
     assertFalse(inTime.result.isDone());
     assertEquals(0, node.view(0).highWatermark());
@@ -297,7 +297,7 @@ public class PartitionReplicaTest extends ReplicaFixture {
   public void aDeposedLeaderFailsItsPendingAppends() {
     ActorRef<Command> replica = node.spawn(0);
     replica.tell(become(Replicas.image(0, 0, 1, 1, 2), DEFAULT));
-    Answer waiting = node.append(replica, -1, node.batch("a"));
+    Response waiting = node.append(replica, -1, node.batch("a"));
     replica.tell(become(Replicas.image(1, 1, 2, 1, 2), DEFAULT));
     assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, waiting.await().error());
     assertEquals(List.of("released", "completed"), waiting.calls());
@@ -307,12 +307,12 @@ public class PartitionReplicaTest extends ReplicaFixture {
   public void flushesEveryMessageIfAsked() {
     LogConfig flushed = TestSettings.topic(Map.of("flush.messages", 1));
     ActorRef<Command> leader = node.leader(0, flushed);
-    List<Answer> answers = new ArrayList<>();
+    List<Response> responses = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
-      answers.add(node.append(leader, i % 2 == 0 ? 1 : -1, node.batch("v" + i)));
+      responses.add(node.append(leader, i % 2 == 0 ? 1 : -1, node.batch("v" + i)));
     }
     for (int i = 0; i < 200; i++) {
-      assertEquals(i, answers.get(i).await().baseOffset());
+      assertEquals(i, responses.get(i).await().baseOffset());
       ReplicaHandle hosted = (ReplicaHandle) node.registry.find(Replicas.id(0));
       assertTrue(hosted.recoveryPoint > i);
     }
@@ -327,10 +327,10 @@ public class PartitionReplicaTest extends ReplicaFixture {
     var fetcher = node.kit.<FetcherCommand>createTestProbe();
     for (int offset = 0; offset < 50; offset++) {
       ByteBuffer batch = node.batch("v").putLong(0, offset).putInt(12, 1); // in leader epoch 1
-      var answer = new FollowerState.Answer(offset, 0, null, false);
+      var response = new FollowerState.Response(offset, 0, null, false);
       replica.tell(
           new PartitionReplica.Fetched(
-              1, offset, answer, batch, new ResponseMemory(() -> {}), fetcher.ref()::tell));
+              1, offset, response, batch, new ResponseMemory(() -> {}), fetcher.ref()::tell));
       assertEquals(offset + 1, fetcher.expectMessageClass(Position.class).offset());
       assertEquals(offset + 1, ((ReplicaHandle) node.registry.find(Replicas.id(0))).recoveryPoint);
     }
@@ -398,7 +398,7 @@ public class PartitionReplicaTest extends ReplicaFixture {
     for (int i = 0; i < 2; i++) {
       node.blocking.execute(() -> awaitQuietly(disk));
     }
-    Answer answer = node.append(leader, 1, node.batch("a"));
+    Response response = node.append(leader, 1, node.batch("a"));
     node.kit
         .createTestProbe()
         .awaitAssert(
@@ -408,7 +408,7 @@ public class PartitionReplicaTest extends ReplicaFixture {
             });
     var probe = node.kit.<Stopped>createTestProbe();
     leader.tell(new Delete(false, probe.getRef()::tell));
-    assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, answer.await().error());
+    assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, response.await().error());
     assertTrue(Files.exists(node.directory.path().resolve("t-0")));
     disk.countDown();
     assertTrue(probe.receiveMessage().safe());
@@ -416,9 +416,9 @@ public class PartitionReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  public void appendsThatComeAfterTheEndAreRefused() {
+  public void appendsThatComeAfterTheEndAreRejected() {
     ActorRef<DeadLetter> late = node.kit.spawn(LateAppends.create());
-    Answer subscribed = new Answer();
+    Response subscribed = new Response();
     akka.actor.ActorRef any = Adapter.toClassic(late);
     late.tell(
         new DeadLetter(
@@ -428,9 +428,9 @@ public class PartitionReplicaTest extends ReplicaFixture {
     subscribed.await();
     ActorRef<Command> leader = node.leader(0, DEFAULT);
     leader.tell(new Delete(false, node.kit.system().ignoreRef()::tell));
-    Answer answer = node.append(leader, 1, node.batch("a"));
-    assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, answer.await().error());
-    assertEquals(List.of("released", "completed"), answer.calls());
+    Response response = node.append(leader, 1, node.batch("a"));
+    assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, response.await().error());
+    assertEquals(List.of("released", "completed"), response.calls());
   }
 
   @Test
@@ -446,16 +446,16 @@ public class PartitionReplicaTest extends ReplicaFixture {
     List<String> expected = new ArrayList<>();
     ActorRef<Command> leader = node.leader(0, small);
     for (int round = 0; round < 30; round++) {
-      List<Answer> answers = new ArrayList<>();
+      List<Response> responses = new ArrayList<>();
       for (int i = random.nextInt(40); i > 0; i--) {
         String[] values = new String[1 + random.nextInt(4)];
         for (int v = 0; v < values.length; v++) {
           values[v] = "v" + (expected.size() + v) + "x".repeat(random.nextInt(50));
         }
         expected.addAll(List.of(values));
-        answers.add(node.append(leader, random.nextBoolean() ? 1 : -1, node.batch(values)));
+        responses.add(node.append(leader, random.nextBoolean() ? 1 : -1, node.batch(values)));
       }
-      answers.forEach(answer -> assertEquals(Errors.NONE, answer.await().error()));
+      responses.forEach(response -> assertEquals(Errors.NONE, response.await().error()));
       if (random.nextInt(4) == 0) {
         node.stop(leader, random.nextBoolean());
         leader = node.leader(0, small);

@@ -14,7 +14,7 @@ import milena.broker.partition.PartitionReplica.AppendResult;
 import milena.broker.partition.PartitionReplica.Command;
 import milena.broker.partition.PartitionReplica.Reconfigure;
 import milena.broker.partition.PartitionReplica.Tick;
-import milena.broker.partition.Replicas.Answer;
+import milena.broker.partition.Replicas.Response;
 import milena.common.config.LogConfig;
 import milena.common.config.TestSettings;
 import milena.log.disk.BootMark;
@@ -36,9 +36,9 @@ public class ReplicaFailureTest extends ReplicaFixture {
     // The next segment is on a device that is always full.
     Files.createSymbolicLink(
         node.directory.path().resolve("t-0/00000000000000000001.log"), Path.of("/dev/full"));
-    Answer answer = node.append(leader, 1, node.batch("x".repeat(900)));
-    assertEquals(Errors.KAFKA_STORAGE_ERROR, answer.await().error());
-    assertEquals(List.of("released", "completed"), answer.calls());
+    Response response = node.append(leader, 1, node.batch("x".repeat(900)));
+    assertEquals(Errors.KAFKA_STORAGE_ERROR, response.await().error());
+    assertEquals(List.of("released", "completed"), response.calls());
     assertEquals(
         Errors.KAFKA_STORAGE_ERROR, node.append(leader, 1, node.batch("y")).await().error());
     assertTrue(node.view(0).offline());
@@ -84,8 +84,8 @@ public class ReplicaFailureTest extends ReplicaFixture {
   @Test
   public void aFailingListenerAffectsNoOtherAppend() throws IOException {
     ActorRef<Command> leader = node.leader(0, DEFAULT);
-    Answer broken =
-        new Answer() {
+    Response broken =
+        new Response() {
           @Override
           public void completed(AppendResult completed) {
             super.completed(completed);

@@ -42,7 +42,7 @@ public class ReplicaGaugesTest extends JUnitSuite {
   }
 
   @Test
-  public void refusedBatchesAreCountedByTheirFlaw() {
+  public void rejectedBatchesAreCountedByTheirFlaw() {
     ActorRef<Command> leader =
         node.leader(0, TestSettings.topic(Map.of("cleanup.policy", "compact")));
     ByteBuffer old = node.batch("a");
@@ -86,7 +86,7 @@ public class ReplicaGaugesTest extends JUnitSuite {
         new PartitionReplica.Fetched(
             0,
             0,
-            new FollowerState.Answer(5, 0, null, false),
+            new FollowerState.Response(5, 0, null, false),
             node.batch("a", "b"),
             new ResponseMemory(() -> {}),
             fetcher.ref()::tell));

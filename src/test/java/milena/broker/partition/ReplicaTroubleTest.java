@@ -128,7 +128,7 @@ public class ReplicaTroubleTest extends JUnitSuite {
   }
 
   @Test
-  public void aReplicaWhoseFolderIsGoneLeadsNoMoreAndComesBackAsAFollower() throws IOException {
+  public void aReplicaWhoseDirectoryIsGoneLeadsNoMoreAndComesBackAsAFollower() throws IOException {
     ActorRef<Command> leader = leaderWithSegments(1);
     ActorRef<Command> neighbour = node.leader(1, LogConfig.DEFAULT);
     Files.move(partition, folder.getRoot().toPath().resolve("gone"));
@@ -177,7 +177,7 @@ public class ReplicaTroubleTest extends JUnitSuite {
   }
 
   @Test
-  public void aReplicaWhoseFolderIsGoneCanBeDeleted() throws IOException {
+  public void aReplicaWhoseDirectoryIsGoneCanBeDeleted() throws IOException {
     ActorRef<Command> leader = node.leader(0, LogConfig.DEFAULT);
     Files.move(partition, folder.getRoot().toPath().resolve("gone"));
     var probe = node.kit.<Stopped>createTestProbe();
@@ -239,7 +239,7 @@ public class ReplicaTroubleTest extends JUnitSuite {
     }
   }
 
-  private Replicas.Answer append(ActorRef<Command> leader, String value) {
+  private Replicas.Response append(ActorRef<Command> leader, String value) {
     byte[] key = ("" + node.view(0).log().logEndOffset()).getBytes();
     ByteBuffer batch =
         new BatchBuilder(Compression.NONE).append(node.nowMs.get(), key, value.getBytes()).build();

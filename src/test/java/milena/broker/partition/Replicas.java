@@ -146,11 +146,11 @@ public final class Replicas implements AutoCloseable {
     return batch(nowMs.get(), values);
   }
 
-  public Answer append(ActorRef<Command> replica, int acks, ByteBuffer records) {
+  public Response append(ActorRef<Command> replica, int acks, ByteBuffer records) {
     return append(replica, acks, records, -1, Duration.ofSeconds(30));
   }
 
-  public Answer append(
+  public Response append(
       ActorRef<Command> replica,
       int acks,
       ByteBuffer records,
@@ -159,19 +159,19 @@ public final class Replicas implements AutoCloseable {
     return append(replica, acks, records, AppendOrigin.CLIENT, requiredEpoch, timeout);
   }
 
-  public Answer append(
+  public Response append(
       ActorRef<Command> replica, int acks, ByteBuffer records, AppendOrigin origin) {
     return append(replica, acks, records, origin, -1, Duration.ofSeconds(30));
   }
 
-  private static Answer append(
+  private static Response append(
       ActorRef<Command> replica,
       int acks,
       ByteBuffer records,
       AppendOrigin origin,
       int requiredEpoch,
       Duration timeout) {
-    Answer answer = new Answer();
+    Response response = new Response();
     replica.tell(
         new Append(
             records,
@@ -179,8 +179,8 @@ public final class Replicas implements AutoCloseable {
             origin,
             requiredEpoch,
             System.nanoTime() + timeout.toNanos(),
-            answer));
-    return answer;
+            response));
+    return response;
   }
 
   @Override
@@ -191,7 +191,7 @@ public final class Replicas implements AutoCloseable {
   }
 
   /** The result of one append. */
-  public static class Answer implements AppendListener {
+  public static class Response implements AppendListener {
     final CompletableFuture<AppendResult> result = new CompletableFuture<>();
     final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
 

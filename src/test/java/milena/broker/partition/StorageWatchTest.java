@@ -55,7 +55,7 @@ public class StorageWatchTest extends JUnitSuite {
 
   private List<Problem> afterTheNextScan() {
     for (int round = 0; round < 40; round++) {
-      watch.look(ClusterImage.EMPTY, node.nowMs.get());
+      watch.check(ClusterImage.EMPTY, node.nowMs.get());
     }
     return problems.all();
   }

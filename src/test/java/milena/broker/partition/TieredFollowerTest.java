@@ -24,7 +24,7 @@ import milena.common.config.LogConfig;
 import milena.log.TieredHistory;
 import milena.log.TieredLog;
 import milena.log.disk.LogFiles;
-import milena.replication.FollowerState.Answer;
+import milena.replication.FollowerState.Response;
 import milena.testing.ShownMetrics;
 import org.junit.After;
 import org.junit.Before;
@@ -144,7 +144,7 @@ public class TieredFollowerTest extends JUnitSuite {
   @Test
   public void discardsItsLogAfterAListing() throws IOException {
     follow(TIERED);
-    hear(new Answer(410, 0, null, false, 400, at400, null));
+    hear(new Response(410, 0, null, false, 400, at400, null));
     assertEquals("0 400 400", extent());
     assertEquals(0, setAsideCount());
   }
@@ -170,16 +170,16 @@ public class TieredFollowerTest extends JUnitSuite {
     assertEquals(errors, shown.get(name + "errors_total").longValue());
   }
 
-  private static Answer told(long tieredEnd) {
-    return new Answer(250, 0, null, false, tieredEnd, null, null);
+  private static Response told(long tieredEnd) {
+    return new Response(250, 0, null, false, tieredEnd, null, null);
   }
 
-  private static Answer startingAt(long logStart) {
-    return new Answer(250, logStart, null, false);
+  private static Response startingAt(long logStart) {
+    return new Response(250, logStart, null, false);
   }
 
-  private Answer moved() {
-    return new Answer(410, 0, null, false, -1, at400, null);
+  private Response moved() {
+    return new Response(410, 0, null, false, -1, at400, null);
   }
 
   private void follow(LogConfig config) {
@@ -189,18 +189,18 @@ public class TieredFollowerTest extends JUnitSuite {
             "t", Replicas.image(epoch, epoch, 2, 1, 2), config, node.directory, false));
   }
 
-  private FetcherCommand hear(Answer answer) {
+  private FetcherCommand hear(Response response) {
     ResponseMemory memory = new ResponseMemory(() -> {});
     replica.tell(
-        new Fetched(epoch, 250, answer, ByteBuffer.allocate(0), memory, fetcher.ref()::tell));
+        new Fetched(epoch, 250, response, ByteBuffer.allocate(0), memory, fetcher.ref()::tell));
     return fetcher.receiveMessage();
   }
 
   /** After the replica has handled all earlier messages. */
   private String extent() {
-    DescribeFollowers question = new DescribeFollowers(new CompletableFuture<>());
-    replica.tell(question);
-    question.answer().join();
+    DescribeFollowers request = new DescribeFollowers(new CompletableFuture<>());
+    replica.tell(request);
+    request.response().join();
     return TieredLog.extent(node.view(0).log());
   }
 }

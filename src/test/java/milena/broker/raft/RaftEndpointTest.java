@@ -118,8 +118,8 @@ public class RaftEndpointTest extends JUnitSuite {
   public void aControllerOfAnotherClusterChangesNothing() throws Exception {
     for (RaftRpc.Kind kind : RaftRpc.Kind.values()) {
       endpoint.tell(new RaftEndpoint.Call(kind, new byte[] {1}, leader.getRef(), "theirs", null));
-      String refusal = leader.receiveMessage().failure();
-      assertTrue(refusal, refusal.contains("cluster ours"));
+      String rejection = leader.receiveMessage().failure();
+      assertTrue(rejection, rejection.contains("cluster ours"));
     }
     assertTrue(begun.isEmpty());
     disk.release(2);

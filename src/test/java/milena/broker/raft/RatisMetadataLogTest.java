@@ -161,7 +161,7 @@ public class RatisMetadataLogTest extends JUnitSuite {
   }
 
   @Test
-  public void writesOfAnotherTermOrWithAGapAreRefused() throws Exception {
+  public void writesOfAnotherTermOrWithAGapAreRejected() throws Exception {
     RatisMetadataLog log = open();
     long term = term();
     append(log, term, 1, new ClusterNamed("one"));
@@ -228,7 +228,7 @@ public class RatisMetadataLogTest extends JUnitSuite {
   }
 
   @Test
-  public void damageInTheMiddleIsNotCutButRefused() throws Exception {
+  public void damageInTheMiddleIsNotCutButRejected() throws Exception {
     RatisMetadataLog log = open();
     long term = term();
     append(log, term, 1, new ClusterNamed("one"));
@@ -238,8 +238,8 @@ public class RatisMetadataLogTest extends JUnitSuite {
     try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
       channel.write(java.nio.ByteBuffer.wrap(new byte[] {0x55, 0x55}), 14);
     }
-    IOException refusal = Assert.assertThrows(IOException.class, this::open);
-    assertTrue(refusal.getMessage(), refusal.getMessage().contains("damaged"));
+    IOException rejection = Assert.assertThrows(IOException.class, this::open);
+    assertTrue(rejection.getMessage(), rejection.getMessage().contains("damaged"));
   }
 
   @Test

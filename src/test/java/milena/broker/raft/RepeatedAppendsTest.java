@@ -35,7 +35,7 @@ public class RepeatedAppendsTest extends JUnitSuite {
   private static final int ENTRIES = 300;
   private static final int COPIES = 3;
   private static final long TERM = 5;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final RaftGroupId GROUP =
       RaftGroupId.valueOf(UUID.fromString("6d696c65-6e61-4d65-a461-646174610001"));
 
@@ -98,9 +98,9 @@ public class RepeatedAppendsTest extends JUnitSuite {
         send(index - 1, givenUp.getRef());
       }
       send(index, awaited.getRef());
-      RaftEndpoint.Answer answer = awaited.receiveMessage(PATIENCE);
-      assertNull("entry " + index + " was refused", answer.failure());
-      AppendEntriesReplyProto reply = AppendEntriesReplyProto.parseFrom(answer.reply());
+      RaftEndpoint.Answer response = awaited.receiveMessage(TIMEOUT);
+      assertNull("entry " + index + " was refused", response.failure());
+      AppendEntriesReplyProto reply = AppendEntriesReplyProto.parseFrom(response.reply());
       assertEquals("entry " + index, AppendResult.SUCCESS, reply.getResult());
     }
   }

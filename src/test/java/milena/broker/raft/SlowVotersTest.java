@@ -16,7 +16,7 @@ public class SlowVotersTest extends JUnitSuite {
   @Rule public final TestVoters voters = new TestVoters(500, Duration.ofMillis(1_200));
 
   @Test
-  public void anAnswerCountsThoughItComesAfterTheRoundThatAskedForIt() throws Exception {
+  public void aResponseCountsThoughItComesAfterTheRoundThatAskedForIt() throws Exception {
     voters.startNewCluster();
     Leading leader = voters.leader();
     voters.append(leader, 1, new ClusterNamed("slow"));

@@ -33,7 +33,7 @@ import org.junit.rules.TemporaryFolder;
 public final class TestVoters extends ExternalResource {
   public static final List<Integer> IDS = List.of(1, 2, 3);
 
-  private static final int PATIENCE_SECONDS = 180;
+  private static final int TIMEOUT_SECONDS = 180;
 
   private final int electionTimeoutMs;
   private final Way way;
@@ -74,10 +74,10 @@ public final class TestVoters extends ExternalResource {
   /**
    * Voters that are slow at first, as on a busy machine.
    *
-   * @param firstAnswer the delay of each voter's first answer to a candidate
+   * @param firstResponse the delay of each voter's first answer to a candidate
    */
-  public TestVoters(int electionTimeoutMs, Duration firstAnswer) {
-    this(electionTimeoutMs, new OneSystem(firstAnswer));
+  public TestVoters(int electionTimeoutMs, Duration firstResponse) {
+    this(electionTimeoutMs, new OneSystem(firstResponse));
   }
 
   /** Delays each AppendEntries request from now on, if the voters were created as slow ones. */
@@ -164,7 +164,7 @@ public final class TestVoters extends ExternalResource {
 
   /** Returns the next elected voter, or the one elected since the last call. */
   public Leading leader() throws InterruptedException {
-    Leading leading = leads.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    Leading leading = leads.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     assertTrue("there is no leader", leading != null);
     return leading;
   }
@@ -184,7 +184,7 @@ public final class TestVoters extends ExternalResource {
     log(leader.id())
         .append(leader.term(), sequence, List.of(event))
         .toCompletableFuture()
-        .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   /** Returns a voter's image once it has an event. */
@@ -206,7 +206,7 @@ public final class TestVoters extends ExternalResource {
             });
     ClusterImage image = ClusterImage.EMPTY;
     while (image.lastSequence() < sequence) {
-      image = images.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      image = images.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       assertTrue("Voter " + id + " never reaches event " + sequence, image != null);
     }
     return image;
@@ -214,7 +214,7 @@ public final class TestVoters extends ExternalResource {
 
   /** Waits until a voter has a later term, even one that it can't write. */
   public void awaitTermAfter(int id, long term) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     while (log(id).quorum().term() <= term) {
       assertTrue("Voter " + id + " stays in term " + term, System.nanoTime() - deadline < 0);
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
@@ -229,11 +229,11 @@ public final class TestVoters extends ExternalResource {
   private static final class OneSystem implements Way {
     private final ActorTestKit kit = ActorTestKit.create("voters", ConfigFactory.load());
     private final Map<String, ActorRef<RaftEndpoint.Call>> endpoints = new ConcurrentHashMap<>();
-    private final Duration firstAnswer;
+    private final Duration firstResponse;
     private volatile Duration appendDelay = Duration.ZERO;
 
-    OneSystem(Duration firstAnswer) {
-      this.firstAnswer = firstAnswer;
+    OneSystem(Duration firstResponse) {
+      this.firstResponse = firstResponse;
     }
 
     @Override
@@ -250,7 +250,7 @@ public final class TestVoters extends ExternalResource {
     public void open(int id, RatisMetadataLog log) {
       ActorRef<RaftEndpoint.Call> endpoint = kit.spawn(RaftEndpoint.create(log, Optional::empty));
       endpoints.put(
-          Integer.toString(id), firstAnswer.isZero() ? endpoint : kit.spawn(late(endpoint)));
+          Integer.toString(id), firstResponse.isZero() ? endpoint : kit.spawn(late(endpoint)));
     }
 
     /** Delays pre-vote and AppendEntries requests. */
@@ -259,7 +259,7 @@ public final class TestVoters extends ExternalResource {
           (context, call) -> {
             if (call.kind() == RaftRpc.Kind.REQUEST_VOTE
                 && RequestVoteRequestProto.parseFrom(call.request()).getPreVote()) {
-              context.scheduleOnce(firstAnswer, endpoint, call);
+              context.scheduleOnce(firstResponse, endpoint, call);
             } else if (call.kind() == RaftRpc.Kind.APPEND_ENTRIES && !appendDelay.isZero()) {
               context.scheduleOnce(appendDelay, endpoint, call);
             } else {

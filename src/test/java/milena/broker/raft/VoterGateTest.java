@@ -22,20 +22,20 @@ public class VoterGateTest extends JUnitSuite {
   }
 
   /** A vote request that waits for the voter to open. */
-  private static Thread hold(VoterGate gate, AtomicReference<Exception> refusal)
+  private static Thread hold(VoterGate gate, AtomicReference<Exception> rejection)
       throws InterruptedException {
     Thread caller =
         new Thread(
             () -> {
               try {
-                gate.requireMayAnswer(Kind.REQUEST_VOTE, new byte[0]);
+                gate.requireMayRespond(Kind.REQUEST_VOTE, new byte[0]);
               } catch (IOException e) {
-                refusal.set(e);
+                rejection.set(e);
               }
             });
     caller.start();
     while (caller.getState() != Thread.State.TIMED_WAITING) {
-      assertTrue("the request did not wait: " + refusal, caller.isAlive());
+      assertTrue("the request did not wait: " + rejection, caller.isAlive());
       Thread.onSpinWait();
     }
     return caller;
@@ -44,36 +44,36 @@ public class VoterGateTest extends JUnitSuite {
   @Test
   public void aRequestForAVoteIsAnsweredWhenTheGateOpens() throws Exception {
     VoterGate gate = gate(Duration.ofHours(1));
-    AtomicReference<Exception> refusal = new AtomicReference<>();
-    Thread caller = hold(gate, refusal);
+    AtomicReference<Exception> rejection = new AtomicReference<>();
+    Thread caller = hold(gate, rejection);
     gate.vote();
     caller.join();
-    assertNull(refusal.get());
+    assertNull(rejection.get());
   }
 
   @Test
-  public void aRequestForAVoteIsRefusedWhenTheGateOpensToLearnOnly() throws Exception {
+  public void aRequestForAVoteIsRejectedWhenTheGateOpensToLearnOnly() throws Exception {
     VoterGate gate = gate(Duration.ofHours(1));
-    AtomicReference<Exception> refusal = new AtomicReference<>();
-    Thread caller = hold(gate, refusal);
+    AtomicReference<Exception> rejection = new AtomicReference<>();
+    Thread caller = hold(gate, rejection);
     gate.learn();
     caller.join();
-    assertTrue(refusal.get().getMessage().contains("may not take part yet"));
+    assertTrue(rejection.get().getMessage().contains("may not take part yet"));
   }
 
   @Test
-  public void aRequestForAVoteIsRefusedWhenTheGateStaysShut() throws Exception {
+  public void aRequestForAVoteIsRejectedWhenTheGateStaysShut() throws Exception {
     VoterGate gate = gate(Duration.ofMillis(1));
     Assert.assertThrows(
-        IOException.class, () -> gate.requireMayAnswer(Kind.REQUEST_VOTE, new byte[0]));
+        IOException.class, () -> gate.requireMayRespond(Kind.REQUEST_VOTE, new byte[0]));
   }
 
   @Test
-  public void whatALeaderSendsIsRefusedAtOnce() throws Exception {
+  public void whatALeaderSendsIsRejectedAtOnce() throws Exception {
     VoterGate gate = gate(Duration.ofHours(1));
     Assert.assertThrows(
-        IOException.class, () -> gate.requireMayAnswer(Kind.APPEND_ENTRIES, new byte[0]));
+        IOException.class, () -> gate.requireMayRespond(Kind.APPEND_ENTRIES, new byte[0]));
     Assert.assertThrows(
-        IOException.class, () -> gate.requireMayAnswer(Kind.INSTALL_SNAPSHOT, new byte[0]));
+        IOException.class, () -> gate.requireMayRespond(Kind.INSTALL_SNAPSHOT, new byte[0]));
   }
 }

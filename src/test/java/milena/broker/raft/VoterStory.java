@@ -28,7 +28,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
  */
 public final class VoterStory {
   private static final int NO_ELECTIONS_MS = 600_000;
-  private static final int PATIENCE_SECONDS = 60;
+  private static final int TIMEOUT_SECONDS = 60;
 
   private final Disk disk;
   private RatisMetadataLog voter;
@@ -58,7 +58,7 @@ public final class VoterStory {
         long sequence = log.image().lastSequence() + 1;
         log.append(term, sequence, List.of(new ProducerIdsAllocated(1000 * sequence)))
             .toCompletableFuture()
-            .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         disk.promise(
             "run " + run,
             root -> {
@@ -99,7 +99,7 @@ public final class VoterStory {
             new RaftSettings(1, TestVoters.IDS, disk.root(), 200), followers, e -> {});
     try {
       log.vote();
-      announced.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      announced.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } finally {
       log.abandon();
     }
@@ -268,6 +268,6 @@ public final class VoterStory {
           @Override
           public void onLeadershipLost() {}
         });
-    return done.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    return done.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 }

@@ -229,9 +229,9 @@ public class CachedReadsTest extends JUnitSuite {
   }
 
   @Test
-  public void aStartEmptiesTheFolderAndOnlyALoadMakesIt() throws IOException {
+  public void aStartEmptiesTheDirectoryAndOnlyALoadMakesIt() throws IOException {
     stored(1, 100, 10).start();
-    assertFalse(Files.exists(replica.cacheFolder()));
+    assertFalse(Files.exists(replica.cacheDirectory()));
     replica.read(0, 1);
     assertEquals(1, replica.cachedFiles().size());
     assertEquals(List.of(), replica.start().cachedFiles());
@@ -314,11 +314,11 @@ public class CachedReadsTest extends JUnitSuite {
   @Test
   public void aDiskThatTakesNoPieceIsAProblemAndNoError() throws IOException {
     stored(1, 100, 10).start();
-    Files.createFile(replica.cacheFolder());
+    Files.createFile(replica.cacheDirectory());
     Assert.assertThrows(NotLoadedException.class, () -> replica.read(0, MIB));
     assertTrue(replica.problems.own().get(0).text().startsWith("Broker 0 can't cache records"));
 
-    Files.delete(replica.cacheFolder());
+    Files.delete(replica.cacheDirectory());
     replica.nowMs += 1_000;
     assertEquals(100, replica.read(0, MIB).size());
     assertEquals(List.of(), replica.problems.own());

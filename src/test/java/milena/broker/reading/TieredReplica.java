@@ -284,12 +284,12 @@ public final class TieredReplica implements AutoCloseable {
     return offsets;
   }
 
-  public Path cacheFolder() {
+  public Path cacheDirectory() {
     return root.resolve("tier-cache");
   }
 
   public List<Path> cachedFiles() throws IOException {
-    try (Stream<Path> files = Files.list(cacheFolder())) {
+    try (Stream<Path> files = Files.list(cacheDirectory())) {
       return files.toList();
     }
   }

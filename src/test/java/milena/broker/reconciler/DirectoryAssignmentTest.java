@@ -21,7 +21,7 @@ import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
 public class DirectoryAssignmentTest extends JUnitSuite {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final TopicIdPartition FIRST = new TopicIdPartition(new Uuid(7, 7), 0);
   private static final TopicIdPartition SECOND = new TopicIdPartition(new Uuid(7, 7), 1);
   private static final Uuid OLD = new Uuid(1, 1);
@@ -44,8 +44,8 @@ public class DirectoryAssignmentTest extends JUnitSuite {
   @Test
   public void repeatsAnAssignmentUntilAControllerHasAnswered() {
     sender.tell(new DirectoryAssignment(FIRST, OLD));
-    answer(expect(FIRST, OLD), Errors.NOT_CONTROLLER);
-    answer(expect(FIRST, OLD), Errors.UNKNOWN_TOPIC_ID);
+    respond(expect(FIRST, OLD), Errors.NOT_CONTROLLER);
+    respond(expect(FIRST, OLD), Errors.UNKNOWN_TOPIC_ID);
     sender.tell(new DirectoryAssignment(SECOND, OLD));
     expect(SECOND, OLD);
   }
@@ -55,17 +55,17 @@ public class DirectoryAssignmentTest extends JUnitSuite {
     sender.tell(new DirectoryAssignment(FIRST, OLD));
     AssignReplicas first = expect(FIRST, OLD);
     sender.tell(new DirectoryAssignment(FIRST, NEW));
-    answer(first, Errors.REQUEST_TIMED_OUT);
+    respond(first, Errors.REQUEST_TIMED_OUT);
     expect(FIRST, NEW);
   }
 
   private AssignReplicas expect(TopicIdPartition id, Uuid directory) {
-    AssignReplicas command = controller.expectMessageClass(AssignReplicas.class, PATIENCE);
+    AssignReplicas command = controller.expectMessageClass(AssignReplicas.class, TIMEOUT);
     assertEquals(List.of(new AssignedReplica(id, directory)), command.replicas());
     return command;
   }
 
-  private static void answer(AssignReplicas command, Errors error) {
+  private static void respond(AssignReplicas command, Errors error) {
     command.replyTo().tell(new ReplicasAssigned(List.of(Outcome.of(error))));
   }
 }

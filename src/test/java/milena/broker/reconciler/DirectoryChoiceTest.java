@@ -57,15 +57,15 @@ public class DirectoryChoiceTest extends JUnitSuite {
 
   /** Both have it after a disk fails while the moved replica is deleted there. */
   @Test
-  public void usesTheDirectoryThatTheControllerKnowsAndSetsTheOtherFolderAside()
+  public void usesTheDirectoryThatTheControllerKnowsAndSetsTheOtherDirectoryAside()
       throws IOException {
     hold(first, TOPIC);
     hold(second, TOPIC);
     assertEquals(Optional.of(SECOND), choice(bothDirectories(), SECOND));
-    assertEquals(List.of("stray"), folders(first));
+    assertEquals(List.of("stray"), directories(first));
     hold(first, TOPIC);
     assertEquals(Optional.of(FIRST), choice(bothDirectories(), FIRST));
-    assertEquals(List.of("stray"), folders(second));
+    assertEquals(List.of("stray"), directories(second));
   }
 
   @Test
@@ -87,36 +87,36 @@ public class DirectoryChoiceTest extends JUnitSuite {
     hold(first, new Uuid(8, 8));
     hold(second, TOPIC);
     assertEquals(Optional.of(SECOND), choice(bothDirectories(), FIRST));
-    assertEquals(List.of(), folders(first));
+    assertEquals(List.of(), directories(first));
   }
 
   @Test
-  public void keepsTheFoldersOfUnknownTopicsIfTheMetadataWereLost() throws IOException {
+  public void keepsTheDirectoriesOfUnknownTopicsIfTheMetadataWereLost() throws IOException {
     hold(first, new Uuid(8, 8));
     choice(bothDirectories(), FIRST);
-    assertEquals(List.of("stray"), folders(first));
+    assertEquals(List.of("stray"), directories(first));
   }
 
   @Test
-  public void setsAFolderWithoutATopicIdAside() throws IOException {
+  public void setsADirectoryWithoutATopicIdAside() throws IOException {
     Files.createDirectory(first.path().resolve("t-0"));
     choice(bothDirectories(), FIRST);
-    assertEquals(List.of("stray"), folders(first));
+    assertEquals(List.of("stray"), directories(first));
   }
 
   @Test
-  public void keepsAFolderWhoseTopicIdALossOfPowerHasTorn() throws IOException {
+  public void keepsADirectoryWhoseTopicIdALossOfPowerHasTorn() throws IOException {
     tear(second);
     assertEquals(Optional.of(SECOND), choice(bothDirectories(), SECOND));
     assertEquals(TOPIC, second.topicIdOf(new TopicPartition("t", 0)));
   }
 
   @Test
-  public void prefersAFolderWithItsTopicIdToATornOne() throws IOException {
+  public void prefersADirectoryWithItsTopicIdToATornOne() throws IOException {
     tear(first);
     hold(second, TOPIC);
     assertEquals(Optional.of(SECOND), choice(bothDirectories(), FIRST));
-    assertEquals(List.of("stray"), folders(first));
+    assertEquals(List.of("stray"), directories(first));
   }
 
   @Test
@@ -125,7 +125,7 @@ public class DirectoryChoiceTest extends JUnitSuite {
     hold(second, TOPIC);
     addRecord(second.path().resolve("t-0"));
     assertEquals(Optional.of(SECOND), choice(bothDirectories(), FIRST));
-    assertEquals(List.of("stray"), folders(first));
+    assertEquals(List.of("stray"), directories(first));
   }
 
   @Test
@@ -140,7 +140,7 @@ public class DirectoryChoiceTest extends JUnitSuite {
     hold(second, TOPIC);
     Files.move(second.path().resolve("t-0"), second.path().resolve("t-0.abc-future"));
     choice(bothDirectories(), FIRST);
-    assertEquals(List.of("stray"), folders(second));
+    assertEquals(List.of("stray"), directories(second));
   }
 
   @Test
@@ -165,7 +165,7 @@ public class DirectoryChoiceTest extends JUnitSuite {
     Path log = Files.move(first.path().resolve("t-0"), first.path().resolve("u-0"));
     Files.writeString(log.resolve("leader-epoch-checkpoint"), "0\n1\n" + leaderEpoch + " 0\n");
     choice(bothDirectories(), FIRST);
-    return folders(first);
+    return directories(first);
   }
 
   private static void addRecord(Path log) throws IOException {
@@ -187,7 +187,7 @@ public class DirectoryChoiceTest extends JUnitSuite {
   }
 
   /** What stands after the last dash in the names of its folders. */
-  private static List<String> folders(LogDirectory directory) throws IOException {
+  private static List<String> directories(LogDirectory directory) throws IOException {
     try (Stream<Path> files = Files.list(directory.path())) {
       return files
           .filter(Files::isDirectory)

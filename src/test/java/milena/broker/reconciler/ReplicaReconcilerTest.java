@@ -173,8 +173,8 @@ public class ReplicaReconcilerTest extends JUnitSuite {
               assertEquals(1, node.registry.all().size());
               return null;
             });
-    Replicas.Answer answer = node.append(actors.get(last), 1, node.batch("a"));
-    assertEquals(0, answer.await().baseOffset());
+    Replicas.Response response = node.append(actors.get(last), 1, node.batch("a"));
+    assertEquals(0, response.await().baseOffset());
   }
 
   @Test

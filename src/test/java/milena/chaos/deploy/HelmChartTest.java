@@ -191,7 +191,7 @@ public class HelmChartTest extends JUnitSuite {
   }
 
   @Test
-  public void aMissingExternalNameIsRefused() {
+  public void aMissingExternalNameIsRejected() {
     Assert.assertThrows(
         RuntimeException.class,
         () -> HelmChart.render("listeners: {external: {enabled: true, hosts: ['a:1']}}"));

@@ -96,7 +96,8 @@ public class KubernetesIT extends JUnitSuite {
               () ->
                   client
                       .sendAsync(ready, BodyHandlers.discarding())
-                      .handle((answer, failure) -> failure == null && answer.statusCode() == 200)
+                      .handle(
+                          (response, failure) -> failure == null && response.statusCode() == 200)
                       .join()));
     }
 

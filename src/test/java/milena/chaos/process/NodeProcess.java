@@ -34,8 +34,8 @@ public final class NodeProcess {
   }
 
   /** The next start runs the release in this folder, with its {@code bin} and its jars. */
-  public void use(Path folder) {
-    release = folder;
+  public void use(Path directory) {
+    release = directory;
   }
 
   public void start() {

@@ -96,79 +96,80 @@ public class BrokerConfigTest extends JUnitSuite {
 
   @Test
   public void errorsAreOneLine() {
-    refused("process.roles is not given: ", "process.roles");
-    refused("node.id is not given: ", "node.id");
-    refused("node.id: Invalid value -1", "node.id=-1");
-    refused("node.id: broker.id is 7, node.id is 1", "broker.id=7");
-    refused("controller.listener.names: a controller must have", "controller.listener.names=X");
-    refused("controller.listener.names: a node that is only a broker", "process.roles=broker");
-    refused("listeners: a node that is only a controller", "process.roles=controller");
-    refused(
+    rejected("process.roles is not given: ", "process.roles");
+    rejected("node.id is not given: ", "node.id");
+    rejected("node.id: Invalid value -1", "node.id=-1");
+    rejected("node.id: broker.id is 7, node.id is 1", "broker.id=7");
+    rejected("controller.listener.names: a controller must have", "controller.listener.names=X");
+    rejected("controller.listener.names: a node that is only a broker", "process.roles=broker");
+    rejected("listeners: a node that is only a controller", "process.roles=controller");
+    rejected(
         "advertised.listeners: PLAINTEXT://0.0.0.0:9092 is not a routable address",
         "advertised.listeners=PLAINTEXT://0.0.0.0:9092");
-    refused(
+    rejected(
         "advertised.listeners: OTHER is not among",
         "listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,OTHER:PLAINTEXT",
         "advertised.listeners=OTHER://a:1");
-    refused(
+    rejected(
         "advertised.listeners: must be given",
         "advertised.listeners",
         "listeners=PLAINTEXT://0.0.0.0:9092,CONTROLLER://:9093");
-    refused("listeners: 'PLAINTEXT:9092' is not", "listeners=PLAINTEXT:9092,CONTROLLER://:9093");
-    refused(
+    rejected("listeners: 'PLAINTEXT:9092' is not", "listeners=PLAINTEXT:9092,CONTROLLER://:9093");
+    rejected(
         "listeners: there is no security protocol for listener FOO",
         "listeners=FOO://:9092,CONTROLLER://:9093");
-    refused(
+    rejected(
         "sasl.enabled.mechanisms: there is no SASL mechanism DIGEST-MD5, which listener SASL_SSL",
         "sasl.enabled.mechanisms=DIGEST-MD5",
         "listeners=PLAINTEXT://:9092,SASL_SSL://:9094,CONTROLLER://:9093");
-    refused(
+    rejected(
         "sasl.mechanism.inter.broker.protocol: GSSAPI is not among the mechanisms of listener",
         "sasl.enabled.mechanisms=PLAIN",
         "listeners=SASL_SSL://:9094,CONTROLLER://:9093",
         "inter.broker.listener.name=SASL_SSL");
-    refused(
+    rejected(
         "sasl.mechanism.controller.protocol: nodes can't authenticate to each other with SCRAM-SHA-512",
         "sasl.mechanism.controller.protocol=SCRAM-SHA-512",
         "listener.security.protocol.map=CONTROLLER:SASL_PLAINTEXT,PLAINTEXT:PLAINTEXT");
-    refused(
+    rejected(
         "listeners: there is no security protocol for listener CONTROLLER",
         "listener.security.protocol.map",
         "advertised.listeners",
         "listeners=PLAINTEXT://:9092,SSL://:9094,CONTROLLER://:9093");
-    refused(
+    rejected(
         "listeners: each listener needs its own port",
         "listeners=PLAINTEXT://:9093,CONTROLLER://:9093");
-    refused(
+    rejected(
         "controller.quorum.voters: a controller must be among",
         "controller.quorum.voters=2@localhost:9093");
-    refused(
+    rejected(
         "controller.quorum.voters: '1-localhost' is not id@host:port",
         "controller.quorum.voters=1-localhost");
-    refused(
+    rejected(
         "controller.quorum.voters: this or controller.quorum.bootstrap.servers",
         "controller.quorum.bootstrap.servers");
-    refused(
+    rejected(
         "inter.broker.listener.name: CONTROLLER is a controller listener",
         "inter.broker.listener.name=CONTROLLER");
-    refused("inter.broker.listener.name: INSIDE is not among", "inter.broker.listener.name=INSIDE");
-    refused("log.retention.ms: must be -1", "log.retention.ms=0");
-    refused("num.partitions: Invalid value many", "num.partitions=many");
-    refused("max.connections.per.ip.overrides: 'a' is not", "max.connections.per.ip.overrides=a");
-    refused(
+    rejected(
+        "inter.broker.listener.name: INSIDE is not among", "inter.broker.listener.name=INSIDE");
+    rejected("log.retention.ms: must be -1", "log.retention.ms=0");
+    rejected("num.partitions: Invalid value many", "num.partitions=many");
+    rejected("max.connections.per.ip.overrides: 'a' is not", "max.connections.per.ip.overrides=a");
+    rejected(
         "advertised.listeners: must have a listener",
         "advertised.listeners=CONTROLLER://localhost:9093");
-    refused("process.roles: Configuration 'process.roles' must not be empty", "process.roles=");
-    refused("log.dirs is given without a value", "log.dirs=");
-    refused("log.dirs is given without a value", "log.dirs=/a,,/b");
-    refused("log.dir is given without a value", "log.dir=");
-    refused("listeners is given without a value", "listeners=");
-    refused("log.roll.ms: Invalid value 0", "log.roll.ms=0");
-    refused("log.roll.jitter.ms: Invalid value -1", "log.roll.jitter.ms=-1");
-    refused("log.flush.interval.ms: Invalid value -1", "log.flush.interval.ms=-5");
-    refused("log.retention.ms: must be -1", "log.retention.hours=0");
-    refused("queued.max.request.bytes: must be", "queued.max.request.bytes=1000");
-    refused("replica.fetch.wait.max.ms: must not be larger", "replica.fetch.wait.max.ms=31000");
+    rejected("process.roles: Configuration 'process.roles' must not be empty", "process.roles=");
+    rejected("log.dirs is given without a value", "log.dirs=");
+    rejected("log.dirs is given without a value", "log.dirs=/a,,/b");
+    rejected("log.dir is given without a value", "log.dir=");
+    rejected("listeners is given without a value", "listeners=");
+    rejected("log.roll.ms: Invalid value 0", "log.roll.ms=0");
+    rejected("log.roll.jitter.ms: Invalid value -1", "log.roll.jitter.ms=-1");
+    rejected("log.flush.interval.ms: Invalid value -1", "log.flush.interval.ms=-5");
+    rejected("log.retention.ms: must be -1", "log.retention.hours=0");
+    rejected("queued.max.request.bytes: must be", "queued.max.request.bytes=1000");
+    rejected("replica.fetch.wait.max.ms: must not be larger", "replica.fetch.wait.max.ms=31000");
   }
 
   @Test
@@ -397,7 +398,7 @@ public class BrokerConfigTest extends JUnitSuite {
     assertEquals(-1, unsaid.network().sockets().receiveBufferBytes());
   }
 
-  private static void refused(String line, String... changes) {
+  private static void rejected(String line, String... changes) {
     SettingsException e =
         Assert.assertThrows(
             line, SettingsException.class, () -> BrokerConfig.parse(with(STOCK, changes)));

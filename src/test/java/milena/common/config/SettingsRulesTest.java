@@ -46,7 +46,7 @@ public class SettingsRulesTest extends JUnitSuite {
         .validate(resource, pairs(settings), each -> stored.getOrDefault(each, Map.of()));
   }
 
-  private void refuses(Errors error, String word, ConfigResource resource, String... settings) {
+  private void rejects(Errors error, String word, ConfigResource resource, String... settings) {
     Outcome outcome = change(node(), resource, settings);
     assertEquals(String.join("=", settings), error, outcome.toError());
     assertTrue(outcome.message(), outcome.message().contains(word));
@@ -60,17 +60,17 @@ public class SettingsRulesTest extends JUnitSuite {
 
   @Test
   public void refusesSettingsThatBlockAllClients() {
-    refuses(
+    rejects(
         Errors.INVALID_REQUEST, "no client could connect", CLUSTER, "max.connections.per.ip", "0");
-    refuses(Errors.INVALID_REQUEST, "no client could connect", SELF, "max.connections.per.ip", "0");
-    refuses(Errors.INVALID_REQUEST, "no client could connect", CLUSTER, "max.connections", "0");
-    refuses(
+    rejects(Errors.INVALID_REQUEST, "no client could connect", SELF, "max.connections.per.ip", "0");
+    rejects(Errors.INVALID_REQUEST, "no client could connect", CLUSTER, "max.connections", "0");
+    rejects(
         Errors.INVALID_REQUEST,
         "no client could connect",
         CLUSTER,
         "max.connection.creation.rate",
         "0");
-    refuses(
+    rejects(
         Errors.INVALID_REQUEST,
         "no client could connect",
         CLUSTER,
@@ -85,22 +85,22 @@ public class SettingsRulesTest extends JUnitSuite {
   public void rulesApplyToAllLayersTogether() {
     stored.put(SELF, Map.of("max.connections.per.ip", "0"));
     stored.put(CLUSTER, Map.of("max.connections.per.ip.overrides", "127.0.0.1:9"));
-    refuses(Errors.INVALID_REQUEST, "no client could connect", CLUSTER);
+    rejects(Errors.INVALID_REQUEST, "no client could connect", CLUSTER);
     BrokerConfig closed =
         node("max.connections.per.ip", "0", "max.connections.per.ip.overrides", "127.0.0.1:9");
     stored.clear();
     Outcome outcome = change(closed, CLUSTER, "max.connections.per.ip.overrides", "");
     assertEquals(Errors.INVALID_REQUEST, outcome.toError());
     stored.put(CLUSTER, Map.of("log.cleaner.max.compaction.lag.ms", "5"));
-    refuses(
+    rejects(
         Errors.INVALID_CONFIG, "min.compaction.lag.ms (6)", TOPIC, "min.compaction.lag.ms", "6");
   }
 
   @Test
-  public void refusesInvalidListeners() {
-    refuses(Errors.INVALID_REQUEST, "'x' is not NAME://host:port", SELF, "listeners", "x");
-    refuses(Errors.INVALID_REQUEST, "without a value", SELF, "listeners", "");
-    refuses(
+  public void rejectsInvalidListeners() {
+    rejects(Errors.INVALID_REQUEST, "'x' is not NAME://host:port", SELF, "listeners", "x");
+    rejects(Errors.INVALID_REQUEST, "without a value", SELF, "listeners", "");
+    rejects(
         Errors.INVALID_REQUEST,
         "there is no security protocol for listener EXTRA",
         SELF,
@@ -116,41 +116,41 @@ public class SettingsRulesTest extends JUnitSuite {
 
   @Test
   public void threadsChangeByAFactorOfTwo() {
-    refuses(
+    rejects(
         Errors.INVALID_REQUEST, "too large a change", CLUSTER, "num.network.threads", "1000000");
-    refuses(Errors.INVALID_REQUEST, "too large a change", SELF, "num.io.threads", "3");
-    refuses(Errors.INVALID_REQUEST, "too large a change", SELF, "log.cleaner.threads", "0");
+    rejects(Errors.INVALID_REQUEST, "too large a change", SELF, "num.io.threads", "3");
+    rejects(Errors.INVALID_REQUEST, "too large a change", SELF, "log.cleaner.threads", "0");
     takes(CLUSTER, "num.network.threads", "6");
     takes(SELF, "num.io.threads", "4");
   }
 
   @Test
-  public void refusesPerBrokerSettingsThatTheControllerIgnores() {
-    refuses(Errors.INVALID_CONFIG, "on one broker", SELF, "min.insync.replicas", "2");
-    refuses(
+  public void rejectsPerBrokerSettingsThatTheControllerIgnores() {
+    rejects(Errors.INVALID_CONFIG, "on one broker", SELF, "min.insync.replicas", "2");
+    rejects(
         Errors.INVALID_CONFIG, "on one broker", OTHER, "unclean.leader.election.enable", "true");
     takes(CLUSTER, "min.insync.replicas", "2", "unclean.leader.election.enable", "true");
   }
 
   @Test
-  public void refusesValuesTooLongForResponses() {
+  public void rejectsValuesTooLongForResponses() {
     String long32Kib = "0:1,".repeat(8191) + "0:1";
     takes(TOPIC, "leader.replication.throttled.replicas", long32Kib);
-    refuses(
+    rejects(
         Errors.INVALID_CONFIG,
         "longer than 32767",
         TOPIC,
         "leader.replication.throttled.replicas",
         long32Kib + ",0:2");
-    refuses(Errors.INVALID_CONFIG, "longer", CLUSTER, "my.own", "x".repeat(32768));
+    rejects(Errors.INVALID_CONFIG, "longer", CLUSTER, "my.own", "x".repeat(32768));
   }
 
   @Test
   public void settingsHaveScopes() {
-    refuses(Errors.INVALID_REQUEST, "dynamically: [node.id]", SELF, "node.id", "2");
-    refuses(Errors.INVALID_REQUEST, "broker id must be", CLUSTER, "listeners", "PLAINTEXT://:1");
-    refuses(Errors.INVALID_REQUEST, "listener prefix", CLUSTER, "ssl.protocol", "TLS");
-    refuses(
+    rejects(Errors.INVALID_REQUEST, "dynamically: [node.id]", SELF, "node.id", "2");
+    rejects(Errors.INVALID_REQUEST, "broker id must be", CLUSTER, "listeners", "PLAINTEXT://:1");
+    rejects(Errors.INVALID_REQUEST, "listener prefix", CLUSTER, "ssl.protocol", "TLS");
+    rejects(
         Errors.INVALID_REQUEST,
         "broker id must be",
         CLUSTER,
@@ -167,15 +167,15 @@ public class SettingsRulesTest extends JUnitSuite {
   public void onlySecretsCanReferToValuesElsewhere() {
     String reference = "${file:/etc/milena/passwords:a}";
     takes(SELF, "listener.name.plaintext.ssl.keystore.password", reference);
-    refuses(Errors.INVALID_REQUEST, "only passwords", SELF, "num.io.threads", reference);
-    refuses(
+    rejects(Errors.INVALID_REQUEST, "only passwords", SELF, "num.io.threads", reference);
+    rejects(
         Errors.INVALID_REQUEST,
         "only passwords",
         SELF,
         "listener.name.plaintext.ssl.keystore.location",
         reference);
     for (String name : List.of("config.providers", "config.providers.file.class")) {
-      refuses(Errors.INVALID_REQUEST, "dynamically: [" + name + "]", SELF, name, "file");
+      rejects(Errors.INVALID_REQUEST, "dynamically: [" + name + "]", SELF, name, "file");
     }
   }
 
@@ -210,10 +210,10 @@ public class SettingsRulesTest extends JUnitSuite {
   @Test
   public void groupsHaveTextsListsAndTruthValues() {
     ConfigResource group = new ConfigResource(Type.GROUP, "g");
-    refuses(Errors.INVALID_CONFIG, "__", group, GroupDefaults.DEAD_LETTER_TOPIC, "__x");
-    refuses(Errors.INVALID_CONFIG, "true", group, GroupDefaults.DEAD_LETTER_COPIES, "yes");
-    refuses(Errors.INVALID_CONFIG, "twice", group, GroupDefaults.STREAMS_TAGS, "zone, zone");
-    refuses(Errors.INVALID_CONFIG, "at most 20", group, "streams.num.warmup.replicas", "21");
+    rejects(Errors.INVALID_CONFIG, "__", group, GroupDefaults.DEAD_LETTER_TOPIC, "__x");
+    rejects(Errors.INVALID_CONFIG, "true", group, GroupDefaults.DEAD_LETTER_COPIES, "yes");
+    rejects(Errors.INVALID_CONFIG, "twice", group, GroupDefaults.STREAMS_TAGS, "zone, zone");
+    rejects(Errors.INVALID_CONFIG, "at most 20", group, "streams.num.warmup.replicas", "21");
     takes(group, GroupDefaults.DEAD_LETTER_TOPIC, "missing", GroupDefaults.STREAMS_TAGS, "a,b");
     stored.put(group, pairs("of.a.later.release", "1"));
     takes(group, "of.a.later.release", "1", GroupDefaults.DEAD_LETTER_COPIES, "true");
@@ -229,7 +229,7 @@ public class SettingsRulesTest extends JUnitSuite {
   @Test
   public void aGroupMayDeliverAsOftenAsTheBrokersBoundAllows() {
     ConfigResource group = new ConfigResource(Type.GROUP, "g");
-    refuses(Errors.INVALID_CONFIG, "at most 10", group, "share.delivery.count.limit", "20");
+    rejects(Errors.INVALID_CONFIG, "at most 10", group, "share.delivery.count.limit", "20");
     BrokerConfig generous = node("group.share.max.delivery.count.limit", "25");
     assertTrue(change(generous, group, "share.delivery.count.limit", "20").ok());
   }

@@ -26,7 +26,7 @@ public class TierConfigTest extends JUnitSuite {
     assertFalse(tier(Map.of()).isEnabled());
     assertFalse(tier(Map.of(STORE, "/tier", ENABLE, "false")).isEnabled());
     assertEquals(
-        Optional.of(new TierStore.Folder(Path.of("tier").toAbsolutePath())),
+        Optional.of(new TierStore.Directory(Path.of("tier").toAbsolutePath())),
         tier(Map.of(STORE, "tier")).store());
     assertTrue(TestSettings.broker(Map.of(STORE, "/tier")).layers().flag(ENABLE));
   }
@@ -55,7 +55,7 @@ public class TierConfigTest extends JUnitSuite {
   }
 
   @Test
-  public void aWrongAddressIsRefusedAndNotRepeated() {
+  public void aWrongAddressIsRejectedAndNotRepeated() {
     for (String address :
         List.of(
             "s3://",
@@ -69,19 +69,19 @@ public class TierConfigTest extends JUnitSuite {
             "s3://logs/a b",
             "s3://key:hidden@logs",
             "a\0b")) {
-      refused(STORE + ": ", Map.of(STORE, address));
+      rejected(STORE + ": ", Map.of(STORE, address));
     }
     for (String server :
         List.of(
             "localhost:9000", "http://", "http://h:70000", "http://key:hidden@h", "http://a b")) {
-      refused(ENDPOINT + ": must be https://HOST", Map.of(STORE, "s3://logs", ENDPOINT, server));
+      rejected(ENDPOINT + ": must be https://HOST", Map.of(STORE, "s3://logs", ENDPOINT, server));
     }
   }
 
   @Test
   public void aNodeHasExactlyOneStore() {
-    refused(ENABLE + ": no remote storage is configured", Map.of(ENABLE, "true"));
-    refused(STORE + ": a node has one remote storage", Map.of(STORE, "/tier", PLUGIN, "a.Store"));
+    rejected(ENABLE + ": no remote storage is configured", Map.of(ENABLE, "true"));
+    rejected(STORE + ": a node has one remote storage", Map.of(STORE, "/tier", PLUGIN, "a.Store"));
   }
 
   @Test
@@ -99,8 +99,8 @@ public class TierConfigTest extends JUnitSuite {
   }
 
   @Test
-  public void defaultsThatNoTieredTopicCouldHaveAreRefusedOnlyWithAStore() {
-    refused(
+  public void defaultsThatNoTieredTopicCouldHaveAreRejectedOnlyWithAStore() {
+    rejected(
         "log.local.retention.ms (-1) keeps more than log.retention.ms (604800000)",
         Map.of(STORE, "/tier", "log.local.retention.ms", "-1"));
     assertFalse(tier(Map.of("log.local.retention.ms", "-1")).isEnabled());
@@ -139,7 +139,7 @@ public class TierConfigTest extends JUnitSuite {
     return TestSettings.topic(settings).tiering();
   }
 
-  private static void refused(String beginning, Map<String, String> settings) {
+  private static void rejected(String beginning, Map<String, String> settings) {
     List<String> problems =
         Assert.assertThrows(settings.toString(), SettingsException.class, () -> tier(settings))
             .problems();

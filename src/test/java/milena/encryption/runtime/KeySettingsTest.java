@@ -144,14 +144,14 @@ public class KeySettingsTest extends JUnitSuite {
 
   @Test
   public void vaultIsAskedWithTheTokenOfTheMoment() throws IOException {
-    List<String> asked = Collections.synchronizedList(new ArrayList<>());
+    List<String> requested = Collections.synchronizedList(new ArrayList<>());
     HttpServer vault =
         HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
     vault.createContext(
         "/v1/team/transit/decrypt/k",
         call -> {
           String token = call.getRequestHeaders().getFirst("X-Vault-Token");
-          asked.add(token + " " + new String(call.getRequestBody().readAllBytes(), UTF_8));
+          requested.add(token + " " + new String(call.getRequestBody().readAllBytes(), UTF_8));
           String good = "{\"data\": {\"plaintext\": \"" + base64(1) + "\"}}";
           call.sendResponseHeaders(token.equals(SECRET) ? 403 : 200, 0);
           call.getResponseBody().write((token.equals("good") ? good : SECRET).getBytes(UTF_8));
@@ -164,7 +164,7 @@ public class KeySettingsTest extends JUnitSuite {
     KeyLine line = KeyLine.parse("a = wrapped " + SECRET);
     try {
       assertEquals(key(1), settings.open(line).join());
-      assertEquals(List.of("good {\"ciphertext\":\"" + SECRET + "\"}"), asked);
+      assertEquals(List.of("good {\"ciphertext\":\"" + SECRET + "\"}"), requested);
       file("token", SECRET);
       assertFails("status 403", settings.open(line));
       file("token", SECRET + "\n" + SECRET);

@@ -87,15 +87,15 @@ public class KeyringTest extends JUnitSuite {
   @Test
   public void aSilentKmsIsAskedAfterPausesThatDoubleUpToAMinute() {
     take("a = wrapped one");
-    List<Long> askedS = new ArrayList<>();
+    List<Long> requestedS = new ArrayList<>();
     for (long second = 0; second < 200; second++) {
       for (KeyLine line : ring.begin(second * 1000, 0)) {
         assertEquals("one attempt at a time", List.of(), ring.begin(Long.MAX_VALUE, 0));
-        askedS.add(second);
+        requestedS.add(second);
         ring.failed(line, "silent");
       }
     }
-    assertEquals(List.of(0L, 1L, 3L, 7L, 15L, 31L, 63L, 121L, 179L), askedS);
+    assertEquals(List.of(0L, 1L, 3L, 7L, 15L, 31L, 63L, 121L, 179L), requestedS);
     assertEquals(Map.of("a", "silent"), ring.unopened());
   }
 
@@ -111,11 +111,11 @@ public class KeyringTest extends JUnitSuite {
   }
 
   @Test
-  public void aLateAnswerDoesNotBringAnErasedKeyBack() {
+  public void aLateResponseDoesNotBringAnErasedKeyBack() {
     take("a = wrapped one");
-    KeyLine asked = ring.begin(0, 0).get(0);
+    KeyLine requested = ring.begin(0, 0).get(0);
     take("a = erased " + key(1).id());
-    ring.opened(asked, key(1));
+    ring.opened(requested, key(1));
     assertEquals(Map.of(), ring.keys().present());
     assertTrue(ring.keys().isErased(key(1).id()));
   }

@@ -14,7 +14,7 @@ import milena.group.message.GroupEvent;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupResponse;
-import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupResponse.Rejected;
 import milena.group.message.GroupTopics;
 import milena.group.message.GroupTurn;
 import milena.group.message.GroupType;
@@ -59,13 +59,13 @@ public class ModernGroupTest extends JUnitSuite {
     }
 
     @Override
-    protected GroupResponse answer(GroupRequest request, GroupDelta<Reader, String> delta) {
+    protected GroupResponse respond(GroupRequest request, GroupDelta<Reader, String> delta) {
       if (!(request instanceof Beat beat)) {
-        return Refused.by(type(), request);
+        return Rejected.by(type(), request);
       }
       Errors error = admission.check(beat);
       if (error != Errors.NONE) {
-        return new Refused(error);
+        return new Rejected(error);
       }
       Set<String> news = beat(beat, delta);
       return new Told(state.assignment(beat.memberId()).epoch(), news);
@@ -108,12 +108,12 @@ public class ModernGroupTest extends JUnitSuite {
   }
 
   @Test
-  public void strangersAndWrongEpochsAreRefused() {
+  public void strangersAndWrongEpochsAreRejected() {
     join("a", "t");
     join("b", "u");
-    assertEquals(new Refused(Errors.GROUP_MAX_SIZE_REACHED), join("c", "t"));
-    assertEquals(new Refused(Errors.UNKNOWN_MEMBER_ID), ask(new Beat("c", 1, null, null)));
-    assertEquals(new Refused(Errors.FENCED_MEMBER_EPOCH), ask(new Beat("a", 9, null, null)));
+    assertEquals(new Rejected(Errors.GROUP_MAX_SIZE_REACHED), join("c", "t"));
+    assertEquals(new Rejected(Errors.UNKNOWN_MEMBER_ID), ask(new Beat("c", 1, null, null)));
+    assertEquals(new Rejected(Errors.FENCED_MEMBER_EPOCH), ask(new Beat("a", 9, null, null)));
   }
 
   @Test

@@ -97,7 +97,7 @@ public class ConfiguredTopologyTest extends JUnitSuite {
   }
 
   @Test
-  public void aTopologyThatCanNeverWorkIsRefused() {
+  public void aTopologyThatCanNeverWorkIsRejected() {
     Subtopology fed = part("0", Set.of("a"), Set.of(), List.of(), List.of(), Set.of());
     Subtopology loop =
         part("1", Set.of(), Set.of("r"), List.of(internal("r", 0)), List.of(), Set.of());

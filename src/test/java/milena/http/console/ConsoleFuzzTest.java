@@ -54,9 +54,9 @@ public class ConsoleFuzzTest extends JUnitSuite {
                 "from=time&time=1003",
                 "from=offset&offset=3&partition=1"))
         .forEach(
-            (question, queries) ->
+            (request, queries) ->
                 new Fuzzer(seeds.random(), 1_000)
-                    .text(queries, query -> ask("GET", question, query, "")));
+                    .text(queries, query -> ask("GET", request, query, "")));
   }
 
   @Test
@@ -68,10 +68,10 @@ public class ConsoleFuzzTest extends JUnitSuite {
             "group/plan", "{'topic':'t','to':'time','time':1003}",
             "group/reset", "{'moves':[{'topic':'t','partition':0,'to':3}]}")
         .forEach(
-            (question, body) ->
+            (request, body) ->
                 new Fuzzer(seeds.random(), 500)
                     .text(
-                        List.of(body.replace('\'', '"')), json -> ask("POST", question, "", json)));
+                        List.of(body.replace('\'', '"')), json -> ask("POST", request, "", json)));
   }
 
   private void ask(String method, String question, String query, String body) {
@@ -92,7 +92,7 @@ public class ConsoleFuzzTest extends JUnitSuite {
             InetAddress.getLoopbackAddress(),
             Optional.empty(),
             Optional.empty());
-    int status = console.answer(request).toCompletableFuture().join().status();
+    int status = console.respond(request).toCompletableFuture().join().status();
     assertNotEquals(question, 500, status);
     assertNotEquals(question, 403, status);
   }

@@ -182,7 +182,7 @@ public class ConsoleTest extends JUnitSuite {
 
   /** On a port that isn't loopback, the server passes every name on. */
   @Test
-  public void withoutALoginForeignNamesAreRefused() {
+  public void withoutALoginForeignNamesAreRejected() {
     Console console = new Console(1, true, cluster, user -> cluster, Optional.empty(), Map.of());
     for (String path : List.of("/", "/api/topics", "/api/live/topics")) {
       assertEquals(path, 421, status(console, path, "foreign.example"));
@@ -202,7 +202,7 @@ public class ConsoleTest extends JUnitSuite {
             InetAddress.getLoopbackAddress(),
             Optional.of(host),
             Optional.empty());
-    return console.answer(request).toCompletableFuture().join().status();
+    return console.respond(request).toCompletableFuture().join().status();
   }
 
   @Test

@@ -153,11 +153,11 @@ final class FakeCluster implements ClusterAccess {
   @Override
   public CompletionStage<ApiMessage> call(
       int broker, ApiMessage request, short version, Duration timeout) {
-    if (!(request instanceof ListOffsetsRequestData asked)) {
+    if (!(request instanceof ListOffsetsRequestData requested)) {
       return CompletableFuture.failedFuture(new UnsupportedVersionException("not here"));
     }
-    ListOffsetsResponseData answer = new ListOffsetsResponseData();
-    for (var topic : asked.topics()) {
+    ListOffsetsResponseData response = new ListOffsetsResponseData();
+    for (var topic : requested.topics()) {
       ListOffsetsTopicResponse its = new ListOffsetsTopicResponse().setName(topic.name());
       for (var partition : topic.partitions()) {
         its.partitions()
@@ -167,9 +167,9 @@ final class FakeCluster implements ClusterAccess {
                     .setOffset(
                         offset(topic.name(), partition.partitionIndex(), partition.timestamp())));
       }
-      answer.topics().add(its);
+      response.topics().add(its);
     }
-    return CompletableFuture.completedFuture(answer);
+    return CompletableFuture.completedFuture(response);
   }
 
   private long offset(String topic, int partition, long timestamp) {

@@ -128,7 +128,7 @@ public class RecordSearchTest extends JUnitSuite {
   }
 
   @Test(timeout = 20_000)
-  public void wrongQuestionsAreExplained() {
+  public void wrongRequestsAreExplained() {
     for (String[] wrong :
         new String[][] {
           {"from", "yesterday"},

@@ -46,8 +46,8 @@ public class LoginQueueTest extends JUnitSuite {
       wrong.add(queue.submit(FROM, () -> null));
     }
     wrong.forEach(CompletableFuture::join);
-    long askedNanos = System.nanoTime();
+    long requestedNanos = System.nanoTime();
     long checkedNanos = queue.submit(FROM, System::nanoTime).join();
-    assertTrue(checkedNanos - askedNanos >= TimeUnit.MILLISECONDS.toNanos(50));
+    assertTrue(checkedNanos - requestedNanos >= TimeUnit.MILLISECONDS.toNanos(50));
   }
 }

@@ -18,7 +18,7 @@ import milena.it.fixture.Await;
 import milena.it.fixture.BrokerRule;
 import milena.it.fixture.LogSizes;
 import milena.it.fixture.Read;
-import milena.it.fixture.Refusal;
+import milena.it.fixture.Rejection;
 import milena.it.fixture.TestBroker;
 import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
@@ -92,8 +92,8 @@ public class AdminConfigsIT extends JUnitSuite {
   }
 
   @Test
-  public void tieringIsRefusedWithoutAStore() {
-    Refusal.of(
+  public void tieringIsRejectedWithoutAStore() {
+    Rejection.of(
         InvalidConfigurationException.class,
         () -> kafka.topic("tiered", 1, Map.of("remote.storage.enable", "true")));
   }
@@ -153,8 +153,8 @@ public class AdminConfigsIT extends JUnitSuite {
   @Test
   public void unknownTopicsHaveNoSettings() throws Exception {
     String unknown = BrokerRule.fresh("unknown");
-    Refusal.of(UnknownTopicOrPartitionException.class, () -> describe(of(unknown)));
-    Refusal.of(UnknownTopicOrPartitionException.class, () -> set(unknown, "retention.ms", "1"));
+    Rejection.of(UnknownTopicOrPartitionException.class, () -> describe(of(unknown)));
+    Rejection.of(UnknownTopicOrPartitionException.class, () -> set(unknown, "retention.ms", "1"));
   }
 
   @Test
@@ -177,16 +177,16 @@ public class AdminConfigsIT extends JUnitSuite {
                 .equals(Set.of("delete", "compact")));
     alter(of(topic), op(OpType.SUBTRACT, "cleanup.policy", "delete"));
     awaitValue(of(topic), "cleanup.policy", "compact");
-    Refusal.of(Exception.class, () -> alter(of(topic), op(OpType.APPEND, "retention.ms", "1")));
+    Rejection.of(Exception.class, () -> alter(of(topic), op(OpType.APPEND, "retention.ms", "1")));
   }
 
   @Test
-  public void badSettingsAreRefusedAndChangeNothing() throws Exception {
+  public void badSettingsAreRejectedAndChangeNothing() throws Exception {
     String topic = kafka.topic("bad", 1);
-    Refusal.of(InvalidConfigurationException.class, () -> set(topic, "no.such.config", "1"));
-    Refusal.of(InvalidConfigurationException.class, () -> set(topic, "retention.ms", "soon"));
-    Refusal.of(InvalidConfigurationException.class, () -> set(topic, "compression.type", "rar"));
-    Refusal.of(
+    Rejection.of(InvalidConfigurationException.class, () -> set(topic, "no.such.config", "1"));
+    Rejection.of(InvalidConfigurationException.class, () -> set(topic, "retention.ms", "soon"));
+    Rejection.of(InvalidConfigurationException.class, () -> set(topic, "compression.type", "rar"));
+    Rejection.of(
         InvalidConfigurationException.class,
         () ->
             alter(
@@ -194,7 +194,8 @@ public class AdminConfigsIT extends JUnitSuite {
                 op(OpType.SET, "segment.ms", "70000"),
                 op(OpType.SET, "segment.bytes", "-3")));
     assertEquals("604800000", describe(of(topic)).get("segment.ms").value());
-    Refusal.of(InvalidRequestException.class, () -> alter(BROKER, op(OpType.SET, "node.id", "7")));
+    Rejection.of(
+        InvalidRequestException.class, () -> alter(BROKER, op(OpType.SET, "node.id", "7")));
   }
 
   @Test

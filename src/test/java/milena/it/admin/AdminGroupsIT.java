@@ -13,7 +13,7 @@ import java.util.Set;
 import milena.it.fixture.Await;
 import milena.it.fixture.BrokerRule;
 import milena.it.fixture.Read;
-import milena.it.fixture.Refusal;
+import milena.it.fixture.Rejection;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
@@ -159,15 +159,15 @@ public class AdminGroupsIT extends JUnitSuite {
       consumer.subscribe(List.of(topic));
       poll(consumer);
       consumer.commitSync(Map.of(partition, new OffsetAndMetadata(0)));
-      Refusal.of(
+      Rejection.of(
           GroupNotEmptyException.class, kafka.admin().deleteConsumerGroups(List.of(group)).all());
-      Refusal.of(
+      Rejection.of(
           GroupSubscribedToTopicException.class,
           kafka
               .admin()
               .deleteConsumerGroupOffsets(group, Set.of(partition))
               .partitionResult(partition));
-      Refusal.of(
+      Rejection.of(
           UnknownMemberIdException.class,
           () -> alter(group, Map.of(partition, new OffsetAndMetadata(0))));
     }
@@ -188,12 +188,12 @@ public class AdminGroupsIT extends JUnitSuite {
   @Test
   public void unknownGroupsAreSaidToBeUnknown() throws Exception {
     String unknown = BrokerRule.fresh("unknown");
-    Refusal.of(
+    Rejection.of(
         GroupIdNotFoundException.class, kafka.admin().deleteConsumerGroups(List.of(unknown)).all());
-    Refusal.of(
+    Rejection.of(
         GroupIdNotFoundException.class,
         kafka.admin().describeConsumerGroups(List.of(unknown)).all());
-    Refusal.of(
+    Rejection.of(
         GroupIdNotFoundException.class,
         kafka
             .admin()

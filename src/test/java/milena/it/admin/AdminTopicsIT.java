@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import milena.it.fixture.Await;
 import milena.it.fixture.BrokerRule;
 import milena.it.fixture.Read;
-import milena.it.fixture.Refusal;
+import milena.it.fixture.Rejection;
 import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
@@ -117,7 +117,7 @@ public class AdminTopicsIT extends JUnitSuite {
     assertTrue(topics().contains(name));
     kafka.admin().deleteTopics(List.of(name)).all().get();
     Await.until("the topic is gone", () -> !topics().contains(name));
-    Refusal.of(UnknownTopicOrPartitionException.class, () -> describe(name));
+    Rejection.of(UnknownTopicOrPartitionException.class, () -> describe(name));
   }
 
   @Test
@@ -129,7 +129,7 @@ public class AdminTopicsIT extends JUnitSuite {
     assertEquals(name, byId.allTopicIds().get().get(id).name());
     kafka.admin().deleteTopics(TopicCollection.ofTopicIds(List.of(id))).all().get();
     Await.until("the topic is gone", () -> !topics().contains(name));
-    Refusal.of(
+    Rejection.of(
         UnknownTopicIdException.class,
         kafka.admin().deleteTopics(TopicCollection.ofTopicIds(List.of(id))).all());
   }
@@ -162,10 +162,10 @@ public class AdminTopicsIT extends JUnitSuite {
     String name = BrokerRule.fresh("assigned");
     create(new NewTopic(name, Map.of(0, List.of(1), 1, List.of(1))));
     assertEquals(2, describe(name).partitions().size());
-    Refusal.of(
+    Rejection.of(
         InvalidReplicaAssignmentException.class,
         () -> create(new NewTopic(BrokerRule.fresh("assigned"), Map.of(0, List.of(99)))));
-    Refusal.of(
+    Rejection.of(
         InvalidReplicaAssignmentException.class,
         () -> create(new NewTopic(BrokerRule.fresh("assigned"), Map.of(1, List.of(1)))));
   }
@@ -185,34 +185,34 @@ public class AdminTopicsIT extends JUnitSuite {
   }
 
   @Test
-  public void whatCannotBeMadeIsRefusedWithItsReason() throws Exception {
+  public void whatCannotBeMadeIsRejectedWithItsReason() throws Exception {
     String existing = kafka.topic("exists", 1);
-    Refusal.of(TopicExistsException.class, () -> create(new NewTopic(existing, 1, (short) 1)));
-    Refusal.of(
+    Rejection.of(TopicExistsException.class, () -> create(new NewTopic(existing, 1, (short) 1)));
+    Rejection.of(
         InvalidReplicationFactorException.class,
         () -> create(new NewTopic(BrokerRule.fresh("rf"), 1, (short) 2)));
-    Refusal.of(
+    Rejection.of(
         InvalidPartitionsException.class,
         () -> create(new NewTopic(BrokerRule.fresh("none"), 0, (short) 1)));
     for (String name : List.of("no spaces", "x".repeat(250), "..", "ä")) {
-      Refusal.of(InvalidTopicException.class, () -> create(new NewTopic(name, 1, (short) 1)));
+      Rejection.of(InvalidTopicException.class, () -> create(new NewTopic(name, 1, (short) 1)));
     }
     for (Map<String, String> config :
         List.of(
             Map.of("no.such.config", "1"),
             Map.of("retention.ms", "soon"),
             Map.of("cleanup.policy", "tidy"))) {
-      Refusal.of(
+      Rejection.of(
           InvalidConfigurationException.class,
           () -> create(new NewTopic(BrokerRule.fresh("config"), 1, (short) 1).configs(config)));
     }
-    Refusal.of(
+    Rejection.of(
         UnknownTopicOrPartitionException.class,
         kafka.admin().deleteTopics(List.of(BrokerRule.fresh("unknown"))).all());
   }
 
   @Test
-  public void oneRefusalLeavesTheOthersOfTheRequestAlone() throws Exception {
+  public void oneRejectionLeavesTheOthersOfTheRequestAlone() throws Exception {
     String existing = kafka.topic("exists", 1);
     String fresh = BrokerRule.fresh("beside");
     var made =
@@ -220,7 +220,7 @@ public class AdminTopicsIT extends JUnitSuite {
             .admin()
             .createTopics(
                 List.of(new NewTopic(existing, 1, (short) 1), new NewTopic(fresh, 1, (short) 1)));
-    Refusal.of(TopicExistsException.class, made.values().get(existing));
+    Rejection.of(TopicExistsException.class, made.values().get(existing));
     made.values().get(fresh).get();
     assertTrue(topics().contains(fresh));
   }
@@ -239,10 +239,10 @@ public class AdminTopicsIT extends JUnitSuite {
         .all()
         .get();
     assertEquals(4, describe(name).partitions().size());
-    Refusal.of(
+    Rejection.of(
         InvalidPartitionsException.class,
         kafka.admin().createPartitions(Map.of(name, NewPartitions.increaseTo(2))).all());
-    Refusal.of(
+    Rejection.of(
         UnknownTopicOrPartitionException.class,
         kafka
             .admin()
@@ -309,7 +309,7 @@ public class AdminTopicsIT extends JUnitSuite {
             .get()
             .offset());
     TopicPartition unknown = new TopicPartition(partition.topic(), 7);
-    Refusal.of(
+    Rejection.of(
         Exception.class,
         kafka
             .admin()
@@ -330,7 +330,7 @@ public class AdminTopicsIT extends JUnitSuite {
     assertEquals(4, deleteBefore(partition, 4));
     assertEquals(4, list(partition, OffsetSpec.earliest()).offset());
     assertEquals("an earlier offset changes nothing", 4, deleteBefore(partition, 2));
-    Refusal.of(OffsetOutOfRangeException.class, () -> deleteBefore(partition, 11));
+    Rejection.of(OffsetOutOfRangeException.class, () -> deleteBefore(partition, 11));
     assertEquals("-1 is all there is", 10, deleteBefore(partition, -1));
     try (var consumer = kafka.consumer()) {
       assertEquals(0, Read.all(consumer, partition).size());

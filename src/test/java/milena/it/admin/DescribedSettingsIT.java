@@ -71,7 +71,7 @@ public class DescribedSettingsIT extends JUnitSuite {
 
   /** Prints the answers of a new broker, given its address. */
   public static void main(String[] arguments) throws Exception {
-    answers(arguments[0]).forEach(System.out::println);
+    responses(arguments[0]).forEach(System.out::println);
   }
 
   @Test
@@ -85,7 +85,7 @@ public class DescribedSettingsIT extends JUnitSuite {
     try (MilenaNode node = builder.start();
         InputStream file = getClass().getResourceAsStream("kafka-4.4.0-described.txt")) {
       List<String> kafka = new String(file.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
-      List<String> own = answers(node.bootstrapServers());
+      List<String> own = responses(node.bootstrapServers());
       Set<String> differences = new TreeSet<>();
       kafka.stream().filter(l -> !own.contains(l)).forEach(l -> differences.add(l + " in Kafka"));
       own.stream().filter(l -> !kafka.contains(l)).forEach(l -> differences.add(l + " here"));
@@ -95,7 +95,7 @@ public class DescribedSettingsIT extends JUnitSuite {
     }
   }
 
-  private static List<String> answers(String bootstrap) throws Exception {
+  private static List<String> responses(String bootstrap) throws Exception {
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
       admin
           .createTopics(

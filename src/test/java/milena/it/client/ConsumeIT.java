@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import milena.it.fixture.Await;
 import milena.it.fixture.BrokerRule;
 import milena.it.fixture.Read;
-import milena.it.fixture.Refusal;
+import milena.it.fixture.Rejection;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -213,7 +213,7 @@ public class ConsumeIT extends JUnitSuite {
       assertEquals(60L, (long) strict.beginningOffsets(List.of(partition)).get(partition));
       strict.assign(List.of(partition));
       strict.seek(partition, 10);
-      Refusal.of(
+      Rejection.of(
           OffsetOutOfRangeException.class,
           () -> {
             while (strict.poll(POLL).isEmpty()) {}

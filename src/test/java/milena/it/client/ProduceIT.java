@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import milena.it.fixture.BrokerRule;
 import milena.it.fixture.LogSizes;
 import milena.it.fixture.Read;
-import milena.it.fixture.Refusal;
+import milena.it.fixture.Rejection;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -210,7 +210,7 @@ public class ProduceIT extends JUnitSuite {
   }
 
   @Test
-  public void recordsUpToTheLimitPassAndBeyondAreRefusedAlone() throws Exception {
+  public void recordsUpToTheLimitPassAndBeyondAreRejectedAlone() throws Exception {
     String topic = kafka.topic("large", 1);
     byte[] justBelow = new byte[1024 * 1024 - 100];
     new Random(7).nextBytes(justBelow);
@@ -223,7 +223,7 @@ public class ProduceIT extends JUnitSuite {
                 kafka.clientConfig(), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
       producer.send(new ProducerRecord<>(topic, justBelow)).get();
       var tooLarge = producer.send(new ProducerRecord<>(topic, beyond));
-      Refusal.of(RecordTooLargeException.class, tooLarge);
+      Rejection.of(RecordTooLargeException.class, tooLarge);
       assertEquals(1, producer.send(new ProducerRecord<>(topic, new byte[] {1})).get().offset());
       var records = Read.all(consumer, new TopicPartition(topic, 0));
       assertEquals(2, records.size());
@@ -252,12 +252,12 @@ public class ProduceIT extends JUnitSuite {
   }
 
   @Test
-  public void aCompactedTopicRefusesRecordsWithoutAKey() throws Exception {
+  public void aCompactedTopicRejectsRecordsWithoutAKey() throws Exception {
     String topic = kafka.topic("compacted", 1, Map.of("cleanup.policy", "compact"));
     try (var producer = kafka.producer("linger.ms", 0)) {
       producer.send(new ProducerRecord<>(topic, "k", "v")).get();
       var keyless = producer.send(new ProducerRecord<>(topic, "no key"));
-      Refusal.of(InvalidRecordException.class, keyless);
+      Rejection.of(InvalidRecordException.class, keyless);
       assertEquals(1, producer.send(new ProducerRecord<>(topic, "k", "w")).get().offset());
     }
   }
@@ -281,7 +281,7 @@ public class ProduceIT extends JUnitSuite {
   }
 
   @Test
-  public void timestampsOutsideTheTopicsBoundsAreRefused() throws Exception {
+  public void timestampsOutsideTheTopicsBoundsAreRejected() throws Exception {
     String topic =
         kafka.topic(
             "bounds",
@@ -292,8 +292,8 @@ public class ProduceIT extends JUnitSuite {
     long now = System.currentTimeMillis();
     try (var producer = kafka.producer()) {
       for (long timestamp : new long[] {now - 7_200_000, now + 7_200_000}) {
-        var refused = producer.send(new ProducerRecord<>(topic, 0, timestamp, null, "v"));
-        Refusal.of(InvalidTimestampException.class, refused);
+        var rejected = producer.send(new ProducerRecord<>(topic, 0, timestamp, null, "v"));
+        Rejection.of(InvalidTimestampException.class, rejected);
       }
       producer.send(new ProducerRecord<>(topic, 0, now - 1_800_000, null, "v")).get();
     }

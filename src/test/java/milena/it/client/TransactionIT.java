@@ -11,7 +11,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import milena.it.fixture.BrokerRule;
 import milena.it.fixture.Read;
-import milena.it.fixture.Refusal;
+import milena.it.fixture.Rejection;
 import milena.testing.SeedRule;
 import milena.testing.Slow;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -105,7 +105,7 @@ public class TransactionIT extends JUnitSuite {
       try (var next = producer(id)) {
         next.beginTransaction();
         write(next, one, "next");
-        Refusal.of(ProducerFencedException.class, old::commitTransaction);
+        Rejection.of(ProducerFencedException.class, old::commitTransaction);
         next.commitTransaction();
       }
     }

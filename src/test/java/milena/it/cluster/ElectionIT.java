@@ -66,11 +66,11 @@ public class ElectionIT extends JUnitSuite {
     admin.electLeaders(type, Set.of(PARTITION)).all().get(180, TimeUnit.SECONDS);
   }
 
-  private static void assertRefused(
+  private static void assertRejected(
       Class<? extends Exception> error, Admin admin, ElectionType type) {
-    ExecutionException refused =
+    ExecutionException rejected =
         Assert.assertThrows(ExecutionException.class, () -> elect(admin, type));
-    assertEquals(error, refused.getCause().getClass());
+    assertEquals(error, rejected.getCause().getClass());
   }
 
   @Test
@@ -82,10 +82,10 @@ public class ElectionIT extends JUnitSuite {
                 .start();
         Admin admin = admin(cluster)) {
       create(admin, List.of(3, 1));
-      assertRefused(ElectionNotNeededException.class, admin, ElectionType.PREFERRED);
+      assertRejected(ElectionNotNeededException.class, admin, ElectionType.PREFERRED);
       cluster.stopNode(3);
       Await.until("another leads", () -> leader(admin) == 1);
-      assertRefused(PreferredLeaderNotAvailableException.class, admin, ElectionType.PREFERRED);
+      assertRejected(PreferredLeaderNotAvailableException.class, admin, ElectionType.PREFERRED);
       cluster.startNode(3);
       Await.until("it leads again, by itself", () -> leader(admin) == 3);
 
@@ -127,10 +127,10 @@ public class ElectionIT extends JUnitSuite {
         Admin admin = admin(cluster)) {
       create(admin, List.of(1, 2));
       loseTheLeaderOf(cluster, admin, 1, 2);
-      assertRefused(PreferredLeaderNotAvailableException.class, admin, ElectionType.PREFERRED);
+      assertRejected(PreferredLeaderNotAvailableException.class, admin, ElectionType.PREFERRED);
       elect(admin, ElectionType.UNCLEAN);
       Await.until("2 leads", () -> leader(admin) == 2);
-      assertRefused(ElectionNotNeededException.class, admin, ElectionType.UNCLEAN);
+      assertRejected(ElectionNotNeededException.class, admin, ElectionType.UNCLEAN);
       cluster.startNode(1);
       Await.until("both are in sync", () -> partition(admin).isr().size() == 2);
 

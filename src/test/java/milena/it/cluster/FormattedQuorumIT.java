@@ -59,16 +59,16 @@ public class FormattedQuorumIT extends JUnitSuite {
     return Admin.create(Map.of("bootstrap.servers", nodes.broker(id)));
   }
 
-  private Set<Integer> voters(int asked) throws Exception {
-    try (Admin admin = admin(asked)) {
+  private Set<Integer> voters(int requested) throws Exception {
+    try (Admin admin = admin(requested)) {
       return admin.describeMetadataQuorum().quorumInfo().get().voters().stream()
           .map(ReplicaState::replicaId)
           .collect(Collectors.toSet());
     }
   }
 
-  private void create(int asked, String topic) throws Exception {
-    try (Admin admin = admin(asked)) {
+  private void create(int requested, String topic) throws Exception {
+    try (Admin admin = admin(requested)) {
       admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1))).all().get();
     }
   }

@@ -312,8 +312,9 @@ public class ReassignmentIT extends JUnitSuite {
   /** As each broker tells, so that it is all the same which one a tool asks then. */
   private static void awaitNothingUnderWay(MilenaCluster cluster) {
     for (int id : cluster.nodeIds()) {
-      Map<String, Object> asked = Map.of("bootstrap.servers", cluster.node(id).bootstrapServers());
-      try (Admin asking = Admin.create(asked)) {
+      Map<String, Object> requested =
+          Map.of("bootstrap.servers", cluster.node(id).bootstrapServers());
+      try (Admin asking = Admin.create(requested)) {
         Await.until("nothing is under way for " + id, () -> underWay(asking).isEmpty());
       }
     }

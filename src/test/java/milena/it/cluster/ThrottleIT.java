@@ -156,8 +156,9 @@ public class ThrottleIT extends JUnitSuite {
   /** As each broker tells, so that it is all the same which one a tool asks then. */
   private void awaitUnderWay(Set<TopicPartition> expected) {
     for (int id : cluster.nodeIds()) {
-      Map<String, Object> asked = Map.of("bootstrap.servers", cluster.node(id).bootstrapServers());
-      try (Admin asking = Admin.create(asked)) {
+      Map<String, Object> requested =
+          Map.of("bootstrap.servers", cluster.node(id).bootstrapServers());
+      try (Admin asking = Admin.create(requested)) {
         Await.until(
             "under way are " + expected + " for " + id,
             () ->

@@ -331,9 +331,9 @@ public class EncryptedTopicsIT extends JUnitSuite {
                 .setName(topic)
                 .setPartitionData(List.of(new PartitionProduceData().setRecords(records))));
     try (WireClient client = connect(node)) {
-      var answer = client.call(ProduceResponseData.class, request, WIRE_VERSION);
+      var response = client.call(ProduceResponseData.class, request, WIRE_VERSION);
       return Errors.forCode(
-          answer.responses().iterator().next().partitionResponses().get(0).errorCode());
+          response.responses().iterator().next().partitionResponses().get(0).errorCode());
     }
   }
 
@@ -345,8 +345,8 @@ public class EncryptedTopicsIT extends JUnitSuite {
       Await.until(
           "node " + node + " answers " + expected,
           () -> {
-            var answer = client.call(FetchResponseData.class, request, WIRE_VERSION);
-            return answer.responses().get(0).partitions().get(0).errorCode() == expected.code();
+            var response = client.call(FetchResponseData.class, request, WIRE_VERSION);
+            return response.responses().get(0).partitions().get(0).errorCode() == expected.code();
           });
     }
   }

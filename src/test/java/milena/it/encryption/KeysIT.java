@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 import milena.encryption.runtime.TestKeys;
 import milena.it.fixture.Await;
 import milena.it.fixture.Read;
-import milena.it.fixture.Refusal;
+import milena.it.fixture.Rejection;
 import milena.it.fixture.StockTool;
 import milena.it.fixture.ToolProcess;
 import milena.node.MilenaNode;
@@ -63,7 +63,7 @@ public class KeysIT extends JUnitSuite {
   private Path root;
 
   @Before
-  public void findFolder() {
+  public void findDirectory() {
     root = folder.getRoot().toPath();
   }
 
@@ -93,12 +93,12 @@ public class KeysIT extends JUnitSuite {
       String servers = cluster.bootstrapServers();
       List<NewTopic> cards =
           List.of(new NewTopic("cards", 1, (short) 2).configs(Map.of(ENCRYPTION_KEY, "shop-1")));
-      String refusal =
-          Refusal.of(
+      String rejection =
+          Rejection.of(
                   InvalidConfigurationException.class,
                   admin.createTopics(cards, new CreateTopicsOptions().validateOnly(true)).all())
               .getMessage();
-      assertTrue(refusal, refusal.contains("brokers: 2."));
+      assertTrue(rejection, rejection.contains("brokers: 2."));
 
       String onlyOther = Files.readString(second);
       Files.writeString(second, Files.readString(first));
@@ -163,8 +163,8 @@ public class KeysIT extends JUnitSuite {
       assertEquals("", encrypted.errors());
       milena("backup", backup, "-b", servers, "--key", "shop-1", "--config", old)
           .printed("Copied 0 new");
-      String refusal = milena("backup", backup, "-b", servers).errors();
-      assertTrue(refusal, refusal.contains("has an encrypted copy"));
+      String rejection = milena("backup", backup, "-b", servers).errors();
+      assertTrue(rejection, rejection.contains("has an encrypted copy"));
     }
     assertFalse(hasCard(backup) || hasCard(root.resolve("old")));
     String id = TestKeys.key(1).id().toString();
@@ -178,10 +178,10 @@ public class KeysIT extends JUnitSuite {
   /** The KMS is a script that works while a file exists, and repeats its input when it fails. */
   private void restoreBehindKms(Path backup) throws Exception {
     String wrapped = "wrapped-and-secret";
-    Path answer = root.resolve("answer");
+    Path response = root.resolve("answer");
     Path kms =
         Files.writeString(
-            root.resolve("kms"), "cat %s || { tee /dev/stderr; exit 3; }".formatted(answer));
+            root.resolve("kms"), "cat %s || { tee /dev/stderr; exit 3; }".formatted(response));
     Path keys = Files.writeString(root.resolve("wrapped"), "shop-1 = wrapped " + wrapped);
     Path config = config("new", KEY_FILE + "=" + keys, UNWRAP + "=exec:sh " + kms);
     milena("restore", backup, "--config", config).printed("need a key file");
@@ -194,9 +194,9 @@ public class KeysIT extends JUnitSuite {
       assertTrue(ready, ready.startsWith("503") && ready.contains("shop-1: the command failed"));
       assertEquals(1, missingKeys(node));
 
-      Files.writeString(answer, TestKeys.base64(1));
+      Files.writeString(response, TestKeys.base64(1));
       Await.until("it is ready", () -> get(node, "/health/ready").startsWith("200"));
-      Files.delete(answer);
+      Files.delete(response);
       assertEquals(List.of(CARD), read(node.bootstrapServers(), "cards"));
       assertEquals(0, missingKeys(node));
 
@@ -273,9 +273,9 @@ public class KeysIT extends JUnitSuite {
   static String get(MilenaNode node, String path) throws Exception {
     URI address =
         URI.create("http://127.0.0.1:" + node.httpAddress().orElseThrow().getPort() + path);
-    HttpResponse<String> answer =
+    HttpResponse<String> response =
         HTTP.send(HttpRequest.newBuilder(address).build(), HttpResponse.BodyHandlers.ofString());
-    return answer.statusCode() + " " + answer.body();
+    return response.statusCode() + " " + response.body();
   }
 
   private static int missingKeys(MilenaNode node) throws Exception {

@@ -114,9 +114,9 @@ public class VaultIT extends JUnitSuite {
       assertEquals(1, KeysIT.read(node.bootstrapServers(), "cards").size());
     }
     assertArrayEquals(before, Files.readAllBytes(segment));
-    String refusal =
+    String rejection =
         KeysIT.milena("log", "show", segment, "--config", config, "--key-file", oldKeys).errors();
-    assertTrue(refusal, refusal.contains("status 400"));
+    assertTrue(rejection, rejection.contains("status 400"));
   }
 
   @Test
@@ -171,9 +171,9 @@ public class VaultIT extends JUnitSuite {
             .header("X-Vault-Token", TOKEN)
             .POST(HttpRequest.BodyPublishers.ofString(body))
             .build();
-    HttpResponse<String> answer =
+    HttpResponse<String> response =
         HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
-    assertEquals(answer.body(), 2, answer.statusCode() / 100);
-    return answer.body();
+    assertEquals(response.body(), 2, response.statusCode() / 100);
+    return response.body();
   }
 }

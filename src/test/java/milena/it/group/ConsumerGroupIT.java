@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import milena.it.fixture.Await;
 import milena.it.fixture.BrokerRule;
 import milena.it.fixture.Read;
-import milena.it.fixture.Refusal;
+import milena.it.fixture.Rejection;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.SubscriptionPattern;
@@ -100,7 +100,7 @@ public class ConsumerGroupIT extends JUnitSuite {
     described
         .members()
         .forEach(member -> assertEquals(2, member.assignment().topicPartitions().size()));
-    Refusal.of(
+    Rejection.of(
         GroupNotEmptyException.class,
         () -> kafka.admin().deleteConsumerGroups(List.of(group)).all().get());
     assertTrue(

@@ -130,8 +130,8 @@ public class DeadLetterFaultsIT extends JUnitSuite {
   @Test
   public void lettersOutlastTooFewReplicasAndTheirLeader() throws Exception {
     beginWithFailingTopic();
-    answer("good", "bad", "good");
-    answer("bad", "good");
+    respond("good", "bad", "good");
+    respond("bad", "good");
     assertEquals(1, startOffset());
     moveJobs();
     cluster.startNode(3);
@@ -143,7 +143,7 @@ public class DeadLetterFaultsIT extends JUnitSuite {
   @Test
   public void aNewLeaderOnlyArchivesIfTheSettingIsGone() throws Exception {
     beginWithFailingTopic();
-    answer("bad");
+    respond("bad");
     worker.close();
     moveJobs();
     set(NAME, "");
@@ -158,7 +158,7 @@ public class DeadLetterFaultsIT extends JUnitSuite {
     create(letters, Map.of(0, List.of(3)), Map.of(ENABLE, "true"));
     begin(1, Map.of());
     cluster.stopNode(3);
-    answer("bad", "bad");
+    respond("bad", "bad");
     worker.close();
     admin.alterShareGroupOffsets(group, Map.of(new TopicPartition(jobs, 0), 1L)).all().get();
     Await.until("the reset", () -> log.containing("lost 2 dead-letter records").size() == 1);
@@ -170,7 +170,7 @@ public class DeadLetterFaultsIT extends JUnitSuite {
 
     admin.alterShareGroupOffsets(group, Map.of(new TopicPartition(jobs, 0), 2L)).all().get();
     join();
-    answer("bad");
+    respond("bad");
     cluster.startNode(3);
     awaitStartOffset(3);
     assertEquals(List.of("2=bad"), read(letters, -1));
@@ -200,11 +200,11 @@ public class DeadLetterFaultsIT extends JUnitSuite {
             "TOPIC_AUTHORIZATION_FAILED");
     for (var each : reasons.entrySet()) {
       set(NAME, each.getKey());
-      answer("bad");
+      respond("bad");
       Await.until("a line about " + each, () -> log.containing(each.getValue()).size() == 1);
     }
     set(NAME, letters + ".new");
-    answer("bad");
+    respond("bad");
     assertEquals(List.of("4=bad"), read(letters + ".new", 1));
     awaitStartOffset(5);
     ToolProcess.milena("", "groups", "describe", group, "--bootstrap", cluster.bootstrapServers())
@@ -216,7 +216,7 @@ public class DeadLetterFaultsIT extends JUnitSuite {
     String secret = letters + ".secret";
     create(secret, Map.of(0, List.of(2)), Map.of(ENABLE, "true", LogConfig.ENCRYPTION_KEY, "k"));
     begin(1, Map.of(LogConfig.ENCRYPTION_KEY, "k"));
-    answer("bad");
+    respond("bad");
     assertEquals(List.of("0=null"), read(letters, 1));
     Await.until("the warning", () -> !log.containing("without content").isEmpty());
     Await.until(
@@ -225,7 +225,7 @@ public class DeadLetterFaultsIT extends JUnitSuite {
     String advice = milena("configs", "set", "group", group, NAME + "=" + letters).errors();
     assertTrue(advice, advice.contains(letters + " is not encrypted"));
     set(NAME, secret);
-    answer("bad");
+    respond("bad");
     assertEquals(List.of("1=bad"), read(secret, 1));
   }
 
@@ -320,7 +320,7 @@ public class DeadLetterFaultsIT extends JUnitSuite {
     producer.send(new ProducerRecord<>(later, 1, null, "")).get();
   }
 
-  private void answer(String... values) throws Exception {
+  private void respond(String... values) throws Exception {
     for (String value : values) {
       producer.send(new ProducerRecord<>(jobs, 0, null, value)).get();
     }

@@ -41,7 +41,7 @@ public class DeadLetterIT extends JUnitSuite {
   @Test
   public void aRejectedRecordGetsALetterThatSaysWhereItIs() throws Exception {
     String topic = prepare(false);
-    answer(topic, AcknowledgeType.REJECT, 1, "first");
+    respond(topic, AcknowledgeType.REJECT, 1, "first");
     ConsumerRecord<String, String> letter = read(1).get(0);
     assertNull(letter.key());
     assertNull(letter.value());
@@ -60,7 +60,7 @@ public class DeadLetterIT extends JUnitSuite {
   @Test
   public void recordsAtTheLimitOfDeliveriesAreCopiedIfTheyFit() throws Exception {
     String topic = prepare(true);
-    answer(topic, AcknowledgeType.RELEASE, 4, "small", "x".repeat(20_000));
+    respond(topic, AcknowledgeType.RELEASE, 4, "small", "x".repeat(20_000));
     Map<String, String> found = new LinkedHashMap<>();
     for (ConsumerRecord<String, String> letter : read(2)) {
       found.put(headers(letter).get("__dlq.errors.offset"), letter.key() + "=" + letter.value());
@@ -70,11 +70,11 @@ public class DeadLetterIT extends JUnitSuite {
   }
 
   @Test
-  public void anInternalNameIsRefused() {
-    var refusal =
+  public void anInternalNameIsRejected() {
+    var rejection =
         Assert.assertThrows(
             ExecutionException.class, () -> set("errors.deadletterqueue.topic.name", "__x"));
-    assertEquals(InvalidConfigurationException.class, refusal.getCause().getClass());
+    assertEquals(InvalidConfigurationException.class, rejection.getCause().getClass());
   }
 
   /** Makes both topics and the group's settings, and returns the source topic. */
@@ -99,7 +99,7 @@ public class DeadLetterIT extends JUnitSuite {
   }
 
   /** Writes values to partition 5, and gives the same answer to so many deliveries. */
-  private void answer(String topic, AcknowledgeType type, int deliveries, String... values)
+  private void respond(String topic, AcknowledgeType type, int deliveries, String... values)
       throws Exception {
     try (KafkaProducer<String, String> producer = kafka.producer()) {
       for (String value : values) {

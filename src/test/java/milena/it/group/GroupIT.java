@@ -13,7 +13,7 @@ import java.util.Set;
 import milena.it.fixture.Await;
 import milena.it.fixture.BrokerRule;
 import milena.it.fixture.Read;
-import milena.it.fixture.Refusal;
+import milena.it.fixture.Rejection;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -197,7 +197,7 @@ public class GroupIT extends JUnitSuite {
             other.poll(POLL);
             return !other.assignment().isEmpty();
           });
-      Refusal.of(
+      Rejection.of(
           CommitFailedException.class,
           () -> idle.commitSync(Map.of(partition, new OffsetAndMetadata(1))));
       other.commitSync(Map.of(partition, new OffsetAndMetadata(3)));
@@ -206,11 +206,11 @@ public class GroupIT extends JUnitSuite {
   }
 
   @Test
-  public void tooMuchMetadataIsRefused() throws Exception {
+  public void tooMuchMetadataIsRejected() throws Exception {
     String topic = topicOf(1, 1);
     TopicPartition partition = new TopicPartition(topic, 0);
     try (var consumer = kafka.consumer("group.id", BrokerRule.fresh("metadata"))) {
-      Refusal.of(
+      Rejection.of(
           OffsetMetadataTooLarge.class,
           () -> consumer.commitSync(Map.of(partition, new OffsetAndMetadata(1, "m".repeat(5000)))));
     }

@@ -170,8 +170,8 @@ public class GroupPluginsIT extends JUnitSuite {
     return client.call(ConsumerGroupHeartbeatResponseData.class, consumer(group, rack), 1);
   }
 
-  private static void assertHasFirst(ConsumerGroupHeartbeatResponseData answer) {
-    assertEquals(List.of(0), answer.assignment().topicPartitions().get(0).partitions());
+  private static void assertHasFirst(ConsumerGroupHeartbeatResponseData response) {
+    assertEquals(List.of(0), response.assignment().topicPartitions().get(0).partitions());
   }
 
   @Test
@@ -204,10 +204,10 @@ public class GroupPluginsIT extends JUnitSuite {
     Await.until(
         "the member has partition 0",
         () -> {
-          var answer = client.call(ShareGroupHeartbeatResponseData.class, request, 1);
-          request.setMemberEpoch(answer.memberEpoch());
-          return answer.assignment() != null
-              && answer.assignment().topicPartitions().stream()
+          var response = client.call(ShareGroupHeartbeatResponseData.class, request, 1);
+          request.setMemberEpoch(response.memberEpoch());
+          return response.assignment() != null
+              && response.assignment().topicPartitions().stream()
                   .anyMatch(topic -> topic.partitions().equals(List.of(0)));
         });
     assertEquals(
@@ -256,9 +256,9 @@ public class GroupPluginsIT extends JUnitSuite {
 
   @Test
   public void aStreamsGroupChoosesOneOfTheBrokersAssignors() throws Exception {
-    var refusal = Assert.assertThrows(ExecutionException.class, choose("choosing", "other")::get);
-    assertEquals(Errors.INVALID_CONFIG, Errors.forException(refusal.getCause()));
-    assertTrue(refusal.getMessage(), refusal.getMessage().contains("'other'"));
+    var rejection = Assert.assertThrows(ExecutionException.class, choose("choosing", "other")::get);
+    assertEquals(Errors.INVALID_CONFIG, Errors.forException(rejection.getCause()));
+    assertTrue(rejection.getMessage(), rejection.getMessage().contains("'other'"));
     ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, "choosing");
     var settings = admin.describeConfigs(List.of(group)).all().get().get(group);
     assertEquals(

@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 import milena.it.fixture.Await;
 import milena.it.fixture.BrokerRule;
 import milena.it.fixture.Read;
-import milena.it.fixture.Refusal;
+import milena.it.fixture.Rejection;
 import milena.testing.Slow;
 import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -304,7 +304,7 @@ public class RebalanceIT extends JUnitSuite {
             first.poll(Duration.ofMillis(50));
             return !first.assignment().isEmpty();
           });
-      Refusal.of(
+      Rejection.of(
           FencedInstanceIdException.class,
           () -> {
             long deadline = System.nanoTime() + Await.LIMIT.toNanos();
@@ -317,7 +317,7 @@ public class RebalanceIT extends JUnitSuite {
   }
 
   @Test
-  public void aMemberThatCannotAgreeOnAnAssignorIsRefused() throws Exception {
+  public void aMemberThatCannotAgreeOnAnAssignorIsRejected() throws Exception {
     topic = kafka.topic("protocols", 1);
     group = BrokerRule.fresh("protocols");
     try (var range =
@@ -337,7 +337,7 @@ public class RebalanceIT extends JUnitSuite {
             return !range.assignment().isEmpty();
           });
       sticky.subscribe(List.of(topic));
-      Refusal.of(InconsistentGroupProtocolException.class, () -> sticky.poll(Await.LIMIT));
+      Rejection.of(InconsistentGroupProtocolException.class, () -> sticky.poll(Await.LIMIT));
     }
   }
 }

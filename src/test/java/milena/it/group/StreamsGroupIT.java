@@ -157,7 +157,7 @@ public class StreamsGroupIT extends JUnitSuite {
   }
 
   @Test
-  public void heartbeatsOfAWrongFormAreRefused() throws Exception {
+  public void heartbeatsOfAWrongFormAreRejected() throws Exception {
     List<TaskOffset> twice = List.of(offset(1, 5), offset(1, 6));
     for (StreamsGroupHeartbeatRequestData wrong :
         List.of(

@@ -108,10 +108,10 @@ public class BadDayIT extends JUnitSuite {
 
   @Test
   public void secretsAreWrong() throws IOException {
-    Path folder = files.getRoot().toPath();
-    TestKeys right = TestKeys.make(folder.resolve("right.p12"), "CN=broker", "ip:127.0.0.1");
-    TestKeys wrong = TestKeys.make(folder.resolve("wrong.p12"), "CN=broker", "dns:elsewhere");
-    Path trusted = TestKeys.trust(folder.resolve("trusted.p12"), right, wrong);
+    Path directory = files.getRoot().toPath();
+    TestKeys right = TestKeys.make(directory.resolve("right.p12"), "CN=broker", "ip:127.0.0.1");
+    TestKeys wrong = TestKeys.make(directory.resolve("wrong.p12"), "CN=broker", "dns:elsewhere");
+    Path trusted = TestKeys.trust(directory.resolve("trusted.p12"), right, wrong);
     try (MilenaCluster cluster =
         MilenaCluster.builder()
             .nodes(2)

@@ -96,7 +96,7 @@ public class MetricsIT extends JUnitSuite {
         producer.send(new ProducerRecord<>("orders", i % 3, null, new byte[RECORD_BYTES]));
       }
       producer.flush();
-      assertTrue(refusal(producer) instanceof RecordTooLargeException);
+      assertTrue(rejection(producer) instanceof RecordTooLargeException);
       consumer.subscribe(List.of("orders"));
       for (int read = 0; read < RECORDS; ) {
         read += consumer.poll(Duration.ofSeconds(10)).count();
@@ -112,7 +112,7 @@ public class MetricsIT extends JUnitSuite {
     }
   }
 
-  private static Throwable refusal(KafkaProducer<byte[], byte[]> producer)
+  private static Throwable rejection(KafkaProducer<byte[], byte[]> producer)
       throws InterruptedException {
     try {
       producer.send(new ProducerRecord<>("orders", new byte[2_000_000])).get();
@@ -129,11 +129,11 @@ public class MetricsIT extends JUnitSuite {
 
   private static String page(String query) throws Exception {
     URI page = URI.create("http:/" + node.httpAddress().orElseThrow() + "/metrics" + query);
-    HttpResponse<String> answer =
+    HttpResponse<String> response =
         HttpClient.newHttpClient()
             .send(HttpRequest.newBuilder(page).build(), BodyHandlers.ofString());
-    assertEquals(200, answer.statusCode());
-    return answer.body();
+    assertEquals(200, response.statusCode());
+    return response.body();
   }
 
   /** The value of this series; 0 if there is none. */
@@ -188,9 +188,9 @@ public class MetricsIT extends JUnitSuite {
   /** Those of Strimzi, Grafana's Kafka integration and Prometheus' Kafka exporter, and our own. */
   @Test
   public void boardsAndAlertsFindTheirMetrics() throws Exception {
-    Set<String> asked = new TreeSet<>();
+    Set<String> requested = new TreeSet<>();
     try (InputStream names = MetricsIT.class.getResourceAsStream("asked-by-boards.txt")) {
-      new String(names.readAllBytes(), StandardCharsets.UTF_8).lines().forEach(asked::add);
+      new String(names.readAllBytes(), StandardCharsets.UTF_8).lines().forEach(requested::add);
     }
     Path deploy = Path.of(System.getProperty("basedir", ""), "deploy");
     Pattern name = Pattern.compile("\\b(kafka|jvm|process|milena)_[a-z0-9_]+");
@@ -198,19 +198,20 @@ public class MetricsIT extends JUnitSuite {
       name.matcher(Files.readString(deploy.resolve(file)))
           .results()
           .map(MatchResult::group)
-          .forEach(asked::add);
+          .forEach(requested::add);
     }
-    asked.remove("milena_certificate_expiry_timestamp_seconds"); // only for listeners with TLS
-    asked.removeIf(each -> each.contains("_deadletterqueue")); // only after a letter
-    asked.removeIf(each -> each.matches("milena_tier_.*|.*metrics_remote.*")); // only with a store
-    asked.removeIf(each -> each.startsWith("milena_mirror_")); // only with a source
+    requested.remove("milena_certificate_expiry_timestamp_seconds"); // only for listeners with TLS
+    requested.removeIf(each -> each.contains("_deadletterqueue")); // only after a letter
+    requested.removeIf(
+        each -> each.matches("milena_tier_.*|.*metrics_remote.*")); // only with a store
+    requested.removeIf(each -> each.startsWith("milena_mirror_")); // only with a source
     Await.until(
         "boards find what they ask for",
         () -> {
           String page = page("?partitions=true");
-          asked.removeIf(
+          requested.removeIf(
               each -> page.contains("\n" + each + "{") || page.contains("\n" + each + " "));
-          return asked.isEmpty();
+          return requested.isEmpty();
         });
     assertEquals(1, value(page(""), "kafka_controller_kafkacontroller_activecontrollercount"), 0);
     assertEquals(3, value(page(""), "kafka_server_kafkaserver_brokerstate"), 0);

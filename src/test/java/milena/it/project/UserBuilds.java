@@ -116,10 +116,10 @@ final class UserBuilds extends ExternalResource {
   }
 
   private void install(String artifact, Path pom) throws IOException {
-    Path folder = repository.resolve(Path.of("io", "milena", artifact, version));
-    Files.createDirectories(folder);
-    Files.copy(pom, folder.resolve(artifact + "-" + version + ".pom"));
+    Path directory = repository.resolve(Path.of("io", "milena", artifact, version));
+    Files.createDirectories(directory);
+    Files.copy(pom, directory.resolve(artifact + "-" + version + ".pom"));
     Files.copy(
-        ARTIFACTS.resolve(artifact + ".jar"), folder.resolve(artifact + "-" + version + ".jar"));
+        ARTIFACTS.resolve(artifact + ".jar"), directory.resolve(artifact + "-" + version + ".jar"));
   }
 }

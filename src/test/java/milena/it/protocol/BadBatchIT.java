@@ -144,7 +144,7 @@ public class BadBatchIT extends JUnitSuite {
         .offset();
   }
 
-  private void assertRefused(Errors expected, ByteBuffer records) throws Exception {
+  private void assertRejected(Errors expected, ByteBuffer records) throws Exception {
     long before = end();
     assertEquals(expected, outcome(records));
     assertEquals("nothing is written", before, end());
@@ -152,8 +152,8 @@ public class BadBatchIT extends JUnitSuite {
 
   @Test
   public void aWrongChecksumIsCorruption() throws Exception {
-    assertRefused(Errors.CORRUPT_MESSAGE, damaged(b -> b.putInt(CRC, b.getInt(CRC) ^ 1)));
-    assertRefused(
+    assertRejected(Errors.CORRUPT_MESSAGE, damaged(b -> b.putInt(CRC, b.getInt(CRC) ^ 1)));
+    assertRejected(
         Errors.CORRUPT_MESSAGE,
         damaged(b -> b.put(b.limit() - 5, (byte) (b.get(b.limit() - 5) ^ 4))));
   }
@@ -161,38 +161,38 @@ public class BadBatchIT extends JUnitSuite {
   @Test
   public void countsThatAreNotTheRecordsAreInvalid() throws Exception {
     for (int count : new int[] {0, 2, 4, -1, Integer.MAX_VALUE}) {
-      assertRefused(Errors.INVALID_RECORD, forged(b -> b.putInt(COUNT, count)));
+      assertRejected(Errors.INVALID_RECORD, forged(b -> b.putInt(COUNT, count)));
     }
-    assertRefused(
+    assertRejected(
         Errors.INVALID_RECORD, forged(b -> b.putInt(COUNT, 4).putInt(LAST_OFFSET_DELTA, 3)));
-    assertRefused(
+    assertRejected(
         Errors.INVALID_RECORD, forged(b -> b.putInt(COUNT, 2).putInt(LAST_OFFSET_DELTA, 1)));
   }
 
   @Test
   public void aBatchThatClaimsToBeEncryptedIsInvalid() throws Exception {
     assumeFalse("this is about Milena", TestBroker.isApacheKafka());
-    assertRefused(Errors.INVALID_RECORD, forged(b -> b.put(ATTRIBUTES, (byte) 0x80)));
+    assertRejected(Errors.INVALID_RECORD, forged(b -> b.put(ATTRIBUTES, (byte) 0x80)));
   }
 
   @Test
   public void offsetsThatDoNotFollowEachOtherAreInvalid() throws Exception {
     for (int delta : new int[] {0, 1, 3, -1, 1000}) {
-      assertRefused(Errors.INVALID_RECORD, forged(b -> b.putInt(LAST_OFFSET_DELTA, delta)));
+      assertRejected(Errors.INVALID_RECORD, forged(b -> b.putInt(LAST_OFFSET_DELTA, delta)));
     }
   }
 
   @Test
-  public void sizesThatAreNotTheRecordsAreRefused() throws Exception {
-    assertRefused(Errors.CORRUPT_MESSAGE, damaged(b -> b.putInt(SIZE, 10)));
-    assertRefused(Errors.CORRUPT_MESSAGE, damaged(b -> b.putInt(SIZE, -10)));
-    assertRefused(Errors.INVALID_RECORD, damaged(b -> b.putInt(SIZE, b.getInt(SIZE) + 1)));
+  public void sizesThatAreNotTheRecordsAreRejected() throws Exception {
+    assertRejected(Errors.CORRUPT_MESSAGE, damaged(b -> b.putInt(SIZE, 10)));
+    assertRejected(Errors.CORRUPT_MESSAGE, damaged(b -> b.putInt(SIZE, -10)));
+    assertRejected(Errors.INVALID_RECORD, damaged(b -> b.putInt(SIZE, b.getInt(SIZE) + 1)));
     ByteBuffer cut = goodBatch();
     cut.limit(cut.limit() - 10);
-    assertRefused(Errors.INVALID_RECORD, cut);
+    assertRejected(Errors.INVALID_RECORD, cut);
     // The first record's own length, a zigzag number: longer and shorter than it is.
     for (int difference : new int[] {2, -2, 100}) {
-      assertRefused(
+      assertRejected(
           Errors.INVALID_RECORD,
           forged(b -> b.put(FIRST_RECORD, (byte) (b.get(FIRST_RECORD) + difference))));
     }
@@ -200,8 +200,8 @@ public class BadBatchIT extends JUnitSuite {
 
   @Test
   public void noBatchAtAllIsInvalid() throws Exception {
-    assertRefused(Errors.INVALID_RECORD, ByteBuffer.allocate(0));
-    assertRefused(Errors.INVALID_RECORD, ByteBuffer.allocate(5));
+    assertRejected(Errors.INVALID_RECORD, ByteBuffer.allocate(0));
+    assertRejected(Errors.INVALID_RECORD, ByteBuffer.allocate(5));
   }
 
   @Test
@@ -209,24 +209,24 @@ public class BadBatchIT extends JUnitSuite {
     ByteBuffer one = goodBatch();
     ByteBuffer two = ByteBuffer.allocate(2 * one.limit());
     two.put(one.duplicate()).put(one.duplicate()).flip();
-    assertRefused(Errors.INVALID_RECORD, two);
+    assertRejected(Errors.INVALID_RECORD, two);
   }
 
   @Test
-  public void otherFormatsAreRefused() throws Exception {
+  public void otherFormatsAreRejected() throws Exception {
     for (int magic : new int[] {0, 1}) {
-      assertRefused(Errors.INVALID_RECORD, damaged(b -> b.put(MAGIC, (byte) magic)));
+      assertRejected(Errors.INVALID_RECORD, damaged(b -> b.put(MAGIC, (byte) magic)));
     }
-    assertRefused(Errors.CORRUPT_MESSAGE, damaged(b -> b.put(MAGIC, (byte) -1)));
+    assertRejected(Errors.CORRUPT_MESSAGE, damaged(b -> b.put(MAGIC, (byte) -1)));
   }
 
   @Test
   public void controlBatchesAreNotForClients() throws Exception {
-    assertRefused(Errors.INVALID_RECORD, forged(b -> b.putShort(ATTRIBUTES, (short) (1 << 5))));
+    assertRejected(Errors.INVALID_RECORD, forged(b -> b.putShort(ATTRIBUTES, (short) (1 << 5))));
   }
 
   @Test
-  public void compressedNonsenseIsRefused() throws Exception {
+  public void compressedNonsenseIsRejected() throws Exception {
     for (int codec : new int[] {1, 2, 3, 4}) {
       // The attributes claim a codec; the bytes are plain records.
       ByteBuffer nonsense = forged(b -> b.putShort(ATTRIBUTES, (short) codec));
@@ -251,7 +251,7 @@ public class BadBatchIT extends JUnitSuite {
   }
 
   @Test
-  public void unknownPartitionsTopicsAndAcksAreRefused() throws Exception {
+  public void unknownPartitionsTopicsAndAcksAreRejected() throws Exception {
     assertEquals(
         Errors.UNKNOWN_TOPIC_OR_PARTITION.code(),
         produce(request(topic, 7, goodBatch(), -1), VERSION).errorCode());
@@ -296,8 +296,8 @@ public class BadBatchIT extends JUnitSuite {
     long producer = newProducer(client);
     assertEquals(Errors.NONE, outcome(sequenced(producer, 0, 0)));
     assertEquals(Errors.NONE, outcome(sequenced(producer, 0, 2)));
-    assertRefused(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, sequenced(producer, 0, 5));
-    assertRefused(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, sequenced(producer, 0, 3));
+    assertRejected(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, sequenced(producer, 0, 5));
+    assertRejected(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, sequenced(producer, 0, 3));
     assertEquals(Errors.NONE, outcome(sequenced(producer, 0, 4)));
   }
 
@@ -322,10 +322,10 @@ public class BadBatchIT extends JUnitSuite {
   public void oldEpochsAreFencedAndNewOnesStartAtZero() throws Exception {
     long producer = newProducer(client);
     assertEquals(Errors.NONE, outcome(sequenced(producer, 1, 0)));
-    assertRefused(Errors.INVALID_PRODUCER_EPOCH, sequenced(producer, 0, 2));
-    assertRefused(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, sequenced(producer, 2, 5));
+    assertRejected(Errors.INVALID_PRODUCER_EPOCH, sequenced(producer, 0, 2));
+    assertRejected(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, sequenced(producer, 2, 5));
     assertEquals(Errors.NONE, outcome(sequenced(producer, 2, 0)));
-    assertRefused(Errors.INVALID_PRODUCER_EPOCH, sequenced(producer, 1, 2));
+    assertRejected(Errors.INVALID_PRODUCER_EPOCH, sequenced(producer, 1, 2));
   }
 
   @Test
@@ -335,7 +335,7 @@ public class BadBatchIT extends JUnitSuite {
     outcome(sequenced(producer, 0, Integer.MAX_VALUE - 1));
     assertEquals(Errors.NONE, outcome(sequenced(producer, 0, Integer.MAX_VALUE - 1)));
     assertEquals(Errors.NONE, outcome(sequenced(producer, 0, 0)));
-    assertRefused(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, sequenced(producer, 0, 3));
+    assertRejected(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, sequenced(producer, 0, 3));
   }
 
   private FetchResponseData fetch(long offset, int leaderEpoch, int session, int sessionEpoch)

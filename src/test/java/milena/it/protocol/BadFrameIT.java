@@ -75,7 +75,7 @@ public class BadFrameIT extends JUnitSuite {
   }
 
   @Test
-  public void sizesThatCannotBeAreRefused() throws Exception {
+  public void sizesThatCannotBeAreRejected() throws Exception {
     assertClosedAfter(frame(-1, 18, 0, 0, 1, -1));
     assertClosedAfter(frame(Integer.MIN_VALUE, 18, 0, 0, 1, -1));
     assertClosedAfter(frame(MAX_REQUEST + 1, 18, 0, 0, 1, -1));
@@ -123,7 +123,7 @@ public class BadFrameIT extends JUnitSuite {
   }
 
   @Test
-  public void whatIsRefusedIsNotReadToItsEnd() throws Exception {
+  public void whatIsRejectedIsNotReadToItsEnd() throws Exception {
     long before = kafka.broker().residentBytes();
     byte[] flood = new byte[1 << 20];
     for (int i = 0; i < 20; i++) {

@@ -27,7 +27,7 @@ public class DecompressedSizeIT extends JUnitSuite {
   private static final String LIMIT = "max.decompressed.message.bytes";
 
   @Test
-  public void aLargeRecordIsRefusedAndALargeBatchIsNot() throws Exception {
+  public void aLargeRecordIsRejectedAndALargeBatchIsNot() throws Exception {
     String topic = kafka.topic("unpacked", 1, Map.of(LIMIT, "1000"));
     for (String codec : List.of("gzip", "snappy", "lz4", "zstd")) {
       assertEquals(codec, Errors.INVALID_RECORD, send(topic, codec, 1, 1001));
@@ -70,9 +70,9 @@ public class DecompressedSizeIT extends JUnitSuite {
     kafka.admin().incrementalAlterConfigs(Map.of(resource, List.of(set))).all().get();
   }
 
-  private static Errors outcome(Future<?> answer) throws InterruptedException {
+  private static Errors outcome(Future<?> response) throws InterruptedException {
     try {
-      answer.get();
+      response.get();
       return Errors.NONE;
     } catch (ExecutionException e) {
       return Errors.forException(e.getCause());

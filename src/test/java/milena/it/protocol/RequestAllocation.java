@@ -125,22 +125,22 @@ final class RequestAllocation implements AutoCloseable {
   }
 
   private boolean written(byte[] frame) throws IOException {
-    ProduceResponseData answer = new ProduceResponseData();
-    read(answer, frame, ApiKeys.PRODUCE, PRODUCE_VERSION);
-    return answer.responses().iterator().next().partitionResponses().get(0).errorCode() == 0;
+    ProduceResponseData response = new ProduceResponseData();
+    read(response, frame, ApiKeys.PRODUCE, PRODUCE_VERSION);
+    return response.responses().iterator().next().partitionResponses().get(0).errorCode() == 0;
   }
 
   private long fetchedBytes(byte[] frame) throws IOException {
-    FetchResponseData answer = new FetchResponseData();
-    read(answer, frame, ApiKeys.FETCH, FETCH_VERSION);
-    return answer.responses().get(0).partitions().get(0).records().sizeInBytes();
+    FetchResponseData response = new FetchResponseData();
+    read(response, frame, ApiKeys.FETCH, FETCH_VERSION);
+    return response.responses().get(0).partitions().get(0).records().sizeInBytes();
   }
 
-  private void read(ApiMessage answer, byte[] frame, ApiKeys api, int version) throws IOException {
+  private void read(ApiMessage reply, byte[] frame, ApiKeys api, int version) throws IOException {
     client.sendRaw(frame);
     ByteBuffer response = client.receiveFrame();
     response.position(api.responseHeaderVersion((short) version) > 0 ? 5 : 4);
-    answer.read(new ByteBufferAccessor(response), (short) version);
+    reply.read(new ByteBufferAccessor(response), (short) version);
   }
 
   private static ProduceRequestData produce(String topic, int records, CompressionType type) {

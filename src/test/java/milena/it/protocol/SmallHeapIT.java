@@ -43,40 +43,40 @@ public class SmallHeapIT extends JUnitSuite {
               .setResourceName("1");
       var settings = new DescribeConfigsRequestData().setIncludeSynonyms(true);
       assertEquals(
-          CLIENTS, answers(broker, settings.setResources(Collections.nCopies(10_000, ofBroker))));
+          CLIENTS, responses(broker, settings.setResources(Collections.nCopies(10_000, ofBroker))));
       assertEquals(
-          0, answers(broker, settings.setResources(Collections.nCopies(400_000, ofBroker))));
+          0, responses(broker, settings.setResources(Collections.nCopies(400_000, ofBroker))));
 
       List<String> names = IntStream.range(0, ENTRIES).mapToObj(Integer::toString).toList();
-      assertTrue(answers(broker, new FindCoordinatorRequestData().setCoordinatorKeys(names)) > 0);
-      assertTrue(answers(broker, new DescribeGroupsRequestData().setGroups(names)) > 0);
+      assertTrue(responses(broker, new FindCoordinatorRequestData().setCoordinatorKeys(names)) > 0);
+      assertTrue(responses(broker, new DescribeGroupsRequestData().setGroups(names)) > 0);
 
       var election = new ElectLeadersRequestData();
       var topic = new ElectLeadersRequestData.TopicPartitions().setTopic("t".repeat(4000));
       election.topicPartitions().add(topic.setPartitions(Collections.nCopies(30_000, 0)));
-      assertEquals(0, answers(broker, election));
+      assertEquals(0, responses(broker, election));
 
-      assertEquals(broker.outputTail(), CLIENTS, answers(broker, new MetadataRequestData()));
+      assertEquals(broker.outputTail(), CLIENTS, responses(broker, new MetadataRequestData()));
     }
   }
 
   /** How many of the clients that send this at once get an answer. */
-  private static int answers(TestBroker broker, ApiMessage request) throws IOException {
+  private static int responses(TestBroker broker, ApiMessage request) throws IOException {
     byte[] frame = WireClient.frame(request, ApiKeys.forId(request.apiKey()).latestVersion(), 1);
     List<WireClient> clients = new ArrayList<>();
     for (int i = 0; i < CLIENTS; i++) {
       clients.add(new WireClient(broker.address()));
       clients.get(i).sendRaw(frame);
     }
-    int answers = 0;
+    int responses = 0;
     for (WireClient client : clients) {
       try (client) {
         client.receiveFrame();
-        answers++;
+        responses++;
       } catch (IOException closed) {
         assertTrue(broker.outputTail(), broker.isAlive());
       }
     }
-    return answers;
+    return responses;
   }
 }

@@ -102,9 +102,9 @@ final class WireExamples {
           MemoryRecords records =
               MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(2000, "v".getBytes()));
           var response = client.call(ProduceResponseData.class, produce(version, records), version);
-          var answer = response.responses().iterator().next().partitionResponses().get(0);
-          assertTrue("base offset " + answer.baseOffset(), answer.baseOffset() >= 5);
-          assertEquals(version >= 5 ? 0 : -1, answer.logStartOffset());
+          var reply = response.responses().iterator().next().partitionResponses().get(0);
+          assertTrue("base offset " + reply.baseOffset(), reply.baseOffset() >= 5);
+          assertEquals(version >= 5 ? 0 : -1, reply.logStartOffset());
           return response;
         });
     examples.put(
@@ -135,14 +135,14 @@ final class WireExamples {
                             new ListOffsetsRequestData.ListOffsetsTopic()
                                 .setName(topic)
                                 .setPartitions(List.of(partition))));
-            var answer = client.call(ListOffsetsResponseData.class, request, version);
-            long offset = answer.topics().get(0).partitions().get(0).offset();
+            var reply = client.call(ListOffsetsResponseData.class, request, version);
+            long offset = reply.topics().get(0).partitions().get(0).offset();
             if (timestamp == -1) {
               assertTrue("end " + offset, offset >= 5);
             } else {
               assertEquals(timestamp == -2 ? 0 : 3, offset);
             }
-            response = answer;
+            response = reply;
           }
           return response;
         });

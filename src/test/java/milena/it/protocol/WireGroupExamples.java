@@ -250,12 +250,12 @@ final class WireGroupExamples {
                   FindCoordinatorResponseData.class,
                   new FindCoordinatorRequestData().setKey(group),
                   3);
-          var answer =
+          var response =
               client.call(
                   HeartbeatResponseData.class,
                   new HeartbeatRequestData().setGroupId(group).setMemberId("nobody"),
                   4);
-          return found.errorCode() == 0 && answer.errorCode() == Errors.UNKNOWN_MEMBER_ID.code();
+          return found.errorCode() == 0 && response.errorCode() == Errors.UNKNOWN_MEMBER_ID.code();
         });
   }
 

@@ -133,13 +133,13 @@ final class WireSecurityExamples {
   }
 
   private void tokens() {
-    short refusal = Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED.code();
+    short rejection = Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED.code();
     examples.put(
         ApiKeys.CREATE_DELEGATION_TOKEN,
         (client, version) -> {
           var request = new CreateDelegationTokenRequestData();
           var response = client.call(CreateDelegationTokenResponseData.class, request, version);
-          assertEquals(refusal, response.errorCode());
+          assertEquals(rejection, response.errorCode());
           return new CreateDelegationTokenResponseData();
         });
     examples.put(
@@ -147,7 +147,7 @@ final class WireSecurityExamples {
         (client, version) -> {
           var request = new RenewDelegationTokenRequestData();
           var response = client.call(RenewDelegationTokenResponseData.class, request, version);
-          assertEquals(refusal, response.errorCode());
+          assertEquals(rejection, response.errorCode());
           return new RenewDelegationTokenResponseData();
         });
     examples.put(
@@ -155,7 +155,7 @@ final class WireSecurityExamples {
         (client, version) -> {
           var request = new ExpireDelegationTokenRequestData();
           var response = client.call(ExpireDelegationTokenResponseData.class, request, version);
-          assertEquals(refusal, response.errorCode());
+          assertEquals(rejection, response.errorCode());
           return new ExpireDelegationTokenResponseData();
         });
     examples.put(
@@ -163,7 +163,7 @@ final class WireSecurityExamples {
         (client, version) -> {
           var request = new DescribeDelegationTokenRequestData();
           var response = client.call(DescribeDelegationTokenResponseData.class, request, version);
-          assertEquals(refusal, response.errorCode());
+          assertEquals(rejection, response.errorCode());
           return new DescribeDelegationTokenResponseData();
         });
   }

@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import milena.it.fixture.Await;
-import milena.it.fixture.Refusal;
 import milena.it.fixture.RegistryNode;
+import milena.it.fixture.Rejection;
 import milena.it.fixture.ToolProcess;
 import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
@@ -75,12 +75,12 @@ public class SchemasTopicIT extends JUnitSuite {
       set(admin, "milena.schema.owned", "true").get();
       Await.until("the leader owns the topic", () -> errorOfNewSchema(registry) == 0);
       registry.assertHas(8, "New");
-      Refusal.of(PolicyViolationException.class, producer.send(foreign));
-      Refusal.of(PolicyViolationException.class, admin.deleteTopics(List.of(TOPIC)).all());
-      Refusal.of(
+      Rejection.of(PolicyViolationException.class, producer.send(foreign));
+      Rejection.of(PolicyViolationException.class, admin.deleteTopics(List.of(TOPIC)).all());
+      Rejection.of(
           PolicyViolationException.class,
           admin.createPartitions(Map.of(TOPIC, NewPartitions.increaseTo(2))).all());
-      Refusal.of(
+      Rejection.of(
           InvalidConfigurationException.class, set(admin, "cleanup.policy", "compact,delete"));
 
       set(admin, "milena.schema.owned", "false").get();

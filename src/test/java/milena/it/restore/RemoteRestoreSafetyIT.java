@@ -52,8 +52,8 @@ public class RemoteRestoreSafetyIT extends JUnitSuite {
       createOrders(live, Map.of());
       upload(live, "first");
       Path drill = config("drill");
-      StockTool refused = milena("restore", store, "--config", drill);
-      assertTrue(refused.toString(), refused.errors().contains("seems to be alive"));
+      StockTool rejected = milena("restore", store, "--config", drill);
+      assertTrue(rejected.toString(), rejected.errors().contains("seems to be alive"));
       assertFalse(has("owner-1-"));
 
       milena("restore", store, "--config", drill, "--yes").succeeded();
@@ -93,8 +93,8 @@ public class RemoteRestoreSafetyIT extends JUnitSuite {
       node.admin().deleteTopics(List.of("orders")).all().get();
       Await.until("its objects are marked", () -> has("unused-"));
       node.create("orders", Map.of());
-      String refusal = node.run("topics", "undelete", "orders").errors();
-      assertTrue(refusal, refusal.contains("delete it first"));
+      String rejection = node.run("topics", "undelete", "orders").errors();
+      assertTrue(rejection, rejection.contains("delete it first"));
       node.admin().deleteTopics(List.of("orders")).all().get();
 
       node.run("topics", "undelete", "orders").printed("Undeleted orders.");

@@ -241,8 +241,8 @@ public class StoreRestoreIT extends JUnitSuite {
   private void restoreAfterMistakes(String store) throws IOException {
     String config = disks.resolve("1.properties").toString();
     String missing = disks.resolve("missing").toString();
-    assertRefused("neither a backup", "restore", missing, "--config", config);
-    assertRefused(
+    assertRejected("neither a backup", "restore", missing, "--config", config);
+    assertRejected(
         "doesn't exist",
         "restore",
         missing,
@@ -254,10 +254,10 @@ public class StoreRestoreIT extends JUnitSuite {
     Files.createDirectories(disks.resolve("1/restore.unfinished/logs/orders-0"));
     Files.createDirectories(disks.resolve("1/orders-0"));
     restore(store, "1").printed("Restored 6 topics");
-    assertRefused("are not empty", "restore", store, "--config", config);
+    assertRejected("are not empty", "restore", store, "--config", config);
   }
 
-  private static void assertRefused(String words, String... command) {
+  private static void assertRejected(String words, String... command) {
     String errors = ToolProcess.milena("", command).errors();
     assertTrue(errors, errors.contains(words));
   }

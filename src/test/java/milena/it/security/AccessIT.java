@@ -150,9 +150,10 @@ public class AccessIT extends JUnitSuite {
             .all());
   }
 
-  private static void assertFails(Class<?> expected, Future<?> answer) {
+  private static void assertFails(Class<?> expected, Future<?> response) {
     assertEquals(
-        expected, Assert.assertThrows(ExecutionException.class, answer::get).getCause().getClass());
+        expected,
+        Assert.assertThrows(ExecutionException.class, response::get).getCause().getClass());
   }
 
   private static StockTool milena(String... arguments) {
@@ -161,7 +162,7 @@ public class AccessIT extends JUnitSuite {
     return ToolProcess.milena("", all.toArray(String[]::new));
   }
 
-  private static boolean isRefused(KafkaConsumer<?, ?> consumer) {
+  private static boolean isRejected(KafkaConsumer<?, ?> consumer) {
     try {
       consumer.poll(Duration.ofMillis(100));
       return false;
@@ -184,7 +185,7 @@ public class AccessIT extends JUnitSuite {
           TopicAuthorizationException.class, producer.send(new ProducerRecord<>(topic, "k", "v")));
 
       deny(AclOperation.READ, ResourceType.TOPIC, topic);
-      Await.until("it is refused", () -> isRefused(consumer));
+      Await.until("it is refused", () -> isRejected(consumer));
 
       deny(AclOperation.READ, ResourceType.GROUP, topic);
       Assert.assertThrows(GroupAuthorizationException.class, consumer::commitSync);

@@ -96,7 +96,7 @@ public class ControllerPortIT extends JUnitSuite {
     return Admin.create(all);
   }
 
-  private Throwable refusal(Map<String, String> settings) {
+  private Throwable rejection(Map<String, String> settings) {
     try (Admin admin = admin(1, settings)) {
       return Assert.assertThrows(
               ExecutionException.class,
@@ -112,7 +112,7 @@ public class ControllerPortIT extends JUnitSuite {
   }
 
   /** A node that let the peer in would keep the connection open, and the read would time out. */
-  private static void assertRefusesRemoting(Socket socket) throws IOException {
+  private static void assertRejectsRemoting(Socket socket) throws IOException {
     try (socket) {
       socket.setSoTimeout(20_000);
       socket.getOutputStream().write("AKKA\1".getBytes(StandardCharsets.US_ASCII));
@@ -162,7 +162,7 @@ public class ControllerPortIT extends JUnitSuite {
     tool(TOOLS + "ClusterTool", listing).printed("controller", "" + port(1), "" + port(2));
 
     Map<String, String> ann = login("SASL_PLAINTEXT", "ann", "ann");
-    assertEquals(ClusterAuthorizationException.class, refusal(ann).getClass());
+    assertEquals(ClusterAuthorizationException.class, rejection(ann).getClass());
     tool(
             TOOLS + "AclCommand",
             at,
@@ -177,8 +177,8 @@ public class ControllerPortIT extends JUnitSuite {
       assertEquals(1, admin.describeAcls(AclBindingFilter.ANY).values().get().size());
     }
     assertTrue(
-        refusal(login("SASL_PLAINTEXT", "admin", "guess")) instanceof AuthenticationException);
-    assertRefusesRemoting(new Socket("127.0.0.1", port(1)));
+        rejection(login("SASL_PLAINTEXT", "admin", "guess")) instanceof AuthenticationException);
+    assertRejectsRemoting(new Socket("127.0.0.1", port(1)));
 
     // A broker's entry needs no users, as in Kafka.
     settings.put(JAAS, account("node", "secret") + ";");
@@ -232,7 +232,7 @@ public class ControllerPortIT extends JUnitSuite {
     try (Admin admin = admin(1, tool)) {
       assertEquals(1, admin.describeMetadataQuorum().quorumInfo().get().leaderId());
     }
-    assertRefusesRemoting(keys.context(keys).getSocketFactory().createSocket("127.0.0.1", port(1)));
+    assertRejectsRemoting(keys.context(keys).getSocketFactory().createSocket("127.0.0.1", port(1)));
   }
 
   @Test
@@ -252,6 +252,6 @@ public class ControllerPortIT extends JUnitSuite {
     createThrough(2);
 
     tool.keySet().removeIf(name -> name.startsWith("ssl.keystore"));
-    assertTrue(refusal(tool) instanceof AuthenticationException);
+    assertTrue(rejection(tool) instanceof AuthenticationException);
   }
 }

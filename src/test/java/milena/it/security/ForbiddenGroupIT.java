@@ -75,9 +75,9 @@ public class ForbiddenGroupIT extends JUnitSuite {
         new AccessControlEntry("User:ANONYMOUS", "*", AclOperation.DESCRIBE, permission));
   }
 
-  private static int status(String question, String body) throws Exception {
+  private static int status(String query, String body) throws Exception {
     String origin = "http://127.0.0.1:" + node.httpAddress().orElseThrow().getPort();
-    var request = HttpRequest.newBuilder(URI.create(origin + "/api/" + question));
+    var request = HttpRequest.newBuilder(URI.create(origin + "/api/" + query));
     if (body != null) {
       request.header("Origin", origin).POST(BodyPublishers.ofString(body));
     }
@@ -103,9 +103,9 @@ public class ForbiddenGroupIT extends JUnitSuite {
   @Test
   public void theCommandSaysSoToo() {
     describe("open").printed("Empty, 0 members");
-    StockTool refused = describe("secret");
-    assertEquals(1, refused.exitCode());
+    StockTool rejected = describe("secret");
+    assertEquals(1, rejected.exitCode());
     assertTrue(
-        refused.errors(), refused.errors().contains("Not authorized to access group: secret"));
+        rejected.errors(), rejected.errors().contains("Not authorized to access group: secret"));
   }
 }

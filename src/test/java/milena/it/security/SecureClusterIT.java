@@ -65,9 +65,9 @@ public class SecureClusterIT extends JUnitSuite {
 
   @BeforeClass
   public static void start() {
-    Path folder = FILES.getRoot().toPath();
-    keys = TestKeys.make(folder.resolve("broker.p12"), "CN=broker", "ip:127.0.0.1");
-    trusted = TestKeys.trust(folder.resolve("trusted.p12"), keys);
+    Path directory = FILES.getRoot().toPath();
+    keys = TestKeys.make(directory.resolve("broker.p12"), "CN=broker", "ip:127.0.0.1");
+    trusted = TestKeys.trust(directory.resolve("trusted.p12"), keys);
     cluster = cluster("User:broker;User:ann").start();
   }
 

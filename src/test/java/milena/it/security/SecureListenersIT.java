@@ -106,19 +106,19 @@ public class SecureListenersIT extends JUnitSuite {
 
   @BeforeClass
   public static void start() throws Exception {
-    Path folder = FILES.getRoot().toPath();
+    Path directory = FILES.getRoot().toPath();
     TestKeys own =
-        TestKeys.make(folder.resolve("node"), "CN=node", "dns:localhost", "ip:127.0.0.1");
-    keys = TestKeys.make(folder.resolve("ann"), "CN=ann");
-    trusted = TestKeys.asJks(TestKeys.trust(folder.resolve("trusted"), own, keys));
-    Files.writeString(folder.resolve("authority.pem"), own.certificateAsPem());
-    Files.writeString(folder.resolve("ann.pem"), keys.certificateAsPem());
-    Files.writeString(folder.resolve("ann.key"), keys.keyAsPem());
+        TestKeys.make(directory.resolve("node"), "CN=node", "dns:localhost", "ip:127.0.0.1");
+    keys = TestKeys.make(directory.resolve("ann"), "CN=ann");
+    trusted = TestKeys.asJks(TestKeys.trust(directory.resolve("trusted"), own, keys));
+    Files.writeString(directory.resolve("authority.pem"), own.certificateAsPem());
+    Files.writeString(directory.resolve("ann.pem"), keys.certificateAsPem());
+    Files.writeString(directory.resolve("ann.key"), keys.keyAsPem());
     issuer = new TokenServer();
     kerberos = new TestKerberos(FILES.newFolder().toPath());
     MilenaNode.Builder builder =
         MilenaNode.builder()
-            .dataDir(folder.resolve("data"))
+            .dataDir(directory.resolve("data"))
             .config(
                 "listeners",
                 "SSL://localhost:0,SASL_PLAINTEXT://localhost:0,SASL_SSL://localhost:0,"
@@ -142,7 +142,7 @@ public class SecureListenersIT extends JUnitSuite {
             .config("sasl.kerberos.service.name", "kafka")
             .config("config.providers", "file")
             .config("config.providers.file.class", FileConfigProvider.class.getName())
-            .config("config.providers.file.param.allowed.paths", folder.toString())
+            .config("config.providers.file.param.allowed.paths", directory.toString())
             .config("milena.http.listener", "127.0.0.1:0");
     Map<String, String> entries =
         Map.of(
@@ -307,10 +307,10 @@ public class SecureListenersIT extends JUnitSuite {
 
       ConfigEntry shown = ann.describeConfigs(List.of(BROKER)).all().get().get(BROKER).get(USERS);
       assertNull(shown.value());
-      Throwable refusal =
+      Throwable rejection =
           Assert.assertThrows(ExecutionException.class, () -> addBob(ann, "/etc/hostname:bob"));
       String reason = USERS + " refers to ${file:/etc/hostname:bob}, which is not there";
-      assertTrue(refusal.getMessage(), refusal.getMessage().contains(reason));
+      assertTrue(rejection.getMessage(), rejection.getMessage().contains(reason));
     }
   }
 

@@ -66,10 +66,10 @@ public class SecuringClusterIT extends JUnitSuite {
 
   @Before
   public void startPlainCluster() throws Exception {
-    Path folder = files.getRoot().toPath();
-    keys = TestKeys.make(folder.resolve("first"), "CN=node", "ip:127.0.0.1");
-    renewedKeys = TestKeys.make(folder.resolve("renewed"), "CN=node", "ip:127.0.0.1");
-    TestKeys.trust(folder.resolve("trusted"), keys, renewedKeys);
+    Path directory = files.getRoot().toPath();
+    keys = TestKeys.make(directory.resolve("first"), "CN=node", "ip:127.0.0.1");
+    renewedKeys = TestKeys.make(directory.resolve("renewed"), "CN=node", "ip:127.0.0.1");
+    TestKeys.trust(directory.resolve("trusted"), keys, renewedKeys);
     cluster = plan.config("min.insync.replicas", "2").start();
     try (Admin admin = Admin.create(plainClient())) {
       admin.createTopics(List.of(new NewTopic(NUMBERS.topic(), 1, (short) NODES))).all().get();

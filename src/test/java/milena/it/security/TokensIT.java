@@ -230,19 +230,19 @@ public class TokensIT extends JUnitSuite {
       tool("--describe", "--owner-principal", "User:ann").printed(password);
       try (Admin program = Admin.create(with(token))) {
         program.listTopics().names().get();
-        ExecutionException refusal =
+        ExecutionException rejection =
             Assert.assertThrows(
                 ExecutionException.class,
                 () -> program.createDelegationToken().delegationToken().get());
-        assertEquals(UnsupportedByAuthenticationException.class, refusal.getCause().getClass());
+        assertEquals(UnsupportedByAuthenticationException.class, rejection.getCause().getClass());
       }
       tool("--renew", "--renew-time-period", "-1", "--hmac", password).printed("renew");
       tool("--expire", "--expiry-time-period", "-1", "--hmac", password).printed("expire");
       assertEquals(List.of(), ann.describeDelegationToken().delegationTokens().get());
       try (Admin program = Admin.create(with(token))) {
-        ExecutionException refusal =
+        ExecutionException rejection =
             Assert.assertThrows(ExecutionException.class, () -> program.listTopics().names().get());
-        assertEquals(SaslAuthenticationException.class, refusal.getCause().getClass());
+        assertEquals(SaslAuthenticationException.class, rejection.getCause().getClass());
       }
     }
   }

@@ -51,7 +51,7 @@ public class CrashIT extends JUnitSuite {
   private static final int PARTITIONS = 3;
 
   /** Of clients: a start may take as long as anything, and some time more is theirs. */
-  private static final long PATIENCE_MS = 3 * Await.LIMIT.toMillis();
+  private static final long TIMEOUT_MS = 3 * Await.LIMIT.toMillis();
 
   private static final String TOPIC = "crashed";
   private static final String GROUP = "crashed-group";
@@ -146,11 +146,11 @@ public class CrashIT extends JUnitSuite {
             "retry.backoff.max.ms",
             200,
             "delivery.timeout.ms",
-            PATIENCE_MS,
+            TIMEOUT_MS,
             "request.timeout.ms",
             10_000,
             "max.block.ms",
-            PATIENCE_MS);
+            TIMEOUT_MS);
     try (var producer =
         new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
       long number = 0;
@@ -188,7 +188,7 @@ public class CrashIT extends JUnitSuite {
             "group.id",
             GROUP,
             "default.api.timeout.ms",
-            PATIENCE_MS,
+            TIMEOUT_MS,
             "reconnect.backoff.max.ms",
             100);
     try (var consumer =

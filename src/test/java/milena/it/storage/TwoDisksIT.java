@@ -169,7 +169,7 @@ public class TwoDisksIT extends JUnitSuite {
             try {
               send(impatient, full);
               return false;
-            } catch (ExecutionException refused) {
+            } catch (ExecutionException rejected) {
               return ToolProcess.milena("", "cluster", "health", "-b", servers)
                   .output()
                   .contains("rejects records for the partitions in " + second);

@@ -20,7 +20,7 @@ public final class FaultyStorage implements RemoteStorageManager {
   /** The topics of the ranges that were fetched. */
   static final List<String> FETCHED = new CopyOnWriteArrayList<>();
 
-  static final AtomicInteger REFUSED = new AtomicInteger();
+  static final AtomicInteger REJECTED = new AtomicInteger();
   static volatile boolean isAway;
 
   /** Each call waits for this. */
@@ -38,7 +38,7 @@ public final class FaultyStorage implements RemoteStorageManager {
   private RemoteStorageManager reach() throws RemoteStorageException {
     stall.join();
     if (isAway) {
-      REFUSED.incrementAndGet();
+      REJECTED.incrementAndGet();
       throw new RemoteStorageException("the store is away");
     }
     return local;

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import milena.common.Problems;
 import milena.it.fixture.Await;
-import milena.it.fixture.Refusal;
+import milena.it.fixture.Rejection;
 import milena.it.fixture.TestBroker;
 import milena.node.CannotStart;
 import milena.testing.LogLines;
@@ -78,8 +78,9 @@ public class MissingStoreIT extends JUnitSuite {
     assertEquals(offsets(0, 250), led.read());
 
     cluster.kill(2);
-    String refusal = Refusal.of(CannotStart.class, () -> cluster.startWithoutStore(2)).getMessage();
-    assertTrue(refusal, refusal.contains("uses tiered storage, and node 2 has none"));
+    String rejection =
+        Rejection.of(CannotStart.class, () -> cluster.startWithoutStore(2)).getMessage();
+    assertTrue(rejection, rejection.contains("uses tiered storage, and node 2 has none"));
     cluster.start(2);
     led.awaitOffset(OffsetSpec.earliest(), 200);
   }

@@ -50,7 +50,7 @@ public class ReadFaultsIT extends BehindFaultProxy {
   public void whileTheStoreIsAwayReadersWaitAndNothingUncopiedLeavesTheDisk() throws Exception {
     TieredTopic topic = TieredTopic.moved(cluster, 1);
     awaitHealth();
-    proxy.refuse();
+    proxy.reject();
     topic.set("local.retention.bytes", 1);
     topic.write(250, 450);
     KafkaConsumer<String, String> consumer = consumerOf(topic);
@@ -120,16 +120,19 @@ public class ReadFaultsIT extends BehindFaultProxy {
   public void aSearchByTimeEndsAtItsLimitWhileTheStoreHangs() throws Exception {
     TieredTopic topic = TieredTopic.moved(cluster, 1);
     proxy.spoil(Fault.SILENT, it -> it.isRead() && it.isOf(topic.name()));
-    ListOffsetsTopic asked =
+    ListOffsetsTopic requested =
         new ListOffsetsTopic()
             .setName(topic.name())
             .setPartitions(List.of(new ListOffsetsPartition().setTimestamp(topic.timeOf(42))));
     ListOffsetsRequestData search =
-        new ListOffsetsRequestData().setReplicaId(-1).setTimeoutMs(1000).setTopics(List.of(asked));
+        new ListOffsetsRequestData()
+            .setReplicaId(-1)
+            .setTimeoutMs(1000)
+            .setTopics(List.of(requested));
     int port = Integer.parseInt(cluster.bootstrapServers().split(":")[1]);
     try (WireClient client = new WireClient(new InetSocketAddress("127.0.0.1", port))) {
-      ListOffsetsResponseData answer = client.call(ListOffsetsResponseData.class, search, 10);
-      short error = answer.topics().get(0).partitions().get(0).errorCode();
+      ListOffsetsResponseData response = client.call(ListOffsetsResponseData.class, search, 10);
+      short error = response.topics().get(0).partitions().get(0).errorCode();
       assertEquals(Errors.REQUEST_TIMED_OUT, Errors.forCode(error));
     }
     proxy.heal();

@@ -34,7 +34,7 @@ public class StoreFaultsIT extends BehindFaultProxy {
     Await.until("a copy hangs", () -> silence.hits() > 0);
     assertTrue("a clean stop", cluster.node(2).stop());
     cluster.kill(2);
-    proxy.refuse();
+    proxy.reject();
     cluster.start(2);
     TieredTopic topic = TieredTopic.empty(cluster, List.of(2, 1), "retention.bytes", 1);
     topic.write(0, 250);

@@ -92,12 +92,12 @@ public class TierPluginsIT extends JUnitSuite {
         LogLines problems = new LogLines(Problems.class)) {
       consumer.assign(List.of(topic.partition));
       consumer.seek(topic.partition, 0);
-      int before = FaultyStorage.REFUSED.get();
+      int before = FaultyStorage.REJECTED.get();
       Await.until(
           "the broker has tried twice",
           () -> {
             assertEquals(0, consumer.poll(Duration.ofMillis(50)).count());
-            return FaultyStorage.REFUSED.get() >= before + 2;
+            return FaultyStorage.REJECTED.get() >= before + 2;
           });
       topic.write(250, 350);
       Await.until("a problem says why", () -> !problems.containing("the store is away").isEmpty());
@@ -119,10 +119,10 @@ public class TierPluginsIT extends JUnitSuite {
     assertEquals(records, topic.read());
     FaultyStorage.isAway = true;
     try {
-      int before = FaultyStorage.REFUSED.get();
+      int before = FaultyStorage.REJECTED.get();
       run("delete", topic);
       run("purge", topic);
-      Await.until("the broker has tried", () -> FaultyStorage.REFUSED.get() > before);
+      Await.until("the broker has tried", () -> FaultyStorage.REJECTED.get() > before);
     } finally {
       FaultyStorage.isAway = false;
     }
@@ -144,7 +144,8 @@ public class TierPluginsIT extends JUnitSuite {
     Path list = cluster.directory(1).resolve("__remote_log_metadata-0/" + "0".repeat(20) + ".log");
     ToolProcess.kafka("", DUMP, "--remote-log-metadata-decoder", "--files", list.toString())
         .printed(topic.name(), "startOffset=0, endOffset=99", "state=COPY_SEGMENT_FINISHED");
-    StockTool dump = ToolProcess.kafka("", DUMP, "--files", String.join(",", asLogFolder(topic)));
+    StockTool dump =
+        ToolProcess.kafka("", DUMP, "--files", String.join(",", asLogDirectory(topic)));
     dump.printed(
         "lastOffset: 99 ",
         "offset: 47 position: " + TieredTopic.bytes(47),
@@ -164,7 +165,7 @@ public class TierPluginsIT extends JUnitSuite {
   }
 
   /** The stored files of a topic's first segment, under the names that they have in a log. */
-  private static List<String> asLogFolder(TieredTopic topic) throws IOException {
+  private static List<String> asLogDirectory(TieredTopic topic) throws IOException {
     Path log = FOLDER.newFolder().toPath();
     List<String> names = new ArrayList<>();
     try (Stream<Path> files = Files.walk(cluster.store().root())) {

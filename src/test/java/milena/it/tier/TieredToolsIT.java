@@ -61,8 +61,8 @@ public class TieredToolsIT extends JUnitSuite {
   private static String pages(String from, String next) throws IOException {
     int port = cluster.node(cluster.nodeIds().get(0)).httpAddress().orElseThrow().getPort();
     String path = "/api/topic/records?name=orders&from=" + from + "&next=" + next;
-    try (InputStream answer = new URL("http", "127.0.0.1", port, path).openStream()) {
-      String page = new String(answer.readAllBytes(), StandardCharsets.UTF_8);
+    try (InputStream response = new URL("http", "127.0.0.1", port, path).openStream()) {
+      String page = new String(response.readAllBytes(), StandardCharsets.UTF_8);
       Matcher more = Pattern.compile("\"next\":\"([^\"]+)\"").matcher(page);
       return more.find() ? page + pages(from, more.group(1)) : page;
     }

@@ -178,8 +178,8 @@ final class TieredTopic {
   }
 
   int offset(OffsetSpec spec) throws Exception {
-    var answer = cluster.admin().listOffsets(Map.of(partition, spec)).partitionResult(partition);
-    return (int) answer.get().offset();
+    var response = cluster.admin().listOffsets(Map.of(partition, spec)).partitionResult(partition);
+    return (int) response.get().offset();
   }
 
   void awaitOffset(OffsetSpec spec, int expected) {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import milena.it.fixture.Await;
 import milena.it.fixture.BrokerRule;
 import milena.it.fixture.Read;
-import milena.it.fixture.Refusal;
+import milena.it.fixture.Rejection;
 import milena.it.fixture.StockTool;
 import milena.it.fixture.TestBroker;
 import milena.it.fixture.ToolProcess;
@@ -44,7 +44,7 @@ public class TieredTopicsIT extends OnEachStore {
   private static final List<Integer> NODE = List.of(1);
 
   @Test
-  public void settingsThatDontFitTieringAreRefused() throws Exception {
+  public void settingsThatDontFitTieringAreRejected() throws Exception {
     TieredTopic tiered = TieredTopic.empty(cluster, NODE);
     for (Object[] wrong :
         new Object[][] {
@@ -59,10 +59,10 @@ public class TieredTopicsIT extends OnEachStore {
       topic.configs().put("remote.storage.enable", "true");
       for (boolean validateOnly : List.of(true, false)) {
         CreateTopicsOptions options = new CreateTopicsOptions().validateOnly(validateOnly);
-        Refusal.of(
+        Rejection.of(
             InvalidConfigurationException.class,
             cluster.admin().createTopics(List.of(topic), options).all());
-        Refusal.of(
+        Rejection.of(
             InvalidConfigurationException.class,
             cluster.alter(tiered.resource(), validateOnly, wrong));
       }
@@ -70,9 +70,9 @@ public class TieredTopicsIT extends OnEachStore {
   }
 
   @Test
-  public void aDefaultThatKeepsMoreOnDiskThanInAllIsRefused() {
+  public void aDefaultThatKeepsMoreOnDiskThanInAllIsRejected() {
     ConfigResource brokers = new ConfigResource(ConfigResource.Type.BROKER, "");
-    Refusal.of(
+    Rejection.of(
         InvalidRequestException.class,
         cluster.alter(brokers, false, "log.retention.ms", 1000, "log.local.retention.ms", 2000));
   }
@@ -254,7 +254,7 @@ public class TieredTopicsIT extends OnEachStore {
   public void switchingOffNeedsConsentAndEmptiesTheStore() throws Exception {
     TieredTopic topic = TieredTopic.moved(cluster, 1);
     int localStart = topic.offset(OffsetSpec.earliestLocal());
-    Refusal.of(
+    Rejection.of(
         InvalidConfigurationException.class,
         cluster.alter(topic.resource(), false, "remote.storage.enable", false));
     topic.set("remote.storage.enable", false, "remote.log.delete.on.disable", true);

@@ -304,52 +304,52 @@ public class ToolsIT extends JUnitSuite {
   }
 
   @Test
-  public void everyAnswerIsThereForPrograms() throws IOException {
-    assertEquals("told", answer("topics", "create", "told", "-p", "2").at("/created/0").asText());
+  public void everyResponseIsThereForPrograms() throws IOException {
+    assertEquals("told", respond("topics", "create", "told", "-p", "2").at("/created/0").asText());
     assertEquals(
-        "told", answer("topics", "alter", "told", "-c", "retention.ms=1").at("/altered").asText());
+        "told", respond("topics", "alter", "told", "-c", "retention.ms=1").at("/altered").asText());
     awaitPrinted("retention.ms", milena, "topics", "describe", "told");
-    JsonNode topic = answer("topics", "describe", "told").get(0);
+    JsonNode topic = respond("topics", "describe", "told").get(0);
     assertEquals("1", topic.at("/configs/retention.ms").asText());
     assertEquals("[1]", topic.at("/partitions/1/isr").toString());
-    answer("topics", "alter", "told", "--delete-config", "retention.ms");
-    JsonNode written = answer("produce", "told", "a", "b", "-p", "1");
+    respond("topics", "alter", "told", "--delete-config", "retention.ms");
+    JsonNode written = respond("produce", "told", "a", "b", "-p", "1");
     assertEquals(2, written.at("/0/records").asInt());
     assertEquals(1, written.at("/0/last_offset").asInt());
     List<String> read = run(milena, "consume", "told", "--json", "-g", "programs").lines();
     assertEquals("b", new ObjectMapper().readTree(read.get(1)).get("value").asText());
-    assertTrue(answer("groups", "list").findValuesAsText("group").contains("programs"));
-    assertEquals("Empty", answer("groups", "describe", "programs").get("state").asText());
-    JsonNode reset = answer("groups", "reset-offsets", "programs", "--to", "beginning");
+    assertTrue(respond("groups", "list").findValuesAsText("group").contains("programs"));
+    assertEquals("Empty", respond("groups", "describe", "programs").get("state").asText());
+    JsonNode reset = respond("groups", "reset-offsets", "programs", "--to", "beginning");
     assertEquals(false, reset.get("executed").asBoolean());
     assertTrue(reset.toString(), reset.at("/partitions").toString().contains("\"change\":-2"));
-    assertEquals("programs", answer("groups", "delete", "programs").at("/deleted/0").asText());
+    assertEquals("programs", respond("groups", "delete", "programs").at("/deleted/0").asText());
     assertEquals(
         "5",
-        answer("configs", "set", "topic", "told", "retention.ms=5")
+        respond("configs", "set", "topic", "told", "retention.ms=5")
             .at("/set/retention.ms")
             .asText());
     awaitPrinted("retention.ms", milena, "configs", "show", "topic", "told");
-    assertEquals("5", answer("configs", "show", "topic", "told").at("/0/value").asText());
+    assertEquals("5", respond("configs", "show", "topic", "told").at("/0/value").asText());
     assertEquals(
         "retention.ms",
-        answer("configs", "unset", "topic", "told", "retention.ms").at("/unset/0").asText());
-    JsonNode nodes = answer("cluster", "nodes");
+        respond("configs", "unset", "topic", "told", "retention.ms").at("/unset/0").asText());
+    JsonNode nodes = respond("cluster", "nodes");
     assertFalse(nodes.get("cluster").asText().isEmpty());
     assertEquals("up", nodes.at("/nodes/0/state").asText());
-    assertEquals(1, answer("cluster", "quorum").get("leader").asInt());
-    assertTrue(answer("cluster", "health").get("healthy").asBoolean());
+    assertEquals(1, respond("cluster", "quorum").get("leader").asInt());
+    assertTrue(respond("cluster", "health").get("healthy").asBoolean());
     Path plan = milena.scratchDir().resolve("told.json");
-    Files.writeString(plan, answer("reassign", "plan", "-t", "told").toString());
-    assertEquals(2, answer("reassign", "start", plan.toString()).get("started").asInt());
-    assertEquals("[]", answer("reassign", "status").toString());
-    assertEquals(0, answer("reassign", "cancel").get("cancelled").asInt());
+    Files.writeString(plan, respond("reassign", "plan", "-t", "told").toString());
+    assertEquals(2, respond("reassign", "start", plan.toString()).get("started").asInt());
+    assertEquals("[]", respond("reassign", "status").toString());
+    assertEquals(0, respond("reassign", "cancel").get("cancelled").asInt());
     for (String measured : List.of("produce", "latency")) {
-      JsonNode latencies = answer("perf", measured, "told", "-n", "50", "-r", "500");
+      JsonNode latencies = respond("perf", measured, "told", "-n", "50", "-r", "500");
       assertEquals(50, latencies.get("records").asInt());
       assertTrue(latencies.toString(), latencies.at("/latency_ms/p99.9").asDouble() > 0);
     }
-    assertTrue(answer("perf", "consume", "told", "-n", "100").get("records").asInt() >= 100);
+    assertTrue(respond("perf", "consume", "told", "-n", "100").get("records").asInt() >= 100);
     String directory = milena.logDir().resolve("told-1").toString();
     List<String> batches =
         ToolProcess.milena("", "log", "show", "--json", "--records", directory).lines();
@@ -365,10 +365,10 @@ public class ToolsIT extends JUnitSuite {
     assertEquals(List.of("a", "b"), values.subList(0, 2));
     JsonNode sound = json(ToolProcess.milena("", "log", "verify", "--json", directory));
     assertEquals("[]", sound.get("damaged").toString());
-    assertEquals("told", answer("topics", "delete", "told").at("/deleted/0").asText());
+    assertEquals("told", respond("topics", "delete", "told").at("/deleted/0").asText());
   }
 
-  private static JsonNode answer(String... arguments) throws IOException {
+  private static JsonNode respond(String... arguments) throws IOException {
     List<String> all = new ArrayList<>(List.of(arguments));
     all.add("--json");
     return json(run(milena, all.toArray(String[]::new)));
@@ -419,7 +419,7 @@ public class ToolsIT extends JUnitSuite {
   private static String completed(String script, String... words) {
     String quoted =
         List.of(words).stream().map(w -> "'" + w + "'").collect(Collectors.joining(" "));
-    String asked =
+    String requested =
         script
             + "\nCOMP_WORDS=("
             + quoted
@@ -427,7 +427,7 @@ public class ToolsIT extends JUnitSuite {
             + (words.length - 1)
             + "\nfunction=$(complete -p milena | sed 's/.*-F \\([^ ]*\\).*/\\1/')"
             + "\n$function milena \"${COMP_WORDS[COMP_CWORD]}\" && echo \"${COMPREPLY[*]}\"\n";
-    return StockTool.run(asked, List.of("bash", "--norc", "-s")).succeeded().strip();
+    return StockTool.run(requested, List.of("bash", "--norc", "-s")).succeeded().strip();
   }
 
   private static JsonNode json(StockTool tool) throws IOException {

@@ -32,9 +32,9 @@ public class ControllerClientTest extends JUnitSuite {
   }
 
   @Test
-  public void aRefusalIsAnAnswerLikeAnyOther() {
+  public void aRejectionIsAResponseLikeAnyOther() {
     CompletionStage<Controller.TopicsDeleted> reply = delete(30_000);
-    controller.receiveMessage().refuse(Outcome.of(Errors.NOT_CONTROLLER));
+    controller.receiveMessage().reject(Outcome.of(Errors.NOT_CONTROLLER));
     assertEquals(
         Errors.NOT_CONTROLLER, reply.toCompletableFuture().join().outcomes().get(0).toError());
   }

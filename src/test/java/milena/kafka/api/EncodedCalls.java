@@ -22,18 +22,18 @@ public final class EncodedCalls {
       ApiHandler<Q> handler, int apiVersion, Q request, S response) {
     short version = (short) apiVersion;
     try {
-      ByteBuffer asked = MessageUtil.toByteBufferAccessor(request, version).buffer();
+      ByteBuffer requested = MessageUtil.toByteBufferAccessor(request, version).buffer();
       @SuppressWarnings("unchecked")
       Q read = (Q) request.getClass().getDeclaredConstructor().newInstance();
-      read.read(new ByteBufferAccessor(asked), version);
-      ApiMessage answer =
+      read.read(new ByteBufferAccessor(requested), version);
+      ApiMessage reply =
           handler
               .handle(RequestContexts.version(version), read)
               .toCompletableFuture()
               .get(30, TimeUnit.SECONDS);
-      assertNotNull(answer);
-      ByteBuffer answered = MessageUtil.toByteBufferAccessor(answer, version).buffer();
-      response.read(new ByteBufferAccessor(answered), version);
+      assertNotNull(reply);
+      ByteBuffer responded = MessageUtil.toByteBufferAccessor(reply, version).buffer();
+      response.read(new ByteBufferAccessor(responded), version);
       return response;
     } catch (Exception e) {
       throw new AssertionError(ApiKeys.forId(request.apiKey()) + " version " + version, e);

@@ -109,10 +109,10 @@ public final class RequestContexts {
     }
 
     @Override
-    public void willSend(long bytes, CompletionStage<?> answered) {
+    public void willSend(long bytes, CompletionStage<?> responded) {
       heldBytes.addAndGet(bytes);
       unsentBytesOfNode += bytes; // nothing is ever written
-      answered.whenComplete((answer, failure) -> heldBytes.addAndGet(-bytes));
+      responded.whenComplete((response, failure) -> heldBytes.addAndGet(-bytes));
     }
 
     @Override

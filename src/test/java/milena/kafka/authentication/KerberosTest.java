@@ -18,7 +18,7 @@ import milena.common.config.SettingsException;
 import milena.kafka.api.ImageBox;
 import milena.kafka.authentication.SaslOutcome.Accepted;
 import milena.kafka.authentication.SaslOutcome.Challenge;
-import milena.kafka.authentication.SaslOutcome.Refused;
+import milena.kafka.authentication.SaslOutcome.Rejected;
 import milena.testing.TestKerberos;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.internals.SecurityManagerCompatibility;
@@ -117,23 +117,23 @@ public class KerberosTest extends JUnitSuite {
   }
 
   @Test
-  public void anythingButATicketIsRefused() throws Exception {
+  public void anythingButATicketIsRejected() throws Exception {
     SecureListener listener = listener(kerberos.jaas("kafka/localhost"), "DEFAULT");
-    assertEquals(new Refused(null), exchange(listener).evaluate(new byte[] {1, 2, 3}));
+    assertEquals(new Rejected(null), exchange(listener).evaluate(new byte[] {1, 2, 3}));
   }
 
   @Test
   public void aBrokerThatCantLogInDoesNotStart() {
-    refuses("kafka/unknown", "the broker's own login failed: its keytab has no key");
-    refuses("ann", "needs a principal like kafka/host@REALM");
+    rejects("kafka/unknown", "the broker's own login failed: its keytab has no key");
+    rejects("ann", "needs a principal like kafka/host@REALM");
   }
 
-  private void refuses(String principal, String because) {
-    String refusal =
+  private void rejects(String principal, String because) {
+    String rejection =
         Assert.assertThrows(
                 SettingsException.class, () -> listener(kerberos.jaas(principal), "DEFAULT"))
             .getMessage();
-    assertTrue(refusal, refusal.contains(because));
-    assertFalse(refusal, refusal.contains("\n"));
+    assertTrue(rejection, rejection.contains(because));
+    assertFalse(rejection, rejection.contains("\n"));
   }
 }

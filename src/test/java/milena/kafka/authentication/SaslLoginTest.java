@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
-import milena.kafka.authentication.SaslLogin.Answer;
 import milena.kafka.authentication.SaslLogin.Evaluate;
 import milena.kafka.authentication.SaslLogin.Finish;
-import milena.kafka.authentication.SaslLogin.Refuse;
+import milena.kafka.authentication.SaslLogin.Reject;
+import milena.kafka.authentication.SaslLogin.Response;
 import milena.kafka.authentication.SaslOutcome.Accepted;
 import milena.kafka.authentication.SaslOutcome.Challenge;
-import milena.kafka.authentication.SaslOutcome.Refused;
+import milena.kafka.authentication.SaslOutcome.Rejected;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
@@ -86,9 +86,9 @@ public class SaslLoginTest extends JUnitSuite {
   }
 
   @Test
-  public void listsTheMechanismsAndRefusesOthers() {
-    Refuse refused = (Refuse) login.handshake(mechanism("GSSAPI"), (short) 1);
-    var response = (SaslHandshakeResponseData) refused.response();
+  public void listsTheMechanismsAndRejectsOthers() {
+    Reject rejected = (Reject) login.handshake(mechanism("GSSAPI"), (short) 1);
+    var response = (SaslHandshakeResponseData) rejected.response();
     assertEquals(Errors.UNSUPPORTED_SASL_MECHANISM.code(), response.errorCode());
     assertEquals(List.of("PLAIN", "SCRAM-SHA-256"), response.mechanisms());
   }
@@ -97,8 +97,8 @@ public class SaslLoginTest extends JUnitSuite {
   public void passesTokensBetweenClientAndMechanism() {
     login.handshake(mechanism("SCRAM-SHA-256"), (short) 1);
     assertArrayEquals(TOKEN, ((Evaluate) login.authenticate(TOKEN)).token());
-    Answer asked = (Answer) login.evaluated(new Challenge(TOKEN), NOW_MS);
-    assertArrayEquals(TOKEN, ((SaslAuthenticateResponseData) asked.response()).authBytes());
+    Response requested = (Response) login.evaluated(new Challenge(TOKEN), NOW_MS);
+    assertArrayEquals(TOKEN, ((SaslAuthenticateResponseData) requested.response()).authBytes());
     Finish finish = (Finish) login.evaluated(accepted(ANN), NOW_MS);
     assertEquals(ANN, finish.session().principal());
   }
@@ -128,12 +128,12 @@ public class SaslLoginTest extends JUnitSuite {
     assertEquals(
         "Authentication failed during authentication due to invalid credentials with SASL mechanism"
             + " PLAIN",
-        refusal(login.evaluated(new Refused(null), NOW_MS)));
-    assertEquals("locked", refusal(login.evaluated(new Refused("locked"), NOW_MS)));
+        rejection(login.evaluated(new Rejected(null), NOW_MS)));
+    assertEquals("locked", rejection(login.evaluated(new Rejected("locked"), NOW_MS)));
   }
 
-  private static String refusal(SaslLogin.Step step) {
-    var response = (SaslAuthenticateResponseData) ((Refuse) step).response();
+  private static String rejection(SaslLogin.Step step) {
+    var response = (SaslAuthenticateResponseData) ((Reject) step).response();
     assertEquals(Errors.SASL_AUTHENTICATION_FAILED.code(), response.errorCode());
     return response.errorMessage();
   }
@@ -147,13 +147,13 @@ public class SaslLoginTest extends JUnitSuite {
     assertTrue(again.evaluated(accepted(ANN), NOW_MS) instanceof Finish);
     assertEquals(
         "Cannot change principals during re-authentication from User.ann: User.bob",
-        refusal(again.evaluated(accepted(BOB), NOW_MS)));
+        rejection(again.evaluated(accepted(BOB), NOW_MS)));
 
     SaslLogin other = new SaslLogin(mechanisms, session);
     other.handshake(mechanism("PLAIN"), (short) 1);
     assertEquals(
         "SASL mechanism 'PLAIN' requested by client is not supported for re-authentication of"
             + " mechanism 'SCRAM-SHA-256'",
-        refusal(other.authenticate(TOKEN)));
+        rejection(other.authenticate(TOKEN)));
   }
 }

@@ -18,7 +18,7 @@ import milena.it.fixture.Await;
 import milena.kafka.api.ImageBox;
 import milena.kafka.authentication.SaslOutcome.Accepted;
 import milena.kafka.authentication.SaslOutcome.Challenge;
-import milena.kafka.authentication.SaslOutcome.Refused;
+import milena.kafka.authentication.SaslOutcome.Rejected;
 import milena.testing.TokenServer;
 import org.apache.kafka.common.security.oauthbearer.ClientJwtValidator;
 import org.apache.kafka.common.security.oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler;
@@ -101,7 +101,7 @@ public class SignedTokensTest extends JUnitSuite {
   }
 
   @Test
-  public void aTokenOfAnotherIssuerIsRefused() throws Exception {
+  public void aTokenOfAnotherIssuerIsRejected() throws Exception {
     SecureListener listener = listener("sasl.oauthbearer.expected.issuer", "another");
     assertFalse(login(listener, issuer.token("ann", 600)) instanceof Accepted);
   }
@@ -125,7 +125,7 @@ public class SignedTokensTest extends JUnitSuite {
   }
 
   @Test
-  public void aTokenIsRefusedByItsSizeBeforeItIsRead() {
+  public void aTokenIsRejectedByItsSizeBeforeItIsRead() {
     assertEquals(512 << 10, listener().requestMaxBytes());
   }
 
@@ -140,7 +140,7 @@ public class SignedTokensTest extends JUnitSuite {
       Challenge error = (Challenge) exchange.evaluate(message(token));
       String reason = "{\"status\":\"invalid_token\"}";
       assertEquals(reason, new String(error.token(), StandardCharsets.UTF_8));
-      assertEquals(new Refused(reason), exchange.evaluate(new byte[] {1}));
+      assertEquals(new Rejected(reason), exchange.evaluate(new byte[] {1}));
     }
   }
 
@@ -169,26 +169,26 @@ public class SignedTokensTest extends JUnitSuite {
   }
 
   @Test
-  public void refusesInOneLineWhatLeavesTokensUnchecked() {
-    refuses(
+  public void rejectsInOneLineWhatLeavesTokensUnchecked() {
+    rejects(
         "accepts tokens that nobody has signed",
         PREFIX + "sasl.server.callback.handler.class",
         OAuthBearerUnsecuredValidatorCallbackHandler.class.getName());
-    refuses(
+    rejects(
         "ClientJwtValidator accepts tokens that nobody has signed",
         "sasl.oauthbearer.jwt.validator.class",
         ClientJwtValidator.class.getName());
-    refuses("requires \"" + URL + "\"", URL, null);
-    refuses(TokenServer.ALLOWED_URLS, URL, issuer.keysUrl() + "?elsewhere");
+    rejects("requires \"" + URL + "\"", URL, null);
+    rejects(TokenServer.ALLOWED_URLS, URL, issuer.keysUrl() + "?elsewhere");
     issuer.close();
     System.setProperty(TokenServer.ALLOWED_URLS, issuer.keysUrl());
-    refuses("can't read " + issuer.keysUrl(), URL, issuer.keysUrl());
+    rejects("can't read " + issuer.keysUrl(), URL, issuer.keysUrl());
   }
 
-  private void refuses(String because, String... settings) {
-    String refusal =
+  private void rejects(String because, String... settings) {
+    String rejection =
         Assert.assertThrows(SettingsException.class, () -> listener(settings)).getMessage();
-    assertTrue(refusal, refusal.contains(because));
-    assertFalse(refusal, refusal.contains("\n"));
+    assertTrue(rejection, rejection.contains(because));
+    assertFalse(rejection, rejection.contains("\n"));
   }
 }

@@ -57,11 +57,11 @@ public class BrokerConnectionsTest extends JUnitSuite {
     var partition = topics.host("t", 0);
     for (int records = 1; records < 4; records++) {
       partition.append("a");
-      FetcherConnection.Answer answer =
+      FetcherConnection.Response response =
           connection.fetch(request(0)).toCompletableFuture().get(10, TimeUnit.SECONDS);
-      var data = answer.response().responses().get(0).partitions().get(0);
+      var data = response.response().responses().get(0).partitions().get(0);
       assertEquals(records, data.highWatermark());
-      answer.memory().release();
+      response.memory().release();
     }
   }
 

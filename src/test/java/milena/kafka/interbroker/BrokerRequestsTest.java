@@ -74,9 +74,9 @@ public class BrokerRequestsTest extends JUnitSuite {
   @Test
   public void aBrokerAnswersOneRequestAfterAnother() throws Exception {
     for (Errors error : List.of(Errors.NONE, Errors.CLUSTER_AUTHORIZATION_FAILED)) {
-      var answer = send(PEER);
+      var response = send(PEER);
       reply(error);
-      assertEquals(error.code(), errorOf(answer));
+      assertEquals(error.code(), errorOf(response));
     }
   }
 
@@ -111,7 +111,7 @@ public class BrokerRequestsTest extends JUnitSuite {
         KafkaServer.bind(
             ServerConfigs.of(
                 List.of(new ServerConfig.Listener("PLAINTEXT", "127.0.0.1", port, null))));
-    bound.serve(new ApiRegistry(Map.of(ApiKeys.ADD_PARTITIONS_TO_TXN, new Answers())));
+    bound.serve(new ApiRegistry(Map.of(ApiKeys.ADD_PARTITIONS_TO_TXN, new Responses())));
     return bound;
   }
 
@@ -127,25 +127,26 @@ public class BrokerRequestsTest extends JUnitSuite {
     arrived.take().complete(new AddPartitionsToTxnResponseData().setErrorCode(error.code()));
   }
 
-  private static short errorOf(CompletionStage<ApiMessage> answer) throws Exception {
-    ApiMessage response = answer.toCompletableFuture().get(10, TimeUnit.SECONDS);
+  private static short errorOf(CompletionStage<ApiMessage> reply) throws Exception {
+    ApiMessage response = reply.toCompletableFuture().get(10, TimeUnit.SECONDS);
     return ((AddPartitionsToTxnResponseData) response).errorCode();
   }
 
-  private static void assertFails(CompletionStage<ApiMessage> answer) {
+  private static void assertFails(CompletionStage<ApiMessage> response) {
     Throwable failure =
         Assert.assertThrows(
-            ExecutionException.class, () -> answer.toCompletableFuture().get(10, TimeUnit.SECONDS));
+            ExecutionException.class,
+            () -> response.toCompletableFuture().get(10, TimeUnit.SECONDS));
     assertTrue(failure.toString(), failure.getCause() instanceof NetworkException);
   }
 
-  private final class Answers implements ApiHandler<AddPartitionsToTxnRequestData> {
+  private final class Responses implements ApiHandler<AddPartitionsToTxnRequestData> {
     @Override
     public CompletionStage<AddPartitionsToTxnResponseData> handle(
         RequestContext context, AddPartitionsToTxnRequestData request) {
-      CompletableFuture<AddPartitionsToTxnResponseData> answer = new CompletableFuture<>();
-      arrived.add(answer);
-      return answer;
+      CompletableFuture<AddPartitionsToTxnResponseData> response = new CompletableFuture<>();
+      arrived.add(response);
+      return response;
     }
   }
 }

@@ -28,12 +28,12 @@ public class ResponseReaderTest extends JUnitSuite {
   public void readsResponsesOfAnySizeHoweverTheyAreCut() throws IOException {
     Random random = seeds.random();
     for (int size : new int[] {0, 1, 3, 65_531, 65_532, 65_533, 65_536, 1_000_000}) {
-      byte[] answer = new byte[size];
-      random.nextBytes(answer);
-      ResponseReader.Frame frame = feed(framed(answer), 1 + random.nextInt(size + 1));
+      byte[] response = new byte[size];
+      random.nextBytes(response);
+      ResponseReader.Frame frame = feed(framed(response), 1 + random.nextInt(size + 1));
       byte[] read = new byte[frame.bytes().remaining()];
       frame.bytes().get(read);
-      assertArrayEquals(answer, read);
+      assertArrayEquals(response, read);
       assertTrue(frame.bytes().isDirect()); // written to a log without another copy
       if (random.nextBoolean()) {
         frame.memory().release();
@@ -55,12 +55,12 @@ public class ResponseReaderTest extends JUnitSuite {
   }
 
   @Test
-  public void refusesInvalidLengths() {
+  public void rejectsInvalidLengths() {
     Assert.assertThrows(IOException.class, () -> feed(Unpooled.buffer().writeInt(-1), 4));
   }
 
   @Test
-  public void refusesBytesBeyondTheResponse() {
+  public void rejectsBytesBeyondTheResponse() {
     ByteBuf two = Unpooled.wrappedBuffer(framed(new byte[] {1}), framed(new byte[] {2}));
     Assert.assertThrows(IOException.class, () -> feed(two, 10));
   }
@@ -91,8 +91,9 @@ public class ResponseReaderTest extends JUnitSuite {
     return frame;
   }
 
-  private static ByteBuf framed(byte[] answer) {
+  private static ByteBuf framed(byte[] response) {
     return Unpooled.wrappedBuffer(
-        ByteBuffer.allocate(Integer.BYTES).putInt(answer.length).flip(), ByteBuffer.wrap(answer));
+        ByteBuffer.allocate(Integer.BYTES).putInt(response.length).flip(),
+        ByteBuffer.wrap(response));
   }
 }

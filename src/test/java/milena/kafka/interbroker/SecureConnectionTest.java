@@ -56,9 +56,9 @@ public class SecureConnectionTest extends JUnitSuite {
 
   @BeforeClass
   public static void makeKeys() {
-    Path folder = FILES.getRoot().toPath();
-    TestKeys keys = TestKeys.make(folder.resolve("broker.p12"), "CN=broker", "ip:127.0.0.1");
-    settings = new ListenerSettings(keys, TestKeys.trust(folder.resolve("trusted.p12"), keys));
+    Path directory = FILES.getRoot().toPath();
+    TestKeys keys = TestKeys.make(directory.resolve("broker.p12"), "CN=broker", "ip:127.0.0.1");
+    settings = new ListenerSettings(keys, TestKeys.trust(directory.resolve("trusted.p12"), keys));
   }
 
   @After
@@ -104,8 +104,8 @@ public class SecureConnectionTest extends JUnitSuite {
         new FetchTopic().setTopicId(topics.partitions().images().current().topic("t").id());
     topic.partitions().add(new FetchPartition().setPartition(0).setPartitionMaxBytes(1 << 20));
     FetchRequestData request = new FetchRequestData().setMinBytes(1).setTopics(List.of(topic));
-    var answer = connection.fetch(request).toCompletableFuture().get(10, TimeUnit.SECONDS);
-    return answer.response().responses().get(0).partitions().get(0);
+    var response = connection.fetch(request).toCompletableFuture().get(10, TimeUnit.SECONDS);
+    return response.response().responses().get(0).partitions().get(0);
   }
 
   private BrokerConnection connection(String host) {

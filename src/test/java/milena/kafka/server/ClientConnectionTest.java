@@ -37,11 +37,11 @@ public class ClientConnectionTest extends ConnectionFixture {
     heartbeat(1);
     heartbeat(2);
     heartbeat(3);
-    heartbeats.answer(2, new HeartbeatResponseData());
-    heartbeats.answer(1, new HeartbeatResponseData());
+    heartbeats.respond(2, new HeartbeatResponseData());
+    heartbeats.respond(1, new HeartbeatResponseData());
     assertNull(channel.readOutbound());
-    heartbeats.answer(0, new HeartbeatResponseData());
-    assertEquals(List.of(1, 2, 3), heartbeatsAnswered());
+    heartbeats.respond(0, new HeartbeatResponseData());
+    assertEquals(List.of(1, 2, 3), heartbeatsResponded());
   }
 
   @Test
@@ -59,23 +59,23 @@ public class ClientConnectionTest extends ConnectionFixture {
             });
     heartbeat(1);
     heartbeat(2);
-    heartbeats.asked.forEach(answer -> answer.complete(new HeartbeatResponseData()));
+    heartbeats.requested.forEach(response -> response.complete(new HeartbeatResponseData()));
     assertEquals(0, flushes[0]);
     channel.runPendingTasks();
-    assertEquals(List.of(1, 2), heartbeatsAnswered());
+    assertEquals(List.of(1, 2), heartbeatsResponded());
     assertEquals(1, flushes[0]);
   }
 
   @Test
   public void aRequestMayHoldTheNextBackThoughTheirApiOverlaps() {
-    heartbeats.answersFirst = true;
+    heartbeats.responsesFirst = true;
     heartbeat(1);
-    heartbeats.answersFirst = false;
+    heartbeats.responsesFirst = false;
     heartbeat(2);
     heartbeat(3);
-    assertEquals(1, heartbeats.asked.size());
-    heartbeats.answer(0, new HeartbeatResponseData());
-    assertEquals(3, heartbeats.asked.size());
+    assertEquals(1, heartbeats.requested.size());
+    heartbeats.respond(0, new HeartbeatResponseData());
+    assertEquals(3, heartbeats.requested.size());
   }
 
   @Test
@@ -83,13 +83,13 @@ public class ClientConnectionTest extends ConnectionFixture {
     heartbeat(1);
     list(2);
     heartbeat(3);
-    assertEquals(1, heartbeats.asked.size());
-    assertEquals(0, lists.asked.size());
-    heartbeats.answer(0, new HeartbeatResponseData());
-    assertEquals(1, lists.asked.size());
-    assertEquals(1, heartbeats.asked.size());
-    lists.answer(0, new ListGroupsResponseData());
-    assertEquals(2, heartbeats.asked.size());
+    assertEquals(1, heartbeats.requested.size());
+    assertEquals(0, lists.requested.size());
+    heartbeats.respond(0, new HeartbeatResponseData());
+    assertEquals(1, lists.requested.size());
+    assertEquals(1, heartbeats.requested.size());
+    lists.respond(0, new ListGroupsResponseData());
+    assertEquals(2, heartbeats.requested.size());
   }
 
   @Test
@@ -99,8 +99,8 @@ public class ClientConnectionTest extends ConnectionFixture {
       channel.writeInbound(frame.readBytes(1));
     }
     frame.release();
-    heartbeats.answer(0, new HeartbeatResponseData());
-    assertEquals(List.of(9), heartbeatsAnswered());
+    heartbeats.respond(0, new HeartbeatResponseData());
+    assertEquals(List.of(9), heartbeatsResponded());
   }
 
   @Test
@@ -110,7 +110,7 @@ public class ClientConnectionTest extends ConnectionFixture {
       heartbeat(i);
     }
     assertFalse(channel.config().isAutoRead());
-    heartbeats.answer(0, new HeartbeatResponseData());
+    heartbeats.respond(0, new HeartbeatResponseData());
     assertTrue(channel.config().isAutoRead());
   }
 
@@ -126,9 +126,9 @@ public class ClientConnectionTest extends ConnectionFixture {
     assertFalse(channel.config().isAutoRead());
     other.writeInbound(Frames.request(ApiKeys.LIST_GROUPS, 4, 1, new ListGroupsRequestData()));
     assertFalse(other.config().isAutoRead());
-    while (!heartbeats.asked.isEmpty()) {
-      heartbeats.answer(0, new HeartbeatResponseData());
-      heartbeats.asked.remove();
+    while (!heartbeats.requested.isEmpty()) {
+      heartbeats.respond(0, new HeartbeatResponseData());
+      heartbeats.requested.remove();
     }
     channel.runPendingTasks();
     other.runPendingTasks();
@@ -180,11 +180,11 @@ public class ClientConnectionTest extends ConnectionFixture {
     channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
     channel.runPendingTasks();
     heartbeat(1);
-    assertEquals(0, heartbeats.asked.size());
+    assertEquals(0, heartbeats.requested.size());
     assertFalse(channel.config().isAutoRead());
     channel.unsafe().outboundBuffer().setUserDefinedWritability(1, true);
     channel.runPendingTasks();
-    assertEquals(1, heartbeats.asked.size());
+    assertEquals(1, heartbeats.requested.size());
     assertTrue(channel.config().isAutoRead());
   }
 
@@ -255,10 +255,10 @@ public class ClientConnectionTest extends ConnectionFixture {
     channel.writeInbound(Frames.frame(new byte[3]));
     heartbeat(2);
     assertTrue(channel.isOpen());
-    heartbeats.answer(0, new HeartbeatResponseData());
-    assertEquals(List.of(1), heartbeatsAnswered());
+    heartbeats.respond(0, new HeartbeatResponseData());
+    assertEquals(List.of(1), heartbeatsResponded());
     assertFalse(channel.isOpen());
-    assertEquals(1, heartbeats.asked.size());
+    assertEquals(1, heartbeats.requested.size());
   }
 
   @Test
@@ -266,11 +266,11 @@ public class ClientConnectionTest extends ConnectionFixture {
     byte[] frame = {0, 18, 0, 99, 0, 0, 0, 5, 0, 1, 'x', 0, 42, 42, 42};
     channel.writeInbound(Frames.frame(frame));
     ByteBuf out = channel.readOutbound();
-    var answer = Frames.answer(out, ApiKeys.API_VERSIONS, 0, new ApiVersionsResponseData());
+    var response = Frames.respond(out, ApiKeys.API_VERSIONS, 0, new ApiVersionsResponseData());
     out.release();
-    assertEquals(5, answer.correlationId());
-    assertEquals(Errors.UNSUPPORTED_VERSION.code(), answer.message().errorCode());
-    assertEquals(4, answer.message().apiKeys().size());
+    assertEquals(5, response.correlationId());
+    assertEquals(Errors.UNSUPPORTED_VERSION.code(), response.message().errorCode());
+    assertEquals(4, response.message().apiKeys().size());
     assertTrue(channel.isOpen());
   }
 
@@ -285,14 +285,14 @@ public class ClientConnectionTest extends ConnectionFixture {
                 .setClientSoftwareName("a-client")
                 .setClientSoftwareVersion("1.0")));
     ByteBuf out = channel.readOutbound();
-    var answer = Frames.answer(out, ApiKeys.API_VERSIONS, 4, new ApiVersionsResponseData());
+    var response = Frames.respond(out, ApiKeys.API_VERSIONS, 4, new ApiVersionsResponseData());
     out.release();
-    assertEquals(Errors.NONE.code(), answer.message().errorCode());
-    assertEquals(4, answer.message().apiKeys().find(ApiKeys.HEARTBEAT.id).maxVersion());
-    assertEquals(5, answer.message().apiKeys().find(ApiKeys.API_VERSIONS.id).maxVersion());
-    assertEquals(7, answer.message().finalizedFeaturesEpoch());
+    assertEquals(Errors.NONE.code(), response.message().errorCode());
+    assertEquals(4, response.message().apiKeys().find(ApiKeys.HEARTBEAT.id).maxVersion());
+    assertEquals(5, response.message().apiKeys().find(ApiKeys.API_VERSIONS.id).maxVersion());
+    assertEquals(7, response.message().finalizedFeaturesEpoch());
     assertEquals(
-        30, answer.message().finalizedFeatures().find("metadata.version").maxVersionLevel());
+        30, response.message().finalizedFeatures().find("metadata.version").maxVersionLevel());
   }
 
   @Test
@@ -300,9 +300,9 @@ public class ClientConnectionTest extends ConnectionFixture {
     heartbeat(1);
     heartbeats.fail(0, new NotControllerException("elsewhere"));
     ByteBuf out = channel.readOutbound();
-    var answer = Frames.answer(out, ApiKeys.HEARTBEAT, 4, new HeartbeatResponseData());
+    var response = Frames.respond(out, ApiKeys.HEARTBEAT, 4, new HeartbeatResponseData());
     out.release();
-    assertEquals(Errors.NOT_CONTROLLER.code(), answer.message().errorCode());
+    assertEquals(Errors.NOT_CONTROLLER.code(), response.message().errorCode());
   }
 
   /** Its reason is for the log: clients learn nothing of classes, paths or values. */
@@ -312,11 +312,12 @@ public class ClientConnectionTest extends ConnectionFixture {
     channel.writeInbound(
         Frames.request(ApiKeys.FIND_COORDINATOR, 3, 1, new FindCoordinatorRequestData()));
     ByteBuf out = channel.readOutbound();
-    var answer = Frames.answer(out, ApiKeys.FIND_COORDINATOR, 3, new FindCoordinatorResponseData());
+    var response =
+        Frames.respond(out, ApiKeys.FIND_COORDINATOR, 3, new FindCoordinatorResponseData());
     out.release();
     Errors error = Errors.UNKNOWN_SERVER_ERROR;
-    assertEquals(error.code(), answer.message().errorCode());
-    assertEquals(error.message(), answer.message().errorMessage());
+    assertEquals(error.code(), response.message().errorCode());
+    assertEquals(error.message(), response.message().errorMessage());
   }
 
   @Test
@@ -329,10 +330,10 @@ public class ClientConnectionTest extends ConnectionFixture {
   @Test
   public void aRequestWithoutAResponseSendsNothing() {
     heartbeat(1);
-    heartbeats.answer(0, null);
+    heartbeats.respond(0, null);
     assertNull(channel.readOutbound());
     heartbeat(2);
-    heartbeats.answer(1, new HeartbeatResponseData());
-    assertEquals(List.of(2), heartbeatsAnswered());
+    heartbeats.respond(1, new HeartbeatResponseData());
+    assertEquals(List.of(2), heartbeatsResponded());
   }
 }

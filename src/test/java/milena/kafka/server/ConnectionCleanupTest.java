@@ -32,8 +32,8 @@ public class ConnectionCleanupTest extends ConnectionFixture {
   public void retainedBytesOutliveTheResponse() {
     heartbeat(1);
     heartbeats.contexts.get(0).body().retain();
-    heartbeats.answer(0, new HeartbeatResponseData());
-    heartbeatsAnswered();
+    heartbeats.respond(0, new HeartbeatResponseData());
+    heartbeatsResponded();
     assertTrue(server.budget().takenBytes() > 0);
     heartbeats.contexts.get(0).body().release();
     assertEquals(0, server.budget().takenBytes());
@@ -45,11 +45,11 @@ public class ConnectionCleanupTest extends ConnectionFixture {
     list(2);
     heartbeat(3);
     channel.close();
-    assertEquals(0, lists.asked.size());
-    heartbeats.answer(0, new HeartbeatResponseData());
-    assertEquals(1, heartbeats.asked.size());
-    lists.answer(0, new ListGroupsResponseData());
-    assertEquals(2, heartbeats.asked.size());
+    assertEquals(0, lists.requested.size());
+    heartbeats.respond(0, new HeartbeatResponseData());
+    assertEquals(1, heartbeats.requested.size());
+    lists.respond(0, new ListGroupsResponseData());
+    assertEquals(2, heartbeats.requested.size());
   }
 
   @Test
@@ -59,9 +59,9 @@ public class ConnectionCleanupTest extends ConnectionFixture {
     list(2);
     heartbeat(3);
     channel.close();
-    assertTrue(lists.asked.peek().isCancelled());
-    assertEquals(1, lists.asked.size());
-    assertEquals(1, heartbeats.asked.size());
+    assertTrue(lists.requested.peek().isCancelled());
+    assertEquals(1, lists.requested.size());
+    assertEquals(1, heartbeats.requested.size());
   }
 
   @Test
@@ -70,9 +70,9 @@ public class ConnectionCleanupTest extends ConnectionFixture {
     channel.pipeline().close(); // the channel's own close() would cancel what is scheduled
     channel.runPendingTasks();
     pass(channel, 25_000);
-    assertFalse(heartbeats.asked.peek().isCancelled());
+    assertFalse(heartbeats.requested.peek().isCancelled());
     pass(channel, 5_000);
-    assertTrue(heartbeats.asked.peek().isCancelled());
+    assertTrue(heartbeats.requested.peek().isCancelled());
   }
 
   @Test
@@ -87,7 +87,7 @@ public class ConnectionCleanupTest extends ConnectionFixture {
               }
             });
     slow.writeInbound(Frames.request(ApiKeys.HEARTBEAT, 4, 1, new HeartbeatRequestData()));
-    heartbeats.asked.peek().complete(new HeartbeatResponseData());
+    heartbeats.requested.peek().complete(new HeartbeatResponseData());
     slow.runPendingTasks();
     writable[0] = 1;
     for (int i = 0; i < 3; i++) {
@@ -111,7 +111,7 @@ public class ConnectionCleanupTest extends ConnectionFixture {
     heartbeat(1);
     channel.close();
     Slice slice = new Slice();
-    heartbeats.answer(0, answerOf(slice));
+    heartbeats.respond(0, responseOf(slice));
     assertEquals(1, slice.closed);
   }
 
@@ -120,7 +120,7 @@ public class ConnectionCleanupTest extends ConnectionFixture {
     heartbeat(1);
     heartbeat(2);
     Slice slice = new Slice();
-    heartbeats.answer(1, answerOf(slice));
+    heartbeats.respond(1, responseOf(slice));
     channel.close();
     assertEquals(1, slice.closed);
   }
@@ -130,7 +130,7 @@ public class ConnectionCleanupTest extends ConnectionFixture {
     heartbeat(1);
     channel.config().setAllocator(new Exhausted());
     Slice slice = new Slice();
-    heartbeats.answer(0, answerOf(slice));
+    heartbeats.respond(0, responseOf(slice));
     assertFalse(channel.isOpen());
     assertEquals(1, slice.closed);
   }
@@ -140,15 +140,15 @@ public class ConnectionCleanupTest extends ConnectionFixture {
     Path path = Files.createTempFile("records", null);
     Files.write(path, new byte[ResponseEncoder.COPIED_BYTES_MAX]);
     try (FileChannel file = FileChannel.open(path, StandardOpenOption.DELETE_ON_CLOSE)) {
-      FetchResult answer = new FetchResult();
+      FetchResult response = new FetchResult();
       List<Slice> slices = new ArrayList<>();
       for (int i = 1; i <= 800; i++) {
         slices.add(new Slice(file, 64 * i));
-        answer.responses().addAll(answerOf(slices.get(i - 1)).responses());
+        response.responses().addAll(responseOf(slices.get(i - 1)).responses());
       }
       int memory =
           ResponseEncoder.write(
-              channel, channel.alloc(), ApiKeys.FETCH, (short) 17, 1, answer, Long.MAX_VALUE);
+              channel, channel.alloc(), ApiKeys.FETCH, (short) 17, 1, response, Long.MAX_VALUE);
       assertTrue(memory + " bytes", memory < ResponseEncoder.COPIES_BYTES_MAX);
 
       channel.flush();

@@ -41,10 +41,10 @@ public abstract class ConnectionFixture extends JUnitSuite {
   final AtomicLong nowNanos = new AtomicLong();
 
   /** Overlapping (heartbeats here) and not (list groups), answered when the test says so. */
-  final Asked<HeartbeatRequestData> heartbeats = new Asked<>(true);
+  final Requested<HeartbeatRequestData> heartbeats = new Requested<>(true);
 
-  final Asked<ListGroupsRequestData> lists = new Asked<>(false);
-  final Asked<FindCoordinatorRequestData> finds = new Asked<>(true);
+  final Requested<ListGroupsRequestData> lists = new Requested<>(false);
+  final Requested<FindCoordinatorRequestData> finds = new Requested<>(true);
   final ServerContext server =
       ServerContext.of(
           new ServerConfigs(List.of())
@@ -72,14 +72,14 @@ public abstract class ConnectionFixture extends JUnitSuite {
     assertEquals(0, server.budget().takenBytes());
   }
 
-  static FetchResult answerOf(LogSlice slice) {
-    FetchResult answer = new FetchResult();
-    answer
+  static FetchResult responseOf(LogSlice slice) {
+    FetchResult response = new FetchResult();
+    response
         .responses()
         .add(
             new FetchableTopicResponse()
                 .setPartitions(List.of(new PartitionData().setRecords(new RecordsSlice(slice)))));
-    return answer;
+    return response;
   }
 
   EmbeddedChannel connect() {
@@ -109,17 +109,17 @@ public abstract class ConnectionFixture extends JUnitSuite {
         Frames.request(ApiKeys.LIST_GROUPS, 4, correlationId, new ListGroupsRequestData()));
   }
 
-  List<Integer> heartbeatsAnswered() {
-    return heartbeatsAnswered(channel);
+  List<Integer> heartbeatsResponded() {
+    return heartbeatsResponded(channel);
   }
 
-  static List<Integer> heartbeatsAnswered(EmbeddedChannel on) {
+  static List<Integer> heartbeatsResponded(EmbeddedChannel on) {
     List<Integer> ids = new ArrayList<>();
     ByteBuf out;
     while ((out = on.readOutbound()) != null) {
       if (out.isReadable()) {
         ids.add(
-            Frames.answer(out, ApiKeys.HEARTBEAT, 4, new HeartbeatResponseData()).correlationId());
+            Frames.respond(out, ApiKeys.HEARTBEAT, 4, new HeartbeatResponseData()).correlationId());
       }
       out.release();
     }
@@ -127,26 +127,26 @@ public abstract class ConnectionFixture extends JUnitSuite {
   }
 
   /** Keeps what it is asked until the test answers. */
-  final class Asked<Q extends ApiMessage> implements ApiHandler<Q> {
-    final ArrayDeque<CompletableFuture<ApiMessage>> asked = new ArrayDeque<>();
+  final class Requested<Q extends ApiMessage> implements ApiHandler<Q> {
+    final ArrayDeque<CompletableFuture<ApiMessage>> requested = new ArrayDeque<>();
     final List<RequestContext> contexts = new ArrayList<>();
-    boolean answersFirst;
+    boolean responsesFirst;
     private final boolean overlaps;
     RuntimeException throwing;
     boolean cannotCancel;
     boolean endsWithClient;
 
-    Asked(boolean overlaps) {
+    Requested(boolean overlaps) {
       this.overlaps = overlaps;
     }
 
-    void answer(int index, ApiMessage response) {
-      List.copyOf(asked).get(index).complete(response);
+    void respond(int index, ApiMessage response) {
+      List.copyOf(requested).get(index).complete(response);
       channel.runPendingTasks();
     }
 
     void fail(int index, Throwable failure) {
-      List.copyOf(asked).get(index).completeExceptionally(failure);
+      List.copyOf(requested).get(index).completeExceptionally(failure);
       channel.runPendingTasks();
     }
 
@@ -165,14 +165,14 @@ public abstract class ConnectionFixture extends JUnitSuite {
       if (throwing != null) {
         throw throwing;
       }
-      CompletableFuture<ApiMessage> answer =
+      CompletableFuture<ApiMessage> response =
           cannotCancel ? new Uncancellable() : new CompletableFuture<>();
-      asked.add(answer);
+      requested.add(response);
       contexts.add(context);
-      if (answersFirst) {
-        context.body().answerFirst();
+      if (responsesFirst) {
+        context.body().respondToFirst();
       }
-      return answer;
+      return response;
     }
   }
 

@@ -66,7 +66,7 @@ public class ConnectionLimitsTest extends JUnitSuite {
   }
 
   @Test
-  public void refusesAnAddressAtItsLimit() throws UnknownHostException {
+  public void rejectsAnAddressAtItsLimit() throws UnknownHostException {
     limit(MANY, Map.of(), 1);
     InetAddress six = InetAddress.getByName("::1");
     assertEquals(Admission.ADMITTED, enter("OUTSIDE"));

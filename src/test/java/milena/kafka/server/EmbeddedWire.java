@@ -68,8 +68,8 @@ final class EmbeddedWire {
     while (moved) {
       server.runPendingTasks();
       moved = false;
-      for (ByteBuf answer; (answer = server.readOutbound()) != null; ) {
-        moved |= pass(answer, tls);
+      for (ByteBuf response; (response = server.readOutbound()) != null; ) {
+        moved |= pass(response, tls);
       }
       if (tls != null) {
         tls.runPendingTasks();

@@ -86,9 +86,9 @@ public class FrameFuzzTest extends JUnitSuite {
             new ProduceHandler(
                 partitions,
                 1,
-                (id, producer, asked, mode) ->
+                (id, producer, requested, mode) ->
                     CompletableFuture.completedFuture(
-                        asked.stream()
+                        requested.stream()
                             .collect(
                                 Collectors.toMap(each -> each, each -> Errors.INVALID_TXN_STATE))),
                 CombinedNode.config().transactions(),
@@ -132,10 +132,10 @@ public class FrameFuzzTest extends JUnitSuite {
 
   @Test
   public void noFrameHarmsASecuredPort() {
-    Path folder = files.getRoot().toPath();
-    TestKeys keys = TestKeys.make(folder.resolve("broker.p12"), "CN=broker", "dns:localhost");
+    Path directory = files.getRoot().toPath();
+    TestKeys keys = TestKeys.make(directory.resolve("broker.p12"), "CN=broker", "dns:localhost");
     ListenerSettings settings =
-        new ListenerSettings(keys, TestKeys.trust(folder.resolve("trusted.p12"), keys));
+        new ListenerSettings(keys, TestKeys.trust(directory.resolve("trusted.p12"), keys));
     for (String protocol : List.of("SSL", "SASL_PLAINTEXT", "SASL_SSL")) {
       SecureListener listener =
           new SecureListener(
@@ -198,17 +198,17 @@ public class FrameFuzzTest extends JUnitSuite {
       }
       frame.release();
       if (random.nextBoolean()) {
-        answerAppends();
+        responseAppends();
       }
       wire.exchange();
     }
     boolean survives = wire.isOpen();
     if (random.nextBoolean()) {
-      answerAppends();
+      responseAppends();
     }
     wire.server.close();
     while (partition.inbox.hasMessages()) { // each answer lets the requests behind it begin
-      answerAppends();
+      responseAppends();
       wire.exchange();
     }
     wire.finish();
@@ -224,7 +224,7 @@ public class FrameFuzzTest extends JUnitSuite {
     return bytes;
   }
 
-  private void answerAppends() {
+  private void responseAppends() {
     while (partition.inbox.hasMessages()) {
       Append append = (Append) partition.inbox.receiveMessage();
       append.listener().released();
@@ -232,7 +232,7 @@ public class FrameFuzzTest extends JUnitSuite {
           .listener()
           .completed(
               random.nextInt(5) == 0
-                  ? AppendResult.refused(Errors.CORRUPT_MESSAGE, "bad", 0)
+                  ? AppendResult.rejected(Errors.CORRUPT_MESSAGE, "bad", 0)
                   : new AppendResult(Errors.NONE, null, 7, -1, 0, List.of()));
     }
   }

@@ -42,10 +42,11 @@ final class Frames {
   }
 
   /** An answer: its correlation id and message. */
-  record Answer<M>(int correlationId, M message) {}
+  record Response<M>(int correlationId, M message) {}
 
   /** Reads one answer off the buffer. */
-  static <M extends ApiMessage> Answer<M> answer(ByteBuf in, ApiKeys api, int version, M message) {
+  static <M extends ApiMessage> Response<M> respond(
+      ByteBuf in, ApiKeys api, int version, M message) {
     int length = in.readInt();
     ByteBuffer bytes = in.readSlice(length).nioBuffer();
     ByteBufferAccessor accessor = new ByteBufferAccessor(bytes);
@@ -55,6 +56,6 @@ final class Frames {
     if (bytes.hasRemaining()) {
       throw new AssertionError(bytes.remaining() + " bytes too many");
     }
-    return new Answer<>(header.correlationId(), message);
+    return new Response<>(header.correlationId(), message);
   }
 }

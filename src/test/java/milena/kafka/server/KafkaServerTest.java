@@ -137,9 +137,9 @@ public class KafkaServerTest extends JUnitSuite {
         client.send(Frames.request(ApiKeys.FETCH, 12, round, request));
       }
       for (int round = 1; round <= 3; round++) {
-        var answer = client.receive(ApiKeys.FETCH, 12, new FetchResponseData());
-        assertEquals(round, answer.correlationId());
-        var parts = answer.message().responses().get(0).partitions();
+        var response = client.receive(ApiKeys.FETCH, 12, new FetchResponseData());
+        assertEquals(round, response.correlationId());
+        var parts = response.message().responses().get(0).partitions();
         assertEquals(List.of("short"), values(parts.get(0)));
         assertEquals(List.of(large, large), values(parts.get(1)));
         assertEquals(List.of(large + large), values(parts.get(2)));
@@ -180,9 +180,9 @@ public class KafkaServerTest extends JUnitSuite {
               });
       sender.start();
       for (int i = 0; i < sent.size(); i++) {
-        var answer = client.receive(ApiKeys.SYNC_GROUP, 5, new SyncGroupResponseData());
-        assertEquals(i, answer.correlationId());
-        assertArrayEquals(sent.get(i), answer.message().assignment());
+        var response = client.receive(ApiKeys.SYNC_GROUP, 5, new SyncGroupResponseData());
+        assertEquals(i, response.correlationId());
+        assertArrayEquals(sent.get(i), response.message().assignment());
       }
       sender.join();
     }
@@ -195,8 +195,8 @@ public class KafkaServerTest extends JUnitSuite {
       bad.send(Unpooled.buffer().writeInt(FRAME_BYTES_MAX + 1));
       assertEquals(-1, bad.in.read());
       good.send(greeting());
-      var answer = good.receive(ApiKeys.API_VERSIONS, 3, new ApiVersionsResponseData());
-      assertEquals(Errors.NONE.code(), answer.message().errorCode());
+      var response = good.receive(ApiKeys.API_VERSIONS, 3, new ApiVersionsResponseData());
+      assertEquals(Errors.NONE.code(), response.message().errorCode());
     }
   }
 
@@ -227,9 +227,9 @@ public class KafkaServerTest extends JUnitSuite {
         early.serve(apis);
         open.complete(apis);
         for (int i = 2; i <= 3; i++) {
-          var answer = patient.receive(ApiKeys.SYNC_GROUP, 5, new SyncGroupResponseData());
-          assertEquals(i, answer.correlationId());
-          assertArrayEquals(new byte[] {(byte) i}, answer.message().assignment());
+          var response = patient.receive(ApiKeys.SYNC_GROUP, 5, new SyncGroupResponseData());
+          assertEquals(i, response.correlationId());
+          assertArrayEquals(new byte[] {(byte) i}, response.message().assignment());
         }
         patient.send(greeting());
         var known = patient.receive(ApiKeys.API_VERSIONS, 3, new ApiVersionsResponseData());
@@ -248,17 +248,17 @@ public class KafkaServerTest extends JUnitSuite {
             .setClientSoftwareVersion("1")
             .setClusterId("another")
             .setNodeId(1);
-    var answer =
+    var response =
         ApiRegistry.atStart(Set.of(), open)
             .versions()
             .handle(RequestContexts.of(ApiKeys.API_VERSIONS, 5), request)
             .toCompletableFuture();
-    assertFalse(answer.isDone());
+    assertFalse(response.isDone());
     open.complete(
         new ApiRegistry(Map.of())
             .withApiVersions(() -> ServedFeatures.of(ClusterImage.EMPTY))
             .as(NodeIdentityCheck.broker(1, new ImageBox())));
-    assertEquals(Errors.REBOOTSTRAP_REQUIRED.code(), answer.join().errorCode());
+    assertEquals(Errors.REBOOTSTRAP_REQUIRED.code(), response.join().errorCode());
   }
 
   @Test
@@ -427,13 +427,13 @@ public class KafkaServerTest extends JUnitSuite {
       return receive(ApiKeys.SYNC_GROUP, 5, new SyncGroupResponseData()).correlationId();
     }
 
-    <M extends ApiMessage> Frames.Answer<M> receive(ApiKeys api, int version, M message)
+    <M extends ApiMessage> Frames.Response<M> receive(ApiKeys api, int version, M message)
         throws IOException {
       int length = in.readInt();
       ByteBuf buffer = Unpooled.buffer().writeInt(length);
       byte[] bytes = new byte[length];
       in.readFully(bytes);
-      return Frames.answer(buffer.writeBytes(bytes), api, version, message);
+      return Frames.respond(buffer.writeBytes(bytes), api, version, message);
     }
 
     @Override

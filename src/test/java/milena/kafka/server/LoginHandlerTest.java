@@ -109,7 +109,7 @@ public class LoginHandlerTest extends JUnitSuite {
   }
 
   @Test
-  public void whoDoesNotReadTheRefusalIsClosedAllTheSame() throws Exception {
+  public void whoDoesNotReadTheRejectionIsClosedAllTheSame() throws Exception {
     EmbeddedChannel client = connect();
     client
         .pipeline()
@@ -122,13 +122,13 @@ public class LoginHandlerTest extends JUnitSuite {
             });
     login(client, "banana");
     assertTrue(client.isOpen());
-    pass(client, listener.refusalDelayMs());
+    pass(client, listener.rejectionDelayMs());
     assertFalse(client.isOpen());
   }
 
   /** A plugin may wait for an LDAP server that is slow. */
   @Test
-  public void aLoginIsRefusedWhileTooManyWaitForTheirs() throws Exception {
+  public void aLoginIsRejectedWhileTooManyWaitForTheirs() throws Exception {
     EmbeddedChannel client =
         connect(
             server(

@@ -1,6 +1,6 @@
 package milena.kafka.server;
 
-import static milena.kafka.server.ConnectionFixture.answerOf;
+import static milena.kafka.server.ConnectionFixture.responseOf;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertNull;
@@ -37,7 +37,7 @@ public class RequestHeapTest extends SmallHeapFixture {
     send(describe(100));
     assertEquals(2, served.size());
 
-    answers.get(0).complete(new DescribeGroupsResponseData());
+    responses.get(0).complete(new DescribeGroupsResponseData());
     pass(100);
     assertEquals(3, served.size());
     assertTrue(waiting.isOpen());
@@ -57,7 +57,7 @@ public class RequestHeapTest extends SmallHeapFixture {
     send(fetch(3, 1000));
     send(fetch(4, 1000));
     assertEquals("their room has an end, too", 2, served.size());
-    answers.get(answers.size() - 1).complete(new FetchResponseData());
+    responses.get(responses.size() - 1).complete(new FetchResponseData());
     pass(100);
     assertEquals(3, served.size());
   }
@@ -68,7 +68,7 @@ public class RequestHeapTest extends SmallHeapFixture {
     EmbeddedChannel follower = send(fetch(2, 1));
     long all = server.config().requests().queuedMaxBytes();
     server.budget().take(all);
-    answers.forEach(answer -> answer.complete(new FetchResponseData()));
+    responses.forEach(response -> response.complete(new FetchResponseData()));
     pass(0);
     assertFalse(consumer.config().isAutoRead());
     assertTrue(follower.config().isAutoRead());
@@ -121,7 +121,7 @@ public class RequestHeapTest extends SmallHeapFixture {
     List<EmbeddedChannel> deaf = List.of(deafClient(), deafClient(), deafClient());
     for (EmbeddedChannel each : deaf) {
       each.writeInbound(Frames.request(ApiKeys.SYNC_GROUP, 4, 1, new SyncGroupRequestData()));
-      answerLast(HEAP_BYTES / 5);
+      responseLast(HEAP_BYTES / 5);
     }
     assertEquals(List.of(false, true, true), deaf.stream().map(EmbeddedChannel::isOpen).toList());
   }
@@ -138,7 +138,7 @@ public class RequestHeapTest extends SmallHeapFixture {
             .fireChannelActive();
         channels.add(client);
         client.writeInbound(Frames.request(ApiKeys.FETCH, 17, 1, new FetchRequestData()));
-        answers.get(i).complete(answerOf(new Slice(file, 1 << 20)));
+        responses.get(i).complete(responseOf(new Slice(file, 1 << 20)));
         pass(0);
       }
       pass(0);
@@ -150,7 +150,7 @@ public class RequestHeapTest extends SmallHeapFixture {
   @Test
   public void aResponseThatIsTooLargeClosesOnlyItsConnection() {
     EmbeddedChannel client = send(new SyncGroupRequestData());
-    answerLast(HEAP_BYTES / 2);
+    responseLast(HEAP_BYTES / 2);
     assertFalse(client.isOpen());
     assertNull(client.readOutbound());
   }
@@ -160,9 +160,9 @@ public class RequestHeapTest extends SmallHeapFixture {
         .setGroups(IntStream.range(0, groups).mapToObj(Integer::toString).toList());
   }
 
-  private void answerLast(int bytes) {
-    answers
-        .get(answers.size() - 1)
+  private void responseLast(int bytes) {
+    responses
+        .get(responses.size() - 1)
         .complete(new SyncGroupResponseData().setAssignment(new byte[bytes]));
     pass(0);
     pass(0);

@@ -164,36 +164,36 @@ public class RequestLimitsTest extends SmallHeapFixture {
   public void anAnswerWithAListThatClientsCannotReadIsRefused() {
     EmbeddedChannel client = send(new ListGroupsRequestData());
     var groups = Collections.nCopies(1_000_001, new ListGroupsResponseData.ListedGroup());
-    answers.get(0).complete(new ListGroupsResponseData().setGroups(groups));
+    responses.get(0).complete(new ListGroupsResponseData().setGroups(groups));
     pass(0);
-    ListGroupsResponseData refusal = new ListGroupsResponseData();
+    ListGroupsResponseData rejection = new ListGroupsResponseData();
     ByteBuf out = client.readOutbound();
-    Frames.answer(out, ApiKeys.LIST_GROUPS, ApiKeys.LIST_GROUPS.latestVersion(false), refusal);
+    Frames.respond(out, ApiKeys.LIST_GROUPS, ApiKeys.LIST_GROUPS.latestVersion(false), rejection);
     out.release();
-    assertEquals(Errors.POLICY_VIOLATION.code(), refusal.errorCode());
+    assertEquals(Errors.POLICY_VIOLATION.code(), rejection.errorCode());
     assertTrue(client.isOpen());
   }
 
   @Test
   public void aLongListIsFoundAtAnyDepth() {
     var topic = new ShareGroupHeartbeatResponseData.TopicPartitions();
-    var answer =
+    var response =
         new ShareGroupHeartbeatResponseData()
             .setAssignment(
                 new ShareGroupHeartbeatResponseData.Assignment()
                     .setTopicPartitions(List.of(topic)));
     topic.setPartitions(Collections.nCopies(1_000_000, 0));
-    assertFalse(LongLists.areIn(answer));
+    assertFalse(LongLists.areIn(response));
     topic.setPartitions(Collections.nCopies(1_000_001, 0));
-    assertTrue(LongLists.areIn(answer));
+    assertTrue(LongLists.areIn(response));
   }
 
   @Test
   public void keyedListsAreShortWhateverTheHeap() {
     for (Place place : places()) {
-      boolean hasKeyedAnswer =
+      boolean hasKeyedResponse =
           place.api() == ApiKeys.DELETE_TOPICS || place.api() == ApiKeys.DELETE_GROUPS;
-      if (place.isKeyed() || hasKeyedAnswer) {
+      if (place.isKeyed() || hasKeyedResponse) {
         RequestReader reader = new RequestReader(ByteBuffer.allocate(100_000), Long.MAX_VALUE);
         reader.header(ApiSpec.of(place.api()), place.api().latestVersion());
         reader.buffer().putInt(reader.buffer().position(), RequestReader.KEYED_ENTRIES_MAX + 1);
@@ -228,9 +228,9 @@ public class RequestLimitsTest extends SmallHeapFixture {
     List<String> groups = new ArrayList<>(Collections.nCopies(1000, "large"));
     groups.add("other");
     send(new DescribeGroupsRequestData().setGroups(groups));
-    List<String> asked = ((DescribeGroupsRequestData) served.get(0)).groups();
-    assertEquals(ResponseLimit.REPETITIONS_MAX + 2, asked.size());
-    assertTrue(asked.contains("other"));
+    List<String> requested = ((DescribeGroupsRequestData) served.get(0)).groups();
+    assertEquals(ResponseLimit.REPETITIONS_MAX + 2, requested.size());
+    assertTrue(requested.contains("other"));
   }
 
   @Test
@@ -262,7 +262,7 @@ public class RequestLimitsTest extends SmallHeapFixture {
   private <R extends ApiMessage> R call(ApiMessage request, R response) {
     ApiKeys api = ApiKeys.forId(request.apiKey());
     ByteBuf out = send(request).readOutbound();
-    Frames.answer(out, api, api.latestVersion(false), response);
+    Frames.respond(out, api, api.latestVersion(false), response);
     out.release();
     return response;
   }

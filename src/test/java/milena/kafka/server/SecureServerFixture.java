@@ -48,10 +48,10 @@ public abstract class SecureServerFixture extends JUnitSuite {
 
   @BeforeClass
   public static void makeKeys() {
-    Path folder = FILES.getRoot().toPath();
-    broker = TestKeys.make(folder.resolve("broker.p12"), "CN=broker", "dns:localhost");
-    client = TestKeys.make(folder.resolve("client.p12"), "CN=ann,OU=shop,O=example");
-    trusted = TestKeys.trust(folder.resolve("trusted.p12"), broker, client);
+    Path directory = FILES.getRoot().toPath();
+    broker = TestKeys.make(directory.resolve("broker.p12"), "CN=broker", "dns:localhost");
+    client = TestKeys.make(directory.resolve("client.p12"), "CN=ann,OU=shop,O=example");
+    trusted = TestKeys.trust(directory.resolve("trusted.p12"), broker, client);
   }
 
   @After

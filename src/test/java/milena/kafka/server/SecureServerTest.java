@@ -124,7 +124,7 @@ public class SecureServerTest extends SecureServerFixture {
     }
     Files.writeString(passwords, "ann=pear");
     server.reloadCertificates();
-    assertEquals(Errors.SASL_AUTHENTICATION_FAILED.code(), refusal("ann", "apple").errorCode());
+    assertEquals(Errors.SASL_AUTHENTICATION_FAILED.code(), rejection("ann", "apple").errorCode());
     Files.delete(passwords);
     server.reloadCertificates();
     try (WireClient ann = plain()) {
@@ -133,7 +133,7 @@ public class SecureServerTest extends SecureServerFixture {
   }
 
   @Test
-  public void aJaasEntryThatCantBeReadIsRefusedWhenItIsSet() throws Exception {
+  public void aJaasEntryThatCantBeReadIsRejectedWhenItIsSet() throws Exception {
     start("SASL_PLAINTEXT");
     ListenerSecurity wrong =
         new ListenerSettings(broker, trusted)
@@ -141,19 +141,19 @@ public class SecureServerTest extends SecureServerFixture {
                 "SASL_PLAINTEXT",
                 "listener.name.it.plain.sasl.jaas.config",
                 "org.apache.kafka.common.security.plain.PlainLoginModule required user_ann=a b;");
-    String refusal =
+    String rejection =
         Assert.assertThrows(SettingsException.class, () -> server.check(wrong)).getMessage();
     assertEquals(
         "Listener IT can't offer SASL mechanism PLAIN: a value in its JAAS entry needs quotes",
-        refusal);
+        rejection);
   }
 
   @Test
-  public void wrongPasswordsAndUnknownUsersGetTheSameAnswer() throws Exception {
+  public void wrongPasswordsAndUnknownUsersGetTheSameResponse() throws Exception {
     start("SASL_PLAINTEXT");
-    var wrong = refusal("ann", "banana");
+    var wrong = rejection("ann", "banana");
     assertEquals(Errors.SASL_AUTHENTICATION_FAILED.code(), wrong.errorCode());
-    assertEquals(wrong, refusal("nobody", "banana"));
+    assertEquals(wrong, rejection("nobody", "banana"));
   }
 
   @Test
@@ -174,7 +174,7 @@ public class SecureServerTest extends SecureServerFixture {
     }
   }
 
-  private SaslAuthenticateResponseData refusal(String user, String password) throws IOException {
+  private SaslAuthenticateResponseData rejection(String user, String password) throws IOException {
     try (WireClient guesser = plain()) {
       var response = login(guesser, user, password);
       guesser.awaitClosed();

@@ -33,7 +33,7 @@ public abstract class SmallHeapFixture extends JUnitSuite {
 
   private final AtomicLong nowNanos = new AtomicLong();
   final List<ApiMessage> served = new ArrayList<>();
-  final List<CompletableFuture<ApiMessage>> answers = new ArrayList<>();
+  final List<CompletableFuture<ApiMessage>> responses = new ArrayList<>();
   final List<EmbeddedChannel> channels = new ArrayList<>();
   Error thrown;
 
@@ -103,8 +103,8 @@ public abstract class SmallHeapFixture extends JUnitSuite {
         throw thrown;
       }
       served.add(request);
-      answers.add(new CompletableFuture<>());
-      return answers.get(answers.size() - 1);
+      responses.add(new CompletableFuture<>());
+      return responses.get(responses.size() - 1);
     }
   }
 }

@@ -36,7 +36,7 @@ public class StalledRequestsTest extends JUnitSuite {
   private final ServerContext server =
       ServerContext.of(
           new ServerConfigs(List.of()).requests(LARGE, BUDGET, 64).build(),
-          new ApiRegistry(Map.of(ApiKeys.HEARTBEAT, new Answering()))
+          new ApiRegistry(Map.of(ApiKeys.HEARTBEAT, new Responding()))
               .withApiVersions(() -> ServedFeatures.of(ClusterImage.EMPTY.withLastSequence(7))),
           nowNanos::get);
   private final List<EmbeddedChannel> crowd = new ArrayList<>();
@@ -70,12 +70,12 @@ public class StalledRequestsTest extends JUnitSuite {
     return one.writeZero(padding);
   }
 
-  private boolean isAnswered() {
-    ByteBuf answer = bystander.readOutbound();
-    if (answer != null) {
-      answer.release();
+  private boolean hasResponse() {
+    ByteBuf response = bystander.readOutbound();
+    if (response != null) {
+      response.release();
     }
-    return answer != null;
+    return response != null;
   }
 
   private void sendInPieces(ByteBuf request) {
@@ -92,9 +92,9 @@ public class StalledRequestsTest extends JUnitSuite {
     assertTrue("bounded", server.budget().takenBytes() < BUDGET);
     assertTrue("nearly all wait", crowd.stream().filter(c -> c.config().isAutoRead()).count() < 5);
     bystander.writeInbound(request(100));
-    assertTrue(isAnswered());
+    assertTrue(hasResponse());
     sendInPieces(request(1_000_000));
-    assertTrue(isAnswered());
+    assertTrue(hasResponse());
   }
 
   @Test
@@ -102,7 +102,7 @@ public class StalledRequestsTest extends JUnitSuite {
     crowd(1000 - 2, 1_000_000, 500_000);
     assertTrue("bounded", server.budget().takenBytes() < BUDGET);
     bystander.writeInbound(request(100));
-    assertTrue(isAnswered());
+    assertTrue(hasResponse());
   }
 
   @Test
@@ -168,7 +168,7 @@ public class StalledRequestsTest extends JUnitSuite {
     return made;
   }
 
-  private static final class Answering implements ApiHandler<HeartbeatRequestData> {
+  private static final class Responding implements ApiHandler<HeartbeatRequestData> {
     @Override
     public CompletionStage<? extends ApiMessage> handle(
         RequestContext context, HeartbeatRequestData request) {

@@ -45,8 +45,8 @@ public class ThrottlingTest extends JUnitSuite {
   private static final int FETCH = 12;
 
   private final AtomicLong nowNanos = new AtomicLong();
-  private final Answering produce = new Answering(ProduceResponseData::new);
-  private final Answering fetch = new Answering(FetchResponseData::new);
+  private final Responding produce = new Responding(ProduceResponseData::new);
+  private final Responding fetch = new Responding(FetchResponseData::new);
   private final ServerContext server =
       ServerContext.of(
           new ServerConfigs(List.of())
@@ -79,7 +79,7 @@ public class ThrottlingTest extends JUnitSuite {
     channel.writeInbound(frame);
     ByteBuf out = channel.readOutbound();
     int pauseMs =
-        Frames.answer(out, ApiKeys.PRODUCE, PRODUCE, new ProduceResponseData())
+        Frames.respond(out, ApiKeys.PRODUCE, PRODUCE, new ProduceResponseData())
             .message()
             .throttleTimeMs();
     out.release();
@@ -138,9 +138,9 @@ public class ThrottlingTest extends JUnitSuite {
   }
 
   @Test
-  public void aProducerThatWantsNoAnswerPausesToo() {
+  public void aProducerThatWantsNoResponsePausesToo() {
     limit("client-id=* producer_byte_rate=1");
-    produce.answers = false;
+    produce.responses = false;
     channel.writeInbound(Frames.request(ApiKeys.PRODUCE, PRODUCE, 1, new ProduceRequestData()));
     assertNull(channel.readOutbound());
     assertFalse(channel.config().isAutoRead());
@@ -215,19 +215,19 @@ public class ThrottlingTest extends JUnitSuite {
   }
 
   /** Answers every request at once. */
-  private static final class Answering implements ApiHandler<ApiMessage> {
+  private static final class Responding implements ApiHandler<ApiMessage> {
     private final Supplier<ApiMessage> response;
-    boolean answers = true;
+    boolean responses = true;
     RequestContext last;
 
-    Answering(Supplier<ApiMessage> response) {
+    Responding(Supplier<ApiMessage> response) {
       this.response = response;
     }
 
     @Override
     public CompletionStage<ApiMessage> handle(RequestContext context, ApiMessage request) {
       last = context;
-      return CompletableFuture.completedFuture(answers ? response.get() : null);
+      return CompletableFuture.completedFuture(responses ? response.get() : null);
     }
   }
 }

@@ -187,7 +187,7 @@ public class TlsServerTest extends SecureServerFixture {
   }
 
   @Test
-  public void refusesASecondHandshake() throws Exception {
+  public void rejectsASecondHandshake() throws Exception {
     for (String ciphers : LIBRARIES) {
       start("SSL", "ssl.enabled.protocols", "TLSv1.2", "ssl.cipher.suites", ciphers);
       try (SSLSocket socket =

@@ -46,7 +46,7 @@ public class MarkerSenderTest extends JUnitSuite {
   private static final int SELF = 1;
 
   private record Sent(
-      int broker, WriteTxnMarkersRequestData request, CompletableFuture<ApiMessage> answer) {
+      int broker, WriteTxnMarkersRequestData request, CompletableFuture<ApiMessage> reply) {
     Set<String> partitions() {
       Set<String> all = new TreeSet<>();
       for (WritableTxnMarker marker : request.markers()) {
@@ -57,7 +57,7 @@ public class MarkerSenderTest extends JUnitSuite {
       return all;
     }
 
-    void answer(Errors error) {
+    void respond(Errors error) {
       WriteTxnMarkersResponseData response = new WriteTxnMarkersResponseData();
       for (WritableTxnMarker marker : request.markers()) {
         WritableTxnMarkerResult result =
@@ -79,7 +79,7 @@ public class MarkerSenderTest extends JUnitSuite {
         }
         response.markers().add(result);
       }
-      answer.complete(response);
+      reply.complete(response);
     }
   }
 
@@ -102,9 +102,9 @@ public class MarkerSenderTest extends JUnitSuite {
             images,
             coordinators.access(),
             (broker, request, version, timeout) -> {
-              CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
-              sent.getRef().tell(new Sent(broker, (WriteTxnMarkersRequestData) request, answer));
-              return answer;
+              CompletableFuture<ApiMessage> response = new CompletableFuture<>();
+              sent.getRef().tell(new Sent(broker, (WriteTxnMarkersRequestData) request, response));
+              return response;
             }));
   }
 
@@ -131,8 +131,8 @@ public class MarkerSenderTest extends JUnitSuite {
     assertTrue(marker.transactionResult());
     assertEquals(StoredTransactions.EPOCH, marker.coordinatorEpoch());
     assertEquals(2, marker.transactionVersion());
-    two.answer(Errors.NONE);
-    three.answer(Errors.NONE);
+    two.respond(Errors.NONE);
+    three.respond(Errors.NONE);
     await(TransactionState.COMPLETE_COMMIT);
   }
 
@@ -143,7 +143,7 @@ public class MarkerSenderTest extends JUnitSuite {
     end("b", false, 0);
     end("c", true, 1);
     sent.expectNoMessage(Duration.ofMillis(50));
-    first.answer(Errors.NONE);
+    first.respond(Errors.NONE);
     Sent next = sent.receiveMessage();
     assertEquals(2, next.request().markers().size());
     assertEquals(Set.of("t-0", "t-1"), next.partitions());
@@ -153,16 +153,16 @@ public class MarkerSenderTest extends JUnitSuite {
   public void markersAreSentAgainToTheNewLeader() {
     for (Errors error : List.of(Errors.NOT_LEADER_OR_FOLLOWER, Errors.NOT_ENOUGH_REPLICAS)) {
       end("x-" + error, true, 0);
-      Sent refused = sent.receiveMessage();
-      lead(0, 5 - refused.broker());
-      refused.answer(error);
+      Sent rejected = sent.receiveMessage();
+      lead(0, 5 - rejected.broker());
+      rejected.respond(error);
       Sent again = sent.receiveMessage();
-      assertEquals(5 - refused.broker(), again.broker());
-      lead(0, refused.broker());
-      again.answer().completeExceptionally(new IOException("closed"));
+      assertEquals(5 - rejected.broker(), again.broker());
+      lead(0, rejected.broker());
+      again.reply().completeExceptionally(new IOException("closed"));
       Sent last = sent.receiveMessage();
-      assertEquals(refused.broker(), last.broker());
-      last.answer(Errors.NONE);
+      assertEquals(rejected.broker(), last.broker());
+      last.respond(Errors.NONE);
       await(TransactionState.COMPLETE_COMMIT);
     }
   }
@@ -178,14 +178,14 @@ public class MarkerSenderTest extends JUnitSuite {
   public void aPartitionWithoutLeaderKeepsTheTransactionOpen() {
     lead(0, PartitionImage.NO_LEADER);
     end("x", true, 0, 2);
-    sent.receiveMessage().answer(Errors.NONE);
+    sent.receiveMessage().respond(Errors.NONE);
     sent.expectNoMessage(Duration.ofMillis(150));
     assertEquals(
         "those still without a marker",
         Set.of(new TopicPartition("t", 0)),
         coordinators.get("x").partitions());
     lead(0, 3);
-    sent.receiveMessage().answer(Errors.NONE);
+    sent.receiveMessage().respond(Errors.NONE);
     await(TransactionState.COMPLETE_COMMIT);
   }
 
@@ -193,20 +193,20 @@ public class MarkerSenderTest extends JUnitSuite {
   public void theCoordinatorIsToldUntilItHasTakenNote() {
     end("x", true, 0);
     Sent markers = sent.receiveMessage();
-    coordinators.refusal = Errors.COORDINATOR_NOT_AVAILABLE;
-    markers.answer(Errors.NONE);
+    coordinators.rejection = Errors.COORDINATOR_NOT_AVAILABLE;
+    markers.respond(Errors.NONE);
     sent.expectNoMessage(Duration.ofMillis(150));
-    coordinators.refusal = Errors.NONE;
+    coordinators.rejection = Errors.NONE;
     await(TransactionState.COMPLETE_COMMIT);
   }
 
   @Test
   public void anotherCoordinatorTakesOver() {
     end("x", true, 0);
-    Sent refused = sent.receiveMessage();
+    Sent rejected = sent.receiveMessage();
     images.apply(
         new TopicEvent.PartitionChanged(new TopicIdPartition(coordinated, 0), ledBy(SELF + 1, 1)));
-    refused.answer(Errors.TRANSACTION_COORDINATOR_FENCED);
+    rejected.respond(Errors.TRANSACTION_COORDINATOR_FENCED);
     sent.expectNoMessage(Duration.ofMillis(150));
   }
 
@@ -216,7 +216,7 @@ public class MarkerSenderTest extends JUnitSuite {
     TransactionView stored = coordinators.list().get(0);
     Sent first = sent.receiveMessage();
     Sent second = sent.receiveMessage();
-    first.answer(Errors.NONE);
+    first.respond(Errors.NONE);
     states.awaitAssert(
         () -> {
           assertEquals(1, coordinators.get("x").partitions().size());
@@ -225,8 +225,8 @@ public class MarkerSenderTest extends JUnitSuite {
     coordinators.restore(stored);
     Sent again = sent.receiveMessage();
     assertEquals(first.partitions(), again.partitions());
-    again.answer(Errors.NONE);
-    second.answer(Errors.NONE);
+    again.respond(Errors.NONE);
+    second.respond(Errors.NONE);
     await(TransactionState.COMPLETE_COMMIT);
   }
 
@@ -237,7 +237,7 @@ public class MarkerSenderTest extends JUnitSuite {
     TransactionView view = coordinators.list().get(0);
     coordinators.restore(
         new TransactionView(view.id(), view.coordinatorEpoch() - 1, view.metadata()));
-    markers.answer(Errors.NONE);
+    markers.respond(Errors.NONE);
     await(TransactionState.COMPLETE_COMMIT);
   }
 

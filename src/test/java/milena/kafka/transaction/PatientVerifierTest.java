@@ -20,8 +20,8 @@ public class PatientVerifierTest extends JUnitSuite {
   private static final TopicPartition PARTITION = new TopicPartition("t", 0);
 
   /** The answer of a coordinator that needs so many questions to end the last transaction. */
-  private static Errors answer(int questions, int maxMs) throws Exception {
-    AtomicInteger left = new AtomicInteger(questions);
+  private static Errors respond(int requests, int maxMs) throws Exception {
+    AtomicInteger left = new AtomicInteger(requests);
     TransactionVerifier coordinator =
         (id, producer, partitions, mode) ->
             CompletableFuture.completedFuture(
@@ -46,11 +46,11 @@ public class PatientVerifierTest extends JUnitSuite {
 
   @Test
   public void theCoordinatorIsAskedUntilItHasEndedTheLastTransaction() throws Exception {
-    assertEquals(Errors.NONE, answer(3, 60_000));
+    assertEquals(Errors.NONE, respond(3, 60_000));
   }
 
   @Test
   public void theClientHearsOfItWhenThatTakesTooLong() throws Exception {
-    assertEquals(Errors.CONCURRENT_TRANSACTIONS, answer(Integer.MAX_VALUE, 10));
+    assertEquals(Errors.CONCURRENT_TRANSACTIONS, respond(Integer.MAX_VALUE, 10));
   }
 }

@@ -32,10 +32,10 @@ public class ProducerIdPoolTest extends JUnitSuite {
     CompletableFuture<Long> first = take();
     CompletableFuture<Long> second = take();
     assertFalse(first.isDone());
-    Controller.AllocateProducerIds asked = asked();
-    assertEquals(1, asked.brokerId());
-    assertEquals(42, asked.brokerEpoch());
-    grant(asked, 5000, 1000);
+    Controller.AllocateProducerIds requested = requested();
+    assertEquals(1, requested.brokerId());
+    assertEquals(42, requested.brokerEpoch());
+    grant(requested, 5000, 1000);
     assertEquals(Long.valueOf(5000), first.get(30, TimeUnit.SECONDS));
     assertEquals(Long.valueOf(5001), second.get(30, TimeUnit.SECONDS));
     assertEquals(Long.valueOf(5002), take().get(30, TimeUnit.SECONDS));
@@ -45,8 +45,8 @@ public class ProducerIdPoolTest extends JUnitSuite {
   public void discardedIdsAreNotHandedOut() throws Exception {
     CompletableFuture<Long> first = take();
     ids.discardBelow(5000);
-    grant(asked(), 0, 1000);
-    grant(asked(), 5000, 1000);
+    grant(requested(), 0, 1000);
+    grant(requested(), 5000, 1000);
     assertEquals(Long.valueOf(5000), first.get(30, TimeUnit.SECONDS));
     ids.discardBelow(5500);
     assertEquals(Long.valueOf(5500), take().get(30, TimeUnit.SECONDS));
@@ -55,13 +55,13 @@ public class ProducerIdPoolTest extends JUnitSuite {
   @Test
   public void requestsTheNextBlockEarly() throws Exception {
     CompletableFuture<Long> first = take();
-    grant(asked(), 0, 1000);
+    grant(requested(), 0, 1000);
     first.get(30, TimeUnit.SECONDS);
     List<Long> given = new ArrayList<>();
     while (given.size() < 900) {
       given.add(take().get(30, TimeUnit.SECONDS));
     }
-    grant(asked(), 7000, 1000);
+    grant(requested(), 7000, 1000);
     while (given.size() < 1500) {
       given.add(take().get(30, TimeUnit.SECONDS));
     }
@@ -71,15 +71,15 @@ public class ProducerIdPoolTest extends JUnitSuite {
   }
 
   @Test
-  public void aRefusalIsTransientAndTheNextCallAsksAgain() throws Exception {
-    CompletableFuture<Long> refused = take();
-    Controller.AllocateProducerIds asked = asked();
-    asked.refuse(Outcome.of(Errors.NOT_CONTROLLER));
+  public void aRejectionIsTransientAndTheNextCallAsksAgain() throws Exception {
+    CompletableFuture<Long> rejected = take();
+    Controller.AllocateProducerIds requested = requested();
+    requested.reject(Outcome.of(Errors.NOT_CONTROLLER));
     assertTrue(
-        refused.handle((id, failure) -> failure).get(30, TimeUnit.SECONDS)
+        rejected.handle((id, failure) -> failure).get(30, TimeUnit.SECONDS)
             instanceof CoordinatorLoadInProgressException);
     CompletableFuture<Long> again = take();
-    grant(asked(), 10, 1000);
+    grant(requested(), 10, 1000);
     assertEquals(Long.valueOf(10), again.get(30, TimeUnit.SECONDS));
   }
 
@@ -89,8 +89,8 @@ public class ProducerIdPoolTest extends JUnitSuite {
     for (int i = 0; i < 5; i++) {
       all.add(take());
     }
-    grant(asked(), 0, 3);
-    grant(asked(), 100, 3);
+    grant(requested(), 0, 3);
+    grant(requested(), 100, 3);
     CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).get(30, TimeUnit.SECONDS);
     assertEquals(
         List.of(0L, 1L, 2L, 100L, 101L), all.stream().map(CompletableFuture::join).toList());
@@ -100,11 +100,11 @@ public class ProducerIdPoolTest extends JUnitSuite {
     return ids.take().toCompletableFuture();
   }
 
-  private Controller.AllocateProducerIds asked() {
+  private Controller.AllocateProducerIds requested() {
     return controller.expectMessageClass(Controller.AllocateProducerIds.class);
   }
 
-  private static void grant(Controller.AllocateProducerIds asked, long first, int count) {
-    asked.replyTo().tell(new Controller.ProducerIdBlock(Outcome.SUCCESS, first, count));
+  private static void grant(Controller.AllocateProducerIds requested, long first, int count) {
+    requested.replyTo().tell(new Controller.ProducerIdBlock(Outcome.SUCCESS, first, count));
   }
 }

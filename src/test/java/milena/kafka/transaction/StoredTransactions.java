@@ -28,7 +28,7 @@ public final class StoredTransactions extends TransactionCoordinators {
   private final List<Consumer<TransactionView>> followers = new CopyOnWriteArrayList<>();
 
   /** Refuses all requests while it isn't NONE. */
-  public volatile Errors refusal = Errors.NONE;
+  public volatile Errors rejection = Errors.NONE;
 
   public volatile long nowMs = 1_000;
 
@@ -43,8 +43,8 @@ public final class StoredTransactions extends TransactionCoordinators {
   @Override
   public synchronized CompletionStage<TransactionResponse> ask(
       String id, TransactionRequest request) {
-    if (refusal != Errors.NONE) {
-      return CompletableFuture.completedFuture(new TransactionResponse.Refused(refusal));
+    if (rejection != Errors.NONE) {
+      return CompletableFuture.completedFuture(new TransactionResponse.Rejected(rejection));
     }
     TransactionDecision decision = TransactionDecisions.decide(ids.get(id), request, nowMs);
     if (decision.state() == null) {
@@ -72,7 +72,7 @@ public final class StoredTransactions extends TransactionCoordinators {
 
   @Override
   public boolean isLoading() {
-    return refusal == Errors.COORDINATOR_LOAD_IN_PROGRESS;
+    return rejection == Errors.COORDINATOR_LOAD_IN_PROGRESS;
   }
 
   /** Begins a new life of a producer, whose earlier ones are fenced. */

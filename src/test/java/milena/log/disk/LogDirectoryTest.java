@@ -38,8 +38,8 @@ public class LogDirectoryTest extends JUnitSuite {
   @Test
   public void onlyOneNodeCanUseADirectory() throws Exception {
     LogDirectory first = LogDirectory.open(path);
-    IOException refused = Assert.assertThrows(IOException.class, () -> LogDirectory.open(path));
-    assertEquals("another node is using it", refused.getMessage());
+    IOException rejected = Assert.assertThrows(IOException.class, () -> LogDirectory.open(path));
+    assertEquals("another node is using it", rejected.getMessage());
     first.close();
     LogDirectory.open(path).close();
   }

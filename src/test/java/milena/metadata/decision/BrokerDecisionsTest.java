@@ -101,14 +101,14 @@ public class BrokerDecisionsTest extends JUnitSuite {
   }
 
   @Test
-  public void invalidRegistrationsAreRefused() {
+  public void invalidRegistrationsAreRejected() {
     Uuid own = Images.directory(1);
-    assertRefused(Errors.DUPLICATE_BROKER_REGISTRATION, new Uuid(8, 8), 1, "cluster", true);
-    assertRefused(Errors.INCONSISTENT_CLUSTER_ID, own, 1, "another", false);
-    assertRefused(Errors.INVALID_REGISTRATION, own, 2, "cluster", false);
+    assertRejected(Errors.DUPLICATE_BROKER_REGISTRATION, new Uuid(8, 8), 1, "cluster", true);
+    assertRejected(Errors.INCONSISTENT_CLUSTER_ID, own, 1, "another", false);
+    assertRejected(Errors.INVALID_REGISTRATION, own, 2, "cluster", false);
   }
 
-  private void assertRefused(
+  private void assertRejected(
       Errors error, Uuid directory, int id, String cluster, boolean earlierIsAlive) {
     BrokerIdentity candidate =
         new BrokerIdentity(
@@ -180,7 +180,7 @@ public class BrokerDecisionsTest extends JUnitSuite {
   }
 
   @Test
-  public void heartbeatsOfOldEpochsAndUnknownBrokersAreRefused() {
+  public void heartbeatsOfOldEpochsAndUnknownBrokersAreRejected() {
     Heartbeat old = new Heartbeat(1, 1, 0, false, false, List.of());
     Heartbeat unknown = new Heartbeat(9, 1, 0, false, false, List.of());
     assertEquals(

@@ -60,7 +60,7 @@ public class ConfigDecisionsTest extends JUnitSuite {
     assertEquals(expected, Images.after(image, decision).config(TOPIC));
   }
 
-  private void assertRefused(Errors error, ConfigResource resource, Op... ops) {
+  private void assertRejected(Errors error, ConfigResource resource, Op... ops) {
     Proposal<List<AlteredConfig>> decision =
         decisions.alter(image, List.of(new ConfigChange(resource, false, List.of(ops))));
     assertEquals(error, decision.reply().get(0).outcome().toError());
@@ -86,7 +86,7 @@ public class ConfigDecisionsTest extends JUnitSuite {
         Map.of("a", "1", "b", "2", "list", "x,y,z"), false, new Op("list", Kind.APPEND, "z,x"));
     assertBecomes(
         Map.of("a", "1", "b", "2", "list", "y"), false, new Op("list", Kind.SUBTRACT, "x,q"));
-    assertRefused(Errors.INVALID_CONFIG, TOPIC, new Op("a", Kind.APPEND, "z"));
+    assertRejected(Errors.INVALID_CONFIG, TOPIC, new Op("a", Kind.APPEND, "z"));
   }
 
   @Test
@@ -121,13 +121,13 @@ public class ConfigDecisionsTest extends JUnitSuite {
   @Test
   public void missingResourcesHaveNoSettings() {
     Op op = new Op("a", Kind.SET, "1");
-    assertRefused(
+    assertRejected(
         Errors.UNKNOWN_TOPIC_OR_PARTITION,
         new ConfigResource(ConfigResource.Type.TOPIC, "none"),
         op);
-    assertRefused(
+    assertRejected(
         Errors.BROKER_ID_NOT_REGISTERED, new ConfigResource(ConfigResource.Type.BROKER, "9"), op);
-    assertRefused(Errors.INVALID_REQUEST, new ConfigResource(ConfigResource.Type.BROKER, "x"), op);
+    assertRejected(Errors.INVALID_REQUEST, new ConfigResource(ConfigResource.Type.BROKER, "x"), op);
   }
 
   @Test

@@ -99,7 +99,7 @@ public class DirectoryDecisionsTest extends JUnitSuite {
   }
 
   @Test
-  public void otherIncarnationsAndMissingReplicasAreRefused() {
+  public void otherIncarnationsAndMissingReplicasAreRejected() {
     ClusterImage image = image(Images.directory(1), SECOND);
     assertEquals(
         List.of(Outcome.of(Errors.STALE_BROKER_EPOCH)), assign(image, 100, SECOND).reply());

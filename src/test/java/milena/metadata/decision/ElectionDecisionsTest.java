@@ -118,7 +118,7 @@ public class ElectionDecisionsTest extends JUnitSuite {
   }
 
   @Test
-  public void missingPartitionsAreRefused() {
+  public void missingPartitionsAreRejected() {
     ClusterImage image = image(Images.partition(1, 2));
     assertEquals(Errors.UNKNOWN_TOPIC_OR_PARTITION, elect(image, ElectionType.PREFERRED, "u", 0));
     assertEquals(Errors.UNKNOWN_TOPIC_OR_PARTITION, elect(image, ElectionType.PREFERRED, "t", 1));

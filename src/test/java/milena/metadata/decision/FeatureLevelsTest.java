@@ -64,9 +64,9 @@ public class FeatureLevelsTest extends JUnitSuite {
         new BrokerImage(1, 1, new Uuid(1, 2), Map.of(), Optional.empty(), List.of(), false, false);
     ClusterImage old = ClusterImage.EMPTY.apply(new BrokerRegistered(broker));
     Map<String, Short> on = Map.of(FeatureLevels.GROUP_VERSION, (short) 1);
-    Proposal<Outcome> refused = FeatureLevels.changeGroupProtocols(old, on);
-    assertEquals(Errors.UNSUPPORTED_VERSION, refused.reply().toError());
-    assertTrue(refused.events().isEmpty());
+    Proposal<Outcome> rejected = FeatureLevels.changeGroupProtocols(old, on);
+    assertEquals(Errors.UNSUPPORTED_VERSION, rejected.reply().toError());
+    assertTrue(rejected.events().isEmpty());
     ClusterImage fresh = ClusterImage.EMPTY.apply(FeatureLevels.withGroupProtocols());
     assertEquals(1, FeatureLevels.groupProtocol(fresh, FeatureLevels.GROUP_VERSION));
     Map<String, Short> off = Map.of(FeatureLevels.GROUP_VERSION, (short) 0);

@@ -36,7 +36,7 @@ public class InSyncDecisionsTest extends JUnitSuite {
     return Images.after(before, decisions.alter(before, 1, 101, List.of(change)));
   }
 
-  private Errors answer(ClusterImage before, int leader, long epoch, InSyncChange change) {
+  private Errors respond(ClusterImage before, int leader, long epoch, InSyncChange change) {
     Proposal<List<Outcome>> decision = decisions.alter(before, leader, epoch, List.of(change));
     assertEquals("nothing changes", List.of(), decision.events());
     return decision.reply().get(0).toError();
@@ -87,40 +87,41 @@ public class InSyncDecisionsTest extends JUnitSuite {
   public void anUnchangedIsrInvalidatesEarlierRequests() {
     ClusterImage same = after(image, change(0, 0, member(1), member(2), member(3)));
     assertEquals(1, same.partition(ID).partitionEpoch());
-    assertEquals(Errors.INVALID_UPDATE_VERSION, answer(same, 1, 101, change(0, 0, member(1))));
+    assertEquals(Errors.INVALID_UPDATE_VERSION, respond(same, 1, 101, change(0, 0, member(1))));
   }
 
   @Test
-  public void formerLeadersAndOldEpochsAreRefused() {
-    assertEquals(Errors.STALE_BROKER_EPOCH, answer(image, 1, 100, change(0, 0, member(1))));
-    assertEquals(Errors.STALE_BROKER_EPOCH, answer(image, 9, 109, change(0, 0, member(9))));
-    assertEquals(Errors.INVALID_REQUEST, answer(image, 2, 102, change(0, 0, member(2))));
-    assertEquals(Errors.NOT_CONTROLLER, answer(image, 1, 101, change(1, 0, member(1))));
-    assertEquals(Errors.NOT_CONTROLLER, answer(image, 1, 101, change(0, 1, member(1))));
+  public void formerLeadersAndOldEpochsAreRejected() {
+    assertEquals(Errors.STALE_BROKER_EPOCH, respond(image, 1, 100, change(0, 0, member(1))));
+    assertEquals(Errors.STALE_BROKER_EPOCH, respond(image, 9, 109, change(0, 0, member(9))));
+    assertEquals(Errors.INVALID_REQUEST, respond(image, 2, 102, change(0, 0, member(2))));
+    assertEquals(Errors.NOT_CONTROLLER, respond(image, 1, 101, change(1, 0, member(1))));
+    assertEquals(Errors.NOT_CONTROLLER, respond(image, 1, 101, change(0, 1, member(1))));
     ClusterImage led =
         Images.after(
             image,
             new BrokerDecisions(new ElectionRules(1, false))
                 .fence(image, List.of(image.brokers().get(1))));
-    assertEquals(Errors.FENCED_LEADER_EPOCH, answer(led, 1, 101, change(0, 1, member(1))));
+    assertEquals(Errors.FENCED_LEADER_EPOCH, respond(led, 1, 101, change(0, 1, member(1))));
   }
 
   @Test
-  public void unknownReplicasAreRefused() {
-    assertEquals(Errors.INVALID_REQUEST, answer(image, 1, 101, change(0, 0, member(1), member(4))));
-    assertEquals(Errors.INVALID_REQUEST, answer(image, 1, 101, change(0, 0, member(2))));
+  public void unknownReplicasAreRejected() {
+    assertEquals(
+        Errors.INVALID_REQUEST, respond(image, 1, 101, change(0, 0, member(1), member(4))));
+    assertEquals(Errors.INVALID_REQUEST, respond(image, 1, 101, change(0, 0, member(2))));
     TopicIdPartition unknown = new TopicIdPartition(Images.topicId("u"), 0);
     assertEquals(
         Errors.UNKNOWN_TOPIC_ID,
-        answer(image, 1, 101, new InSyncChange(unknown, 0, 0, List.of(member(1)))));
+        respond(image, 1, 101, new InSyncChange(unknown, 0, 0, List.of(member(1)))));
   }
 
   @Test
-  public void fencedBrokersAndOtherIncarnationsAreRefused() {
+  public void fencedBrokersAndOtherIncarnationsAreRejected() {
     ClusterImage dropped = after(image, change(0, 0, member(1), member(2)));
     assertEquals(
         Errors.INELIGIBLE_REPLICA,
-        answer(dropped, 1, 101, change(0, 1, member(1), member(2), new Member(3, 99))));
+        respond(dropped, 1, 101, change(0, 1, member(1), member(2), new Member(3, 99))));
     ClusterImage fenced =
         Images.after(
             dropped,
@@ -128,6 +129,6 @@ public class InSyncDecisionsTest extends JUnitSuite {
                 .fence(dropped, List.of(dropped.brokers().get(3))));
     assertEquals(
         Errors.INELIGIBLE_REPLICA,
-        answer(fenced, 1, 101, change(0, 1, member(1), member(2), new Member(3, 103))));
+        respond(fenced, 1, 101, change(0, 1, member(1), member(2), new Member(3, 103))));
   }
 }

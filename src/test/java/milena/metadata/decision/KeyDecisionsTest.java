@@ -60,13 +60,13 @@ public class KeyDecisionsTest extends JUnitSuite {
   @Test
   public void aBrokerWithoutTheKeyIsNamed() {
     announce(3, Map.of("other", "00000000000000bb"), false);
-    assertRefusedEverywhere(Errors.INVALID_CONFIG, "on these brokers: 3.");
+    assertRejectedEverywhere(Errors.INVALID_CONFIG, "on these brokers: 3.");
   }
 
   @Test
   public void aNameMustMeanTheSameKeyOnAllBrokers() {
     announce(2, Map.of("shop", "00000000000000bb"), false);
-    assertRefusedEverywhere(
+    assertRejectedEverywhere(
         Errors.INVALID_CONFIG,
         "00000000000000aa on the brokers [1, 3], 00000000000000bb on the brokers [2]");
   }
@@ -75,7 +75,7 @@ public class KeyDecisionsTest extends JUnitSuite {
   public void aNodeOfAnEarlierReleaseIsNamed() {
     run(2, FormatVersion.WITH_GROUP_PROTOCOLS);
     announce(2, Map.of(), false);
-    assertRefusedEverywhere(Errors.UNSUPPORTED_VERSION, "first: 2.");
+    assertRejectedEverywhere(Errors.UNSUPPORTED_VERSION, "first: 2.");
   }
 
   @Test
@@ -148,7 +148,7 @@ public class KeyDecisionsTest extends JUnitSuite {
     }
   }
 
-  private void assertRefusedEverywhere(Errors error, String words) {
+  private void assertRejectedEverywhere(Errors error, String words) {
     for (Outcome outcome :
         List.of(
             create("new"),

@@ -85,18 +85,18 @@ public class MembershipDecisionsTest extends JUnitSuite {
   }
 
   @Test
-  public void aSecondNodeWithTheSameIdIsRefused() {
+  public void aSecondNodeWithTheSameIdIsRejected() {
     announce(node(1, 10).asJoined());
     MemberNode second = new MemberNode(1, "elsewhere", 9, 11, false);
     Proposal<Outcome> waits = MembershipDecisions.announce(image, second, 0, Claim.OPEN);
     assertTrue(waits.events().isEmpty());
     assertEquals(Errors.BROKER_NOT_AVAILABLE, waits.reply().toError());
-    Proposal<Outcome> refused = MembershipDecisions.announce(image, second, 0, Claim.REFUSED);
-    assertTrue(refused.events().isEmpty());
-    assertEquals(Errors.DUPLICATE_BROKER_REGISTRATION, refused.reply().toError());
+    Proposal<Outcome> rejected = MembershipDecisions.announce(image, second, 0, Claim.REFUSED);
+    assertTrue(rejected.events().isEmpty());
+    assertEquals(Errors.DUPLICATE_BROKER_REGISTRATION, rejected.reply().toError());
     assertEquals(
         "node.id 1 is in use: the node at host:9001 has it. Give this node an id of its own.",
-        refused.reply().message());
+        rejected.reply().message());
   }
 
   @Test

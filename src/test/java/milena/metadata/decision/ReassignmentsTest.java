@@ -262,7 +262,7 @@ public class ReassignmentsTest extends JUnitSuite {
   }
 
   @Test
-  public void invalidRequestsAreRefused() {
+  public void invalidRequestsAreRejected() {
     assertEquals(Errors.INVALID_REPLICA_ASSIGNMENT, move());
     assertEquals(Errors.INVALID_REPLICA_ASSIGNMENT, move(1, 1));
     assertEquals(Errors.INVALID_REPLICA_ASSIGNMENT, move(1, 77));

@@ -55,7 +55,7 @@ public class TieredTopicsTest extends JUnitSuite {
   @Test
   public void theControllerNeedsAStore() {
     rules = new SettingsRules(TestSettings.broker(Map.of()));
-    assertRefusedEverywhere("the controller has none", ON + " cleanup.policy=compact");
+    assertRejectedEverywhere("the controller has none", ON + " cleanup.policy=compact");
   }
 
   @Test
@@ -72,7 +72,7 @@ public class TieredTopicsTest extends JUnitSuite {
     assertTrue(create("fine", settings).ok());
     for (int i = errors.size() - 1; i >= 0; i--) {
       settings += " " + errors.get(i).get(0);
-      assertRefusedEverywhere(errors.get(i).get(1), settings);
+      assertRejectedEverywhere(errors.get(i).get(1), settings);
     }
   }
 
@@ -82,14 +82,14 @@ public class TieredTopicsTest extends JUnitSuite {
     assertTrue(create("b", ON + " retention.ms=-1 local.retention.ms=-1 cleanup.policy=").ok());
     assertTrue(create("c", ON + " remote.log.copy.disable=true local.retention.bytes=-1").ok());
     assertTrue(create("d", "retention.ms=5 local.retention.ms=6").ok());
-    assertRefusedEverywhere("(-1) keeps more", ON + " local.retention.ms=-1");
+    assertRejectedEverywhere("(-1) keeps more", ON + " local.retention.ms=-1");
   }
 
   @Test
   public void theClustersDefaultsCount() {
     assertTrue(alter(CLUSTER, false, "log.local.retention.ms=10").ok());
-    assertRefusedEverywhere("local.retention.ms (10) keeps more", ON + " retention.ms=5");
-    assertRefused(
+    assertRejectedEverywhere("local.retention.ms (10) keeps more", ON + " retention.ms=5");
+    assertRejected(
         Errors.INVALID_REQUEST,
         "log.local.retention.ms (10) keeps more than log.retention.ms (5)",
         alter(CLUSTER, false, "log.retention.ms=5"));
@@ -98,7 +98,7 @@ public class TieredTopicsTest extends JUnitSuite {
   @Test
   public void internalTopicsAreNeverTiered() {
     for (String name : List.of("__share_group_state", "__remote_log_metadata")) {
-      assertRefused(Errors.INVALID_CONFIG, "internal topic", create(name, ON));
+      assertRejected(Errors.INVALID_CONFIG, "internal topic", create(name, ON));
       assertTrue(create(name, "remote.storage.enable=false").ok());
     }
   }
@@ -107,17 +107,17 @@ public class TieredTopicsTest extends JUnitSuite {
   public void switchingOffNeedsConsentToTheDeletion() {
     assertTrue(alter(TOPIC, false, ON).ok());
     String consent = "remote.log.delete.on.disable=true";
-    assertRefused(
+    assertRejected(
         Errors.INVALID_CONFIG, consent, alter(TOPIC, false, "remote.storage.enable=false"));
-    assertRefused(Errors.INVALID_CONFIG, consent, alter(TOPIC, true, "retention.ms=5"));
+    assertRejected(Errors.INVALID_CONFIG, consent, alter(TOPIC, true, "retention.ms=5"));
     assertTrue(alter(TOPIC, false, "remote.storage.enable=false " + consent).ok());
   }
 
   @Test
   public void aNodeOfAnEarlierReleaseIsNamed() {
     run(2, BEFORE_TIERING);
-    assertRefused(Errors.UNSUPPORTED_VERSION, "first: 2.", create("new", ON));
-    assertRefused(Errors.UNSUPPORTED_VERSION, "first: 2.", alter(TOPIC, false, ON));
+    assertRejected(Errors.UNSUPPORTED_VERSION, "first: 2.", create("new", ON));
+    assertRejected(Errors.UNSUPPORTED_VERSION, "first: 2.", alter(TOPIC, false, ON));
     assertTrue(alter(TOPIC, false, "remote.storage.enable=false local.retention.ms=5").ok());
     assertEquals(FormatVersion.OLDEST, FormatVersion.of(ImageCodec.events(image)));
   }
@@ -127,14 +127,14 @@ public class TieredTopicsTest extends JUnitSuite {
     assertTrue(alter(TOPIC, false, "remote.storage.enable=TRUE").ok());
     ClusterImage stored = ImageCodec.decode(ImageCodec.encode(image));
     assertEquals(8, FormatVersion.of(ImageCodec.events(stored)));
-    assertRefused(Errors.DUPLICATE_BROKER_REGISTRATION, "a later release", run(2, BEFORE_TIERING));
+    assertRejected(Errors.DUPLICATE_BROKER_REGISTRATION, "a later release", run(2, BEFORE_TIERING));
   }
 
   @Test
-  public void undeletingWithTieringOffIsRefusedAndKeepsTheGracePeriod() {
+  public void undeletingWithTieringOffIsRejectedAndKeepsTheGracePeriod() {
     deleteTiered();
     String off = DeletedTopic.UNDELETE + "= remote.storage.enable=false";
-    assertRefused(Errors.INVALID_CONFIG, "would be deleted", create("t", off));
+    assertRejected(Errors.INVALID_CONFIG, "would be deleted", create("t", off));
     assertTrue(create("t", DeletedTopic.UNDELETE + "=").ok());
   }
 
@@ -158,8 +158,8 @@ public class TieredTopicsTest extends JUnitSuite {
     var ids = List.of(image.topic(list.name()).id());
     assertTrue(topics().delete(image, ids).reply().get(0).ok());
     assertTrue(alter(TOPIC, false, ON).ok());
-    assertRefused(Errors.POLICY_VIOLATION, "tiering", topics().delete(image, ids).reply().get(0));
-    assertRefused(Errors.POLICY_VIOLATION, "tiering", alter(list, false, "retention.ms=1"));
+    assertRejected(Errors.POLICY_VIOLATION, "tiering", topics().delete(image, ids).reply().get(0));
+    assertRejected(Errors.POLICY_VIOLATION, "tiering", alter(list, false, "retention.ms=1"));
     assertTrue(alter(list, false, "retention.ms=-1 segment.ms=5000").ok());
   }
 
@@ -174,13 +174,13 @@ public class TieredTopicsTest extends JUnitSuite {
     return new TopicDecisions(new TopicDecisions.TopicDefaults(1, (short) 1), rules, Policies.NONE);
   }
 
-  private void assertRefusedEverywhere(String words, String settings) {
-    assertRefused(Errors.INVALID_CONFIG, words, create("new", settings));
-    assertRefused(Errors.INVALID_CONFIG, words, alter(TOPIC, false, settings));
-    assertRefused(Errors.INVALID_CONFIG, words, alter(TOPIC, true, settings));
+  private void assertRejectedEverywhere(String words, String settings) {
+    assertRejected(Errors.INVALID_CONFIG, words, create("new", settings));
+    assertRejected(Errors.INVALID_CONFIG, words, alter(TOPIC, false, settings));
+    assertRejected(Errors.INVALID_CONFIG, words, alter(TOPIC, true, settings));
   }
 
-  private static void assertRefused(Errors error, String words, Outcome outcome) {
+  private static void assertRejected(Errors error, String words, Outcome outcome) {
     assertEquals(words, error, outcome.toError());
     assertTrue(outcome.message(), outcome.message().contains(words));
   }

@@ -75,7 +75,7 @@ public class TopicDecisionsTest extends JUnitSuite {
     return new NewTopic.Assignment(partition, Arrays.asList(brokers));
   }
 
-  private void assertRefused(Errors error, NewTopic wanted) {
+  private void assertRejected(Errors error, NewTopic wanted) {
     Proposal<List<CreatedTopic>> decision = create(three, wanted);
     assertTrue(decision.events().isEmpty());
     assertEquals(wanted.toString(), error, decision.reply().get(0).outcome().toError());
@@ -84,38 +84,38 @@ public class TopicDecisionsTest extends JUnitSuite {
   @Test
   public void topicNamesFollowKafkasRules() {
     for (String name : List.of("", ".", "..", "a b", "ä", "a/b", "x".repeat(250))) {
-      assertRefused(Errors.INVALID_TOPIC_EXCEPTION, topic(name, 1, 1));
+      assertRejected(Errors.INVALID_TOPIC_EXCEPTION, topic(name, 1, 1));
     }
-    assertRefused(Errors.INVALID_TOPIC_EXCEPTION, topic("old_name", 1, 1));
-    assertRefused(Errors.TOPIC_ALREADY_EXISTS, topic("old.name", 1, 1));
+    assertRejected(Errors.INVALID_TOPIC_EXCEPTION, topic("old_name", 1, 1));
+    assertRejected(Errors.TOPIC_ALREADY_EXISTS, topic("old.name", 1, 1));
     for (String name : List.of("a", "A-b_c.d", "__consumer_offsets", "x".repeat(249))) {
       assertTrue(create(three, topic(name, 1, 1)).reply().get(0).outcome().ok());
     }
   }
 
   @Test
-  public void invalidCountsAreRefused() {
-    assertRefused(Errors.INVALID_PARTITIONS, topic("t", 0, 1));
-    assertRefused(Errors.INVALID_PARTITIONS, topic("t", -2, 1));
-    assertRefused(Errors.INVALID_REPLICATION_FACTOR, topic("t", 1, 0));
-    assertRefused(Errors.INVALID_REPLICATION_FACTOR, topic("t", 1, -2));
-    assertRefused(Errors.INVALID_REPLICATION_FACTOR, topic("t", 1, 4));
-    assertRefused(Errors.POLICY_VIOLATION, topic("t", 10_001, 1));
+  public void invalidCountsAreRejected() {
+    assertRejected(Errors.INVALID_PARTITIONS, topic("t", 0, 1));
+    assertRejected(Errors.INVALID_PARTITIONS, topic("t", -2, 1));
+    assertRejected(Errors.INVALID_REPLICATION_FACTOR, topic("t", 1, 0));
+    assertRejected(Errors.INVALID_REPLICATION_FACTOR, topic("t", 1, -2));
+    assertRejected(Errors.INVALID_REPLICATION_FACTOR, topic("t", 1, 4));
+    assertRejected(Errors.POLICY_VIOLATION, topic("t", 10_001, 1));
   }
 
   @Test
-  public void invalidAssignmentsAreRefused() {
+  public void invalidAssignmentsAreRejected() {
     Errors bad = Errors.INVALID_REPLICA_ASSIGNMENT;
-    assertRefused(bad, byHand("t", on(0)));
-    assertRefused(bad, byHand("t", on(0, 9)));
-    assertRefused(bad, byHand("t", on(0, 1, 1)));
-    assertRefused(bad, byHand("t", on(0, 1), on(0, 2)));
-    assertRefused(bad, byHand("t", on(1, 1)));
-    assertRefused(bad, byHand("t", on(0, 1), on(2, 1)));
-    assertRefused(bad, byHand("t", on(0, 1), on(1, 1, 2)));
+    assertRejected(bad, byHand("t", on(0)));
+    assertRejected(bad, byHand("t", on(0, 9)));
+    assertRejected(bad, byHand("t", on(0, 1, 1)));
+    assertRejected(bad, byHand("t", on(0, 1), on(0, 2)));
+    assertRejected(bad, byHand("t", on(1, 1)));
+    assertRejected(bad, byHand("t", on(0, 1), on(2, 1)));
+    assertRejected(bad, byHand("t", on(0, 1), on(1, 1, 2)));
     List<NewTopic.Assignment> fine = List.of(on(0, 1));
-    assertRefused(Errors.INVALID_REQUEST, new NewTopic("t", 1, (short) -1, fine, Map.of()));
-    assertRefused(Errors.INVALID_REQUEST, new NewTopic("t", -1, (short) 1, fine, Map.of()));
+    assertRejected(Errors.INVALID_REQUEST, new NewTopic("t", 1, (short) -1, fine, Map.of()));
+    assertRejected(Errors.INVALID_REQUEST, new NewTopic("t", -1, (short) 1, fine, Map.of()));
   }
 
   @Test
@@ -140,7 +140,7 @@ public class TopicDecisionsTest extends JUnitSuite {
 
   @Test
   public void settingsAreCheckedAndKept() {
-    assertRefused(
+    assertRejected(
         Errors.INVALID_CONFIG, new NewTopic("t", 1, (short) 1, List.of(), Map.of("bad", "1")));
     Proposal<List<CreatedTopic>> decision =
         create(three, new NewTopic("t", 1, (short) 1, List.of(), Map.of("a", "1")));
@@ -153,7 +153,7 @@ public class TopicDecisionsTest extends JUnitSuite {
   }
 
   @Test
-  public void collidingNamesAreRefusedExceptInOneRequest() {
+  public void collidingNamesAreRejectedExceptInOneRequest() {
     Proposal<List<CreatedTopic>> decision =
         create(three, topic("a.b.c", 1, 1), topic("a.b.c", 1, 1), topic("a_b_c", 1, 1));
     assertEquals(

@@ -115,14 +115,14 @@ public class KafkaClusterTest extends JUnitSuite {
   public void whatCannotBeReadIsSaid() throws Exception {
     ByteBuffer damaged = records();
     damaged.put(500, (byte) (damaged.get(500) + 1));
-    refuses(damaged, "is damaged");
-    refuses(records().limit(700), "no whole batch");
+    rejects(damaged, "is damaged");
+    rejects(records().limit(700), "no whole batch");
     ByteBuffer later = records();
     int type = RecordBatch.HEADER_SIZE + 7; // after the record's own header and the frame's version
     assertEquals(23, later.get(type));
     later.put(type, (byte) 99);
     later.putInt(RecordBatch.CRC, (int) RecordBatch.at(later, 0).computeCrc());
-    refuses(later, "Records of type 99 are from a later version of Kafka");
+    rejects(later, "Records of type 99 are from a later version of Kafka");
   }
 
   @Test
@@ -151,7 +151,7 @@ public class KafkaClusterTest extends JUnitSuite {
     return MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(value)).buffer();
   }
 
-  private static void refuses(ByteBuffer log, String why) {
+  private static void rejects(ByteBuffer log, String why) {
     String said =
         Assert.assertThrows(IllegalArgumentException.class, () -> new KafkaCluster().readLog(log))
             .getMessage();

@@ -187,7 +187,7 @@ public class LargeRequestsTest extends JUnitSuite {
   }
 
   @Test
-  public void whatNoMessageCanHoldIsRefused() throws Exception {
+  public void whatNoMessageCanHoldIsRejected() throws Exception {
     assertEquals(Errors.POLICY_VIOLATION, create(150_000).topics().get(0).outcome().toError());
   }
 }

@@ -50,7 +50,7 @@ public class NodeSecurityTest extends JUnitSuite {
               authority.issue("CN=own", names("own.test")),
               authority.issue("CN=broker,O=example"),
               authority.issue("", names("broker.test")))) {
-        assertEquals(Optional.empty(), nodes.refusal(null, session(node)));
+        assertEquals(Optional.empty(), nodes.rejection(null, session(node)));
       }
       for (TestCertificate client :
           List.of(
@@ -61,9 +61,9 @@ public class NodeSecurityTest extends JUnitSuite {
               authority.issue("CN=own", names("laptop.example")),
               authority.issue("CN=own", CLIENT_AUTH, names("own.test")),
               authority.issue("", names("laptop.example")))) {
-        assertTrue("" + client.certificate(), nodes.refusal(null, session(client)).isPresent());
+        assertTrue("" + client.certificate(), nodes.rejection(null, session(client)).isPresent());
       }
-      assertTrue("without TLS", nodes.refusal(null, null).isPresent());
+      assertTrue("without TLS", nodes.rejection(null, null).isPresent());
       assertFalse("changed files", nodes.listener().reload());
     }
   }
@@ -130,10 +130,10 @@ public class NodeSecurityTest extends JUnitSuite {
     CompletableFuture<MetadataLog> empty =
         CompletableFuture.completedFuture(new FollowedMetadataLog(failure -> {}));
     try (NodeSecurity nodes = new NodeSecurity(config, config.quorum().voters(), empty)) {
-      assertTrue(nodes.refusal(null, session(voter)).isPresent());
-      assertEquals("it may dial such a node", Optional.empty(), nodes.refusal(session(voter)));
+      assertTrue(nodes.rejection(null, session(voter)).isPresent());
+      assertEquals("it may dial such a node", Optional.empty(), nodes.rejection(session(voter)));
       nodes.metEarlierRelease();
-      assertEquals(Optional.empty(), nodes.refusal(null, session(voter)));
+      assertEquals(Optional.empty(), nodes.rejection(null, session(voter)));
     }
   }
 
@@ -161,7 +161,7 @@ public class NodeSecurityTest extends JUnitSuite {
       try (NodeSecurity nodes = security(voter)) {
         String line =
             nodes
-                .refusal(peer)
+                .rejection(peer)
                 .orElseThrow()
                 .replaceAll(".* add (.*) to super.users.*", "entry=$1");
         file.load(new ByteArrayInputStream(line.getBytes(StandardCharsets.US_ASCII)));
@@ -169,7 +169,7 @@ public class NodeSecurityTest extends JUnitSuite {
       Map<String, String> settings = settings(voter);
       settings.put("super.users", file.getProperty("entry"));
       try (NodeSecurity nodes = security(BrokerConfig.parse(settings).config())) {
-        assertEquals(Optional.empty(), nodes.refusal(peer));
+        assertEquals(Optional.empty(), nodes.rejection(peer));
       }
     }
   }
@@ -178,10 +178,10 @@ public class NodeSecurityTest extends JUnitSuite {
   public void aSharedCertificateMayBeRenewedWithMoreNames() throws Exception {
     try (NodeSecurity nodes = security(authority.issue("CN=own", names("a", "b")))) {
       for (byte[] names : List.of(names("b", "a"), names("a", "b", "c"), names("a"))) {
-        assertEquals(Optional.empty(), nodes.refusal(session(authority.issue("CN=own", names))));
+        assertEquals(Optional.empty(), nodes.rejection(session(authority.issue("CN=own", names))));
       }
-      assertTrue(nodes.refusal(session(authority.issue("CN=own", names("a", "c")))).isPresent());
-      assertTrue(nodes.refusal(session(authority.issue("CN=own"))).isPresent());
+      assertTrue(nodes.rejection(session(authority.issue("CN=own", names("a", "c")))).isPresent());
+      assertTrue(nodes.rejection(session(authority.issue("CN=own"))).isPresent());
     }
   }
 

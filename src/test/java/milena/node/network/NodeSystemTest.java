@@ -30,7 +30,7 @@ public class NodeSystemTest extends JUnitSuite {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       int port = taken.getLocalPort();
       Remoting remoting = new Remoting("127.0.0.1", port, "127.0.0.1", port);
-      StartFailure refusal =
+      StartFailure rejection =
           Assert.assertThrows(
               StartFailure.class,
               () ->
@@ -45,7 +45,7 @@ public class NodeSystemTest extends JUnitSuite {
           "This node can't listen for other nodes at 127.0.0.1:"
               + port
               + ": another process uses this port. Stop it, or choose another port.",
-          refusal.getMessage());
+          rejection.getMessage());
     }
   }
 

@@ -169,8 +169,8 @@ public class TlsMatrixTest extends JUnitSuite {
       if (setup.is(Choice.PROTOCOL, "SSL")) {
         failure =
             failure
-                .or(() -> nodes.get(from).refusal(client.getSession()))
-                .or(() -> nodes.get(to).refusal(null, server.getSession()));
+                .or(() -> nodes.get(from).rejection(client.getSession()))
+                .or(() -> nodes.get(to).rejection(null, server.getSession()));
       }
       assertEquals("node " + from + " to " + to, Optional.empty(), failure);
     }
@@ -179,7 +179,7 @@ public class TlsMatrixTest extends JUnitSuite {
     assertTrue(
         "a client joins as a node",
         principal(() -> kafkaClient(CLIENT, CONTROLLER), () -> server).equals(REJECTED)
-            || controller.refusal(null, server.getSession()).isPresent());
+            || controller.rejection(null, server.getSession()).isPresent());
   }
 
   private static String principal(Supplier<SSLEngine> client, Supplier<SSLEngine> server) {

@@ -27,18 +27,18 @@ public class NodeAuthorizerTest extends JUnitSuite {
   private static final String OF_KAFKA =
       "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
-  private static void assertRefused(String reason, String... settings) {
-    StartFailure refusal =
+  private static void assertRejected(String reason, String... settings) {
+    StartFailure rejection =
         Assert.assertThrows(
             StartFailure.class, () -> new NodeAuthorizer(CombinedNode.config(settings)));
-    assertTrue(refusal.getMessage(), refusal.getMessage().contains(reason));
+    assertTrue(rejection.getMessage(), rejection.getMessage().contains(reason));
   }
 
   @Test
   public void whatCantWorkKeepsTheNodeFromStarting() {
-    assertRefused("super.users names nobody", OF_KAFKA);
-    assertRefused("Write User:admin.", OF_KAFKA, "super.users=admin");
-    assertRefused("there is no Authorizer named a.B", "authorizer.class.name=a.B");
+    assertRejected("super.users names nobody", OF_KAFKA);
+    assertRejected("Write User:admin.", OF_KAFKA, "super.users=admin");
+    assertRejected("there is no Authorizer named a.B", "authorizer.class.name=a.B");
   }
 
   @Test
@@ -65,7 +65,7 @@ public class NodeAuthorizerTest extends JUnitSuite {
 
   @Test
   public void aPluginThatLacksALibrarySaysWhichClass() {
-    assertRefused(
+    assertRejected(
         "does not start: the class com.example.Library is missing",
         "authorizer.class.name=" + Plugin.class.getName(),
         "plugin.lacks=com.example.Library");

@@ -98,7 +98,7 @@ public class NodeGroupPluginsTest extends JUnitSuite {
     return new NodeGroupPlugins(CombinedNode.config(settings));
   }
 
-  private static void assertRefused(String why, String... settings) {
+  private static void assertRejected(String why, String... settings) {
     String line = Assert.assertThrows(StartFailure.class, () -> load(settings)).getMessage();
     assertTrue(line, line.startsWith(settings[0].split("=")[0] + ": ") && line.contains(why));
   }
@@ -119,21 +119,21 @@ public class NodeGroupPluginsTest extends JUnitSuite {
   @Test
   public void whatCannotBeUsedRefusesTheStart() {
     String own = OfPartitions.class.getName();
-    assertRefused("named no.Such", CONSUMER + "no.Such");
-    assertRefused("named sticky", CONSUMER + "sticky");
-    assertRefused(
+    assertRejected("named no.Such", CONSUMER + "no.Such");
+    assertRejected("named sticky", CONSUMER + "sticky");
+    assertRejected(
         "two assignors are named range", CONSUMER + "range," + KAFKAS + "assignor.RangeAssignor");
-    assertRefused("calls itself range", CONSUMER + own, "own.name=range");
-    assertRefused("A provider is missing", CONSUMER + own, "own.name=error");
-    assertRefused("A text is no number", CONSUMER + own, "own.name=cast");
-    assertRefused("has no name", CONSUMER + own);
-    assertRefused("no ShareGroupPartitionAssignor", "group.share.assignors=" + own);
-    assertRefused(
+    assertRejected("calls itself range", CONSUMER + own, "own.name=range");
+    assertRejected("A provider is missing", CONSUMER + own, "own.name=error");
+    assertRejected("A text is no number", CONSUMER + own, "own.name=cast");
+    assertRejected("has no name", CONSUMER + own);
+    assertRejected("no ShareGroupPartitionAssignor", "group.share.assignors=" + own);
+    assertRejected(
         "one assignor",
         "group.share.assignors=simple," + FirstOnly.class.getName(),
         "own.directory=/");
-    assertRefused("no TaskAssignor", "group.streams.assignors=" + own);
-    assertRefused("named no.Such", "group.streams.topology.description.plugin.class=no.Such");
+    assertRejected("no TaskAssignor", "group.streams.assignors=" + own);
+    assertRejected("named no.Such", "group.streams.topology.description.plugin.class=no.Such");
   }
 
   private static Map<String, Set<TopicIdPartition>> partitions(

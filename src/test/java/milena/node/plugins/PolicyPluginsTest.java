@@ -120,7 +120,7 @@ public class PolicyPluginsTest extends JUnitSuite {
   }
 
   @Test
-  public void aPolicyRefusesSettingsOfNewTopicsAndChanges() {
+  public void aPolicyRejectsSettingsOfNewTopicsAndChanges() {
     Policies policies = load(ALTERATION, KeepsRetention.class.getName());
     assertEquals(
         Errors.POLICY_VIOLATION, create(policies, 1, Map.of("retention.ms", "1")).toError());

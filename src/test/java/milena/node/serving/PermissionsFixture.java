@@ -96,11 +96,11 @@ abstract class PermissionsFixture extends JUnitSuite {
   }
 
   static Set<Errors> authorizationErrors(Map<Errors, Integer> errors) {
-    Set<Errors> refusals = EnumSet.noneOf(Errors.class);
+    Set<Errors> rejections = EnumSet.noneOf(Errors.class);
     errors.keySet().stream()
         .filter(error -> error.name().endsWith("AUTHORIZATION_FAILED"))
-        .forEach(refusals::add);
-    return refusals;
+        .forEach(rejections::add);
+    return rejections;
   }
 
   /** Sends a line's request as a client with these permissions, and counts the errors. */
@@ -136,10 +136,10 @@ abstract class PermissionsFixture extends JUnitSuite {
   CompletionStage<? extends ApiMessage> serve(
       ApiKeys api, short version, ApiMessage request, ApiMessage response) {
     ApiHandler<ApiMessage> handler =
-        (context, asked) -> {
-          seen = asked;
+        (context, requested) -> {
+          seen = requested;
           return CompletableFuture.completedFuture(
-              response == null ? emptyResponse(asked) : response);
+              response == null ? emptyResponse(requested) : response);
         };
     return apis.inFrontOf(api, handler, Optional.of(authorizer))
         .handle(RequestContexts.of(api, version), request);

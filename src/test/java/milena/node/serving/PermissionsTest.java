@@ -182,7 +182,7 @@ public class PermissionsTest extends PermissionsFixture {
   }
 
   @Test
-  public void whoLacksOnePermissionIsRefused() {
+  public void whoLacksOnePermissionIsRejected() {
     for (Line line : table()) {
       for (String missing : line.needs()) {
         List<String> others = new ArrayList<>(line.needs());
@@ -425,7 +425,7 @@ public class PermissionsTest extends PermissionsFixture {
 
   /** People parse these lines. */
   @Test
-  public void refusalsAreLoggedAsKafkaDoes() {
+  public void rejectionsAreLoggedAsKafkaDoes() {
     Logger logger = (Logger) LoggerFactory.getLogger("kafka.authorizer.logger");
     ListAppender<ILoggingEvent> lines = new ListAppender<>();
     lines.start();

@@ -42,7 +42,7 @@ public class WrongPortTest extends JUnitSuite {
             BrokerWiring.announced(false),
             new CompletableFuture<>(),
             new CompletableFuture<>())) {
-      refuses(
+      rejects(
           server.addresses().get("PLAINTEXT").getPort(),
           " is the port for Kafka clients. Name the controllers' port, as in"
               + " controller.quorum.voters");
@@ -83,7 +83,7 @@ public class WrongPortTest extends JUnitSuite {
                         .resolve()),
                 MemberTls.setup(tls, List.of("127.0.0.1"))));
     try {
-      refuses(
+      rejects(
           (Integer) ((ExtendedActorSystem) node).provider().getDefaultAddress().port().get(),
           " uses TLS. If it is a controllers' port, give this program a certificate with"
               + " MilenaClient.builder().tls(...)");
@@ -92,10 +92,10 @@ public class WrongPortTest extends JUnitSuite {
     }
   }
 
-  private static void refuses(int port, String because) {
+  private static void rejects(int port, String because) {
     String address = "127.0.0.1:" + port;
-    IllegalStateException refusal =
+    IllegalStateException rejection =
         Assert.assertThrows(IllegalStateException.class, () -> MilenaClient.join(address));
-    assertEquals(address + because, refusal.getMessage());
+    assertEquals(address + because, rejection.getMessage());
   }
 }

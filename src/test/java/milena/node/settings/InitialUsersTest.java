@@ -48,10 +48,10 @@ public class InitialUsersTest extends JUnitSuite {
             "SCRAM-SHA-256=[name=a,password=hush,salt=*hush*]",
             "SCRAM-SHA-256=[name=a,password=hush,colour=red]",
             "SCRAM-SHA-256=[name=a,saltedpassword=hush]")) {
-      StartFailure refusal =
+      StartFailure rejection =
           Assert.assertThrows(StartFailure.class, () -> InitialUsers.parse(wrong));
-      assertTrue(refusal.getMessage(), refusal.getMessage().startsWith(InitialUsers.SETTING));
-      assertFalse(refusal.getMessage(), refusal.getMessage().contains("hush"));
+      assertTrue(rejection.getMessage(), rejection.getMessage().startsWith(InitialUsers.SETTING));
+      assertFalse(rejection.getMessage(), rejection.getMessage().contains("hush"));
     }
   }
 }

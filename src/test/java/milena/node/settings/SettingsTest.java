@@ -70,21 +70,21 @@ public class SettingsTest extends JUnitSuite {
 
   /** The text of a reference would be a password that everybody can guess. */
   @Test
-  public void refusesWhatNoConfigProviderKnows() throws Exception {
-    refuses("config.providers: ", "config.providers=a\nconfig.providers.a.class=no.Such");
-    refuses("broker.rack refers to ${a:b}, ", "broker.rack=${a:b}");
-    refuses(
+  public void rejectsWhatNoConfigProviderKnows() throws Exception {
+    rejects("config.providers: ", "config.providers=a\nconfig.providers.a.class=no.Such");
+    rejects("broker.rack refers to ${a:b}, ", "broker.rack=${a:b}");
+    rejects(
         "broker.rack refers to ${env:NO_SUCH_NAME}, ",
         "config.providers=env\nconfig.providers.env.class="
             + "org.apache.kafka.common.config.provider.EnvVarConfigProvider\n"
             + "broker.rack=${env:NO_SUCH_NAME}");
   }
 
-  private void refuses(String because, String text) throws Exception {
+  private void rejects(String because, String text) throws Exception {
     Path file = write("refused.properties", text);
-    StartFailure refusal =
+    StartFailure rejection =
         Assert.assertThrows(StartFailure.class, () -> Settings.read(file, Map.of()));
-    assertTrue(refusal.getMessage(), refusal.getMessage().startsWith(because));
+    assertTrue(rejection.getMessage(), rejection.getMessage().startsWith(because));
   }
 
   @Test

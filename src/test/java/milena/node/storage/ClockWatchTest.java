@@ -20,25 +20,25 @@ public class ClockWatchTest extends JUnitSuite {
   public void recordsExpireByTheOldTimeUntilTheClockIsCorrected() {
     SettingsLease lease = new SettingsLease();
     long jumped = NOW + 1000 + YEAR;
-    lease.ignoreClockJump(watch.look(jumped, 1000));
+    lease.ignoreClockJump(watch.check(jumped, 1000));
     lease.onHeartbeat(jumped, 1, 1, 3000);
     assertEquals(NOW + 1000, lease.confirmedMs(jumped));
     assertEquals(Problem.Kind.DATA_AT_RISK, problems.all().get(0).kind());
-    assertEquals(0, watch.look(NOW + 2000, 2000));
+    assertEquals(0, watch.check(NOW + 2000, 2000));
     assertEquals(List.of(), problems.all());
   }
 
   @Test
   public void aJumpThatNobodyCorrectsCountsAfterAnHour() {
-    long hour = ClockWatch.PATIENCE_MS;
-    assertEquals(YEAR, watch.look(NOW + YEAR + hour - 1, hour - 1));
-    assertEquals(0, watch.look(NOW + YEAR + hour, hour));
+    long hour = ClockWatch.TIMEOUT_MS;
+    assertEquals(YEAR, watch.check(NOW + YEAR + hour - 1, hour - 1));
+    assertEquals(0, watch.check(NOW + YEAR + hour, hour));
     assertEquals(List.of(), problems.all());
   }
 
   @Test
   public void smallAndBackwardStepsAreFollowed() {
-    assertEquals(0, watch.look(NOW + ClockWatch.JUMP_MIN_MS, 1000));
-    assertEquals(0, watch.look(NOW - YEAR, 2000));
+    assertEquals(0, watch.check(NOW + ClockWatch.JUMP_MIN_MS, 1000));
+    assertEquals(0, watch.check(NOW - YEAR, 2000));
   }
 }

@@ -45,12 +45,12 @@ public class DirectoriesTest extends JUnitSuite {
   }
 
   @Test
-  public void anotherNodesDirectoryIsRefused() {
+  public void anotherNodesDirectoryIsRejected() {
     try (Directories directories = Directories.open(1, paths("a"), null)) {
       directories.join("cluster-one");
     }
-    refuses(() -> Directories.open(2, paths("a"), null), "belongs to node 1, this is node 2");
-    refuses(() -> Directories.open(2, paths("b", "a"), null), "belongs to node 1, this is node 2");
+    rejects(() -> Directories.open(2, paths("a"), null), "belongs to node 1, this is node 2");
+    rejects(() -> Directories.open(2, paths("b", "a"), null), "belongs to node 1, this is node 2");
     Directories.open(2, paths("b"), null).close();
   }
 
@@ -59,7 +59,7 @@ public class DirectoriesTest extends JUnitSuite {
     Directories.open(1, paths("a", "b"), null).close();
     Directories.open(2, paths("a"), null).close();
     Files.createDirectories(paths("b").get(0).resolve(RaftSettings.DIRECTORY));
-    refuses(() -> Directories.open(2, paths("b"), null), "belongs to node 1, this is node 2");
+    rejects(() -> Directories.open(2, paths("b"), null), "belongs to node 1, this is node 2");
   }
 
   @Test
@@ -70,48 +70,48 @@ public class DirectoriesTest extends JUnitSuite {
       assertFalse(directories.holdPartitions());
     }
     Files.createFile(metadata.resolve("00000000000000000000.log"));
-    refuses(() -> Directories.open(1, paths("a"), null), "holds data of Apache Kafka");
+    rejects(() -> Directories.open(1, paths("a"), null), "holds data of Apache Kafka");
     Files.createDirectories(paths("b").get(0));
     Files.writeString(paths("b").get(0).resolve("meta.properties"), "version=0\nbroker.id=1\n");
-    refuses(() -> Directories.open(1, paths("b"), null), "holds data of Apache Kafka");
+    rejects(() -> Directories.open(1, paths("b"), null), "holds data of Apache Kafka");
   }
 
   @Test
-  public void anotherClustersDirectoryIsRefused() {
+  public void anotherClustersDirectoryIsRejected() {
     try (Directories directories = Directories.open(1, paths("a"), null)) {
       directories.join("cluster-one");
-      refuses(() -> directories.join("cluster-two"), "belongs to the cluster cluster-one");
+      rejects(() -> directories.join("cluster-two"), "belongs to the cluster cluster-one");
     }
     try (Directories directories = Directories.open(1, paths("b"), null)) {
       directories.join("cluster-two");
     }
-    refuses(() -> Directories.open(1, paths("a", "b"), null), "belongs to the cluster cluster-two");
+    rejects(() -> Directories.open(1, paths("a", "b"), null), "belongs to the cluster cluster-two");
   }
 
   @Test
-  public void aCopyOfADirectoryIsRefusedBesideIt() throws Exception {
+  public void aCopyOfADirectoryIsRejectedBesideIt() throws Exception {
     Directories.open(1, paths("a"), null).close();
     Path copy = Files.createDirectory(paths("b").get(0));
     Files.copy(paths("a").get(0).resolve("meta.properties"), copy.resolve("meta.properties"));
-    refuses(() -> Directories.open(1, paths("a", "b"), null), "is a copy of " + paths("a").get(0));
+    rejects(() -> Directories.open(1, paths("a", "b"), null), "is a copy of " + paths("a").get(0));
   }
 
   @Test
-  public void aDirectoryInUseIsRefused() {
+  public void aDirectoryInUseIsRejected() {
     try (Directories first = Directories.open(1, paths("a"), null)) {
       assertEquals(1, first.ids().size());
-      refuses(() -> Directories.open(1, paths("a"), null), "a");
+      rejects(() -> Directories.open(1, paths("a"), null), "a");
     }
     Directories.open(1, paths("a"), null).close();
   }
 
   @Test
-  public void partitionsWithoutTheirMetadataLogAreRefused() throws Exception {
+  public void partitionsWithoutTheirMetadataLogAreRejected() throws Exception {
     Path metadata = folder.getRoot().toPath().resolve("a");
     try (Directories directories = Directories.open(1, paths("a"), null)) {
       directories.requireNoPartitions(metadata);
       Files.createDirectories(folder.getRoot().toPath().resolve("a/orders-0"));
-      refuses(() -> directories.requireNoPartitions(metadata), "hold partitions");
+      rejects(() -> directories.requireNoPartitions(metadata), "hold partitions");
     }
   }
 
@@ -200,18 +200,18 @@ public class DirectoriesTest extends JUnitSuite {
       assertEquals(List.of(true, false), read.stream().map(ReplicaDirectory::isOnline).toList());
       assertEquals(paths("broken").get(0), read.get(1).path());
     }
-    refuses(() -> Directories.open(1, paths("broken"), null), "exists and is not a directory");
+    rejects(() -> Directories.open(1, paths("broken"), null), "exists and is not a directory");
     Files.writeString(paths("too").get(0), "another one");
-    refuses(() -> Directories.open(1, paths("broken", "too"), null), "too can't be used");
+    rejects(() -> Directories.open(1, paths("broken", "too"), null), "too can't be used");
   }
 
   private List<Path> paths(String... names) {
     return List.of(names).stream().map(folder.getRoot().toPath()::resolve).toList();
   }
 
-  private static void refuses(ThrowingRunnable action, String because) {
-    StartFailure refusal = Assert.assertThrows(StartFailure.class, action);
-    assertTrue(refusal.getMessage(), refusal.getMessage().contains(because));
-    assertEquals(refusal.getMessage(), -1, refusal.getMessage().indexOf('\n'));
+  private static void rejects(ThrowingRunnable action, String because) {
+    StartFailure rejection = Assert.assertThrows(StartFailure.class, action);
+    assertTrue(rejection.getMessage(), rejection.getMessage().contains(because));
+    assertEquals(rejection.getMessage(), -1, rejection.getMessage().indexOf('\n'));
   }
 }

@@ -29,12 +29,12 @@ public class EncryptedDisksTest extends JUnitSuite {
     MilenaNode.Builder node =
         MilenaNode.builder().dataDir(data).config("milena.require-encrypted-disks", "true");
 
-    CannotStart refusal = Assert.assertThrows(CannotStart.class, node::start);
+    CannotStart rejection = Assert.assertThrows(CannotStart.class, node::start);
 
     assertEquals(
         "The disk of %s is %s, and milena.require-encrypted-disks is set: open and mount its encrypted volume first."
             .formatted(data, disk),
-        refusal.getMessage());
+        rejection.getMessage());
     assertFalse(Files.exists(data));
   }
 }

@@ -115,7 +115,7 @@ public class DeadLetterBatchTest extends JUnitSuite {
   }
 
   @Test
-  public void afterARefusalLettersComeAloneAndThenWithoutContent() {
+  public void afterARejectionLettersComeAloneAndThenWithoutContent() {
     for (Form form : List.of(Form.ONE, Form.BARE)) {
       DeadLetterBatch letters = letters(form, true, 0, 1);
       letters.take(source(Compression.NONE, 0, 5, 5), false);

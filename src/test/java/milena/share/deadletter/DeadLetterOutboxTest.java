@@ -65,7 +65,7 @@ public class DeadLetterOutboxTest extends JUnitSuite {
         new AcquireRequest("a", records, false, 500), partition.nextOffset(), log, nowMs);
   }
 
-  private void answer(long first, long last, byte type) {
+  private void respond(long first, long last, byte type) {
     var all = List.of(new Acknowledgement(first, last, List.of(type)));
     assertEquals(Errors.NONE, partition.acknowledge("a", all, nowMs));
   }
@@ -78,14 +78,14 @@ public class DeadLetterOutboxTest extends JUnitSuite {
 
   private void reject(int records) {
     Acquired got = fetch(records).get(0);
-    answer(got.first(), got.last(), Type.REJECT);
+    respond(got.first(), got.last(), Type.REJECT);
     store();
   }
 
   /** The topic's answer to a batch with the next parcel's letters up to an offset. */
   private DeadLetterOutbox.Outcome send(DeadLetterWrite parcel, long last, Errors error) {
     int letters = (int) (last - parcel.records().get(0).first() + 1);
-    return outbox.answered(
+    return outbox.responded(
         new DeadLetterResult(error, "", last, letters, PRODUCER), mayDrop, nowMs);
   }
 
@@ -101,7 +101,7 @@ public class DeadLetterOutboxTest extends JUnitSuite {
   @Test
   public void archivingIsStoredBeforeTheLetterAndArchivedAfterIt() {
     fetch(2);
-    answer(1, 1, Type.REJECT);
+    respond(1, 1, Type.REJECT);
     assertEquals(List.of(batch(1, 1, ARCHIVING, 1)), partition.write().batches());
     assertNull(outbox.next());
     partition.written(true);
@@ -111,14 +111,14 @@ public class DeadLetterOutboxTest extends JUnitSuite {
     assertNull(partition.write());
     send(parcel, 1, Errors.NONE);
     assertEquals(List.of(batch(1, 1, ARCHIVED, 1)), store().batches());
-    assertFalse(partition.hasLettersDue());
+    assertFalse(partition.hasDeadLettersDue());
   }
 
   @Test
   public void failedDeliveriesGetALetterOnlyAtTheLimit() {
     Map<String, Runnable> failures =
         Map.of(
-            "released", () -> answer(0, 0, Type.RELEASE),
+            "released", () -> respond(0, 0, Type.RELEASE),
             "lock ended", () -> partition.endLocks(nowMs += LOCK_MS),
             "session ended", () -> partition.release("a"));
     failures.forEach(
@@ -138,11 +138,11 @@ public class DeadLetterOutboxTest extends JUnitSuite {
   @Test
   public void gapsDeletedRecordsAndGroupsWithoutATopicAreArchivedAtOnce() {
     fetch(4);
-    answer(1, 1, Type.GAP);
+    respond(1, 1, Type.GAP);
     partition.logStartsAt(1);
-    answer(0, 0, Type.REJECT);
+    respond(0, 0, Type.REJECT);
     partition.follow(settings(false));
-    answer(2, 3, Type.REJECT);
+    respond(2, 3, Type.REJECT);
     ShareStateRequest.Write write = store();
     assertEquals(List.of(), write.batches());
     assertEquals(4, write.startOffset());
@@ -152,14 +152,14 @@ public class DeadLetterOutboxTest extends JUnitSuite {
   @Test
   public void aLetterThatIsDueOutlivesItsRecord() {
     fetch(3);
-    answer(1, 1, Type.REJECT);
+    respond(1, 1, Type.REJECT);
     store();
     partition.logStartsAt(10);
-    answer(2, 2, Type.REJECT);
+    respond(2, 2, Type.REJECT);
     store();
     assertEquals(1, partition.startOffset());
     assertEquals(10, partition.nextOffset());
-    assertEquals(rejected(1, 1), partition.lettersDue());
+    assertEquals(rejected(1, 1), partition.deadLettersDue());
     send(Errors.NONE);
     assertEquals(10, store().startOffset());
   }
@@ -168,7 +168,7 @@ public class DeadLetterOutboxTest extends JUnitSuite {
   public void aRejectionThatIsntStoredGetsNoLetterButTheEndOfALockDoes() {
     lead(batch(0, 0, AVAILABLE, 1));
     fetch(1);
-    answer(0, 0, Type.REJECT);
+    respond(0, 0, Type.REJECT);
     partition.write();
     partition.written(false);
     assertNull(outbox.next());
@@ -179,16 +179,16 @@ public class DeadLetterOutboxTest extends JUnitSuite {
   }
 
   @Test
-  public void aLockThatEndsWhileTheAnswerIsStoredGivesOneLetter() {
+  public void aLockThatEndsWhileTheResponseIsStoredGivesOneLetter() {
     for (boolean isStored : new boolean[] {true, false}) {
       lead(batch(0, 0, AVAILABLE, 1));
       fetch(1);
-      answer(0, 0, Type.REJECT);
+      respond(0, 0, Type.REJECT);
       partition.write();
       partition.endLocks(nowMs += LOCK_MS);
       partition.written(isStored);
       store();
-      assertEquals(List.of(new DeadRecords(0, 0, 2, isStored)), partition.lettersDue());
+      assertEquals(List.of(new DeadRecords(0, 0, 2, isStored)), partition.deadLettersDue());
     }
   }
 
@@ -216,7 +216,7 @@ public class DeadLetterOutboxTest extends JUnitSuite {
             Errors.NETWORK_EXCEPTION,
             Errors.THROTTLING_QUOTA_EXCEEDED,
             Errors.UNKNOWN_SERVER_ERROR)) {
-      nowMs += DeadLetterOutbox.PATIENCE_MS;
+      nowMs += DeadLetterOutbox.TIMEOUT_MS;
       DeadLetterWrite again = outbox.next();
       assertEquals(new DeadLetterWrite(rejected(0, 3), Form.MANY, PRODUCER, (short) 0, 0), again);
       DeadLetterOutbox.Outcome outcome = send(again, 3, error);
@@ -235,7 +235,7 @@ public class DeadLetterOutboxTest extends JUnitSuite {
   public void lettersAreGivenUpWhenTheyCrowdThePartitionAfterALongFault() {
     reject(LOCKS_MAX / 2);
     assertEquals(List.of(), send(Errors.NOT_ENOUGH_REPLICAS).lost());
-    nowMs += DeadLetterOutbox.PATIENCE_MS - 1;
+    nowMs += DeadLetterOutbox.TIMEOUT_MS - 1;
     assertEquals(List.of(), send(Errors.NOT_ENOUGH_REPLICAS).lost());
     nowMs++;
     assertEquals(rejected(0, 49), send(Errors.NOT_ENOUGH_REPLICAS).lost());
@@ -248,7 +248,7 @@ public class DeadLetterOutboxTest extends JUnitSuite {
     reject(LOCKS_MAX / 2);
     for (Errors error : Errors.values()) {
       for (int i = 0; error != Errors.NONE && i < 4; i++) {
-        nowMs += DeadLetterOutbox.PATIENCE_MS;
+        nowMs += DeadLetterOutbox.TIMEOUT_MS;
         assertEquals(error.name(), List.of(), send(error).lost());
       }
     }
@@ -271,7 +271,7 @@ public class DeadLetterOutboxTest extends JUnitSuite {
   }
 
   @Test
-  public void aLetterThatTheTopicRefusesTakesNoOtherWithIt() {
+  public void aLetterThatTheTopicRejectsTakesNoOtherWithIt() {
     reject(3);
     assertEquals(List.of(), send(Errors.INVALID_RECORD).lost());
     assertEquals(List.of(), sendOne(Form.ONE, Errors.MESSAGE_TOO_LARGE));

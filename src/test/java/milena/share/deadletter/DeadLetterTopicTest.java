@@ -21,13 +21,14 @@ public class DeadLetterTopicTest extends JUnitSuite {
             new DeadLetterTopic("jobs", true, true, true, ""), "source topic")
         .forEach(
             (topic, words) ->
-                assertTrue(topic.toString(), topic.refusal("jobs").orElseThrow().contains(words)));
+                assertTrue(
+                    topic.toString(), topic.rejection("jobs").orElseThrow().contains(words)));
   }
 
   @Test
   public void aTopicAgreesOrIsCreated() {
     assertEquals(
-        Optional.empty(), new DeadLetterTopic("dlq.x", true, true, false, "dlq.").refusal("a"));
-    assertEquals(Optional.empty(), new DeadLetterTopic("x", false, false, true, "").refusal("a"));
+        Optional.empty(), new DeadLetterTopic("dlq.x", true, true, false, "dlq.").rejection("a"));
+    assertEquals(Optional.empty(), new DeadLetterTopic("x", false, false, true, "").rejection("a"));
   }
 }

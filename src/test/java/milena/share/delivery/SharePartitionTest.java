@@ -147,7 +147,7 @@ public class SharePartitionTest extends JUnitSuite {
   }
 
   @Test
-  public void malformedAcknowledgementsAreRefused() {
+  public void malformedAcknowledgementsAreRejected() {
     List<Byte> accept = List.of(Type.ACCEPT);
     assertTrue(valid(new Acknowledgement(0, 0, accept), new Acknowledgement(1, 3, accept)));
     assertFalse(valid(new Acknowledgement(5, 4, accept)));

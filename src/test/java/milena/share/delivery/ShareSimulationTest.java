@@ -53,7 +53,7 @@ public class ShareSimulationTest extends JUnitSuite {
     private String owner;
     private long lockEndMs;
     private int deliveries;
-    private boolean isAnswered; // accepted or rejected, maybe without being stored
+    private boolean hasResponse; // accepted or rejected, maybe without being stored
     private boolean isEnding; // by its last answer
     private boolean isOver; // and surely stored
     private boolean mayEndWithoutLetter; // a consumer has accepted it, or called it a gap
@@ -95,7 +95,7 @@ public class ShareSimulationTest extends JUnitSuite {
       switch (random.nextInt(11)) {
         case 0 -> append();
         case 1, 2, 3 -> fetch("c" + random.nextInt(3), 1 + random.nextInt(30));
-        case 4, 5 -> answer(random.nextInt(5));
+        case 4, 5 -> respond(random.nextInt(5));
         case 6 -> {
           nowMs += random.nextInt(LOCK_MS);
           partition.endLocks(nowMs);
@@ -153,7 +153,7 @@ public class ShareSimulationTest extends JUnitSuite {
     }
 
     /** A consumer answers for some of its records that follow each other. */
-    private void answer(int type) {
+    private void respond(int type) {
       List<Long> owned =
           records.keySet().stream()
               .filter(offset -> owns(offset, records.get(offset).owner))
@@ -176,7 +176,7 @@ public class ShareSimulationTest extends JUnitSuite {
           record.lockEndMs = nowMs + LOCK_MS;
         } else {
           record.isEnding = type != Type.RELEASE;
-          record.isAnswered |= record.isEnding;
+          record.hasResponse |= record.isEnding;
           record.wasRejected |= type == Type.REJECT;
           record.mayEndWithoutLetter |= type == Type.ACCEPT || type == Type.GAP;
           unwritten.add(offset);
@@ -249,7 +249,7 @@ public class ShareSimulationTest extends JUnitSuite {
       }
       Errors error = succeeds ? Errors.NONE : Errors.REQUEST_TIMED_OUT;
       DeadLetterResult receipt = new DeadLetterResult(error, "", last, sent.size(), 7);
-      assertEquals(List.of(), outbox.answered(receipt, true, nowMs).lost());
+      assertEquals(List.of(), outbox.responded(receipt, true, nowMs).lost());
       parcel = null;
     }
 
@@ -310,7 +310,7 @@ public class ShareSimulationTest extends JUnitSuite {
           for (long offset = each.first(); offset <= each.last(); offset++) {
             if (records.containsKey(offset)) {
               records.get(offset).isEnding = true;
-              records.get(offset).isAnswered = true;
+              records.get(offset).hasResponse = true;
               records.get(offset).mayEndWithoutLetter = true;
               unwritten.add(offset);
             }
@@ -326,7 +326,7 @@ public class ShareSimulationTest extends JUnitSuite {
           (offset, record) ->
               assertTrue(
                   offset + " was lost after " + record.deliveries + " deliveries",
-                  record.isAnswered || record.deliveries >= DELIVERIES_MAX));
+                  record.hasResponse || record.deliveries >= DELIVERIES_MAX));
       records.forEach(
           (offset, record) ->
               assertTrue(

@@ -14,7 +14,7 @@ import milena.share.state.ShareStateRequest.Read;
 import milena.share.state.ShareStateRequest.ReadSummary;
 import milena.share.state.ShareStateRequest.Write;
 import milena.share.state.ShareStateResponse.Done;
-import milena.share.state.ShareStateResponse.Refused;
+import milena.share.state.ShareStateResponse.Rejected;
 import milena.share.state.ShareStateResponse.State;
 import milena.share.state.ShareStateResponse.Summary;
 import org.apache.kafka.common.protocol.Errors;
@@ -52,8 +52,8 @@ public class ShareStateDecisionsTest extends JUnitSuite {
   public void anEarlierLeaderIsFencedOnceALaterOneHasRead() {
     ask(new Initialize(5, 0));
     ask(new Read(2));
-    assertEquals(new Refused(Errors.FENCED_LEADER_EPOCH), ask(new Write(5, 1, 10, List.of())));
-    assertEquals(new Refused(Errors.FENCED_LEADER_EPOCH), ask(new Read(1)));
+    assertEquals(new Rejected(Errors.FENCED_LEADER_EPOCH), ask(new Write(5, 1, 10, List.of())));
+    assertEquals(new Rejected(Errors.FENCED_LEADER_EPOCH), ask(new Read(1)));
     assertEquals(0, state.startOffset());
   }
 
@@ -63,15 +63,15 @@ public class ShareStateDecisionsTest extends JUnitSuite {
     ask(new Read(2));
     ask(new Write(5, 2, 50, List.of(batch(60, 60, ARCHIVED, 5))));
     ask(new Initialize(6, 20));
-    assertEquals(new Refused(Errors.FENCED_STATE_EPOCH), ask(new Write(5, 2, 70, List.of())));
-    assertEquals(new Refused(Errors.FENCED_STATE_EPOCH), ask(new Initialize(5, 0)));
-    assertEquals(new Refused(Errors.FENCED_LEADER_EPOCH), ask(new Read(1)));
+    assertEquals(new Rejected(Errors.FENCED_STATE_EPOCH), ask(new Write(5, 2, 70, List.of())));
+    assertEquals(new Rejected(Errors.FENCED_STATE_EPOCH), ask(new Initialize(5, 0)));
+    assertEquals(new Rejected(Errors.FENCED_LEADER_EPOCH), ask(new Read(1)));
     assertEquals(new State(6, 20, List.of()), ask(new Read(2)));
   }
 
   @Test
-  public void withoutStateOnlyLeadersAreRefused() {
-    Refused noState = new Refused(Errors.INVALID_REQUEST);
+  public void withoutStateOnlyLeadersAreRejected() {
+    Rejected noState = new Rejected(Errors.INVALID_REQUEST);
     assertEquals(noState, ask(new Read(1)));
     assertEquals(noState, ask(new Write(1, 1, 0, List.of())));
     assertEquals(new Summary(0, 0, -1, -1), ask(new ReadSummary()));

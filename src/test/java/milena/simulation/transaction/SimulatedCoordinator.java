@@ -21,7 +21,7 @@ import milena.transaction.message.TransactionRequest.MarkersWritten;
 import milena.transaction.message.TransactionRequest.WithProducerId;
 import milena.transaction.message.TransactionResponse;
 import milena.transaction.message.TransactionResponse.NeedsProducerId;
-import milena.transaction.message.TransactionResponse.Refused;
+import milena.transaction.message.TransactionResponse.Rejected;
 import milena.transaction.message.TransactionState;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
@@ -30,7 +30,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class SimulatedCoordinator {
   private static final int RETRY_MS = 5;
 
-  private record Asked(TransactionRequest request, Consumer<TransactionResponse> reply) {}
+  private record Requested(TransactionRequest request, Consumer<TransactionResponse> reply) {}
 
   private final TransactionWorld world;
 
@@ -44,7 +44,7 @@ final class SimulatedCoordinator {
   private final Map<String, TransactionMetadata> next = new TreeMap<>();
 
   /** Requests to their ids. */
-  private final Map<String, Queue<Asked>> busy = new HashMap<>();
+  private final Map<String, Queue<Requested>> busy = new HashMap<>();
 
   private long producerIds;
 
@@ -73,9 +73,9 @@ final class SimulatedCoordinator {
   }
 
   void ask(String id, TransactionRequest request, Consumer<TransactionResponse> reply) {
-    Queue<Asked> waiting = busy.get(id);
+    Queue<Requested> waiting = busy.get(id);
     if (waiting != null) {
-      waiting.add(new Asked(request, reply));
+      waiting.add(new Requested(request, reply));
       return;
     }
     TransactionDecision decision =
@@ -106,7 +106,7 @@ final class SimulatedCoordinator {
             return;
           }
           if (fails) {
-            reply.accept(new Refused(Errors.COORDINATOR_NOT_AVAILABLE));
+            reply.accept(new Rejected(Errors.COORDINATOR_NOT_AVAILABLE));
           } else {
             stored.put(id, TransactionRecords.value(decision.state()));
             states.put(id, decision.state());
@@ -114,7 +114,7 @@ final class SimulatedCoordinator {
             sendMarkers(id);
           }
           next.remove(id);
-          busy.remove(id).forEach(asked -> ask(id, asked.request(), asked.reply()));
+          busy.remove(id).forEach(requested -> ask(id, requested.request(), requested.reply()));
         });
   }
 
@@ -162,12 +162,12 @@ final class SimulatedCoordinator {
     boolean[] repeated = new boolean[1];
     world.<Errors>call(
         true,
-        answer -> {
+        response -> {
           // Old clients keep their epoch: a late marker would end their next transaction.
           if (prepared.transactionVersion() >= 2 || !repeated[0]) {
             world
                 .partition(partition.topic())
-                .appendMarker(batch, prepared.transactionVersion(), answer);
+                .appendMarker(batch, prepared.transactionVersion(), response);
           }
         },
         error -> {
@@ -189,7 +189,7 @@ final class SimulatedCoordinator {
           id,
           new MarkersWritten(prepared.updatedMs(), Set.of(partition)),
           response -> {
-            if (response instanceof Refused) {
+            if (response instanceof Rejected) {
               world.happenings.in(RETRY_MS, () -> tellWritten(id, prepared, partition, of));
             }
           });

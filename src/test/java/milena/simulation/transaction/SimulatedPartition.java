@@ -11,7 +11,6 @@ import milena.log.MemoryLog;
 import milena.log.producer.AppendOutcome;
 import milena.log.producer.AppendOutcome.Appended;
 import milena.log.producer.AppendOutcome.Duplicate;
-import milena.log.producer.AppendOutcome.Refused;
 import milena.record.AppendOrigin;
 import milena.record.ControlRecord;
 import milena.record.RecordBatch;
@@ -71,24 +70,24 @@ abstract class SimulatedPartition {
     ProducerIdAndEpoch producer =
         new ProducerIdAndEpoch(header.producerId(), header.producerEpoch());
     boolean adds = transactionVersion >= 2;
-    MemoryLog asked = log;
+    MemoryLog requested = log;
     Supplier<VerificationGuard> guards =
         () ->
-            asked.guard(
+            requested.guard(
                 producer.producerId(), producer.producerEpoch(), header.baseSequence(), adds);
     VerificationGuard guard = guards.get();
     if (guard == null) {
-      take(asked, batch, origin(null, isOffset), reply);
+      take(requested, batch, origin(null, isOffset), reply);
       return;
     }
     Set<TopicPartition> partitions = Set.of(name);
-    TransactionRequest question =
+    TransactionRequest request =
         adds
             ? new AddPartitions(producer, partitions, transactionVersion)
             : new VerifyPartitions(producer, partitions);
     world.<TransactionResponse>call(
         false,
-        answer -> world.coordinator.ask(transactionalId, question, answer),
+        result -> world.coordinator.ask(transactionalId, request, result),
         response -> {
           Errors error = error(response);
           if (error == Errors.NONE) {
@@ -96,7 +95,7 @@ abstract class SimulatedPartition {
             // A busy leader appends when the transaction may have ended.
             world.happenings.in(
                 world.random().nextInt(world.happens(2) ? BUSY_MS : 1),
-                () -> take(asked, batch, origin(skip ? guards.get() : guard, isOffset), reply));
+                () -> take(requested, batch, origin(skip ? guards.get() : guard, isOffset), reply));
           } else {
             reply.accept(error);
           }
@@ -111,8 +110,8 @@ abstract class SimulatedPartition {
     if (response instanceof TransactionResponse.Verified verified) {
       return verified.missing().isEmpty() ? Errors.NONE : Errors.TRANSACTION_ABORTABLE;
     }
-    if (response instanceof TransactionResponse.Refused refused) {
-      return refused.error();
+    if (response instanceof TransactionResponse.Rejected rejected) {
+      return rejected.error();
     }
     return response == null ? Errors.NOT_ENOUGH_REPLICAS : Errors.NONE;
   }
@@ -122,8 +121,8 @@ abstract class SimulatedPartition {
   }
 
   private void take(
-      MemoryLog asked, ByteBuffer batch, AppendOrigin origin, Consumer<Errors> reply) {
-    if (asked != log) {
+      MemoryLog requested, ByteBuffer batch, AppendOrigin origin, Consumer<Errors> reply) {
+    if (requested != log) {
       reply.accept(Errors.NOT_LEADER_OR_FOLLOWER);
       return;
     }
@@ -136,8 +135,8 @@ abstract class SimulatedPartition {
         header.producerId(),
         header.producerEpoch(),
         outcome);
-    if (outcome instanceof Refused refused) {
-      reply.accept(refused.error());
+    if (outcome instanceof AppendOutcome.Rejected rejected) {
+      reply.accept(rejected.error());
     } else if (outcome instanceof Duplicate before) {
       waiting.add(new Waiting(before.lastOffset(), reply));
     } else if (outcome instanceof Appended appended) {

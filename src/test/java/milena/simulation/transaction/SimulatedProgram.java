@@ -15,7 +15,7 @@ import milena.transaction.message.TransactionRequest.End;
 import milena.transaction.message.TransactionRequest.Init;
 import milena.transaction.message.TransactionResponse;
 import milena.transaction.message.TransactionResponse.Identity;
-import milena.transaction.message.TransactionResponse.Refused;
+import milena.transaction.message.TransactionResponse.Rejected;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
@@ -77,7 +77,7 @@ final class SimulatedProgram {
   private void findPosition() {
     world.<FetchedOffset>call(
         false,
-        answer -> answer.accept(world.offsets.fetch(number)),
+        response -> response.accept(world.offsets.fetch(number)),
         fetched -> {
           if (fetched == null || fetched.error() != Errors.NONE) {
             later(this::findPosition);
@@ -123,7 +123,7 @@ final class SimulatedProgram {
       SimulatedCopy copy, int sequence, long what, int attempts, Runnable andThen) {
     ProducerIdAndEpoch as = producer;
     attempt(
-        answer ->
+        response ->
             copy.append(
                 transactionalId,
                 transactionVersion,
@@ -136,7 +136,7 @@ final class SimulatedProgram {
                         ByteBuffer.allocate(Long.BYTES).putLong(what).array())
                     .build(),
                 false,
-                answer),
+                response),
         true,
         attempts,
         andThen);
@@ -149,7 +149,7 @@ final class SimulatedProgram {
     }
     ProducerIdAndEpoch as = producer;
     attempt(
-        answer -> world.offsets.commit(this, as, transactionVersion, upTo, answer),
+        response -> world.offsets.commit(this, as, transactionVersion, upTo, response),
         !old,
         attempts(),
         () -> end(world.random().nextInt(8) > 0, upTo));
@@ -211,14 +211,14 @@ final class SimulatedProgram {
     }
     world.<TransactionResponse>call(
         !old,
-        answer -> world.coordinator.ask(transactionalId, request, answer),
+        reply -> world.coordinator.ask(transactionalId, request, reply),
         response -> {
           if (ended) {
             return;
           }
-          if (response == null || response instanceof Refused r && isTemporary(r.error())) {
+          if (response == null || response instanceof Rejected r && isTemporary(r.error())) {
             later(() -> ask(request, andThen));
-          } else if (response instanceof Refused) {
+          } else if (response instanceof Rejected) {
             ended = true;
             world.replace(this);
           } else {

@@ -94,12 +94,12 @@ final class TransactionWorld {
    * @param mayBeLate whether the request may arrive after the caller has given it up
    */
   <R> void call(boolean mayBeLate, Consumer<Consumer<R>> server, Consumer<R> caller) {
-    boolean[] answered = new boolean[1];
+    boolean[] responded = new boolean[1];
     Consumer<R> once =
-        answer -> {
-          if (!answered[0]) {
-            answered[0] = true;
-            caller.accept(answer);
+        response -> {
+          if (!responded[0]) {
+            responded[0] = true;
+            caller.accept(response);
           }
         };
     happenings.in(CALL_TIMEOUT_MS, () -> once.accept(null));
@@ -107,15 +107,15 @@ final class TransactionWorld {
       return;
     }
     int requestMs = random().nextInt(mayBeLate && happens(2) ? LATE_MS : FAST_MS);
-    int answerMs = random().nextInt(happens(7) ? CALL_TIMEOUT_MS : FAST_MS);
-    boolean isAnswered = !happens(1);
+    int responseMs = random().nextInt(happens(7) ? CALL_TIMEOUT_MS : FAST_MS);
+    boolean hasResponse = !happens(1);
     happenings.in(
         requestMs,
         () ->
             server.accept(
-                answer -> {
-                  if (isAnswered) {
-                    happenings.in(answerMs, () -> once.accept(answer));
+                response -> {
+                  if (hasResponse) {
+                    happenings.in(responseMs, () -> once.accept(response));
                   }
                 }));
   }

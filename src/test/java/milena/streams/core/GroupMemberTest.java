@@ -72,7 +72,7 @@ public class GroupMemberTest extends JUnitSuite {
     return new HeartbeatResponseData().setErrorCode(error.code());
   }
 
-  private static <R> R asked(List<Step> steps, Class<R> request) {
+  private static <R> R requested(List<Step> steps, Class<R> request) {
     return request.cast(((Ask) steps.get(steps.size() - 1)).request());
   }
 
@@ -80,47 +80,47 @@ public class GroupMemberTest extends JUnitSuite {
   private static GroupMember stable(int generation, String assignor, TopicPartition... owned) {
     GroupMember member = member(assignor.equals("range") ? RANGE : COOPERATIVE);
     member.start();
-    member.answered(joined(generation, assignor));
-    member.answered(synced(owned));
+    member.responded(joined(generation, assignor));
+    member.responded(synced(owned));
     return member;
   }
 
   @Test
   public void itJoinsAgainWithItsAssignedId() {
     GroupMember member = member(RANGE, COOPERATIVE);
-    JoinGroupRequestData first = asked(member.start(), JoinGroupRequestData.class);
+    JoinGroupRequestData first = requested(member.start(), JoinGroupRequestData.class);
     assertEquals("", first.memberId());
     assertEquals(2, first.protocols().size());
     List<Step> steps =
-        member.answered(
+        member.responded(
             new JoinGroupResponseData()
                 .setErrorCode(Errors.MEMBER_ID_REQUIRED.code())
                 .setMemberId("me"));
-    assertEquals("me", asked(steps, JoinGroupRequestData.class).memberId());
-    asked(member.answered(joined(4, "range")), SyncGroupRequestData.class);
+    assertEquals("me", requested(steps, JoinGroupRequestData.class).memberId());
+    requested(member.responded(joined(4, "range")), SyncGroupRequestData.class);
     assertEquals(
         List.of(new Assigned(Set.of(P0), Set.of(), Set.of()), new Wait(3_000)),
-        member.answered(synced(P0)));
-    assertEquals(4, asked(member.waited(), HeartbeatRequestData.class).generationId());
+        member.responded(synced(P0)));
+    assertEquals(4, requested(member.waited(), HeartbeatRequestData.class).generationId());
   }
 
   @Test
   public void aLeaderAssignsByTheChosenAssignor() {
     GroupMember member = member(RANGE);
-    JoinGroupRequestData join = asked(member.start(), JoinGroupRequestData.class);
-    JoinGroupResponseData answer = joined(1, "range").setLeader("me");
+    JoinGroupRequestData join = requested(member.start(), JoinGroupRequestData.class);
+    JoinGroupResponseData response = joined(1, "range").setLeader("me");
     for (String id : List.of("me", "you")) {
-      answer
+      response
           .members()
           .add(
               new JoinGroupResponseData.JoinGroupResponseMember()
                   .setMemberId(id)
                   .setMetadata(join.protocols().iterator().next().metadata()));
     }
-    assertEquals(List.of(new Describe(Set.of("orders"))), member.answered(answer));
+    assertEquals(List.of(new Describe(Set.of("orders"))), member.responded(response));
     assertTrue(member.isLeader());
     SyncGroupRequestData sync =
-        asked(member.described(TestTopics.cluster("orders", 2)), SyncGroupRequestData.class);
+        requested(member.described(TestTopics.cluster("orders", 2)), SyncGroupRequestData.class);
     assertEquals(2, sync.assignments().size());
     Set<TopicPartition> all = new java.util.HashSet<>();
     sync.assignments()
@@ -136,42 +136,42 @@ public class GroupMemberTest extends JUnitSuite {
   public void partitionsKeptInTheNextGenerationContinue() {
     GroupMember member = stable(4, "range", P0, P1);
     member.waited();
-    List<Step> rejoin = member.answered(beat(Errors.REBALANCE_IN_PROGRESS));
+    List<Step> rejoin = member.responded(beat(Errors.REBALANCE_IN_PROGRESS));
     assertEquals(new Pause(), rejoin.get(0));
-    member.answered(joined(5, "range"));
+    member.responded(joined(5, "range"));
     assertEquals(
-        new Assigned(Set.of(), Set.of(P0), Set.of(P1)), member.answered(synced(P0)).get(0));
+        new Assigned(Set.of(), Set.of(P0), Set.of(P1)), member.responded(synced(P0)).get(0));
   }
 
   @Test
   public void partitionsAreReopenedAfterAMissedGeneration() {
     GroupMember member = stable(4, "range", P0);
     member.waited();
-    member.answered(beat(Errors.REBALANCE_IN_PROGRESS));
-    member.answered(joined(6, "range"));
+    member.responded(beat(Errors.REBALANCE_IN_PROGRESS));
+    member.responded(joined(6, "range"));
     assertEquals(
-        new Assigned(Set.of(P0), Set.of(), Set.of(P0)), member.answered(synced(P0)).get(0));
+        new Assigned(Set.of(P0), Set.of(), Set.of(P0)), member.responded(synced(P0)).get(0));
   }
 
   @Test
   public void anUnknownMemberLosesItsPartitions() {
     GroupMember member = stable(4, "range", P0);
     member.waited();
-    List<Step> steps = member.answered(beat(Errors.UNKNOWN_MEMBER_ID));
+    List<Step> steps = member.responded(beat(Errors.UNKNOWN_MEMBER_ID));
     assertEquals(new Assigned(Set.of(), Set.of(), Set.of(P0)), steps.get(0));
-    assertEquals("", asked(steps, JoinGroupRequestData.class).memberId());
+    assertEquals("", requested(steps, JoinGroupRequestData.class).memberId());
   }
 
   @Test
   public void aCooperativeMemberRevokesPartitionsAndRejoins() {
     GroupMember member = stable(4, "cooperative-sticky", P0, P1);
     member.waited();
-    List<Step> rejoin = member.answered(beat(Errors.REBALANCE_IN_PROGRESS));
+    List<Step> rejoin = member.responded(beat(Errors.REBALANCE_IN_PROGRESS));
     assertFalse("it reads on", rejoin.contains(new Pause()));
-    member.answered(joined(5, "cooperative-sticky"));
-    List<Step> steps = member.answered(synced(P0));
+    member.responded(joined(5, "cooperative-sticky"));
+    List<Step> steps = member.responded(synced(P0));
     assertEquals(new Assigned(Set.of(), Set.of(P0), Set.of(P1)), steps.get(0));
-    asked(steps, JoinGroupRequestData.class);
+    requested(steps, JoinGroupRequestData.class);
   }
 
   @Test
@@ -180,27 +180,27 @@ public class GroupMemberTest extends JUnitSuite {
     member.waited();
     assertEquals(
         List.of(new ForgetCoordinator(), new Wait(100)),
-        member.unanswered(new TimeoutException("gone")));
-    assertEquals(4, asked(member.waited(), HeartbeatRequestData.class).generationId());
+        member.pending(new TimeoutException("gone")));
+    assertEquals(4, requested(member.waited(), HeartbeatRequestData.class).generationId());
     assertEquals(
         List.of(new ForgetCoordinator(), new Wait(100)),
-        member.answered(beat(Errors.NOT_COORDINATOR)));
-    asked(member.waited(), HeartbeatRequestData.class);
+        member.responded(beat(Errors.NOT_COORDINATOR)));
+    requested(member.waited(), HeartbeatRequestData.class);
   }
 
   @Test
   public void aFencedMemberFails() {
     GroupMember member = stable(4, "range", P0);
     member.waited();
-    assertTrue(member.answered(beat(Errors.FENCED_INSTANCE_ID)).get(0) instanceof Failed);
+    assertTrue(member.responded(beat(Errors.FENCED_INSTANCE_ID)).get(0) instanceof Failed);
   }
 
   @Test
   public void itLeavesOnce() {
     GroupMember member = stable(4, "range", P0);
     assertEquals(
-        "me", asked(member.leave(), LeaveGroupRequestData.class).members().get(0).memberId());
+        "me", requested(member.leave(), LeaveGroupRequestData.class).members().get(0).memberId());
     assertEquals(List.of(), member.leave());
-    assertEquals(List.of(), member.answered(beat(Errors.NONE)));
+    assertEquals(List.of(), member.responded(beat(Errors.NONE)));
   }
 }

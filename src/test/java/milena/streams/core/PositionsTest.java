@@ -19,7 +19,7 @@ import milena.streams.core.ReadPosition.Lookup;
 import milena.streams.core.ReadPosition.Read;
 import milena.streams.core.ReadPosition.Reset;
 import milena.streams.core.ReadPosition.Retry;
-import milena.streams.link.ReadAnswer;
+import milena.streams.link.ReadResponse;
 import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.NoOffsetForPartitionException;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
@@ -54,18 +54,18 @@ public class PositionsTest extends JUnitSuite {
     return all.flip();
   }
 
-  private static ReadAnswer records(ByteBuffer bytes) {
-    return new ReadAnswer(Errors.NONE, 100, List.of(), bytes);
+  private static ReadResponse records(ByteBuffer bytes) {
+    return new ReadResponse(Errors.NONE, 100, List.of(), bytes);
   }
 
   @Test
   public void readsContinueAfterTheLastRecord() {
     ReadPosition position = ReadPosition.at(PARTITION, OffsetReset.NONE, 12);
     assertEquals(new Read(12), position.next());
-    ReadAnswer answer = records(join(batch(10, 5), batch(15, 2)));
-    assertEquals(12, ((Deliver) position.read(answer)).chunk().fromOffset());
+    ReadResponse response = records(join(batch(10, 5), batch(15, 2)));
+    assertEquals(12, ((Deliver) position.read(response)).chunk().fromOffset());
     assertEquals(new Read(17), position.next());
-    assertEquals(new FetchNext(), position.read(ReadAnswer.empty(Errors.NONE, 17)));
+    assertEquals(new FetchNext(), position.read(ReadResponse.empty(Errors.NONE, 17)));
     assertEquals(new Read(17), position.next());
   }
 
@@ -78,7 +78,7 @@ public class PositionsTest extends JUnitSuite {
         position.lookedUp(Errors.NOT_LEADER_OR_FOLLOWER, -1));
     assertEquals(new Reset(Cause.NO_OFFSET, -1), position.lookedUp(Errors.NONE, 7));
     assertEquals(new Read(7), position.next());
-    assertEquals(new FetchNext(), position.read(ReadAnswer.empty(Errors.OFFSET_OUT_OF_RANGE, 3)));
+    assertEquals(new FetchNext(), position.read(ReadResponse.empty(Errors.OFFSET_OUT_OF_RANGE, 3)));
     assertEquals(new Lookup(-2), position.next());
   }
 
@@ -96,7 +96,7 @@ public class PositionsTest extends JUnitSuite {
   @Test
   public void withoutAPolicyItFails() {
     ReadPosition position = ReadPosition.at(PARTITION, OffsetReset.NONE, 12);
-    Fail fail = (Fail) position.read(ReadAnswer.empty(Errors.OFFSET_OUT_OF_RANGE, 3));
+    Fail fail = (Fail) position.read(ReadResponse.empty(Errors.OFFSET_OUT_OF_RANGE, 3));
     assertEquals(OffsetOutOfRangeException.class, fail.cause().getClass());
     assertTrue(
         ReadPosition.at(PARTITION, OffsetReset.NONE, 12).read(records(ByteBuffer.allocate(80)))
@@ -108,11 +108,11 @@ public class PositionsTest extends JUnitSuite {
     FeedCursor cursor = new FeedCursor(ReadPosition.at(PARTITION, OffsetReset.NONE, 10), 0, 17);
     assertEquals(new Read(10), cursor.ask());
     assertNull("one request at a time", cursor.ask());
-    cursor.answered(cursor.fetching().read(records(batch(10, 5))));
+    cursor.responded(cursor.fetching().read(records(batch(10, 5))));
     assertNull("a chunk waits", cursor.ask());
     Chunk first = cursor.take();
     assertEquals(new Read(15), cursor.ask());
-    cursor.answered(cursor.fetching().read(records(batch(15, 5))));
+    cursor.responded(cursor.fetching().read(records(batch(15, 5))));
     cursor.emitted(12);
     assertEquals("fetched records don't count", 12, cursor.position());
     cursor.giveBack(first);

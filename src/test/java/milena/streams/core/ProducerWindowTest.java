@@ -13,7 +13,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import milena.streams.core.ProducerWindow.Entry;
 import milena.streams.core.ProducerWindow.Verdict;
-import milena.streams.link.WriteAnswer;
+import milena.streams.link.WriteResponse;
 import milena.testing.SeedRule;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.Rule;
@@ -23,7 +23,7 @@ import org.scalatestplus.junit.JUnitSuite;
 /** A producer and a leader that loses requests and responses and crashes. */
 public class ProducerWindowTest extends JUnitSuite {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
-  private static final WriteAnswer DONE = new WriteAnswer(Errors.NONE, null, 0, -1);
+  private static final WriteResponse DONE = new WriteResponse(Errors.NONE, null, 0, -1);
 
   @Rule public final SeedRule seeds = new SeedRule();
 
@@ -65,10 +65,10 @@ public class ProducerWindowTest extends JUnitSuite {
           underWay.add(new Sent(next, next.attempt()));
         } else if (!underWay.isEmpty()) {
           Sent sent = underWay.poll();
-          WriteAnswer answer = answer(leader, sent.entry().batch(), random, trouble);
-          Verdict verdict = window.answered(sent.entry(), sent.attempt(), answer);
-          assertTrue("nothing here is fatal: " + answer, verdict != Verdict.FATAL);
-          if (verdict != Verdict.STALE && ProducerWindow.isAcknowledged(answer)) {
+          WriteResponse response = respond(leader, sent.entry().batch(), random, trouble);
+          Verdict verdict = window.responded(sent.entry(), sent.attempt(), response);
+          assertTrue("nothing here is fatal: " + response, verdict != Verdict.FATAL);
+          if (verdict != Verdict.STALE && ProducerWindow.isAcknowledged(response)) {
             acknowledged++;
           }
           resting |= verdict == Verdict.REST;
@@ -82,16 +82,16 @@ public class ProducerWindowTest extends JUnitSuite {
     }
   }
 
-  private static WriteAnswer answer(Leader leader, int batch, Random random, double trouble) {
+  private static WriteResponse respond(Leader leader, int batch, Random random, double trouble) {
     if (random.nextDouble() < trouble) {
       if (random.nextBoolean()) {
         leader.append(batch); // the answer is lost
       }
-      return WriteAnswer.refused(
+      return WriteResponse.rejected(
           random.nextBoolean() ? Errors.REQUEST_TIMED_OUT : Errors.NOT_LEADER_OR_FOLLOWER);
     }
     Errors error = leader.append(batch);
-    return error == Errors.NONE ? DONE : WriteAnswer.refused(error);
+    return error == Errors.NONE ? DONE : WriteResponse.rejected(error);
   }
 
   @Test
@@ -103,9 +103,9 @@ public class ProducerWindowTest extends JUnitSuite {
       sent.add(each);
     }
     assertEquals(5, sent.size());
-    assertEquals(Verdict.ACKNOWLEDGED, window.answered(sent.get(2), 1, DONE));
+    assertEquals(Verdict.ACKNOWLEDGED, window.responded(sent.get(2), 1, DONE));
     assertNull("the leader would forget the first batch, which may be sent again", window.next());
-    assertEquals(Verdict.ACKNOWLEDGED, window.answered(sent.get(0), 1, DONE));
+    assertEquals(Verdict.ACKNOWLEDGED, window.responded(sent.get(0), 1, DONE));
     assertEquals(5, (int) window.next().batch());
     assertNull(window.next());
   }
@@ -116,7 +116,7 @@ public class ProducerWindowTest extends JUnitSuite {
     IntStream.range(0, 3).forEach(i -> window.add(i, NOTHING));
     Entry<Integer> first = window.next();
     assertNull(window.next());
-    window.answered(first, 1, DONE);
+    window.responded(first, 1, DONE);
     assertEquals(1, (int) window.next().batch());
     assertEquals(2, (int) window.next().batch());
   }
@@ -129,11 +129,11 @@ public class ProducerWindowTest extends JUnitSuite {
     Entry<Integer> second = window.next();
     assertEquals(
         Verdict.SETTLING,
-        window.answered(first, 1, WriteAnswer.refused(Errors.NOT_LEADER_OR_FOLLOWER)));
+        window.responded(first, 1, WriteResponse.rejected(Errors.NOT_LEADER_OR_FOLLOWER)));
     assertNull(window.next());
     assertEquals(
         Verdict.REST,
-        window.answered(second, 1, WriteAnswer.refused(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER)));
+        window.responded(second, 1, WriteResponse.rejected(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER)));
     assertNull(window.next());
     window.rested();
     assertEquals(0, (int) window.next().batch());
@@ -146,13 +146,14 @@ public class ProducerWindowTest extends JUnitSuite {
     window.add(0, NOTHING);
     assertEquals(
         Verdict.FATAL,
-        window.answered(window.next(), 1, WriteAnswer.refused(Errors.MESSAGE_TOO_LARGE)));
+        window.responded(window.next(), 1, WriteResponse.rejected(Errors.MESSAGE_TOO_LARGE)));
     window.add(1, NOTHING);
     ProducerWindow<Integer> other = new ProducerWindow<>(5, false);
     other.add(0, NOTHING);
     assertEquals(
         "nothing is before it, so something is missing at the leader",
         Verdict.FATAL,
-        other.answered(other.next(), 1, WriteAnswer.refused(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER)));
+        other.responded(
+            other.next(), 1, WriteResponse.rejected(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER)));
   }
 }

@@ -81,7 +81,7 @@ public class TransactionalProducerTest extends JUnitSuite {
         new TransactionalProducer(new Identity("billing", 60_000, 100, 5_000));
     some.start(0);
     if (state.compareTo(Reached.READY) >= 0) {
-      some.answered(identified(Errors.NONE, 3), 0);
+      some.responded(identified(Errors.NONE, 3), 0);
     }
     if (state.compareTo(Reached.OPEN) >= 0) {
       some.begin();
@@ -110,14 +110,14 @@ public class TransactionalProducerTest extends JUnitSuite {
             .setTransactionalId("billing")
             .setTransactionTimeoutMs(60_000);
     assertEquals(List.of(new Ask(init, TransactionalProducer.INIT_VERSION)), producer.start(0));
-    assertEquals(ready(0), producer.answered(identified(Errors.NONE, 0), 1));
+    assertEquals(ready(0), producer.responded(identified(Errors.NONE, 0), 1));
     for (int epoch = 0; epoch < 3; epoch++) {
       producer.begin();
       assertEquals(List.of(new Flush()), producer.commit());
       assertFalse("the records must be acknowledged first", producer.takesRecords());
       assertEquals(List.of(new AddOffsets()), producer.flushed());
       assertEquals(end(true, epoch), producer.offsetsAdded(2));
-      assertEquals(ready(epoch + 1), producer.answered(ended(Errors.NONE, epoch + 1), 3));
+      assertEquals(ready(epoch + 1), producer.responded(ended(Errors.NONE, epoch + 1), 3));
     }
   }
 
@@ -141,24 +141,24 @@ public class TransactionalProducerTest extends JUnitSuite {
     expected.forEach(
         (error, steps) -> {
           TransactionalProducer starting = in(Reached.INITIALIZING);
-          assertEquals(steps, starting.answered(identified(error, -1), 4_999));
+          assertEquals(steps, starting.responded(identified(error, -1), 4_999));
           assertEquals(1, starting.waited().size());
-          assertEquals(ready(0), starting.answered(identified(Errors.NONE, 0), 4_999));
+          assertEquals(ready(0), starting.responded(identified(Errors.NONE, 0), 4_999));
           TransactionalProducer committing = in(Reached.COMMITTING);
-          assertEquals(steps, committing.answered(ended(error, -1), 4_999));
+          assertEquals(steps, committing.responded(ended(error, -1), 4_999));
           assertEquals("the same commit again", end(true, 3), committing.waited());
-          assertEquals(ready(4), committing.answered(ended(Errors.NONE, 4), 4_999));
+          assertEquals(ready(4), committing.responded(ended(Errors.NONE, 4), 4_999));
         });
   }
 
   @Test
   public void retriesEndAfterMaxBlock() {
     TransactionalProducer committing = in(Reached.COMMITTING);
-    assertEquals(AGAIN_ELSEWHERE, committing.unanswered(new TimeoutException("lost"), 4_999));
+    assertEquals(AGAIN_ELSEWHERE, committing.pending(new TimeoutException("lost"), 4_999));
     assertEquals(
         TimeoutException.class,
-        failure(committing.unanswered(new TimeoutException("lost"), 5_000)).getClass());
-    assertEquals("it is over", List.of(), committing.answered(ended(Errors.NONE, 4), 5_001));
+        failure(committing.pending(new TimeoutException("lost"), 5_000)).getClass());
+    assertEquals("it is over", List.of(), committing.responded(ended(Errors.NONE, 4), 5_001));
   }
 
   @Test
@@ -174,7 +174,7 @@ public class TransactionalProducerTest extends JUnitSuite {
     expected.forEach(
         (error, type) ->
             assertEquals(
-                type, failure(in(Reached.COMMITTING).answered(ended(error, -1), 0)).getClass()));
+                type, failure(in(Reached.COMMITTING).responded(ended(error, -1), 0)).getClass()));
   }
 
   @Test
@@ -188,8 +188,8 @@ public class TransactionalProducerTest extends JUnitSuite {
       assertEquals(end(false, 3), failing.fail(broken, 0));
       assertEquals("late acknowledgements change nothing", List.of(), failing.flushed());
       assertEquals(List.of(), failing.offsetsAdded(0));
-      assertEquals(AGAIN, failing.answered(ended(Errors.CONCURRENT_TRANSACTIONS, -1), 10));
-      assertSame(broken, failure(failing.answered(ended(Errors.NONE, 4), 20)));
+      assertEquals(AGAIN, failing.responded(ended(Errors.CONCURRENT_TRANSACTIONS, -1), 10));
+      assertSame(broken, failure(failing.responded(ended(Errors.NONE, 4), 20)));
     }
   }
 
@@ -198,7 +198,7 @@ public class TransactionalProducerTest extends JUnitSuite {
     RuntimeException broken = new IllegalStateException("broken");
     TransactionalProducer committing = in(Reached.COMMITTING);
     assertEquals(List.of(), committing.fail(broken, 0));
-    assertSame(broken, failure(committing.answered(ended(Errors.NONE, 4), 1)));
+    assertSame(broken, failure(committing.responded(ended(Errors.NONE, 4), 1)));
   }
 
   @Test
@@ -210,6 +210,6 @@ public class TransactionalProducerTest extends JUnitSuite {
     assertEquals(
         "only the coordinator knows that it isn't a timeout",
         ProducerFencedException.class,
-        failure(failing.answered(ended(Errors.PRODUCER_FENCED, -1), 1)).getClass());
+        failure(failing.responded(ended(Errors.PRODUCER_FENCED, -1), 1)).getClass());
   }
 }

@@ -6,7 +6,7 @@ import milena.common.ProducerIdAndEpoch;
 import milena.record.RecordBatch;
 import milena.streams.core.ProducerWindow;
 import milena.streams.core.ProducerWindow.Entry;
-import milena.streams.link.WriteAnswer;
+import milena.streams.link.WriteResponse;
 import milena.testing.CountingCodec;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
@@ -41,13 +41,13 @@ public class PartitionBatchesTest extends JUnitSuite {
       numbered.append(1, null, new byte[400], new Header[0], null, 0);
     }
     ProducerWindow<ProducerBatch> window = numbered.window();
-    WriteAnswer done = new WriteAnswer(Errors.NONE, null, 0, -1);
-    window.answered(window.next(), 1, done);
+    WriteResponse done = new WriteResponse(Errors.NONE, null, 0, -1);
+    window.responded(window.next(), 1, done);
     Entry<ProducerBatch> rejected = window.next();
     Entry<ProducerBatch> behind = window.next();
-    window.answered(rejected, 1, WriteAnswer.refused(Errors.MESSAGE_TOO_LARGE));
-    rejected.batch().refused(Errors.MESSAGE_TOO_LARGE, Errors.MESSAGE_TOO_LARGE.exception(), true);
-    window.answered(behind, 1, done);
+    window.responded(rejected, 1, WriteResponse.rejected(Errors.MESSAGE_TOO_LARGE));
+    rejected.batch().rejected(Errors.MESSAGE_TOO_LARGE, Errors.MESSAGE_TOO_LARGE.exception(), true);
+    window.responded(behind, 1, done);
 
     numbered.resume(batch -> null);
 

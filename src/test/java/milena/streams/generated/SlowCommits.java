@@ -7,10 +7,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import milena.streams.link.BrokerLink;
-import milena.streams.link.ReadAnswer;
 import milena.streams.link.ReadRequest;
-import milena.streams.link.WriteAnswer;
+import milena.streams.link.ReadResponse;
 import milena.streams.link.WriteRequest;
+import milena.streams.link.WriteResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -31,12 +31,12 @@ record SlowCommits(BrokerLink link, int delayMs) implements BrokerLink {
   }
 
   @Override
-  public CompletionStage<ReadAnswer> read(int broker, ReadRequest request) {
+  public CompletionStage<ReadResponse> read(int broker, ReadRequest request) {
     return link.read(broker, request);
   }
 
   @Override
-  public CompletionStage<WriteAnswer> write(int broker, WriteRequest request) {
+  public CompletionStage<WriteResponse> write(int broker, WriteRequest request) {
     return link.write(broker, request);
   }
 

@@ -24,13 +24,13 @@ public class LocalBrokerTest extends JUnitSuite {
     try (TieredReplica tiered =
         new TieredReplica(folder.getRoot().toPath(), new Uuid(1, 1), 3, 10)) {
       tiered.write(4).move().start(registry);
-      CompletableFuture<ReadAnswer> answer =
+      CompletableFuture<ReadResponse> response =
           new LocalBroker(0, registry, null, 1 << 20, Runnable::run, null)
               .read(new ReadRequest(tiered.handle.id(), 1, 1 << 20, 0, true))
               .toCompletableFuture();
-      assertFalse(answer.isDone());
+      assertFalse(response.isDone());
       tiered.load();
-      assertEquals(List.of(1L, 2L), TieredReplica.offsets(answer.join().records()));
+      assertEquals(List.of(1L, 2L), TieredReplica.offsets(response.join().records()));
     }
   }
 }

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import milena.streams.link.StreamMessage.Answer;
+import milena.streams.link.StreamMessage.Response;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.Assert;
@@ -31,8 +31,8 @@ public class PendingRequestsTest extends JUnitSuite {
     return Assert.assertThrows(CompletionException.class, failed::join).getCause().getClass();
   }
 
-  private Answer answer(long id) {
-    return new Answer(id, 0, 1, BYTES);
+  private Response respond(long id) {
+    return new Response(id, 0, 1, BYTES);
   }
 
   @Test
@@ -41,7 +41,7 @@ public class PendingRequestsTest extends JUnitSuite {
     CompletableFuture<ByteString> second = new CompletableFuture<>();
     outstanding.add(1, 0, Duration.ZERO, TIMEOUT, first);
     long id = outstanding.add(1, 0, Duration.ZERO, TIMEOUT, second);
-    outstanding.arrived(answer(id), ms(1));
+    outstanding.arrived(respond(id), ms(1));
     assertEquals(BYTES, second.join());
     assertFalse(first.isDone());
     assertFalse(outstanding.isEmpty());
@@ -49,13 +49,13 @@ public class PendingRequestsTest extends JUnitSuite {
 
   @Test
   public void lateResponsesAreIgnored() {
-    CompletableFuture<ByteString> asked = new CompletableFuture<>();
-    long id = outstanding.add(1, 0, Duration.ZERO, TIMEOUT, asked);
+    CompletableFuture<ByteString> requested = new CompletableFuture<>();
+    long id = outstanding.add(1, 0, Duration.ZERO, TIMEOUT, requested);
     outstanding.failLate(ms(4_999));
-    assertFalse(asked.isDone());
+    assertFalse(requested.isDone());
     outstanding.failLate(ms(5_001));
-    outstanding.arrived(answer(id), ms(5_002));
-    assertEquals(TimeoutException.class, causeOf(asked));
+    outstanding.arrived(respond(id), ms(5_002));
+    assertEquals(TimeoutException.class, causeOf(requested));
     assertTrue(outstanding.isEmpty());
   }
 
@@ -72,7 +72,7 @@ public class PendingRequestsTest extends JUnitSuite {
     // A write waits for a follower while reads continue.
     outstanding.add(1, 0, Duration.ZERO, TIMEOUT, new CompletableFuture<>());
     long id = outstanding.add(1, ms(800), Duration.ZERO, TIMEOUT, new CompletableFuture<>());
-    outstanding.arrived(answer(id), ms(900));
+    outstanding.arrived(respond(id), ms(900));
     assertEquals(Set.of(), outstanding.quiet(ms(1_300)));
     assertEquals(Set.of(1), outstanding.quiet(ms(1_401)));
   }
@@ -85,7 +85,7 @@ public class PendingRequestsTest extends JUnitSuite {
     outstanding.failAllOf(2);
     assertTrue(outstanding.isSuspect(1));
     assertTrue("also when it owes nothing any more", outstanding.isSuspect(2));
-    outstanding.arrived(answer(id), ms(700));
+    outstanding.arrived(respond(id), ms(700));
     assertFalse(outstanding.isSuspect(1));
     outstanding.forget(2);
     assertFalse(outstanding.isSuspect(2));
@@ -104,12 +104,12 @@ public class PendingRequestsTest extends JUnitSuite {
 
   @Test
   public void requestsFailWhenTheLinkEnds() {
-    PendingAnswers open = new PendingAnswers();
-    CompletableFuture<ByteString> answered = open.next();
+    PendingResponses open = new PendingResponses();
+    CompletableFuture<ByteString> responded = open.next();
     CompletableFuture<ByteString> before = open.next();
-    answered.complete(BYTES);
+    responded.complete(BYTES);
     open.close();
-    assertEquals(BYTES, answered.join());
+    assertEquals(BYTES, responded.join());
     assertEquals(DisconnectException.class, causeOf(before));
     assertEquals(DisconnectException.class, causeOf(open.next()));
   }

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Random;
 import milena.common.TopicIdPartition;
 import milena.record.AbortedTransaction;
-import milena.streams.link.StreamMessage.Answer;
 import milena.streams.link.StreamMessage.Ask;
+import milena.streams.link.StreamMessage.Response;
 import milena.testing.SeedRule;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.NotCoordinatorException;
@@ -66,8 +66,8 @@ public class StreamSerializerTest extends JUnitSuite {
     for (StreamMessage message :
         List.of(
             new Ask(5, asker.ref(), 1, 3, rope),
-            new Answer(Long.MAX_VALUE, 0, 1, random(0)),
-            new Answer(6, 2, 3, rope))) {
+            new Response(Long.MAX_VALUE, 0, 1, random(0)),
+            new Response(6, 2, 3, rope))) {
       String manifest = serializer.manifest(message);
       assertEquals(message, serializer.fromBinary(serializer.toBinary(message), manifest));
       ByteBuffer direct = ByteBuffer.allocateDirect(1000);
@@ -80,7 +80,7 @@ public class StreamSerializerTest extends JUnitSuite {
   public void messagesTooLargeForAFrameFail() {
     Assert.assertThrows(
         BufferOverflowException.class,
-        () -> serializer.toBinary(new Answer(1, 0, 1, random(100)), ByteBuffer.allocate(60)));
+        () -> serializer.toBinary(new Response(1, 0, 1, random(100)), ByteBuffer.allocate(60)));
   }
 
   @Test
@@ -100,19 +100,19 @@ public class StreamSerializerTest extends JUnitSuite {
 
   @Test
   public void responsesAreEncoded() {
-    ReadAnswer read =
-        new ReadAnswer(
+    ReadResponse read =
+        new ReadResponse(
             Errors.NONE,
             77,
             List.of(new AbortedTransaction(1, 2, 3)),
             ByteBuffer.wrap(new byte[] {1, 2, 3}));
-    assertEquals(read, Payloads.readAnswer(Payloads.of(read).compact()));
+    assertEquals(read, Payloads.readResponse(Payloads.of(read).compact()));
     assertEquals(
         Errors.NOT_LEADER_OR_FOLLOWER,
-        Payloads.readAnswer(Payloads.failed(Errors.NOT_LEADER_OR_FOLLOWER)).error());
+        Payloads.readResponse(Payloads.failed(Errors.NOT_LEADER_OR_FOLLOWER)).error());
     for (String message : new String[] {null, "", "too large"}) {
-      WriteAnswer written = new WriteAnswer(Errors.MESSAGE_TOO_LARGE, message, 4, 5);
-      assertEquals(written, Payloads.writeAnswer(Payloads.of(written)));
+      WriteResponse written = new WriteResponse(Errors.MESSAGE_TOO_LARGE, message, 4, 5);
+      assertEquals(written, Payloads.writeResponse(Payloads.of(written)));
     }
     HeartbeatResponseData beat = new HeartbeatResponseData().setErrorCode((short) 27);
     assertEquals(beat, Payloads.called(Payloads.called(beat, (short) 4), (short) 12, (short) 4));
@@ -134,7 +134,7 @@ public class StreamSerializerTest extends JUnitSuite {
       ByteString together = null;
       for (int i = 0; i < count; i++) {
         assertEquals("not before the last", null, together);
-        together = parts.add(new Answer(1, i, count, StreamMessage.part(whole, i)));
+        together = parts.add(new Response(1, i, count, StreamMessage.part(whole, i)));
       }
       assertArrayEquals(bytes, together.toArray());
     }

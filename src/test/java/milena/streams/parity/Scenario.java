@@ -35,7 +35,7 @@ import org.apache.kafka.common.header.Headers;
  */
 public abstract class Scenario {
   /** Only ends what hangs. Lower it with {@code -Dpatience.seconds} while you fix a scenario. */
-  protected static final Duration PATIENCE =
+  protected static final Duration TIMEOUT =
       Duration.ofSeconds(Long.getLong("patience.seconds", 120));
 
   private static final AtomicInteger RUNS = new AtomicInteger();
@@ -74,7 +74,7 @@ public abstract class Scenario {
   /** The same, for a value that becomes the expected one in the background. */
   protected final <T> void expectEventually(String what, T expected, Callable<T> actual)
       throws Exception {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     T last = actual.call();
     while (!expected.equals(last) && System.nanoTime() < deadline) {
       LockSupport.parkNanos(Duration.ofMillis(25).toNanos());
@@ -88,7 +88,7 @@ public abstract class Scenario {
   }
 
   protected static <T> T await(CompletionStage<T> stage) throws Exception {
-    return stage.toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    return stage.toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   /** The exception that a stage fails with. */

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import milena.record.AbortedTransaction;
 import milena.record.BatchBuilder;
-import milena.streams.link.ReadAnswer;
+import milena.streams.link.ReadResponse;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
@@ -24,7 +24,7 @@ public class FetchResultsTest extends JUnitSuite {
     int whole = log.position();
     append(1, 7, false);
     log.position(log.position() - 1);
-    assertEquals(whole, answer().records().remaining());
+    assertEquals(whole, respond().records().remaining());
   }
 
   @Test
@@ -39,7 +39,7 @@ public class FetchResultsTest extends JUnitSuite {
             new AbortedTransaction(8, 3, 12),
             new AbortedTransaction(7, 11, 13),
             new AbortedTransaction(7, 14, Long.MAX_VALUE)),
-        answer(aborted(8, 3), aborted(7, 11), aborted(7, 14)).aborted());
+        respond(aborted(8, 3), aborted(7, 11), aborted(7, 14)).aborted());
   }
 
   private void append(long offset, long producerId, boolean isMarker) {
@@ -55,8 +55,8 @@ public class FetchResultsTest extends JUnitSuite {
         .setFirstOffset(firstOffset);
   }
 
-  private ReadAnswer answer(FetchResponseData.AbortedTransaction... aborted) {
-    return FetchResults.answer(
+  private ReadResponse respond(FetchResponseData.AbortedTransaction... aborted) {
+    return FetchResults.respond(
         new PartitionData()
             .setRecords(MemoryRecords.readableRecords(log.flip()))
             .setAbortedTransactions(List.of(aborted)));

@@ -57,7 +57,7 @@ public class KitArtifactIT extends JUnitSuite {
         "there is an archive",
         () -> {
           File[] bundles = cache().listFiles(File::isDirectory);
-          return bundles[0].list((folder, name) -> name.endsWith(".jsa")).length == 1;
+          return bundles[0].list((directory, name) -> name.endsWith(".jsa")).length == 1;
         });
     first.getOutputStream().close();
     assertEquals(0, first.waitFor());
@@ -99,8 +99,8 @@ public class KitArtifactIT extends JUnitSuite {
     return program.inputReader().readLine();
   }
 
-  private static void assertAddress(String answer) {
-    assertTrue(answer, answer.matches("(127\\.0\\.0\\.1:\\d+,?)+"));
+  private static void assertAddress(String response) {
+    assertTrue(response, response.matches("(127\\.0\\.0\\.1:\\d+,?)+"));
   }
 
   private static ProcessHandle childOf(Process program) {
@@ -205,8 +205,8 @@ public class KitArtifactIT extends JUnitSuite {
   public void theCacheLosesItsOldestBundleAndWhatKilledRunsHaveLeft() throws Exception {
     List<String> old = List.of("oldest", "old-1", "old-2", "old-3", "unfinished-abandoned");
     for (String name : old) {
-      File folder = new File(cache(), name);
-      assertTrue(folder.mkdir() && folder.setLastModified(1000L * (1 + old.indexOf(name))));
+      File directory = new File(cache(), name);
+      assertTrue(directory.mkdir() && directory.setLastModified(1000L * (1 + old.indexOf(name))));
     }
     assertTrue(new File(cache(), "unfinished-now").mkdir());
 

@@ -22,21 +22,21 @@ final class Tester {
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line; (line = lines.readLine()) != null; ) {
       try {
-        System.out.println(answer(line));
+        System.out.println(respond(line));
       } catch (RuntimeException e) {
         System.out.println(e);
       }
     }
   }
 
-  private static Object answer(String line) {
+  private static Object respond(String line) {
     switch (line) {
       case "broker":
         broker = DisposableBroker.with().topic("orders", 3).start();
         return broker.bootstrapServers();
       case "broker with a GC log":
         System.setProperty("milena.test.options", "-Xlog:gc");
-        return answer("broker");
+        return respond("broker");
       case "paused cluster":
         MilenaCluster cluster = MilenaCluster.builder().nodes(3).start();
         cluster.pauseNode(2);

@@ -192,7 +192,7 @@ public class TierStateTest extends TierStateFixture {
   public void anIsolatedLeaderNeitherExpiresNorEmpties() {
     PaperLeader leader = copiedUpTo(200).set("retention.ms", 1).set("retention.bytes", 0);
     leader.isIsolated = true;
-    assertEquals("", leader.runAfter(TierState.PATIENCE_MS));
+    assertEquals("", leader.runAfter(TierState.TIMEOUT_MS));
     assertEquals(0, leader.logStart);
     assertEquals("list", leader.set("remote.storage.enable", false).run());
   }
@@ -202,7 +202,7 @@ public class TierStateTest extends TierStateFixture {
     PaperLeader leader = copiedUpTo(200);
     leader.logStart = 100;
     leader.inSyncStart = 0;
-    assertEquals("", leader.runAfter(2 * TierState.PATIENCE_MS));
+    assertEquals("", leader.runAfter(2 * TierState.TIMEOUT_MS));
     leader.inSyncStart = 100;
     assertEquals("note 100, delete 0-100, forget 0", leader.run());
   }
@@ -223,7 +223,7 @@ public class TierStateTest extends TierStateFixture {
     leader.logStart = 100;
     leader.lowWatermark = -1;
     leader.run();
-    assertEquals("", leader.runAfter(TierState.PATIENCE_MS - 1));
+    assertEquals("", leader.runAfter(TierState.TIMEOUT_MS - 1));
     assertEquals("delete 0-100", leader.runAfter(1));
   }
 
@@ -331,15 +331,15 @@ public class TierStateTest extends TierStateFixture {
   }
 
   @Test
-  public void aListChangesNothingUntilItsAnswerArrives() {
+  public void aListChangesNothingUntilItsResponseArrives() {
     PaperLeader leader = copiedUpTo(200);
     store.segments.clear();
     store.nowMs += ListSchedule.INTERVAL_MS;
-    TierResult answer = leader.carryOut(leader.begin());
+    TierResult response = leader.carryOut(leader.begin());
     leader.logStart = 100;
     leader.begin();
     assertEquals("100-200@1", leader.links());
-    leader.end(answer);
+    leader.end(response);
     assertEquals("", leader.links());
     assertEquals(100, leader.state.chain().tieredEnd());
   }

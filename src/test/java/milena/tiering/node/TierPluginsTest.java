@@ -114,17 +114,17 @@ public class TierPluginsTest extends JUnitSuite {
   }
 
   @Test
-  public void whatCannotWorkIsRefusedBeforeAnyOfItRuns() {
+  public void whatCannotWorkIsRejectedBeforeAnyOfItRuns() {
     settings.put(METADATA + "listener.name", "INSIDE");
-    refuses("advertises no listener INSIDE");
+    rejects("advertises no listener INSIDE");
     settings.put(METADATA + "class.name", "java.lang.String");
-    refuses("there is no RemoteLogMetadataManager named java.lang.String");
+    rejects("there is no RemoteLogMetadataManager named java.lang.String");
     settings.put(STORAGE + "class.name", "com.example.Store");
-    refuses("Name its jars in remote.log.storage.manager.class.path");
+    rejects("Name its jars in remote.log.storage.manager.class.path");
     assertEquals(List.of(), GIVEN);
   }
 
-  private void refuses(String why) {
+  private void rejects(String why) {
     String said = Assert.assertThrows(StartFailure.class, () -> find().open()).getMessage();
     assertTrue(said, said.contains(why));
   }
@@ -161,7 +161,7 @@ public class TierPluginsTest extends JUnitSuite {
     settings.put(
         STORAGE + "class.path",
         String.join(File.pathSeparator, "" + classes, "/missing/*", jars + File.separator + "*"));
-    refuses(
+    rejects(
         "ClassNotFoundException: org.apache.kafka.common.utils.ByteBufferInputStream"
             + " (put the kafka-clients that it was built for into its class.path)");
 
@@ -204,10 +204,10 @@ public class TierPluginsTest extends JUnitSuite {
     }
     try (var without =
         new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
-      Throwable refusal =
+      Throwable rejection =
           Assert.assertThrows(InvocationTargetException.class, () -> findIn(without, settings))
               .getCause();
-      assertTrue("" + refusal, refusal.getMessage().contains("kafka-storage-api: add it"));
+      assertTrue("" + rejection, rejection.getMessage().contains("kafka-storage-api: add it"));
       settings.put("remote.log.storage.system.enable", "false");
       assertEquals(Optional.empty(), findIn(without, settings));
     }

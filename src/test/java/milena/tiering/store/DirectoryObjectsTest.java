@@ -42,7 +42,7 @@ public class DirectoryObjectsTest extends ObjectStoreContract {
   }
 
   @Test
-  public void anEmptyFolderInTheRootsPlaceIsAwayUntilTheRootReturns() throws IOException {
+  public void anEmptyDirectoryInTheRootsPlaceIsAwayUntilTheRootReturns() throws IOException {
     store.put("a/b", text("b"));
     Path unmounted = Files.move(root, root.resolveSibling("unmounted"));
     Files.createDirectory(root);

@@ -93,7 +93,7 @@ public abstract class ObjectStoreContract extends JUnitSuite {
   }
 
   @Test
-  public void aListHasOneFoldersNamesInOrder() throws IOException {
+  public void aListHasOneDirectoriesNamesInOrder() throws IOException {
     for (String key : List.of("t/2", "t/10", "t/1/x", "t/1/y/z", "t/1-", "t2/x")) {
       store.put(key, text(key));
     }
@@ -103,7 +103,7 @@ public abstract class ObjectStoreContract extends JUnitSuite {
   }
 
   @Test
-  public void aFolderGoesWithItsLastObject() throws IOException {
+  public void aDirectoryGoesWithItsLastObject() throws IOException {
     store.put("a/b/c", text(""));
     store.put("a/d", text(""));
     store.delete("a/b/c");

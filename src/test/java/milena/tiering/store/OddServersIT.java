@@ -45,7 +45,7 @@ public class OddServersIT extends JUnitSuite {
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
-  @Rule public final Timeout patience = Timeout.seconds(120);
+  @Rule public final Timeout timeout = Timeout.seconds(120);
 
   private final List<String> signatures = new CopyOnWriteArrayList<>();
   private HttpServer server;
@@ -70,7 +70,7 @@ public class OddServersIT extends JUnitSuite {
     return URI.create(scheme + "://127.0.0.1:" + server.getAddress().getPort());
   }
 
-  private URI answering(int status, String body) throws IOException {
+  private URI responding(int status, String body) throws IOException {
     return serve(
         HttpServer.create(ANY, 0),
         exchange -> {
@@ -84,14 +84,14 @@ public class OddServersIT extends JUnitSuite {
 
   @Test
   public void aWebPageIsNeitherAnEmptyListNorARange() throws IOException {
-    ObjectStore store = new S3Objects(at("bucket", answering(200, "<html><p>Hello</p></html>")));
+    ObjectStore store = new S3Objects(at("bucket", responding(200, "<html><p>Hello</p></html>")));
     assertFails("doesn't respond as S3 does", () -> store.list(""));
     assertFails("other bytes", () -> store.get("a", 3, 100));
   }
 
   @Test
   public void aWebPageTakesNoObject() throws IOException {
-    ObjectStore store = new S3Objects(at("bucket", answering(200, "<html><p>Hello</p></html>")));
+    ObjectStore store = new S3Objects(at("bucket", responding(200, "<html><p>Hello</p></html>")));
     assertFails("doesn't respond as S3 does", () -> store.put("a", ObjectStoreContract.text("")));
   }
 
@@ -100,27 +100,27 @@ public class OddServersIT extends JUnitSuite {
     String page =
         "<ListBucketResult><IsTruncated>true</IsTruncated>"
             + "<NextContinuationToken>a</NextContinuationToken></ListBucketResult>";
-    assertFails("has no end", () -> new S3Objects(at("bucket", answering(200, page))).list(""));
+    assertFails("has no end", () -> new S3Objects(at("bucket", responding(200, page))).list(""));
     assertEquals(2, signatures.size());
   }
 
   @Test
   public void aRedirectionIsNotFollowedAndItsWordsAreNotShown() throws IOException {
     String error = "<Error><Code>a secret</Code><Message>a secret</Message></Error>";
-    ObjectStore store = new S3Objects(at("bucket", answering(301, error)));
+    ObjectStore store = new S3Objects(at("bucket", responding(301, error)));
     assertFails("answers 301 (check milena.tier.s3.region)", () -> store.get("a", 0, 1));
     assertEquals(1, signatures.size());
   }
 
   @Test
   public void plainHttpAtAPortForTlsIsPointedOut() throws IOException {
-    ObjectStore store = new S3Objects(at("bucket", answering(400, "This port speaks TLS.")));
+    ObjectStore store = new S3Objects(at("bucket", responding(400, "This port speaks TLS.")));
     assertFails("answers 400 (check the region, and whether it needs https)", () -> store.list(""));
   }
 
   @Test
   public void anEndpointThatNamesTheBucketIsPointedOut() throws IOException {
-    URI endpoint = answering(404, "<Error><Code>NoSuchKey</Code></Error>").resolve("/bucket");
+    URI endpoint = responding(404, "<Error><Code>NoSuchKey</Code></Error>").resolve("/bucket");
     ObjectStore store = new S3Objects(at("bucket", endpoint));
     assertFails("(take the bucket's name out of milena.tier.s3.endpoint)", () -> store.list(""));
   }
@@ -177,7 +177,7 @@ public class OddServersIT extends JUnitSuite {
 
   @Test
   public void anEndpointNeedsNoRegion() throws IOException {
-    Optional<URI> endpoint = Optional.of(answering(200, "bytes"));
+    Optional<URI> endpoint = Optional.of(responding(200, "bytes"));
     new S3Objects(new TierStore.Bucket("bucket", "", endpoint, Optional.empty(), true))
         .get("a", 0, 5);
     String region = System.getenv().getOrDefault("AWS_REGION", "us-east-1");

@@ -118,17 +118,17 @@ public class S3ObjectsIT extends ObjectStoreContract {
   }
 
   @Test
-  public void eachRefusalHasItsReason() throws IOException {
-    assertRefusal(Fault.UNAVAILABLE, "503 SlowDown (it is overloaded or unavailable)");
-    assertRefusal(Fault.DENIED, "403 AccessDenied (check the credentials, and that they may");
-    assertRefusal(Fault.FULL, "507 XMinioStorageFull (it is full)");
-    proxy.refuse();
+  public void eachRejectionHasItsReason() throws IOException {
+    assertRejection(Fault.UNAVAILABLE, "503 SlowDown (it is overloaded or unavailable)");
+    assertRejection(Fault.DENIED, "403 AccessDenied (check the credentials, and that they may");
+    assertRejection(Fault.FULL, "507 XMinioStorageFull (it is full)");
+    proxy.reject();
     assertFails(proxy.endpoint() + " accepts no connections", () -> proxied.list(""));
     proxy.heal();
     assertEquals(List.of(), proxied.list(""));
   }
 
-  private void assertRefusal(Fault fault, String reason) {
+  private void assertRejection(Fault fault, String reason) {
     try (FaultProxy.Rule rule = proxy.spoil(fault, any -> true)) {
       assertFails(reason, () -> proxied.put("a", Content.of(BYTES)));
       assertTrue("few attempts", rule.hits() <= 2);

@@ -51,7 +51,7 @@ public class StoreHealthTest extends JUnitSuite {
 
   private List<String> after(long ms) {
     nowMs += ms;
-    health.look();
+    health.check();
     return problems.own().stream().map(Problem::text).toList();
   }
 

@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
  * them all when the actor stops.
  */
 public final class ShareHandle {
-  private final Set<CompletableFuture<?>> unanswered = ConcurrentHashMap.newKeySet();
+  private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
   private final Set<Runnable> watchers = ConcurrentHashMap.newKeySet();
   private final TopicPartition partition;
   private final ActorRef<ShareLeader.Command> leader;
@@ -76,8 +76,8 @@ public final class ShareHandle {
 
   private <R> CompletableFuture<R> ask(Function<CompletableFuture<R>, ShareLeader.Command> ask) {
     CompletableFuture<R> reply = new CompletableFuture<>();
-    unanswered.add(reply);
-    reply.whenComplete((answer, failure) -> unanswered.remove(reply));
+    pending.add(reply);
+    reply.whenComplete((response, failure) -> pending.remove(reply));
     leader.tell(ask.apply(reply));
     if (end != null) {
       reply.completeExceptionally(end.exception());
@@ -100,7 +100,7 @@ public final class ShareHandle {
 
   void end(Errors why) {
     end = why;
-    unanswered.forEach(reply -> reply.completeExceptionally(why.exception()));
+    pending.forEach(reply -> reply.completeExceptionally(why.exception()));
     watchers.forEach(Runnable::run);
   }
 }

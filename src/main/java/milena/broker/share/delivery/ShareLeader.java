@@ -76,7 +76,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   /** The log couldn't be searched for the group's first offset. */
   private record NotFound(Throwable cause) implements Command {}
 
-  private record Written(ShareStateResponse answer) implements Command {}
+  private record Written(ShareStateResponse response) implements Command {}
 
   private record Sent(DeadLetterResult receipt) implements Command {}
 
@@ -249,9 +249,9 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   }
 
   /** Maps a share coordinator's error to the error that consumers get. */
-  private static Errors error(ShareStateResponse answer) {
-    return switch (answer.error()) {
-      case NONE, COORDINATOR_NOT_AVAILABLE -> answer.error();
+  private static Errors error(ShareStateResponse response) {
+    return switch (response.error()) {
+      case NONE, COORDINATOR_NOT_AVAILABLE -> response.error();
       case FENCED_LEADER_EPOCH, FENCED_STATE_EPOCH -> Errors.NOT_LEADER_OR_FOLLOWER;
       default -> Errors.UNKNOWN_TOPIC_OR_PARTITION; // the group has no state for this partition
     };
@@ -269,16 +269,16 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
       // Renewed locks, or records below the start offset.
       inWrite.forEach(reply -> reply.complete(Errors.NONE));
     } else {
-      setup.states().ask(key, write).thenAccept(answer -> self.tell(new Written(answer)));
+      setup.states().ask(key, write).thenAccept(response -> self.tell(new Written(response)));
     }
   }
 
   private Behavior<Command> onWritten(Written written) {
-    Errors error = error(written.answer());
+    Errors error = error(written.response());
     boolean goesOn = error == Errors.NONE || error == Errors.COORDINATOR_NOT_AVAILABLE;
     state.written(error == Errors.NONE);
-    if (STATE_IS_GONE.contains(written.answer().error())) {
-      loseLetters();
+    if (STATE_IS_GONE.contains(written.response().error())) {
+      loseDeadLetters();
     }
     List<CompletableFuture<Errors>> replies = inWrite;
     // Stops first, so that a client that gets the error doesn't find this leader again.
@@ -368,22 +368,29 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
 
   // Dead letters ----------------------------------------------------------------------------
 
-  private void sendLetters() {
+  private void sendDeadLetters() {
     DeadLetterWrite parcel = isPausing ? null : outbox.next();
     if (parcel != null) {
-      setup.letters().send(key.groupId(), log, parcel).thenAccept(end -> self.tell(new Sent(end)));
+      setup
+          .deadLetters()
+          .send(key.groupId(), log, parcel)
+          .thenAccept(end -> self.tell(new Sent(end)));
     }
   }
 
   private Behavior<Command> onSent(Sent sent) {
     DeadLetterOutbox.Outcome outcome =
-        outbox.answered(
-            sent.receipt(), setup.letters().mayDrop(key.groupId()), setup.time().hiResClockMs());
+        outbox.responded(
+            sent.receipt(),
+            setup.deadLetters().mayDrop(key.groupId()),
+            setup.time().hiResClockMs());
     if (outcome.isLate()) {
-      setup.letters().late(key.groupId(), log.partition(), sent.receipt().reason());
+      setup.deadLetters().late(key.groupId(), log.partition(), sent.receipt().reason());
     }
     if (!outcome.lost().isEmpty()) {
-      setup.letters().lost(key.groupId(), log.partition(), outcome.lost(), sent.receipt().reason());
+      setup
+          .deadLetters()
+          .lost(key.groupId(), log.partition(), outcome.lost(), sent.receipt().reason());
     }
     isPausing = outcome.pauseMs() > 0;
     if (isPausing) {
@@ -406,7 +413,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
 
   private Behavior<Command> onChecked(Checked checked) {
     if (checked.summary() instanceof ShareStateResponse.Summary now && state.isOutdatedBy(now)) {
-      loseLetters();
+      loseDeadLetters();
       return end(Errors.NOT_LEADER_OR_FOLLOWER);
     }
     isPausing = false;
@@ -414,10 +421,10 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   }
 
   /** No later leader will find the dead-letter records that are due. */
-  private void loseLetters() {
-    if (state.hasLettersDue()) {
+  private void loseDeadLetters() {
+    if (state.hasDeadLettersDue()) {
       String reason = "its offsets were reset or deleted while they waited";
-      setup.letters().lost(key.groupId(), log.partition(), state.lettersDue(), reason);
+      setup.deadLetters().lost(key.groupId(), log.partition(), state.deadLettersDue(), reason);
     }
   }
 
@@ -426,7 +433,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   /** Persists and publishes a state change, and updates the timers. */
   private Behavior<Command> next() {
     write();
-    sendLetters();
+    sendDeadLetters();
     handle.publish(
         new ShareView(
             state.nextOffset(), state.isFull(), state.records(), state.batches(), endedLocks));
@@ -436,7 +443,7 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
       long delayMs = Math.max(1, timerMs - setup.time().hiResClockMs());
       timers.startSingleTimer(Signal.LOCK_ENDS, Duration.ofMillis(delayMs));
     }
-    boolean isIdle = !state.isWriting() && lockEnd.isEmpty() && !state.hasLettersDue();
+    boolean isIdle = !state.isWriting() && lockEnd.isEmpty() && !state.hasDeadLettersDue();
     return isUnused && isIdle && leaders.retire(key, handle) ? Behaviors.stopped() : this;
   }
 

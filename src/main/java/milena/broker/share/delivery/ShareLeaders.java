@@ -26,14 +26,14 @@ public final class ShareLeaders {
    *
    * @param states stores what must outlive the leader
    * @param settings the effective settings of a group
-   * @param letters takes the dead-letter records
+   * @param deadLetters takes the dead-letter records
    * @param readAhead loads old records, and runs other blocking reads
    * @param time locks use its monotonic clock
    */
   public record Setup(
       ShareStates states,
       Function<String, ShareSettings> settings,
-      DeadLetters letters,
+      DeadLetters deadLetters,
       ReadAhead readAhead,
       Time time) {}
 

@@ -37,7 +37,7 @@ import org.apache.kafka.common.utils.Time;
  */
 public record ShareLog(PartitionHandle replica, Time time) {
   /** Records for dead-letter records are read this many bytes at a time, or one batch. */
-  private static final int LETTER_READ_BYTES = 64 << 10;
+  private static final int DEAD_LETTER_READ_BYTES = 64 << 10;
 
   /** A consumer takes only a part of a read, and the cache drops what has been read to its end. */
   private static final int REMOTE_READ_BYTES = 1 << 20;
@@ -133,48 +133,48 @@ public record ShareLog(PartitionHandle replica, Time time) {
    * @throws IOException if the records can't be read now, as without their key or before remote
    *     storage has delivered them
    */
-  public DeadLetterBatch letters(DeadLetterWrite parcel, DeadLetterBatch.Format format)
+  public DeadLetterBatch deadLetters(DeadLetterWrite parcel, DeadLetterBatch.Format format)
       throws IOException {
     PartitionView view = replica.view();
-    DeadLetterBatch letters = new DeadLetterBatch(parcel, format, time.milliseconds());
-    letters.addBareUntil(view.log().logStartOffset());
-    while (!letters.isComplete()) {
-      long from = letters.nextOffset();
+    DeadLetterBatch deadLetters = new DeadLetterBatch(parcel, format, time.milliseconds());
+    deadLetters.addBareUntil(view.log().logStartOffset());
+    while (!deadLetters.isComplete()) {
+      long from = deadLetters.nextOffset();
       if (from >= view.log().logEndOffset()) {
-        letters.addBareUntil(Long.MAX_VALUE); // an unclean election has cut them off
+        deadLetters.addBareUntil(Long.MAX_VALUE); // an unclean election has cut them off
       } else if (from >= view.highWatermark()) {
         throw new IOException("this leader doesn't know yet that their records are committed");
       } else {
-        readInto(letters, view, format.copies());
+        readInto(deadLetters, view, format.copies());
       }
     }
-    return letters;
+    return deadLetters;
   }
 
-  private void readInto(DeadLetterBatch letters, PartitionView view, boolean copies)
+  private void readInto(DeadLetterBatch deadLetters, PartitionView view, boolean copies)
       throws IOException {
-    long from = letters.nextOffset();
+    long from = deadLetters.nextOffset();
     PartitionReader reader = new PartitionReader(replica, view, FetchIsolation.READ_UNCOMMITTED);
-    try (ReadRecords records = reader.readBlocking(from, LETTER_READ_BYTES).orThrow()) {
+    try (ReadRecords records = reader.readBlocking(from, DEAD_LETTER_READ_BYTES).orThrow()) {
       if (records.sizeInBytes() == 0) {
-        letters.skipTo(view.highWatermark());
+        deadLetters.skipTo(view.highWatermark());
         return;
       }
       for (RecordBatches all = new RecordBatches().wrap(records.takeBytes());
-          all.next() && !letters.isComplete(); ) {
+          all.next() && !deadLetters.isComplete(); ) {
         RecordBatch batch = all.batch();
         boolean mayBeUncommitted =
-            copies && batch.isTransactional() && batch.nextOffset() > letters.nextOffset();
+            copies && batch.isTransactional() && batch.nextOffset() > deadLetters.nextOffset();
         boolean isAborted = mayBeUncommitted && reader.isAborted(batch);
         if (isAborted || mayBeUncommitted && batch.baseOffset() >= view.lastStableOffset()) {
-          letters.takeUncommitted(batch, records.needsDecryption(), isAborted);
+          deadLetters.takeUncommitted(batch, records.needsDecryption(), isAborted);
         } else {
-          letters.take(batch, records.needsDecryption());
+          deadLetters.take(batch, records.needsDecryption());
         }
       }
-      letters.addBareUntil(from + 1); // in case the bytes are not a valid batch
+      deadLetters.addBareUntil(from + 1); // in case the bytes are not a valid batch
     } catch (DamagedLogException e) {
-      letters.addBareUntil(from + 1);
+      deadLetters.addBareUntil(from + 1);
     }
   }
 }

@@ -11,7 +11,7 @@ import milena.share.state.SharePartitionKey;
 import milena.share.state.ShareStateRecords;
 import milena.share.state.ShareStateRequest;
 import milena.share.state.ShareStateResponse;
-import milena.share.state.ShareStateResponse.Refused;
+import milena.share.state.ShareStateResponse.Rejected;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Time;
@@ -50,8 +50,8 @@ public final class ShareStateCoordinators
   }
 
   @Override
-  public ShareStateResponse refused(Errors error) {
-    return new Refused(error);
+  public ShareStateResponse rejected(Errors error) {
+    return new Rejected(error);
   }
 
   private final class LoadedStates

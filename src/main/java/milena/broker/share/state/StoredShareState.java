@@ -58,7 +58,7 @@ final class StoredShareState
     List<Reply<ShareStateResponse>> replies = List.of(new Reply<>(from, decided.response()));
     ShareStateEvent event = decided.event();
     if (event == null) {
-      return Decision.answer(replies);
+      return Decision.respond(replies);
     }
     StoredRecord stored =
         new StoredRecord(ShareStateRecords.key(key, event), ShareStateRecords.value(event));

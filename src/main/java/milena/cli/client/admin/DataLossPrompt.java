@@ -143,9 +143,9 @@ record DataLossPrompt(Admin admin, Confirmation confirmation) {
         .describeConfigs(topics, new DescribeConfigsOptions().includeSynonyms(true))
         .values()
         .forEach(
-            (topic, answer) -> {
+            (topic, response) -> {
               try {
-                settings.put(topic.name(), await(answer));
+                settings.put(topic.name(), await(response));
               } catch (UnknownTopicOrPartitionException | AuthorizationException e) {
                 // The change fails likewise, or is of a broker whose topics the user may not see.
               }

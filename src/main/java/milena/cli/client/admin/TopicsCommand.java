@@ -139,9 +139,9 @@ public final class TopicsCommand extends ClusterCommandGroup {
 
     @Override
     protected void run() {
-      Map<String, NewTopic> asked = new LinkedHashMap<>();
+      Map<String, NewTopic> requested = new LinkedHashMap<>();
       for (String name : names) {
-        asked.put(
+        requested.put(
             name,
             new NewTopic(name, Optional.ofNullable(partitions), Optional.ofNullable(replicas))
                 .configs(configs));
@@ -149,7 +149,7 @@ public final class TopicsCommand extends ClusterCommandGroup {
       reportEach(
           "Created",
           "created",
-          admin().createTopics(asked.values()).values(),
+          admin().createTopics(requested.values()).values(),
           unlessThere ? Set.of(TopicExistsException.class) : Set.of());
     }
   }

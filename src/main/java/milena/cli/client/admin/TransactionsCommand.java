@@ -252,11 +252,11 @@ public final class TransactionsCommand extends ClusterCommandGroup {
   /** Describes transactional ids, without those that have expired. */
   static Map<String, TransactionDescription> describe(Admin admin, Collection<String> ids) {
     Map<String, TransactionDescription> described = new LinkedHashMap<>();
-    var answers = admin.describeTransactions(ids);
+    var responses = admin.describeTransactions(ids);
     for (String id : ids) {
 
       try {
-        described.put(id, await(answers.description(id)));
+        described.put(id, await(responses.description(id)));
       } catch (TransactionalIdNotFoundException e) {
         // The id is unknown, or has expired since it was listed.
 

@@ -52,12 +52,12 @@ import org.apache.kafka.common.requests.MetadataRequest;
  */
 final class HealthCheck {
   /** The timeout for optional responses. */
-  private static final int PATIENCE_MS = 8_000;
+  private static final int TIMEOUT_MS = 8_000;
 
   private final DirectBrokerClient brokers;
   private final Findings findings;
   private final Node first;
-  private final int patienceMs;
+  private final int timeoutMs;
   private final Set<Integer> down = new HashSet<>();
 
   /** The online replicas of each broker that has described its log directories. */
@@ -75,7 +75,7 @@ final class HealthCheck {
     this.brokers = brokers;
     this.findings = findings;
     this.first = brokers.first();
-    this.patienceMs = Math.min(PATIENCE_MS, brokers.timeoutMs());
+    this.timeoutMs = Math.min(TIMEOUT_MS, brokers.timeoutMs());
   }
 
   /** Returns whether it is worth asking the brokers if consumer groups can work. */
@@ -112,13 +112,13 @@ final class HealthCheck {
         && !seen.contains(Topic.GROUP_METADATA_TOPIC_NAME);
   }
 
-  private <R extends ApiMessage> R ask(AbstractRequest.Builder<?> question) {
-    return ask(first, question, brokers.timeoutMs());
+  private <R extends ApiMessage> R ask(AbstractRequest.Builder<?> request) {
+    return ask(first, request, brokers.timeoutMs());
   }
 
   @SuppressWarnings("unchecked") // The caller knows the response type of its request.
-  private <R extends ApiMessage> R ask(Node broker, AbstractRequest.Builder<?> question, int ms) {
-    return (R) brokers.ask(broker, question, ms).data();
+  private <R extends ApiMessage> R ask(Node broker, AbstractRequest.Builder<?> request, int ms) {
+    return (R) brokers.ask(broker, request, ms).data();
   }
 
   /** Kafka before 4.0 doesn't list fenced brokers, and Kafka before 2.8 lacks this API. */
@@ -157,7 +157,7 @@ final class HealthCheck {
 
   private void quorum() {
     if (!isReported(Kind.NO_MAJORITY, Problem.CLUSTER)) {
-      new QuorumCheck(brokers, first, patienceMs).run(down, findings);
+      new QuorumCheck(brokers, first, timeoutMs).run(down, findings);
     }
   }
 
@@ -171,7 +171,7 @@ final class HealthCheck {
           ask(
               broker,
               new DescribeLogDirsRequest.Builder(new DescribeLogDirsRequestData().setTopics(null)),
-              patienceMs);
+              timeoutMs);
     } catch (KafkaException e) {
       findings.add(
           WARNING,
@@ -215,9 +215,9 @@ final class HealthCheck {
     if (others.isEmpty()) {
       return;
     }
-    MetadataResponseData answer = ask(new MetadataRequest.Builder(others, false));
+    MetadataResponseData response = ask(new MetadataRequest.Builder(others, false));
     long hidden =
-        answer.topics().stream()
+        response.topics().stream()
             .filter(topic -> topic.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code())
             .count();
     if (hidden > 0) {

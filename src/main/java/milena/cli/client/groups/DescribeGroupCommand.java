@@ -55,11 +55,11 @@ final class DescribeGroupCommand extends ClientCommand {
         throw new CommandFailure(
             "GroupId %s is not a consumer group (%s).".formatted(group, described.protocol()));
       }
-      show(described, measured(brokers, described), lostLetters(brokers, described));
+      show(described, measured(brokers, described), lostDeadLetters(brokers, described));
     }
   }
 
-  private long lostLetters(DirectBrokerClient brokers, GroupDescription described) {
+  private long lostDeadLetters(DirectBrokerClient brokers, GroupDescription described) {
     if (!described.listing().isShared()) {
       return 0;
     }
@@ -72,16 +72,16 @@ final class DescribeGroupCommand extends ClientCommand {
   private GroupLag measured(DirectBrokerClient brokers, GroupDescription described)
       throws InterruptedException {
     GroupLag first = lag(brokers, described);
-    Map<TopicPartition, ConsumerStatsRequest> questions = questions(first);
-    Map<TopicPartition, Node> leaders = Topics.leaders(admin(), topics(questions.keySet()));
-    leaders.keySet().retainAll(questions.keySet());
+    Map<TopicPartition, ConsumerStatsRequest> requests = requests(first);
+    Map<TopicPartition, Node> leaders = Topics.leaders(admin(), topics(requests.keySet()));
+    leaders.keySet().retainAll(requests.keySet());
     ClusterOffsets offsets = new ClusterOffsets(brokers.to(leaders.values()), leaders);
-    if (offsets.paces(questions).toCompletableFuture().join().isEmpty()) {
+    if (offsets.paces(requests).toCompletableFuture().join().isEmpty()) {
       return first;
     }
     Thread.sleep(MEASURING_MS);
     GroupLag second = lag(brokers, described);
-    return second.with(offsets.paces(questions(second)).toCompletableFuture().join());
+    return second.with(offsets.paces(requests(second)).toCompletableFuture().join());
   }
 
   /**
@@ -106,11 +106,11 @@ final class DescribeGroupCommand extends ClientCommand {
   }
 
   /** Only partitions with a reader are worth the wait. */
-  private static Map<TopicPartition, ConsumerStatsRequest> questions(GroupLag lag) {
-    return lag.only(each -> lag.reader(each) != null).questions();
+  private static Map<TopicPartition, ConsumerStatsRequest> requests(GroupLag lag) {
+    return lag.only(each -> lag.reader(each) != null).requests();
   }
 
-  private void show(GroupDescription described, GroupLag lag, long lostLetters) {
+  private void show(GroupDescription described, GroupLag lag, long lostDeadLetters) {
     GroupListing listing = lag.group();
     String assignor =
         switch (listing.type()) {
@@ -133,7 +133,7 @@ final class DescribeGroupCommand extends ClientCommand {
                 assignor.isEmpty() ? "none" : assignor,
                 listing.coordinator(),
                 lag.records(),
-                lostLetters == 0 ? "" : ", lost dead letters " + lostLetters),
+                lostDeadLetters == 0 ? "" : ", lost dead letters " + lostDeadLetters),
         partitions,
         Json.object()
             .put("group", group)
@@ -142,7 +142,7 @@ final class DescribeGroupCommand extends ClientCommand {
             .put("coordinator", listing.coordinator())
             .put("members", members)
             .put("lag", lag.records())
-            .put("lost_letters", lostLetters)
+            .put("lost_letters", lostDeadLetters)
             .putPOJO("partitions", partitions)
             .putPOJO("standings", standings));
     if (!json && !standings.isEmpty()) {

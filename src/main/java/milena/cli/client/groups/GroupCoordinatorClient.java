@@ -55,7 +55,7 @@ record GroupCoordinatorClient(DirectBrokerClient brokers, String group) {
                 .thenApply(all -> Optional.ofNullable(all.get(group))));
   }
 
-  private <T> T ask(BiFunction<GroupSurvey, Integer, CompletionStage<Optional<T>>> question) {
+  private <T> T ask(BiFunction<GroupSurvey, Integer, CompletionStage<Optional<T>>> request) {
     var lookup = new CoordinatorLink(brokers.to(List.of()), CoordinatorType.GROUP, group);
     return DirectBrokerClient.await(
         brokers.retried(
@@ -63,7 +63,7 @@ record GroupCoordinatorClient(DirectBrokerClient brokers, String group) {
                 lookup
                     .find()
                     .thenCompose(
-                        coordinator -> question.apply(surveyAt(coordinator), coordinator.id()))
+                        coordinator -> request.apply(surveyAt(coordinator), coordinator.id()))
                     .thenApply(
                         result ->
                             result.orElseThrow(Errors.COORDINATOR_NOT_AVAILABLE::exception))));

@@ -137,7 +137,7 @@ final class RedriveProducer implements AutoCloseable {
     CompletableFuture<Result> result = new CompletableFuture<>();
     producer.send(
         dead.sentBack(original, partitions),
-        (written, failure) -> result.complete(failure == null ? sent : refused(dead, failure)));
+        (written, failure) -> result.complete(failure == null ? sent : rejected(dead, failure)));
     return result;
   }
 
@@ -151,7 +151,7 @@ final class RedriveProducer implements AutoCloseable {
   }
 
   /** A record that its topic doesn't take must not hold up the dead letters behind it. */
-  private Unsent refused(DeadLetter dead, Exception failure) {
+  private Unsent rejected(DeadLetter dead, Exception failure) {
     boolean isFinal =
         failure instanceof RecordTooLargeException
             || failure instanceof InvalidRecordException

@@ -27,7 +27,7 @@ final class SeekingConsumer implements AutoCloseable {
   /** All records from the offset that was last asked for up to the consumer's position. */
   private final Deque<ConsumerRecord<byte[], byte[]>> fetched = new ArrayDeque<>();
 
-  private long askedOffset;
+  private long requestedOffset;
 
   SeekingConsumer(ClusterOptions cluster, IsolationLevel isolation) {
     Properties config = cluster.properties();
@@ -52,13 +52,13 @@ final class SeekingConsumer implements AutoCloseable {
       return null;
     }
     if (!consumer.assignment().equals(Set.of(partition))
-        || offset < askedOffset
+        || offset < requestedOffset
         || offset > consumer.position(partition)) {
       fetched.clear();
       consumer.assign(List.of(partition));
       consumer.seek(partition, offset);
     }
-    askedOffset = offset;
+    requestedOffset = offset;
     while (!fetched.isEmpty() && fetched.peek().offset() < offset) {
       fetched.remove();
     }

@@ -210,11 +210,11 @@ public final class ConsumeCommand extends ClientCommand {
    * @throws CommandFailure when the group doesn't admit this member, or assigns it no partition
    */
   private void requirePartitions(KafkaConsumer<byte[], byte[]> consumer, long sinceNs) {
-    int patience = cluster.timeoutSeconds(JOIN_WITHIN_S);
-    if (!hasJoined && System.nanoTime() - sinceNs > TimeUnit.SECONDS.toNanos(patience)) {
+    int timeout = cluster.timeoutSeconds(JOIN_WITHIN_S);
+    if (!hasJoined && System.nanoTime() - sinceNs > TimeUnit.SECONDS.toNanos(timeout)) {
       throw new CommandFailure(
           "Group %s did not admit this consumer within %d s; see 'milena groups describe %s'."
-              .formatted(group, patience, group));
+              .formatted(group, timeout, group));
     }
     if (hasJoined && !follow && consumer.assignment().isEmpty()) {
       throw new CommandFailure(

@@ -257,8 +257,9 @@ public final class LogCommand extends CommandGroup {
         }
       }
       if (json) {
-        ObjectNode answer = Json.object().put("segments", segments.size()).put("records", records);
-        showJson(answer.put("bytes", bytes).putPOJO("damaged", damaged));
+        ObjectNode response =
+            Json.object().put("segments", segments.size()).put("records", records);
+        showJson(response.put("bytes", bytes).putPOJO("damaged", damaged));
       } else {
         if (!damaged.isEmpty()) {
           damaged.print(out());

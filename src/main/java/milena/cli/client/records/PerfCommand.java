@@ -229,7 +229,7 @@ public final class PerfCommand extends ClusterCommandGroup {
         consumer.assignment().forEach(consumer::position);
         Threads.start("milena-perf-writer", () -> write(producer, payload));
         long nextLine = System.nanoTime() + LINE_EVERY_NS;
-        long patienceEnds = System.nanoTime() + TimeUnit.SECONDS.toNanos(cluster.timeoutSeconds());
+        long timeoutEnds = System.nanoTime() + TimeUnit.SECONDS.toNanos(cluster.timeoutSeconds());
         for (long seen = 0; seen < records; ) {
           ConsumerRecords<byte[], byte[]> polled = consumer.poll(Duration.ofMillis(100));
           long now = System.nanoTime();
@@ -239,8 +239,8 @@ public final class PerfCommand extends ClusterCommandGroup {
           }
           throwFailure();
           if (!polled.isEmpty()) {
-            patienceEnds = now + TimeUnit.SECONDS.toNanos(cluster.timeoutSeconds());
-          } else if (now > patienceEnds) {
+            timeoutEnds = now + TimeUnit.SECONDS.toNanos(cluster.timeoutSeconds());
+          } else if (now > timeoutEnds) {
             throw new CommandFailure(
                 "No record has arrived for " + cluster.timeoutSeconds() + " s.");
           }

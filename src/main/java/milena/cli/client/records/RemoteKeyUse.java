@@ -92,7 +92,7 @@ final class RemoteKeyUse {
       return;
     }
     SegmentStore store = new BucketSegments(objects, () -> cluster);
-    for (String name : objects.list(ObjectName.folder(cluster, partition))) {
+    for (String name : objects.list(ObjectName.directory(cluster, partition))) {
       Optional<StoredSegment> segment = ObjectName.parseSegment(name);
       try {
         if (segment.isPresent()) {

@@ -30,11 +30,11 @@ public final class ClusterChanges {
   public static void settingsReplaced(
       AlterConfigsRequestData request, AlterConfigsResponseData response, Changes to) {
     for (var result : response.responses()) {
-      var asked = request.resources().find(result.resourceType(), result.resourceName());
-      if (asked != null && !request.validateOnly()) {
+      var requested = request.resources().find(result.resourceType(), result.resourceName());
+      if (requested != null && !request.validateOnly()) {
         String settings =
             Changes.list(
-                asked.configs().stream()
+                requested.configs().stream()
                     .map(
                         each ->
                             each.name()
@@ -54,14 +54,14 @@ public final class ClusterChanges {
       IncrementalAlterConfigsResponseData response,
       Changes to) {
     for (var result : response.responses()) {
-      var asked = request.resources().find(result.resourceType(), result.resourceName());
-      if (asked != null && !request.validateOnly()) {
+      var requested = request.resources().find(result.resourceType(), result.resourceName());
+      if (requested != null && !request.validateOnly()) {
         to.add(
             result.errorCode(),
             "changed the settings of %s: %s",
             resource(result.resourceType(), result.resourceName()),
             Changes.list(
-                asked.configs().stream().map(each -> change(result.resourceType(), each))));
+                requested.configs().stream().map(each -> change(result.resourceType(), each))));
       }
     }
   }

@@ -29,15 +29,16 @@ public final class TopicChanges {
   public static void created(
       CreateTopicsRequestData request, CreateTopicsResponseData response, Changes to) {
     for (var topic : response.topics()) {
-      var asked = request.topics().find(topic.name());
-      if (asked != null && !request.validateOnly()) {
+      var requested = request.topics().find(topic.name());
+      if (requested != null && !request.validateOnly()) {
         String size =
             topic.numPartitions() < 1
                 ? ""
                 : " (partitions: %d, replicas: %d)"
                     .formatted(topic.numPartitions(), topic.replicationFactor());
         String settings =
-            Changes.list(asked.configs().stream().map(each -> each.name() + "=" + each.value()));
+            Changes.list(
+                requested.configs().stream().map(each -> each.name() + "=" + each.value()));
         to.add(
             topic.errorCode(),
             "created the topic %s%s%s",
@@ -61,13 +62,13 @@ public final class TopicChanges {
   public static void grown(
       CreatePartitionsRequestData request, CreatePartitionsResponseData response, Changes to) {
     for (var topic : response.results()) {
-      var asked = request.topics().find(topic.name());
-      if (asked != null && !request.validateOnly()) {
+      var requested = request.topics().find(topic.name());
+      if (requested != null && !request.validateOnly()) {
         to.add(
             topic.errorCode(),
             "raised the partitions of the topic %s to %d",
             topic.name(),
-            asked.count());
+            requested.count());
       }
     }
   }

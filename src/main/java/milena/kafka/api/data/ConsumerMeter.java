@@ -18,12 +18,12 @@ final class ConsumerMeter {
   private final RecentRate pauses;
   private final Waits disk;
   private final Waits store;
-  private volatile long askedMs;
+  private volatile long requestedMs;
 
   private long bytesRead;
   private long bytesWritten;
   private long logBytes = NEVER;
-  private long answers;
+  private long responses;
 
   /** The offset after the last record that the client got. */
   private long nextOffset = NEVER;
@@ -33,7 +33,7 @@ final class ConsumerMeter {
   /** The quota of the last response, which asks the client to pause. */
   private RequestQuota quota = RequestQuota.NONE;
 
-  private long answeredMs;
+  private long responseMs;
 
   ConsumerMeter(long nowMs) {
     this.sinceMs = nowMs;
@@ -45,12 +45,12 @@ final class ConsumerMeter {
     this.store = new Waits(nowMs);
   }
 
-  long askedMs() {
-    return askedMs;
+  long requestedMs() {
+    return requestedMs;
   }
 
-  void asked(long nowMs) {
-    askedMs = nowMs;
+  void requested(long nowMs) {
+    requestedMs = nowMs;
   }
 
   /** Notes that the consumer waits for its next records to be loaded. */
@@ -65,21 +65,21 @@ final class ConsumerMeter {
    * @param next the offset after them
    * @param by tells how long the client must pause after it
    */
-  synchronized void answered(long bytes, long next, RequestQuota by, long nowMs) {
+  synchronized void responded(long bytes, long next, RequestQuota by, long nowMs) {
     pausedMs += pausedSince(nowMs);
     disk.end(nowMs);
     store.end(nowMs);
     quota = by;
-    answeredMs = nowMs;
+    responseMs = nowMs;
     bytesRead += bytes;
     if (bytes > 0) {
-      answers++;
+      responses++;
       nextOffset = next;
     }
   }
 
   private long pausedSince(long nowMs) {
-    return Math.min(quota.pauseMs(), nowMs - answeredMs);
+    return Math.min(quota.pauseMs(), nowMs - responseMs);
   }
 
   /** The share of the records between two offsets that the client has got already, in percent. */
@@ -103,7 +103,7 @@ final class ConsumerMeter {
         nowMs - sinceMs,
         (long) reads.perSecond(bytesRead, nowMs),
         (long) writes.perSecond(bytesWritten, nowMs),
-        roundMs(fetches.perSecond(answers, nowMs)),
+        roundMs(fetches.perSecond(responses, nowMs)),
         percent(pauses.perSecond(pausedMs + pausedSince(nowMs), nowMs)),
         disk.percentOfTime(nowMs),
         inHandPercent,

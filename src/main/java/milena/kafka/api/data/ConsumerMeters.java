@@ -19,7 +19,7 @@ public final class ConsumerMeters {
   static final int NAMES_MAX = 1_000;
 
   /** A consumer is measured for this long after the last request for its statistics. */
-  static final long UNASKED_MS = 30_000;
+  static final long UNREQUESTED_MS = 30_000;
 
   /**
    * A consumer of a partition. Groups may use the same client id, and applications the same
@@ -28,23 +28,23 @@ public final class ConsumerMeters {
   record Reader(TopicIdPartition partition, String clientId, String host) {}
 
   private final Map<Reader, ConsumerMeter> meters = new ConcurrentHashMap<>();
-  private volatile long lastAskedMs;
+  private volatile long lastRequestedMs;
 
   /** Starts or continues measuring a consumer; null at a limit. */
   ConsumerMeter ask(Reader reader, long nowMs) {
     if (reader.clientId().length() + reader.host().length() > NAMES_MAX) {
       return null;
     }
-    lastAskedMs = nowMs;
+    lastRequestedMs = nowMs;
     ConsumerMeter meter = meters.get(reader);
     if (meter == null) {
-      meters.values().removeIf(each -> nowMs - each.askedMs() > UNASKED_MS);
+      meters.values().removeIf(each -> nowMs - each.requestedMs() > UNREQUESTED_MS);
       if (meters.size() >= MAX) {
         return null;
       }
       meter = meters.computeIfAbsent(reader, any -> new ConsumerMeter(nowMs));
     }
-    meter.asked(nowMs);
+    meter.requested(nowMs);
     return meter;
   }
 
@@ -62,11 +62,11 @@ public final class ConsumerMeters {
    * @param bytes that it is sent; 0 if its quota holds them back
    * @param next the offset after them
    */
-  void answered(
+  void responded(
       TopicIdPartition partition, RequestContext client, long bytes, long next, long nowMs) {
     ConsumerMeter meter = find(partition, client, nowMs);
     if (meter != null) {
-      meter.answered(bytes, next, client.quota(), nowMs);
+      meter.responded(bytes, next, client.quota(), nowMs);
     }
   }
 
@@ -78,7 +78,7 @@ public final class ConsumerMeters {
     if (isIdle()) {
       return null;
     }
-    if (nowMs - lastAskedMs > UNASKED_MS) {
+    if (nowMs - lastRequestedMs > UNREQUESTED_MS) {
       meters.clear();
       return null;
     }

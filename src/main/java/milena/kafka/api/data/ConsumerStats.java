@@ -43,8 +43,8 @@ public record ConsumerStats(
   }
 
   /** Reads the statistics from a response; empty if the leader doesn't support them. */
-  public static Optional<ConsumerStats> in(ListOffsetsPartitionResponse answer) {
-    long[] sent = TaggedField.CONSUMER_STATS.getLongs(answer);
+  public static Optional<ConsumerStats> in(ListOffsetsPartitionResponse response) {
+    long[] sent = TaggedField.CONSUMER_STATS.getLongs(response);
     if (sent.length < FIELDS_MIN) {
       return Optional.empty();
     }
@@ -56,9 +56,9 @@ public record ConsumerStats(
   }
 
   /** Adds the statistics to a partition's response. */
-  public void addTo(ListOffsetsPartitionResponse answer) {
+  public void addTo(ListOffsetsPartitionResponse response) {
     TaggedField.CONSUMER_STATS.putLongs(
-        answer,
+        response,
         leader,
         recordMs,
         measuredMs,

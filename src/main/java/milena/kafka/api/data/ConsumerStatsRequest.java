@@ -47,7 +47,7 @@ public record ConsumerStatsRequest(long position, String clientId, String host) 
   }
 
   /** Finds the record, which may read the disk, and begins to measure the consumer. */
-  ConsumerStats answer(PartitionReader reader, ConsumerMeters readers) {
+  ConsumerStats respond(PartitionReader reader, ConsumerMeters readers) {
     PartitionView view = reader.view();
     long nowMs = FetchPass.nowMs();
     ConsumerMeter meter =

@@ -49,23 +49,23 @@ record DeleteRecordsHandler(LocalPartitions partitions)
       Keyed.add(response.topics(), result);
       TopicImage topicImage = image.topic(topic.name());
       for (DeleteRecordsPartition wanted : topic.partitions()) {
-        DeleteRecordsPartitionResult answer =
+        DeleteRecordsPartitionResult reply =
             new DeleteRecordsPartitionResult()
                 .setPartitionIndex(wanted.partitionIndex())
                 .setLowWatermark(NO_LOW_WATERMARK);
-        Keyed.add(result.partitions(), answer);
+        Keyed.add(result.partitions(), reply);
         PartitionHandle handle = partitions.find(topicImage, wanted.partitionIndex());
         if (Topic.isInternal(topic.name())) {
-          answer.setErrorCode(Errors.INVALID_TOPIC_EXCEPTION.code());
+          reply.setErrorCode(Errors.INVALID_TOPIC_EXCEPTION.code());
         } else if (handle == null) {
-          answer.setErrorCode(
+          reply.setErrorCode(
               LocalPartitions.whyMissing(topicImage, Uuid.ZERO_UUID, wanted.partitionIndex())
                   .code());
         } else {
           deletions.add(
               RemoteGaps.skipped(wanted)
-                  .<CompletableFuture<?>>map(gap -> skip(handle, gap, timeout, answer))
-                  .orElseGet(() -> delete(handle, wanted.offset(), timeout, answer)));
+                  .<CompletableFuture<?>>map(gap -> skip(handle, gap, timeout, reply))
+                  .orElseGet(() -> delete(handle, wanted.offset(), timeout, reply)));
         }
       }
     }
@@ -77,20 +77,20 @@ record DeleteRecordsHandler(LocalPartitions partitions)
       PartitionHandle handle,
       OffsetRange gap,
       Duration timeout,
-      DeleteRecordsPartitionResult answer) {
+      DeleteRecordsPartitionResult response) {
     CompletableFuture<Errors> skipped = new CompletableFuture<>();
-    RemoteGaps.confirmSkip(gap, answer);
+    RemoteGaps.confirmSkip(gap, response);
     handle.replica().tell(new PartitionReplica.SkipGap(gap, skipped));
     return skipped
         .completeOnTimeout(Errors.REQUEST_TIMED_OUT, timeout.toMillis(), TimeUnit.MILLISECONDS)
-        .thenApply(error -> answer.setErrorCode(error.code()));
+        .thenApply(error -> response.setErrorCode(error.code()));
   }
 
   private CompletableFuture<?> delete(
       PartitionHandle handle,
       long beforeOffset,
       Duration timeout,
-      DeleteRecordsPartitionResult answer) {
+      DeleteRecordsPartitionResult response) {
     long deadlineNanos = System.nanoTime() + timeout.toNanos();
     CompletableFuture<RecordsDeleted> deleted = new CompletableFuture<>();
     handle
@@ -101,7 +101,9 @@ record DeleteRecordsHandler(LocalPartitions partitions)
         .handle(
             (reply, failure) ->
                 failure != null
-                    ? answer.setErrorCode(Errors.REQUEST_TIMED_OUT.code())
-                    : answer.setErrorCode(reply.errorCode()).setLowWatermark(reply.lowWatermark()));
+                    ? response.setErrorCode(Errors.REQUEST_TIMED_OUT.code())
+                    : response
+                        .setErrorCode(reply.errorCode())
+                        .setLowWatermark(reply.lowWatermark()));
   }
 }

@@ -41,7 +41,7 @@ final class FetchCall extends CompletableFuture<FetchResult> implements ReadAhea
   private boolean isHoldOver;
   private volatile boolean delayed;
   private boolean due; // respond with whatever there is
-  private boolean answering; // another thread completes the response
+  private boolean responding; // another thread completes the response
 
   /** A call whose response lists all positions. */
   static FetchCall full(FetchParams params, FetchSession session, List<FetchPosition> positions) {
@@ -71,7 +71,7 @@ final class FetchCall extends CompletableFuture<FetchResult> implements ReadAhea
     watchAll();
     // Reads again: the watches missed what was published before they were set.
     if (!attempt(false) && !delayed && !due) {
-      timeout = answerIn(waitNanos);
+      timeout = responseIn(waitNanos);
     }
     return this;
   }
@@ -89,14 +89,14 @@ final class FetchCall extends CompletableFuture<FetchResult> implements ReadAhea
    * @return whether the call is done
    */
   private boolean attempt(boolean now) {
-    if (isDone() || answering) {
+    if (isDone() || responding) {
       return true;
     }
     due |= now;
     FetchPass pass = new FetchPass(params, positions == null, !isHoldOver, this);
-    FetchResult answer;
+    FetchResult response;
     try {
-      answer =
+      response =
           session == null
               ? pass.read(positions, due)
               : session.read(pass, positions, sessionEpoch, due);
@@ -105,10 +105,10 @@ final class FetchCall extends CompletableFuture<FetchResult> implements ReadAhea
       completeExceptionally(e);
       return true;
     }
-    if (answer == null) {
+    if (response == null) {
       if (pass.mayBeDelayed() && !delayed) {
         delayed = true;
-        delay = answerIn(DELAY_NANOS);
+        delay = responseIn(DELAY_NANOS);
       }
       if (hold == null && pass.heldBy() != null) {
         holdFor(pass.heldBy());
@@ -116,31 +116,31 @@ final class FetchCall extends CompletableFuture<FetchResult> implements ReadAhea
       return false;
     }
     stopWaiting();
-    answering = answer.hasMoved();
-    if (answering) {
-      sendWithHistories(answer);
+    responding = response.hasMoved();
+    if (responding) {
+      sendWithHistories(response);
     } else {
-      send(answer);
+      send(response);
     }
     return true;
   }
 
-  private void sendWithHistories(FetchResult answer) {
+  private void sendWithHistories(FetchResult response) {
     params
         .readAhead()
-        .onDisk(() -> answer.moved().addHistories(params))
+        .onDisk(() -> response.moved().addHistories(params))
         .whenComplete(
             (added, failure) -> {
               if (failure != null) {
                 completeExceptionally(failure);
               }
-              send(answer);
+              send(response);
             });
   }
 
-  private void send(FetchResult answer) {
-    if (!complete(answer)) {
-      answer.close();
+  private void send(FetchResult response) {
+    if (!complete(response)) {
+      response.close();
     }
   }
 
@@ -184,7 +184,7 @@ final class FetchCall extends CompletableFuture<FetchResult> implements ReadAhea
     hold = cancelled(hold);
   }
 
-  private Future<?> answerIn(long nanos) {
+  private Future<?> responseIn(long nanos) {
     return schedule(() -> attempt(true), nanos);
   }
 

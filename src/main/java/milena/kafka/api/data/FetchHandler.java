@@ -106,14 +106,14 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
     boolean full =
         request.sessionEpoch() == FetchMetadata.INITIAL_EPOCH
             || request.sessionEpoch() == FetchMetadata.FINAL_EPOCH;
-    CompletionStage<FetchResult> answer =
+    CompletionStage<FetchResult> response =
         full ? full(params, request) : incremental(params, request, brokerEpoch);
     if (replicaId >= 0) {
       // After the read: a follower that gets no error reports its position only once, and a replica
       // may begin to lead at any moment.
       reportProgress(params, FetchSession.positions(request), brokerEpoch);
     }
-    return answer;
+    return response;
   }
 
   private FetchClient client(RequestContext context, FetchRequestData request, int replicaId) {
@@ -177,8 +177,8 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
     if (session != null && params.context().quota().limit(QuotaType.CONSUMER_BYTES).isPresent()) {
       int id = session.id;
       call.thenAccept(
-          answer -> {
-            if (answer.responses().isEmpty()) {
+          response -> {
+            if (response.responses().isEmpty()) {
               sessions.remove(id); // held back by a quota: the client starts a new session
             }
           });

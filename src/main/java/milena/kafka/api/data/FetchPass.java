@@ -58,7 +58,7 @@ final class FetchPass {
   private final boolean changesOnly;
   private final boolean awaitsStore;
   private final List<Exhausted> exhausted = new ArrayList<>();
-  private final FetchResult answer = new FetchResult();
+  private final FetchResult response = new FetchResult();
   private final List<Listed> served = new ArrayList<>();
   private final List<Listed> listed = new ArrayList<>();
   private PartitionReader reader; // of the current partition; null if it isn't here
@@ -113,7 +113,7 @@ final class FetchPass {
       takeRecords();
       rememberSent();
       records.sent();
-      return answer;
+      return response;
     }
     discard();
     return null;
@@ -146,7 +146,7 @@ final class FetchPass {
 
   private void discard() {
     served.forEach(each -> each.records.close());
-    answer.close();
+    response.close();
   }
 
   /** Returns an empty response, since the client has exceeded its quota. */
@@ -161,7 +161,7 @@ final class FetchPass {
   private void meter(Listed partition, int sentBytes, long nextOffset) {
     ConsumerMeters meters = params.partitions().readers();
     if (!meters.isIdle()) {
-      meters.answered(
+      meters.responded(
           partition.reader.replica().id(), params.context(), sentBytes, nextOffset, nowMs());
     }
   }
@@ -362,7 +362,7 @@ final class FetchPass {
     if (moved && params.context().apiVersion() >= LEADER_HINTS_SINCE_VERSION) {
       hint(position, data);
     } else if (error == Errors.OFFSET_MOVED_TO_TIERED_STORAGE) {
-      answer.moved().add(params.client().followerId(), position, reader, data);
+      response.moved().add(params.client().followerId(), position, reader, data);
     } else if (error == Errors.OFFSET_OUT_OF_RANGE && params.client().isFollower()) {
       // The follower restarts its log there, without a ListOffsets.
       data.setHighWatermark(reader.view().highWatermark())
@@ -399,9 +399,9 @@ final class FetchPass {
     data.currentLeader().setLeaderId(hint.leaderId()).setLeaderEpoch(hint.leaderEpoch());
     if (params.context().apiVersion() >= 16
         && hint.endpoint().isPresent()
-        && answer.nodeEndpoints().find(hint.leaderId()) == null) {
+        && response.nodeEndpoints().find(hint.leaderId()) == null) {
       Keyed.add(
-          answer.nodeEndpoints(),
+          response.nodeEndpoints(),
           new NodeEndpoint()
               .setNodeId(hint.leaderId())
               .setHost(hint.endpoint().get().host())
@@ -416,7 +416,7 @@ final class FetchPass {
         || !topicResponse.topicId().equals(key.topicId())
         || !topicResponse.topic().equals(key.topic())) {
       topicResponse = new FetchableTopicResponse().setTopic(key.topic()).setTopicId(key.topicId());
-      answer.responses().add(topicResponse);
+      response.responses().add(topicResponse);
     }
     topicResponse.partitions().add(data);
     Listed partition = new Listed(position, reader, found, data);
@@ -446,8 +446,8 @@ final class FetchPass {
     }
   }
 
-  private void count(PartitionHandle answered, int bytes) {
-    ReplicaCounter counter = answered.counter();
+  private void count(PartitionHandle responded, int bytes) {
+    ReplicaCounter counter = responded.counter();
     counter.one(ReplicaCount.FETCHED);
     if (bytes == 0) {
       return;
@@ -457,7 +457,7 @@ final class FetchPass {
       return;
     }
     counter.add(ReplicaCount.REPLICATION_BYTES_OUT, bytes);
-    PartitionImage partition = params.partitions().image().partition(answered.id());
+    PartitionImage partition = params.partitions().image().partition(responded.id());
     if (partition != null
         && partition.reassignment().adding().contains(params.client().followerId())) {
       counter.add(ReplicaCount.REASSIGNMENT_BYTES_OUT, bytes);

@@ -11,9 +11,9 @@ public final class FetchResult extends FetchResponseData implements RecordsRespo
   private MovedPartitions moved;
 
   static FetchResult failed(Errors error, int sessionId) {
-    FetchResult answer = new FetchResult();
-    answer.setErrorCode(error.code()).setSessionId(sessionId);
-    return answer;
+    FetchResult response = new FetchResult();
+    response.setErrorCode(error.code()).setSessionId(sessionId);
+    return response;
   }
 
   boolean hasMoved() {

@@ -152,22 +152,22 @@ final class FetchSession {
     if (epoch != FetchMetadata.nextEpoch(requestEpoch)) {
       return FetchResult.failed(Errors.INVALID_FETCH_SESSION_EPOCH, id);
     }
-    FetchResult answer = first == null ? readActive(pass, now) : pass.read(first, now);
-    if (answer != null) {
-      answer.setSessionId(id);
+    FetchResult response = first == null ? readActive(pass, now) : pass.read(first, now);
+    if (response != null) {
+      response.setSessionId(id);
     }
-    return answer;
+    return response;
   }
 
   private FetchResult readActive(FetchPass pass, boolean now) {
     activateChanged();
     pass.skip(positions.size() - active.size());
-    FetchResult answer = pass.read(active, now);
-    if (answer != null) {
+    FetchResult response = pass.read(active, now);
+    if (response != null) {
       moveToEnd(pass.served());
       pass.exhausted().forEach(this::deactivate);
     }
-    return answer;
+    return response;
   }
 
   private void activateChanged() {

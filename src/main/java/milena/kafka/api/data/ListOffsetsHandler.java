@@ -50,14 +50,14 @@ public record ListOffsetsHandler(LocalPartitions partitions, Executor blocking)
       response.topics().add(topicResponse);
       TopicImage topicImage = image.topic(topic.name());
       for (ListOffsetsPartition wanted : topic.partitions()) {
-        ListOffsetsPartitionResponse answer =
+        ListOffsetsPartitionResponse reply =
             new ListOffsetsPartitionResponse().setPartitionIndex(wanted.partitionIndex());
-        topicResponse.partitions().add(answer);
+        topicResponse.partitions().add(reply);
         Errors error =
             repeated.contains(new TopicPartition(topic.name(), wanted.partitionIndex()))
                 ? Errors.INVALID_REQUEST
-                : answer(context, request, topicImage, wanted, answer, lookups);
-        answer.setErrorCode(error.code());
+                : respond(context, request, topicImage, wanted, reply, lookups);
+        reply.setErrorCode(error.code());
       }
     }
     if (lookups.isEmpty()) {
@@ -80,12 +80,12 @@ public record ListOffsetsHandler(LocalPartitions partitions, Executor blocking)
     return Duplicates.in(all, partition -> partition);
   }
 
-  private Errors answer(
+  private Errors respond(
       RequestContext context,
       ListOffsetsRequestData request,
       TopicImage topic,
       ListOffsetsPartition wanted,
-      ListOffsetsPartitionResponse answer,
+      ListOffsetsPartitionResponse response,
       List<Supplier<CompletableFuture<Void>>> lookups) {
     if (context.apiVersion() < versionOf(wanted.timestamp())) {
       return Errors.UNSUPPORTED_VERSION;
@@ -105,17 +105,16 @@ public record ListOffsetsHandler(LocalPartitions partitions, Executor blocking)
             wanted.timestamp(),
             endError(context, request, view),
             context.apiVersion() >= 4,
-            answer);
+            response);
     if (!lookup.fromView()) {
       lookups.add(() -> lookup.run(request.timeoutMs(), blocking));
     }
-    ConsumerStatsRequest.in(wanted)
-        .ifPresent(question -> lookups.add(() -> answer(question, lookup)));
-    return Errors.forCode(answer.errorCode());
+    ConsumerStatsRequest.in(wanted).ifPresent(query -> lookups.add(() -> respond(query, lookup)));
+    return Errors.forCode(response.errorCode());
   }
 
-  private CompletableFuture<Void> answer(ConsumerStatsRequest question, OffsetLookup lookup) {
-    question.answer(lookup.reader(), partitions.readers()).addTo(lookup.answer());
+  private CompletableFuture<Void> respond(ConsumerStatsRequest request, OffsetLookup lookup) {
+    request.respond(lookup.reader(), partitions.readers()).addTo(lookup.response());
     return CompletableFuture.completedFuture(null);
   }
 

@@ -33,18 +33,18 @@ public record OffsetForLeaderEpochHandler(LocalPartitions partitions)
       Keyed.add(response.topics(), result);
       TopicImage topicImage = image.topic(topic.topic());
       for (OffsetForLeaderPartition wanted : topic.partitions()) {
-        result.partitions().add(answer(topicImage, wanted, request.replicaId() >= 0));
+        result.partitions().add(respond(topicImage, wanted, request.replicaId() >= 0));
       }
     }
     return CompletableFuture.completedFuture(response);
   }
 
-  private EpochEndOffset answer(
+  private EpochEndOffset respond(
       TopicImage topic, OffsetForLeaderPartition wanted, boolean isFollower) {
-    EpochEndOffset answer = new EpochEndOffset().setPartition(wanted.partition());
+    EpochEndOffset response = new EpochEndOffset().setPartition(wanted.partition());
     PartitionHandle handle = partitions.find(topic, wanted.partition());
     if (handle == null) {
-      return answer.setErrorCode(
+      return response.setErrorCode(
           LocalPartitions.whyMissing(topic, Uuid.ZERO_UUID, wanted.partition()).code());
     }
     PartitionView view = handle.view();
@@ -58,12 +58,12 @@ public record OffsetForLeaderEpochHandler(LocalPartitions partitions)
       error = Errors.NOT_LEADER_OR_FOLLOWER; // a lost tail would look like a truncation
     }
     if (error != Errors.NONE) {
-      return answer.setErrorCode(error.code());
+      return response.setErrorCode(error.code());
     }
     OffsetAndEpoch end =
         isFollower
             ? view.log().endOffsetForEpoch(wanted.leaderEpoch())
             : view.consumerEpochEnd(wanted.leaderEpoch());
-    return answer.setLeaderEpoch(end.leaderEpoch()).setEndOffset(end.offset());
+    return response.setLeaderEpoch(end.leaderEpoch()).setEndOffset(end.offset());
   }
 }

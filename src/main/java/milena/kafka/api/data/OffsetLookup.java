@@ -31,7 +31,7 @@ record OffsetLookup(
     long timestamp,
     Errors endError,
     boolean hasEpoch,
-    ListOffsetsPartitionResponse answer) {
+    ListOffsetsPartitionResponse response) {
   private static final long NONE = -1;
 
   /** Responds from the view; false if {@link #run} has to read the log. */
@@ -39,21 +39,21 @@ record OffsetLookup(
     PartitionView view = reader.view();
     if (timestamp == ListOffsetsRequest.LATEST_TIMESTAMP) {
       if (endError == Errors.NONE) {
-        answer(NONE, reader.end(), view.leaderEpoch());
+        respond(NONE, reader.end(), view.leaderEpoch());
       } else {
-        answer.setErrorCode(endError.code());
+        response.setErrorCode(endError.code());
       }
     } else if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP) {
-      answer(view.log().logStartOffset());
+      respond(view.log().logStartOffset());
     } else if (timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
-      answer(view.log().localStartOffset());
+      respond(view.log().localStartOffset());
     } else if (timestamp == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP) {
       long tieredEnd = view.stored().tieredEnd();
-      answer(tieredEnd > view.log().logStartOffset() ? tieredEnd - 1 : NONE);
-      RemoteGaps.describe(view.stored(), view.log().logStartOffset(), answer);
+      respond(tieredEnd > view.log().logStartOffset() ? tieredEnd - 1 : NONE);
+      RemoteGaps.describe(view.stored(), view.log().logStartOffset(), response);
     } else if (timestamp == ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP) {
       long pending = Math.max(view.stored().tieredEnd(), view.log().logStartOffset());
-      answer(view.stored().isListed() ? pending : NONE);
+      respond(view.stored().isListed() ? pending : NONE);
     } else {
       return false;
     }
@@ -80,11 +80,11 @@ record OffsetLookup(
 
   private Void searched(Optional<TimestampAndOffset> found, Throwable failure) {
     if (failure != null) {
-      answer.setErrorCode(errorOf(failure).code());
+      response.setErrorCode(errorOf(failure).code());
     } else if (found.isPresent() && found.get().offset() < reader.end()) {
-      answer(found.get().timestampMs(), found.get().offset(), found.get().leaderEpoch());
+      respond(found.get().timestampMs(), found.get().offset(), found.get().leaderEpoch());
     } else {
-      answer.setErrorCode(endError.code());
+      response.setErrorCode(endError.code());
     }
     return null;
   }
@@ -106,14 +106,14 @@ record OffsetLookup(
     throw new CompletionException(failure);
   }
 
-  private void answer(long offset) {
-    answer(NONE, offset, offset == NONE ? -1 : reader.view().log().epochOfOffset(offset));
+  private void respond(long offset) {
+    respond(NONE, offset, offset == NONE ? -1 : reader.view().log().epochOfOffset(offset));
   }
 
-  private void answer(long timestampMs, long offset, int leaderEpoch) {
-    answer.setTimestamp(timestampMs).setOffset(offset);
+  private void respond(long timestampMs, long offset, int leaderEpoch) {
+    response.setTimestamp(timestampMs).setOffset(offset);
     if (hasEpoch) {
-      answer.setLeaderEpoch(leaderEpoch);
+      response.setLeaderEpoch(leaderEpoch);
     }
   }
 }

@@ -71,7 +71,7 @@ public final class OpeningReplicas {
           () -> {
             if (one.settled.compareAndSet(false, true)) {
               drop(id, one);
-              append.refuse(Errors.NOT_LEADER_OR_FOLLOWER);
+              append.reject(Errors.NOT_LEADER_OR_FOLLOWER);
             }
           },
           Math.min(append.deadlineNanos() - System.nanoTime(), OPENING_MAX_NANOS),

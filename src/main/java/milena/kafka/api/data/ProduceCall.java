@@ -61,11 +61,11 @@ final class ProduceCall extends CompletableFuture<ProduceResponseData> {
 
   /** Adds a partition to the response, which then waits for it. */
   Part part(TopicProduceResponse topic, int partition) {
-    PartitionProduceResponse answer =
+    PartitionProduceResponse response =
         new PartitionProduceResponse().setIndex(partition).setBaseOffset(-1);
-    topic.partitionResponses().add(answer);
+    topic.partitionResponses().add(response);
     missing.incrementAndGet();
-    return new Part(answer);
+    return new Part(response);
   }
 
   /** No further part follows. The call completes with the response, or with null for acks=0. */
@@ -111,14 +111,14 @@ final class ProduceCall extends CompletableFuture<ProduceResponseData> {
 
   /** One partition's part of the response. */
   final class Part implements AppendListener {
-    private final PartitionProduceResponse answer;
+    private final PartitionProduceResponse reply;
 
-    private Part(PartitionProduceResponse answer) {
-      this.answer = answer;
+    private Part(PartitionProduceResponse response) {
+      this.reply = response;
     }
 
-    void refused(Errors error) {
-      answer.setErrorCode(error.code());
+    void rejected(Errors error) {
+      reply.setErrorCode(error.code());
       oneDone(error);
     }
 
@@ -129,14 +129,14 @@ final class ProduceCall extends CompletableFuture<ProduceResponseData> {
 
     @Override
     public void completed(AppendResult result) {
-      answer
+      reply
           .setErrorCode(result.error().code())
           .setErrorMessage(result.message())
           .setBaseOffset(result.baseOffset())
           .setLogAppendTimeMs(result.logAppendTimeMs())
           .setLogStartOffset(result.logStartOffset());
       for (InvalidRecord error : result.recordErrors()) {
-        answer
+        reply
             .recordErrors()
             .add(
                 new BatchIndexAndErrorMessage()

@@ -67,7 +67,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
       RequestContext context, ProduceRequestData request) {
     TransactionalAppends transaction =
         TransactionalAppends.of(context, request, verifier, transactions);
-    Errors refusal = transaction == null ? Errors.NONE : transaction.refusal();
+    Errors rejection = transaction == null ? Errors.NONE : transaction.rejection();
     ClusterImage image = partitions.image();
     ProduceCall call = new ProduceCall(context, request.acks(), image);
     long deadlineNanos =
@@ -82,11 +82,11 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         ByteBuffer records = buffer(partition);
         PartitionHandle handle = partitions.find(topic, index);
         Errors error =
-            refusal != Errors.NONE
-                ? refusal
+            rejection != Errors.NONE
+                ? rejection
                 : check(context, request.acks(), data, topic, index, handle, records);
         if (error != Errors.NONE) {
-          part.refused(error);
+          part.rejected(error);
           continue;
         }
         context.body().retain();

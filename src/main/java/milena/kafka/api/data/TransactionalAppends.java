@@ -106,7 +106,7 @@ final class TransactionalAppends {
   }
 
   /** Why the whole request is rejected; NONE if it isn't. */
-  Errors refusal() {
+  Errors rejection() {
     if (transactionalId == null) {
       return Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
     }
@@ -121,7 +121,7 @@ final class TransactionalAppends {
     if (handle != null && handle.view().leading()) {
       waiting.add(new Waiting(handle, partition, append, replica));
     } else {
-      append.refuse(Errors.NOT_LEADER_OR_FOLLOWER);
+      append.reject(Errors.NOT_LEADER_OR_FOLLOWER);
     }
   }
 
@@ -130,7 +130,7 @@ final class TransactionalAppends {
     long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(settings.retryMaxMs());
     if (!verify(0, deadlineNanos)) {
       // Later batches must not overtake these.
-      context.body().answerFirst();
+      context.body().respondToFirst();
     }
   }
 
@@ -169,7 +169,7 @@ final class TransactionalAppends {
                 CompletableFuture.delayedExecutor(nextMs, TimeUnit.MILLISECONDS, Runnable::run)
                     .execute(() -> verify(nextMs, deadlineNanos));
               } else {
-                waiting.forEach(each -> answered(each, guards, errors));
+                waiting.forEach(each -> responded(each, guards, errors));
               }
             });
     return false;
@@ -183,7 +183,7 @@ final class TransactionalAppends {
         .guard(producer.producerId(), producer.producerEpoch(), batch.baseSequence(), adds);
   }
 
-  private void answered(
+  private void responded(
       Waiting one,
       Map<TopicPartition, VerificationGuard> guards,
       Map<TopicPartition, Errors> errors) {
@@ -191,7 +191,7 @@ final class TransactionalAppends {
     if (error == Errors.NONE) {
       one.send(new AppendOrigin.Client(guards.get(one.partition())));
     } else {
-      one.append().refuse(toProducer(error));
+      one.append().reject(toProducer(error));
     }
   }
 

@@ -12,10 +12,10 @@ import milena.group.consumer.ConsumerResponse;
 import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupType;
 import milena.group.modern.ModernDescription.DescribedMember;
-import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.AuthorizedOperations;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.Responses;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
@@ -40,7 +40,7 @@ record ConsumerGroupDescribeHandler(
       RequestContext context, ConsumerGroupDescribeRequestData request) {
     protocols.requireConsumerGroups();
     int operations = AuthorizedOperations.ofGroup(request.includeAuthorizedOperations());
-    return Answers.inTurns(
+    return Responses.inTurns(
             request.groupIds().stream().map(groupId -> describe(groupId, operations)))
         .thenApply(all -> new ConsumerGroupDescribeResponseData().setGroups(all));
   }
@@ -50,7 +50,7 @@ record ConsumerGroupDescribeHandler(
         groupId,
         new Describe(GroupType.CONSUMER),
         ConsumerResponse.Described.class,
-        described -> answer(groupId, described).setAuthorizedOperations(operations),
+        described -> respond(groupId, described).setAuthorizedOperations(operations),
         error ->
             new DescribedGroup()
                 .setGroupId(groupId)
@@ -61,7 +61,7 @@ record ConsumerGroupDescribeHandler(
                         : error.message()));
   }
 
-  private DescribedGroup answer(String groupId, ConsumerResponse.Described group) {
+  private DescribedGroup respond(String groupId, ConsumerResponse.Described group) {
     ClusterImage image = images.current();
     return new DescribedGroup()
         .setGroupId(groupId)

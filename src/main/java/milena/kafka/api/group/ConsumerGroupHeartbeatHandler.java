@@ -36,11 +36,11 @@ record ConsumerGroupHeartbeatHandler(
       protocols.requireConsumerGroups();
       check(request, context.apiVersion());
     } catch (ApiException e) {
-      return refused(Errors.forException(e), e.getMessage());
+      return rejected(Errors.forException(e), e.getMessage());
     }
     String assignor = request.serverAssignor();
     if (assignor != null && !groups.consumerAssignors().has(assignor)) {
-      return refused(
+      return rejected(
           Errors.UNSUPPORTED_ASSIGNOR,
           "There is no assignor "
               + assignor
@@ -58,7 +58,7 @@ record ConsumerGroupHeartbeatHandler(
             fault ->
                 fault == null
                     ? ask(context, request)
-                    : refused(
+                    : rejected(
                         Errors.INVALID_REGULAR_EXPRESSION,
                         "SubscribedTopicRegex is not valid: " + fault));
   }
@@ -69,8 +69,8 @@ record ConsumerGroupHeartbeatHandler(
         request.groupId(),
         heartbeat(context, request),
         ConsumerResponse.Heartbeat.class,
-        answer -> answered(context, request.groupId(), answer),
-        refusal -> failed(refusal.error(), refusal.why()));
+        response -> responded(context, request.groupId(), response),
+        rejection -> failed(rejection.error(), rejection.why()));
   }
 
   private static void check(ConsumerGroupHeartbeatRequestData request, short version) {
@@ -128,16 +128,16 @@ record ConsumerGroupHeartbeatHandler(
         owned);
   }
 
-  private ConsumerGroupHeartbeatResponseData answered(
-      RequestContext context, String groupId, ConsumerResponse.Heartbeat answer) {
-    if (!answer.unmatched().isEmpty()) {
-      patterns.match(context, groupId, answer.unmatched());
+  private ConsumerGroupHeartbeatResponseData responded(
+      RequestContext context, String groupId, ConsumerResponse.Heartbeat response) {
+    if (!response.unmatched().isEmpty()) {
+      patterns.match(context, groupId, response.unmatched());
     }
     return new ConsumerGroupHeartbeatResponseData()
-        .setMemberId(answer.memberId())
-        .setMemberEpoch(answer.epoch())
-        .setHeartbeatIntervalMs(answer.heartbeatIntervalMs())
-        .setAssignment(answer.assignment() == null ? null : assignment(answer.assignment()));
+        .setMemberId(response.memberId())
+        .setMemberEpoch(response.epoch())
+        .setHeartbeatIntervalMs(response.heartbeatIntervalMs())
+        .setAssignment(response.assignment() == null ? null : assignment(response.assignment()));
   }
 
   private static Assignment assignment(Set<TopicIdPartition> partitions) {
@@ -147,7 +147,7 @@ record ConsumerGroupHeartbeatHandler(
     return new Assignment().setTopicPartitions(all);
   }
 
-  private static CompletionStage<ConsumerGroupHeartbeatResponseData> refused(
+  private static CompletionStage<ConsumerGroupHeartbeatResponseData> rejected(
       Errors error, String why) {
     return CompletableFuture.completedFuture(failed(error, why));
   }

@@ -9,10 +9,10 @@ import milena.broker.group.TopologyDescriptions;
 import milena.common.SinceKafka;
 import milena.group.message.GroupRequest.Delete;
 import milena.group.message.GroupResponse.Deleted;
-import milena.group.message.GroupResponse.Refused;
-import milena.kafka.api.Answers;
+import milena.group.message.GroupResponse.Rejected;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.Responses;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
@@ -30,7 +30,7 @@ record DeleteGroupsHandler(
   @Override
   public CompletionStage<DeleteGroupsResponseData> handle(
       RequestContext context, DeleteGroupsRequestData request) {
-    return Answers.inTurns(
+    return Responses.inTurns(
             new LinkedHashSet<>(request.groupsNames())
                 .stream().map(id -> delete(id, context.apiVersion())))
         .thenApply(
@@ -50,16 +50,16 @@ record DeleteGroupsHandler(
                         new Delete(),
                         Deleted.class,
                         deleted -> result(groupId, deleted.error()),
-                        refused -> refusal(groupId, refused, version))
+                        rejected -> rejection(groupId, rejected, version))
                     : CompletableFuture.completedFuture(result(groupId, error)));
   }
 
-  private static DeletableGroupResult refusal(String groupId, Refused refused, short version) {
-    if (!refused.equals(TopologyDescriptions.NOT_DELETED)) {
-      return result(groupId, refused.error());
+  private static DeletableGroupResult rejection(String groupId, Rejected rejected, short version) {
+    if (!rejected.equals(TopologyDescriptions.NOT_DELETED)) {
+      return result(groupId, rejected.error());
     }
     return version >= 3
-        ? failure(groupId, refused.why())
+        ? failure(groupId, rejected.why())
         : result(groupId, Errors.UNKNOWN_SERVER_ERROR);
   }
 

@@ -4,10 +4,10 @@ import java.util.concurrent.CompletionStage;
 import milena.broker.group.GroupCoordinators;
 import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupResponse.Described;
-import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.AuthorizedOperations;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.Responses;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
@@ -24,7 +24,7 @@ record DescribeGroupsHandler(GroupCoordinators groups)
   public CompletionStage<DescribeGroupsResponseData> handle(
       RequestContext context, DescribeGroupsRequestData request) {
     int operations = AuthorizedOperations.ofGroup(request.includeAuthorizedOperations());
-    return Answers.inTurns(
+    return Responses.inTurns(
             request.groups().stream().map(id -> describe(id, context.apiVersion(), operations)))
         .thenApply(all -> new DescribeGroupsResponseData().setGroups(all));
   }
@@ -34,11 +34,11 @@ record DescribeGroupsHandler(GroupCoordinators groups)
         groupId,
         new Describe(),
         Described.class,
-        described -> answer(groupId, described, version).setAuthorizedOperations(operations),
-        refusal -> DescribeGroupsResponse.groupError(groupId, refusal));
+        described -> respond(groupId, described, version).setAuthorizedOperations(operations),
+        rejection -> DescribeGroupsResponse.groupError(groupId, rejection));
   }
 
-  private static DescribedGroup answer(String groupId, Described described, short version) {
+  private static DescribedGroup respond(String groupId, Described described, short version) {
     DescribedGroup group =
         new DescribedGroup()
             .setGroupId(groupId)

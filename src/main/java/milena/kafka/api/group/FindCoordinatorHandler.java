@@ -47,8 +47,8 @@ public record FindCoordinatorHandler(
     CoordinatorTopic topic = topicFor(context, request.keyType());
     boolean mustMake = topic != null && images.current().topic(topic.name()) == null;
     return mustMake
-        ? topic.create().thenApply(made -> answer(context, request))
-        : CompletableFuture.completedFuture(answer(context, request));
+        ? topic.create().thenApply(made -> respond(context, request))
+        : CompletableFuture.completedFuture(respond(context, request));
   }
 
   /** Returns null for other types. */
@@ -61,7 +61,7 @@ public record FindCoordinatorHandler(
     };
   }
 
-  private FindCoordinatorResponseData answer(
+  private FindCoordinatorResponseData respond(
       RequestContext context, FindCoordinatorRequestData request) {
     ListenerView view = new ListenerView(images.current(), context.listenerName());
     CoordinatorTopic stored = topicFor(context, request.keyType());

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.broker.group.GroupCoordinators;
 import milena.group.message.GroupRequest.Heartbeat;
-import milena.group.message.GroupResponse.HeartbeatAnswered;
+import milena.group.message.GroupResponse.HeartbeatAccepted;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -17,18 +17,19 @@ record HeartbeatHandler(GroupCoordinators groups) implements ApiHandler<Heartbea
   public CompletionStage<HeartbeatResponseData> handle(
       RequestContext context, HeartbeatRequestData request) {
     if (request.groupId().isEmpty()) {
-      return CompletableFuture.completedFuture(answer(Errors.INVALID_GROUP_ID));
+      return CompletableFuture.completedFuture(respond(Errors.INVALID_GROUP_ID));
     }
     return groups.ask(
         request.groupId(),
         new Heartbeat(request.memberId(), request.groupInstanceId(), request.generationId()),
-        HeartbeatAnswered.class,
-        answered -> answer(answered.error()),
+        HeartbeatAccepted.class,
+        responded -> respond(responded.error()),
         // Sessions don't expire while the group is loading, so the member need not react.
-        refusal -> answer(refusal == Errors.COORDINATOR_LOAD_IN_PROGRESS ? Errors.NONE : refusal));
+        rejection ->
+            respond(rejection == Errors.COORDINATOR_LOAD_IN_PROGRESS ? Errors.NONE : rejection));
   }
 
-  private static HeartbeatResponseData answer(Errors error) {
+  private static HeartbeatResponseData respond(Errors error) {
     return new HeartbeatResponseData().setErrorCode(error.code());
   }
 }

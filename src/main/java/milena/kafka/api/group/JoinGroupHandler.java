@@ -44,14 +44,14 @@ record JoinGroupHandler(GroupCoordinators groups, ClassicConfig config, Supplier
     Errors error = check(context, request);
     if (error != Errors.NONE) {
       return CompletableFuture.completedFuture(
-          answer(Joined.failed(error, request.memberId()), version));
+          respond(Joined.failed(error, request.memberId()), version));
     }
     return groups.ask(
         request.groupId(),
         join(context, request),
         Joined.class,
-        joined -> answer(joined, version),
-        refusal -> answer(Joined.failed(refusal, request.memberId()), version));
+        joined -> respond(joined, version),
+        rejection -> respond(Joined.failed(rejection, request.memberId()), version));
   }
 
   private Errors check(RequestContext context, JoinGroupRequestData request) {
@@ -93,7 +93,7 @@ record JoinGroupHandler(GroupCoordinators groups, ClassicConfig config, Supplier
         context.apiVersion() >= WITH_SKIPPED_ASSIGNMENT);
   }
 
-  private static JoinGroupResponseData answer(Joined joined, short version) {
+  private static JoinGroupResponseData respond(Joined joined, short version) {
     String protocolName = joined.protocolName();
     if (protocolName == null && version < WITH_NULLABLE_PROTOCOL) {
       protocolName = "";

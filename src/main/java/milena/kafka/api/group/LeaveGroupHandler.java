@@ -39,7 +39,7 @@ record LeaveGroupHandler(GroupCoordinators groups) implements ApiHandler<LeaveGr
         error ->
             error == Errors.UNKNOWN_MEMBER_ID
                 ? response(
-                    new Left(leavers.stream().map(leaver -> leaver.answer(error)).toList()),
+                    new Left(leavers.stream().map(leaver -> leaver.respond(error)).toList()),
                     isBatch)
                 : failed(error));
   }

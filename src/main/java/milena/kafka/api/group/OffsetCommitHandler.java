@@ -36,15 +36,15 @@ record OffsetCommitHandler(GroupCoordinators groups, ImageSource images)
     OffsetCommitResponseData response = new OffsetCommitResponseData();
     OffsetsToCommit accepted = new OffsetsToCommit(byId);
     for (OffsetCommitRequestTopic topic : request.topics()) {
-      OffsetCommitResponseTopic answer =
+      OffsetCommitResponseTopic reply =
           new OffsetCommitResponseTopic().setName(topic.name()).setTopicId(topic.topicId());
-      response.topics().add(answer);
+      response.topics().add(reply);
       TopicImage known =
           byId ? images.current().topic(topic.topicId()) : images.current().topic(topic.name());
       for (OffsetCommitRequestPartition partition : topic.partitions()) {
         OffsetCommitResponsePartition result =
             new OffsetCommitResponsePartition().setPartitionIndex(partition.partitionIndex());
-        answer.partitions().add(result);
+        reply.partitions().add(result);
         accepted.add(
             known,
             partition.partitionIndex(),

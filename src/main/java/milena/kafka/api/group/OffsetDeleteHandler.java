@@ -29,20 +29,20 @@ record OffsetDeleteHandler(GroupCoordinators groups, ImageSource images)
       RequestContext context, OffsetDeleteRequestData request) {
     OffsetDeleteResponseData response = new OffsetDeleteResponseData();
     List<TopicPartition> partitions = new ArrayList<>();
-    List<OffsetDeleteResponsePartition> asked = new ArrayList<>();
+    List<OffsetDeleteResponsePartition> requested = new ArrayList<>();
     for (OffsetDeleteRequestTopic topic : request.topics()) {
-      OffsetDeleteResponseTopic answer = new OffsetDeleteResponseTopic().setName(topic.name());
-      Keyed.add(response.topics(), answer);
+      OffsetDeleteResponseTopic reply = new OffsetDeleteResponseTopic().setName(topic.name());
+      Keyed.add(response.topics(), reply);
       TopicImage known = images.current().topic(topic.name());
       for (OffsetDeleteRequestPartition partition : topic.partitions()) {
         int index = partition.partitionIndex();
         OffsetDeleteResponsePartition result =
             new OffsetDeleteResponsePartition().setPartitionIndex(index);
-        Keyed.add(answer.partitions(), result);
+        Keyed.add(reply.partitions(), result);
         if (known == null || known.partition(index) == null) {
           result.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
         } else {
-          asked.add(result);
+          requested.add(result);
           partitions.add(new TopicPartition(topic.name(), index));
         }
       }
@@ -51,19 +51,19 @@ record OffsetDeleteHandler(GroupCoordinators groups, ImageSource images)
         request.groupId(),
         new DeleteOffsets(partitions),
         OffsetsDeleted.class,
-        deleted -> answer(response, asked, deleted),
+        deleted -> respond(response, requested, deleted),
         OffsetDeleteHandler::failed);
   }
 
-  private static OffsetDeleteResponseData answer(
+  private static OffsetDeleteResponseData respond(
       OffsetDeleteResponseData response,
-      List<OffsetDeleteResponsePartition> asked,
+      List<OffsetDeleteResponsePartition> requested,
       OffsetsDeleted deleted) {
     if (deleted.error() != Errors.NONE) {
       return failed(deleted.error());
     }
     Iterator<Errors> errors = deleted.partitions().iterator();
-    asked.forEach(result -> result.setErrorCode(errors.next().code()));
+    requested.forEach(result -> result.setErrorCode(errors.next().code()));
     return response;
   }
 

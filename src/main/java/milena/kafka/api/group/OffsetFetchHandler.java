@@ -12,9 +12,9 @@ import milena.group.message.GroupRequest.FetchOffsets;
 import milena.group.message.GroupRequest.FetchOffsets.OffsetQuery;
 import milena.group.message.GroupResponse.OffsetsFetched;
 import milena.group.message.GroupResponse.OffsetsFetched.FetchedOffset;
-import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.Responses;
 import milena.kafka.api.permission.OffsetFetchCheck;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
@@ -44,7 +44,7 @@ record OffsetFetchHandler(GroupCoordinators groups, ImageSource images)
       return fetch(onlyGroup(request), request.requireStable(), false)
           .thenApply(group -> withoutGroups(group, version));
     }
-    return Answers.inTurns(
+    return Responses.inTurns(
             request.groups().stream()
                 .map(group -> fetch(group, request.requireStable(), version >= BY_TOPIC_ID)))
         .thenApply(all -> new OffsetFetchResponseData().setGroups(all));
@@ -74,7 +74,7 @@ record OffsetFetchHandler(GroupCoordinators groups, ImageSource images)
       for (OffsetFetchRequestTopics topic : group.topics()) {
         TopicImage known = byId ? image.topic(topic.topicId()) : image.topic(topic.name());
         if (byId && known == null) {
-          unknown.add(OffsetFetchCheck.refused(topic, Errors.UNKNOWN_TOPIC_ID));
+          unknown.add(OffsetFetchCheck.rejected(topic, Errors.UNKNOWN_TOPIC_ID));
         } else {
           String name = byId ? known.name() : topic.name();
           Uuid id = known == null ? Uuid.ZERO_UUID : known.id();
@@ -86,14 +86,14 @@ record OffsetFetchHandler(GroupCoordinators groups, ImageSource images)
         group.groupId(),
         new FetchOffsets(queries, requireStable, group.memberId(), group.memberEpoch()),
         OffsetsFetched.class,
-        fetched -> answer(group, fetched, unknown, byId ? image : null),
-        refusal -> failed(group, refusal));
+        fetched -> respond(group, fetched, unknown, byId ? image : null),
+        rejection -> failed(group, rejection));
   }
 
   /**
    * @param ids resolves topic ids; null for a response by name
    */
-  private static OffsetFetchResponseGroup answer(
+  private static OffsetFetchResponseGroup respond(
       OffsetFetchRequestGroup group,
       OffsetsFetched fetched,
       List<OffsetFetchResponseTopics> unknown,
@@ -127,11 +127,12 @@ record OffsetFetchHandler(GroupCoordinators groups, ImageSource images)
   }
 
   private static OffsetFetchResponseGroup failed(OffsetFetchRequestGroup group, Errors error) {
-    List<OffsetFetchRequestTopics> asked = group.topics() == null ? List.of() : group.topics();
+    List<OffsetFetchRequestTopics> requested = group.topics() == null ? List.of() : group.topics();
     return new OffsetFetchResponseGroup()
         .setGroupId(group.groupId())
         .setErrorCode(error.code())
-        .setTopics(asked.stream().map(topic -> OffsetFetchCheck.refused(topic, error)).toList());
+        .setTopics(
+            requested.stream().map(topic -> OffsetFetchCheck.rejected(topic, error)).toList());
   }
 
   /** The response of API versions with a single group. Metrics count only errors that are sent. */

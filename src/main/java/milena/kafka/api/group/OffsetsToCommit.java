@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class OffsetsToCommit {
   private final List<OffsetToCommit> offsets = new ArrayList<>();
-  private final List<Consumer<Errors>> answers = new ArrayList<>();
+  private final List<Consumer<Errors>> responses = new ArrayList<>();
   private final boolean byTopicId;
 
   /**
@@ -46,35 +46,35 @@ final class OffsetsToCommit {
       long offset,
       int leaderEpoch,
       String metadata,
-      Consumer<Errors> answer) {
+      Consumer<Errors> response) {
     if (topic == null && byTopicId) {
-      answer.accept(Errors.UNKNOWN_TOPIC_ID);
+      response.accept(Errors.UNKNOWN_TOPIC_ID);
     } else if (topic == null || topic.partition(partition) == null) {
-      answer.accept(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+      response.accept(Errors.UNKNOWN_TOPIC_OR_PARTITION);
     } else {
       offsets.add(
           new OffsetToCommit(topic.id(), topic.name(), partition, offset, leaderEpoch, metadata));
-      answers.add(answer);
+      responses.add(response);
     }
   }
 
   /** Sends the request with these offsets, and completes when each has its response. */
   CompletionStage<Void> sendTo(GroupCoordinators groups, String groupId, GroupRequest request) {
-    return groups.ask(groupId, request, OffsetsCommitted.class, this::answer, this::refuse);
+    return groups.ask(groupId, request, OffsetsCommitted.class, this::respond, this::reject);
   }
 
-  private Void answer(OffsetsCommitted committed) {
+  private Void respond(OffsetsCommitted committed) {
     if (committed.error() != Errors.NONE) {
-      return refuse(committed.error());
+      return reject(committed.error());
     }
     Iterator<Errors> errors = committed.partitions().iterator();
-    answers.forEach(answer -> answer.accept(errors.next()));
+    responses.forEach(response -> response.accept(errors.next()));
     return null;
   }
 
   /** Gives all offsets the same response. */
-  Void refuse(Errors error) {
-    answers.forEach(answer -> answer.accept(error));
+  Void reject(Errors error) {
+    responses.forEach(response -> response.accept(error));
     return null;
   }
 }

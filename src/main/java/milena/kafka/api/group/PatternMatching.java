@@ -46,9 +46,9 @@ final class PatternMatching {
   private final Executor blocking;
 
   /** The latest request of each group that waits for a result. */
-  private final Map<String, Question> open = new ConcurrentHashMap<>();
+  private final Map<String, Request> open = new ConcurrentHashMap<>();
 
-  private record Question(RequestContext context, Set<String> patterns) {}
+  private record Request(RequestContext context, Set<String> patterns) {}
 
   /**
    * @param authorizer empty if everybody may know all topics
@@ -73,24 +73,24 @@ final class PatternMatching {
 
   /** Matches the patterns that the group has requested, and sends it the result. */
   void match(RequestContext context, String groupId, Set<String> patterns) {
-    if (open.put(groupId, new Question(context, patterns)) == null) {
-      blocking.execute(() -> answer(groupId));
+    if (open.put(groupId, new Request(context, patterns)) == null) {
+      blocking.execute(() -> respond(groupId));
     }
   }
 
-  private void answer(String groupId) {
-    Question question = open.get(groupId);
+  private void respond(String groupId) {
+    Request request = open.get(groupId);
     try {
       ClusterImage image = images.current();
       Map<String, Set<String>> matches = new HashMap<>();
-      for (String pattern : question.patterns()) {
+      for (String pattern : request.patterns()) {
         Set<String> topics = topicsOf(pattern, groupId, image);
-        matches.put(pattern, visible(question.context(), topics));
+        matches.put(pattern, visible(request.context(), topics));
       }
       groups.ask(groupId, new PatternsMatched(matches, image.lastSequence()));
     } finally {
-      if (!open.remove(groupId, question)) {
-        blocking.execute(() -> answer(groupId)); // the group has asked again meanwhile
+      if (!open.remove(groupId, request)) {
+        blocking.execute(() -> respond(groupId)); // the group has asked again meanwhile
       }
     }
   }

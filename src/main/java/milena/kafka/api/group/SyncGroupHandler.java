@@ -22,12 +22,12 @@ record SyncGroupHandler(GroupCoordinators groups) implements ApiHandler<SyncGrou
   public CompletionStage<SyncGroupResponseData> handle(
       RequestContext context, SyncGroupRequestData request) {
     if (request.groupId().isEmpty()) {
-      return CompletableFuture.completedFuture(answer(Synced.failed(Errors.INVALID_GROUP_ID)));
+      return CompletableFuture.completedFuture(respond(Synced.failed(Errors.INVALID_GROUP_ID)));
     }
     if (context.apiVersion() >= WITH_PROTOCOL
         && (request.protocolType() == null || request.protocolName() == null)) {
       return CompletableFuture.completedFuture(
-          answer(Synced.failed(Errors.INCONSISTENT_GROUP_PROTOCOL)));
+          respond(Synced.failed(Errors.INCONSISTENT_GROUP_PROTOCOL)));
     }
     Map<String, byte[]> assignments = new HashMap<>();
     for (SyncGroupRequestAssignment assignment : request.assignments()) {
@@ -43,16 +43,18 @@ record SyncGroupHandler(GroupCoordinators groups) implements ApiHandler<SyncGrou
             request.protocolName(),
             assignments),
         Synced.class,
-        SyncGroupHandler::answer,
-        refusal -> answer(Synced.failed(toClient(refusal))));
+        SyncGroupHandler::respond,
+        rejection -> respond(Synced.failed(toClient(rejection))));
   }
 
   /** Java's consumer fails for good if it hears here of a load. Told to join again, it waits. */
-  private static Errors toClient(Errors refusal) {
-    return refusal == Errors.COORDINATOR_LOAD_IN_PROGRESS ? Errors.REBALANCE_IN_PROGRESS : refusal;
+  private static Errors toClient(Errors rejection) {
+    return rejection == Errors.COORDINATOR_LOAD_IN_PROGRESS
+        ? Errors.REBALANCE_IN_PROGRESS
+        : rejection;
   }
 
-  private static SyncGroupResponseData answer(Synced synced) {
+  private static SyncGroupResponseData respond(Synced synced) {
     return new SyncGroupResponseData()
         .setErrorCode(synced.error().code())
         .setProtocolType(synced.protocolType())

@@ -57,14 +57,13 @@ record TxnOffsetCommitHandler(
     boolean byId = version >= BY_TOPIC_ID;
     OffsetsToCommit accepted = new OffsetsToCommit(byId);
     for (TxnOffsetCommitRequestTopic topic : request.topics()) {
-      TxnOffsetCommitResponseTopic answer =
-          new TxnOffsetCommitResponseTopic().setName(topic.name());
-      response.topics().add(answer);
-      TopicImage known = byId ? findById(topic, answer) : images.current().topic(topic.name());
+      TxnOffsetCommitResponseTopic reply = new TxnOffsetCommitResponseTopic().setName(topic.name());
+      response.topics().add(reply);
+      TopicImage known = byId ? findById(topic, reply) : images.current().topic(topic.name());
       for (TxnOffsetCommitRequestPartition partition : topic.partitions()) {
         TxnOffsetCommitResponsePartition result =
             new TxnOffsetCommitResponsePartition().setPartitionIndex(partition.partitionIndex());
-        answer.partitions().add(result);
+        reply.partitions().add(result);
         accepted.add(
             known,
             partition.partitionIndex(),
@@ -82,24 +81,24 @@ record TxnOffsetCommitHandler(
   /** Repeats the topic's id in the response. Returns null if the topic is unknown. */
   @SinceKafka("4.4")
   private TopicImage findById(
-      TxnOffsetCommitRequestTopic topic, TxnOffsetCommitResponseTopic answer) {
-    answer.setTopicId(topic.topicId());
+      TxnOffsetCommitRequestTopic topic, TxnOffsetCommitResponseTopic response) {
+    response.setTopicId(topic.topicId());
     return images.current().topic(topic.topicId());
   }
 
   private CompletionStage<Void> commit(
       TxnOffsetCommitRequestData request, OffsetsToCommit accepted, short version) {
     if (request.groupId().isEmpty()) {
-      return CompletableFuture.completedFuture(accepted.refuse(Errors.INVALID_GROUP_ID));
+      return CompletableFuture.completedFuture(accepted.reject(Errors.INVALID_GROUP_ID));
     }
     TopicImage topic = images.current().topic(Topic.GROUP_METADATA_TOPIC_NAME);
     if (topic == null) {
-      return CompletableFuture.completedFuture(accepted.refuse(Errors.NOT_COORDINATOR));
+      return CompletableFuture.completedFuture(accepted.reject(Errors.NOT_COORDINATOR));
     }
     int partition = Coordinators.partitionFor(request.groupId(), topic.partitions().size());
     PartitionHandle replica = replicas.find(new TopicIdPartition(topic.id(), partition));
     if (replica == null || !replica.view().leading()) {
-      return CompletableFuture.completedFuture(accepted.refuse(Errors.NOT_COORDINATOR));
+      return CompletableFuture.completedFuture(accepted.reject(Errors.NOT_COORDINATOR));
     }
     boolean addsPartition = version >= ADDS_PARTITION;
     VerificationGuard guard =
@@ -114,7 +113,7 @@ record TxnOffsetCommitHandler(
     if (guard == null) {
       // A fenced producer must learn that, even if the group would reject the commit too.
       return replica.view().log().isFenced(request.producerId(), request.producerEpoch())
-          ? CompletableFuture.completedFuture(accepted.refuse(Errors.INVALID_PRODUCER_EPOCH))
+          ? CompletableFuture.completedFuture(accepted.reject(Errors.INVALID_PRODUCER_EPOCH))
           : send(request, accepted, null, version);
     }
     TopicPartition offsets = new TopicPartition(topic.name(), partition);
@@ -128,7 +127,7 @@ record TxnOffsetCommitHandler(
             errors ->
                 errors.get(offsets) == Errors.NONE
                     ? send(request, accepted, guard, version)
-                    : CompletableFuture.completedFuture(accepted.refuse(errors.get(offsets))));
+                    : CompletableFuture.completedFuture(accepted.reject(errors.get(offsets))));
   }
 
   private CompletionStage<Void> send(

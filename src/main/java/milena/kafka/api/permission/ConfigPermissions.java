@@ -78,7 +78,7 @@ public final class ConfigPermissions {
       AclOperation operation,
       ItemList<Q, R, I, A> list,
       Function<I, ConfigResource> resource,
-      BiFunction<ConfigResource, Errors, A> answer) {
+      BiFunction<ConfigResource, Errors, A> response) {
     Function<ResourceType, ItemRule<I>> of =
         type ->
             ItemRule.need(
@@ -87,7 +87,7 @@ public final class ConfigPermissions {
         of.apply(ResourceType.TOPIC)
             .and(of.apply(ResourceType.GROUP))
             .and(of.apply(ResourceType.CLUSTER));
-    return list.refuseWith(rule, (item, error) -> answer.apply(resource.apply(item), error));
+    return list.rejectWith(rule, (item, error) -> response.apply(resource.apply(item), error));
   }
 
   private static ConfigResource resource(byte type, String name) {

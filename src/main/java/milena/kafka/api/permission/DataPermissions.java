@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import milena.common.LibraryBridge;
 import milena.kafka.api.ConnectionClosing;
-import milena.kafka.api.permission.ItemRule.Refused;
+import milena.kafka.api.permission.ItemRule.Rejected;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
@@ -41,9 +41,9 @@ public final class DataPermissions {
     ItemRule<TopicProduceData> writable =
         ItemRule.needOnTopic(
             AclOperation.WRITE, images, TopicProduceData::name, TopicProduceData::topicId);
-    PermissionCheck<ProduceRequestData, ProduceResponseData> answered =
+    PermissionCheck<ProduceRequestData, ProduceResponseData> responded =
         ItemList.keyed(ProduceRequestData::topicData, ProduceResponseData::responses)
-            .refuseWith(writable, DataPermissions::refused);
+            .rejectWith(writable, DataPermissions::rejected);
     return (access, request, handler) -> {
       if (isTransactional(request)) {
         String id = request.transactionalId();
@@ -53,16 +53,16 @@ public final class DataPermissions {
         access.require(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, id);
       }
       if (request.acks() != 0) {
-        return answered.serve(access, request, handler);
+        return responded.serve(access, request, handler);
       }
-      List<Refused<TopicProduceData>> refused = writable.take(access, request.topicData());
+      List<Rejected<TopicProduceData>> rejected = writable.take(access, request.topicData());
       CompletionStage<ProduceResponseData> served = handler.apply(request);
-      return refused.isEmpty()
+      return rejected.isEmpty()
           ? served
           : served.thenApply(
               none -> {
                 throw new ConnectionClosing(
-                    "Produce with acks=0 failed: " + refused.get(0).error());
+                    "Produce with acks=0 failed: " + rejected.get(0).error());
               });
     };
   }
@@ -85,11 +85,11 @@ public final class DataPermissions {
   }
 
   /** The library's response would shuffle the partitions, and fail on one without records. */
-  private static TopicProduceResponse refused(TopicProduceData topic, Errors error) {
-    TopicProduceResponse answer =
+  private static TopicProduceResponse rejected(TopicProduceData topic, Errors error) {
+    TopicProduceResponse response =
         new TopicProduceResponse().setName(topic.name()).setTopicId(topic.topicId());
     for (PartitionProduceData partition : topic.partitionData()) {
-      answer
+      response
           .partitionResponses()
           .add(
               new PartitionProduceResponse()
@@ -97,7 +97,7 @@ public final class DataPermissions {
                   .setErrorCode(error.code())
                   .setBaseOffset(-1));
     }
-    return answer;
+    return response;
   }
 
   public static PermissionCheck<ListOffsetsRequestData, ListOffsetsResponseData> listOffsets() {
@@ -105,13 +105,13 @@ public final class DataPermissions {
             ListOffsetsRequestData::topics,
             ListOffsetsResponseData::topics,
             ListOffsetsResponseData::setTopics)
-        .refuse(need(AclOperation.DESCRIBE, ResourceType.TOPIC, ListOffsetsTopic::name));
+        .reject(need(AclOperation.DESCRIBE, ResourceType.TOPIC, ListOffsetsTopic::name));
   }
 
   public static PermissionCheck<DeleteRecordsRequestData, DeleteRecordsResponseData>
       deleteRecords() {
     return ItemList.keyed(DeleteRecordsRequestData::topics, DeleteRecordsResponseData::topics)
-        .refuse(need(AclOperation.DELETE, ResourceType.TOPIC, DeleteRecordsTopic::name));
+        .reject(need(AclOperation.DELETE, ResourceType.TOPIC, DeleteRecordsTopic::name));
   }
 
   public static PermissionCheck<DescribeProducersRequestData, DescribeProducersResponseData>
@@ -120,7 +120,7 @@ public final class DataPermissions {
             LibraryBridge::topics,
             DescribeProducersResponseData::topics,
             DescribeProducersResponseData::setTopics)
-        .refuse(need(AclOperation.READ, ResourceType.TOPIC, TopicRequest::name));
+        .reject(need(AclOperation.READ, ResourceType.TOPIC, TopicRequest::name));
   }
 
   /** Followers ask for any topic. */
@@ -128,7 +128,7 @@ public final class DataPermissions {
       offsetForLeaderEpoch() {
     return ItemList.keyed(
             OffsetForLeaderEpochRequestData::topics, OffsetForLeaderEpochResponseData::topics)
-        .refuse(need(AclOperation.DESCRIBE, ResourceType.TOPIC, OffsetForLeaderTopic::topic))
+        .reject(need(AclOperation.DESCRIBE, ResourceType.TOPIC, OffsetForLeaderTopic::topic))
         .unlessOnCluster(AclOperation.CLUSTER_ACTION);
   }
 }

@@ -67,7 +67,7 @@ public final class GroupPermissions {
                 FindCoordinatorRequestData::coordinatorKeys,
                 FindCoordinatorResponseData::coordinators,
                 FindCoordinatorResponseData::setCoordinators)
-            .refuse(need(AclOperation.DESCRIBE, type, key -> key))
+            .reject(need(AclOperation.DESCRIBE, type, key -> key))
             .serve(access, request, handler);
       }
       return handler.apply(request);
@@ -83,10 +83,10 @@ public final class GroupPermissions {
       Function<Q, Collection<String>> ids,
       Function<R, Collection<G>> groups,
       BiConsumer<R, List<G>> setGroups,
-      BiFunction<String, Errors, G> refused,
+      BiFunction<String, Errors, G> rejected,
       BiFunction<Access, G, G> shown) {
     return ItemList.plain(ids, groups, setGroups)
-        .refuseWith(need(AclOperation.DESCRIBE, ResourceType.GROUP, id -> id), refused)
+        .rejectWith(need(AclOperation.DESCRIBE, ResourceType.GROUP, id -> id), rejected)
         .then(
             PermissionCheck.hiding(
                 (access, response) ->
@@ -100,12 +100,12 @@ public final class GroupPermissions {
   /**
    * The operations that the sender may do to a group.
    *
-   * @param answered the handler's value, which is UNKNOWN unless the client requested the
+   * @param responded the handler's value, which is UNKNOWN unless the client requested the
    *     operations
    */
-  static int operations(Access access, String groupId, int answered) {
-    return answered == AuthorizedOperations.UNKNOWN
-        ? answered
+  static int operations(Access access, String groupId, int responded) {
+    return responded == AuthorizedOperations.UNKNOWN
+        ? responded
         : access.operations(AuthorizedOperations.GROUP, ResourceType.GROUP, groupId);
   }
 
@@ -199,7 +199,7 @@ public final class GroupPermissions {
 
   public static PermissionCheck<DeleteGroupsRequestData, DeleteGroupsResponseData> deleteGroups() {
     return ItemList.keyed(DeleteGroupsRequestData::groupsNames, DeleteGroupsResponseData::results)
-        .refuse(need(AclOperation.DELETE, ResourceType.GROUP, id -> id));
+        .reject(need(AclOperation.DELETE, ResourceType.GROUP, id -> id));
   }
 
   public static PermissionCheck<OffsetCommitRequestData, OffsetCommitResponseData> offsetCommit(
@@ -209,7 +209,7 @@ public final class GroupPermissions {
                 OffsetCommitRequestData::topics,
                 OffsetCommitResponseData::topics,
                 OffsetCommitResponseData::setTopics)
-            .refuse(
+            .reject(
                 ItemRule.needOnTopic(
                     AclOperation.READ,
                     images,
@@ -233,7 +233,7 @@ public final class GroupPermissions {
    */
   static <Q extends ApiMessage, R extends ApiMessage, G, A> PermissionCheck<Q, R> inEachGroup(
       Function<Q, List<G>> groups,
-      Function<R, List<A>> answers,
+      Function<R, List<A>> responses,
       BiFunction<Access, G, Consumer<A>> check) {
     return (access, request, handler) -> {
       List<Consumer<A>> completions =
@@ -243,7 +243,7 @@ public final class GroupPermissions {
           .thenApply(
               response -> {
                 for (int i = 0; i < completions.size(); i++) {
-                  completions.get(i).accept(answers.apply(response).get(i));
+                  completions.get(i).accept(responses.apply(response).get(i));
                 }
                 return response;
               });
@@ -252,15 +252,15 @@ public final class GroupPermissions {
 
   public static PermissionCheck<OffsetDeleteRequestData, OffsetDeleteResponseData> offsetDelete() {
     return ItemList.keyed(OffsetDeleteRequestData::topics, OffsetDeleteResponseData::topics)
-        .refuseWith(
+        .rejectWith(
             need(AclOperation.READ, ResourceType.TOPIC, OffsetDeleteRequestTopic::name),
-            GroupPermissions::refused)
+            GroupPermissions::rejected)
         .after(AclOperation.DELETE, ResourceType.GROUP, OffsetDeleteRequestData::groupId);
   }
 
-  private static OffsetDeleteResponseTopic refused(OffsetDeleteRequestTopic topic, Errors error) {
-    OffsetDeleteResponse.Builder answer = new OffsetDeleteResponse.Builder();
-    answer.addPartitions(topic.name(), topic.partitions(), each -> each.partitionIndex(), error);
-    return ItemList.takeFirst(answer.build().data().topics());
+  private static OffsetDeleteResponseTopic rejected(OffsetDeleteRequestTopic topic, Errors error) {
+    OffsetDeleteResponse.Builder response = new OffsetDeleteResponse.Builder();
+    response.addPartitions(topic.name(), topic.partitions(), each -> each.partitionIndex(), error);
+    return ItemList.takeFirst(response.build().data().topics());
   }
 }

@@ -9,7 +9,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import milena.kafka.api.RequestContext;
-import milena.kafka.api.permission.ItemRule.Refused;
+import milena.kafka.api.permission.ItemRule.Rejected;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -26,30 +26,31 @@ import org.apache.kafka.common.protocol.Errors;
  */
 record ItemList<Q extends ApiMessage, R extends ApiMessage, I, A>(
     Function<Q, Collection<I>> items,
-    Function<R, Collection<A>> answers,
+    Function<R, Collection<A>> responses,
     BiConsumer<R, List<A>> append) {
 
   /** Creates the pair for a response with a plain list, which may be immutable. */
   static <Q extends ApiMessage, R extends ApiMessage, I, A> ItemList<Q, R, I, A> plain(
       Function<Q, Collection<I>> items,
-      Function<R, Collection<A>> answers,
-      BiConsumer<R, List<A>> setAnswers) {
+      Function<R, Collection<A>> responses,
+      BiConsumer<R, List<A>> setResponses) {
     return new ItemList<>(
         items,
-        answers,
-        (response, more) -> setAnswers.accept(response, joined(answers.apply(response), more)));
+        responses,
+        (response, more) -> setResponses.accept(response, joined(responses.apply(response), more)));
   }
 
   /** Creates the pair for a response with one of Kafka's keyed collections. */
   static <Q extends ApiMessage, R extends ApiMessage, I, A> ItemList<Q, R, I, A> keyed(
-      Function<Q, Collection<I>> items, Function<R, Collection<A>> answers) {
-    return new ItemList<>(items, answers, (response, more) -> answers.apply(response).addAll(more));
+      Function<Q, Collection<I>> items, Function<R, Collection<A>> responses) {
+    return new ItemList<>(
+        items, responses, (response, more) -> responses.apply(response).addAll(more));
   }
 
   /** Gives each denied item kafka-clients' error response for a request with only that item. */
-  PermissionCheck<Q, R> refuse(ItemRule<I> rule) {
+  PermissionCheck<Q, R> reject(ItemRule<I> rule) {
     return (access, request, handler) ->
-        refuseWith(rule, (item, error) -> errorAnswer(access.context(), item, error))
+        rejectWith(rule, (item, error) -> errorResponse(access.context(), item, error))
             .serve(access, request, handler);
   }
 
@@ -57,37 +58,37 @@ record ItemList<Q extends ApiMessage, R extends ApiMessage, I, A>(
    * Builds the error for each denied item with a function. The {@code getErrorResponse} of some
    * APIs omits or changes the items or their messages.
    */
-  PermissionCheck<Q, R> refuseWith(ItemRule<I> rule, BiFunction<I, Errors, A> answer) {
+  PermissionCheck<Q, R> rejectWith(ItemRule<I> rule, BiFunction<I, Errors, A> reply) {
     return (access, request, handler) -> {
-      List<Refused<I>> refused = rule.take(access, items.apply(request));
+      List<Rejected<I>> rejected = rule.take(access, items.apply(request));
       CompletionStage<R> served = handler.apply(request);
-      return refused.isEmpty()
+      return rejected.isEmpty()
           ? served
           : served.thenApply(
               response -> {
-                append.accept(response, answersTo(refused, answer));
+                append.accept(response, responsesTo(rejected, reply));
                 return response;
               });
     };
   }
 
   @SuppressWarnings("unchecked") // An API has one type of request, and one of response.
-  private A errorAnswer(RequestContext context, I item, Errors error) {
+  private A errorResponse(RequestContext context, I item, Errors error) {
     Q request = (Q) context.api().messageType.newRequest();
     items.apply(request).add(item);
-    return takeFirst(answers.apply((R) context.errorResponse(request, error)));
+    return takeFirst(responses.apply((R) context.errorResponse(request, error)));
   }
 
   /** An element can be in only one of Kafka's keyed collections, so it must leave the old one. */
-  static <A> A takeFirst(Collection<A> answers) {
-    Iterator<A> rest = answers.iterator();
+  static <A> A takeFirst(Collection<A> responses) {
+    Iterator<A> rest = responses.iterator();
     A first = rest.next();
     rest.remove();
     return first;
   }
 
-  static <I, A> List<A> answersTo(List<Refused<I>> refused, BiFunction<I, Errors, A> answer) {
-    return refused.stream().map(each -> answer.apply(each.item(), each.error())).toList();
+  static <I, A> List<A> responsesTo(List<Rejected<I>> rejected, BiFunction<I, Errors, A> response) {
+    return rejected.stream().map(each -> response.apply(each.item(), each.error())).toList();
   }
 
   static <A> List<A> joined(Collection<A> first, Collection<A> second) {

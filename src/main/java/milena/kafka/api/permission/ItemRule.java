@@ -25,17 +25,17 @@ import org.apache.kafka.common.resource.ResourceType;
 interface ItemRule<I> {
 
   /** An item that the handler doesn't get, and the error for the client. */
-  record Refused<I>(I item, Errors error) {}
+  record Rejected<I>(I item, Errors error) {}
 
   /** Removes the items that this rule rejects, and returns them in a list that may be changed. */
-  List<Refused<I>> take(Access access, Collection<I> items);
+  List<Rejected<I>> take(Access access, Collection<I> items);
 
   /** This rule, and then another for the items that are left. */
   default ItemRule<I> and(ItemRule<I> next) {
     return (access, items) -> {
-      List<Refused<I>> refused = take(access, items);
-      refused.addAll(next.take(access, items));
-      return refused;
+      List<Rejected<I>> rejected = take(access, items);
+      rejected.addAll(next.take(access, items));
+      return rejected;
     };
   }
 
@@ -70,9 +70,9 @@ interface ItemRule<I> {
       Predicate<I> isUnknown =
           item -> !id.apply(item).equals(Uuid.ZERO_UUID) && image.topic(id.apply(item)) == null;
       Function<I, String> topic = item -> topicName(image, name.apply(item), id.apply(item));
-      List<Refused<I>> refused = takeIf(items, isUnknown, Errors.UNKNOWN_TOPIC_ID);
-      refused.addAll(need(operation, ResourceType.TOPIC, topic).take(access, items));
-      return refused;
+      List<Rejected<I>> rejected = takeIf(items, isUnknown, Errors.UNKNOWN_TOPIC_ID);
+      rejected.addAll(need(operation, ResourceType.TOPIC, topic).take(access, items));
+      return rejected;
     };
   }
 
@@ -86,15 +86,15 @@ interface ItemRule<I> {
   }
 
   /** Removes the items that pass a test, and returns them with this error. */
-  static <I> List<Refused<I>> takeIf(Collection<I> items, Predicate<I> test, Errors error) {
-    List<Refused<I>> refused = new ArrayList<>();
+  static <I> List<Rejected<I>> takeIf(Collection<I> items, Predicate<I> test, Errors error) {
+    List<Rejected<I>> rejected = new ArrayList<>();
     for (Iterator<I> rest = items.iterator(); rest.hasNext(); ) {
       I item = rest.next();
       if (test.test(item)) {
         rest.remove();
-        refused.add(new Refused<>(item, error));
+        rejected.add(new Rejected<>(item, error));
       }
     }
-    return refused;
+    return rejected;
   }
 }

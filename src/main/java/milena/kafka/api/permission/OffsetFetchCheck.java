@@ -1,14 +1,14 @@
 package milena.kafka.api.permission;
 
-import static milena.kafka.api.permission.ItemList.answersTo;
 import static milena.kafka.api.permission.ItemList.joined;
+import static milena.kafka.api.permission.ItemList.responsesTo;
 import static milena.kafka.api.permission.ItemRule.need;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import milena.kafka.api.permission.ItemRule.Refused;
+import milena.kafka.api.permission.ItemRule.Rejected;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.acl.AclOperation;
@@ -57,9 +57,9 @@ public record OffsetFetchCheck(ImageSource images)
             OffsetFetchRequestData::topics,
             OffsetFetchResponseData::topics,
             OffsetFetchResponseData::setTopics)
-        .refuseWith(
+        .rejectWith(
             need(AclOperation.DESCRIBE, ResourceType.TOPIC, OffsetFetchRequestTopic::name),
-            OffsetFetchCheck::refused);
+            OffsetFetchCheck::rejected);
   }
 
   private PermissionCheck<OffsetFetchRequestData, OffsetFetchResponseData> ofGroups(short version) {
@@ -67,7 +67,7 @@ public record OffsetFetchCheck(ImageSource images)
             OffsetFetchRequestData::groups,
             OffsetFetchResponseData::groups,
             OffsetFetchResponseData::setGroups)
-        .refuseWith(
+        .rejectWith(
             need(AclOperation.DESCRIBE, ResourceType.GROUP, OffsetFetchRequestGroup::groupId),
             (group, error) -> OffsetFetchResponse.groupError(group, error, version))
         .then(
@@ -80,34 +80,35 @@ public record OffsetFetchCheck(ImageSource images)
   private Consumer<OffsetFetchResponseGroup> checkTopics(
       Access access, OffsetFetchRequestGroup group) {
     if (group.topics() == null) {
-      return answer -> {
+      return response -> {
         ClusterImage image = images.current();
-        answer.setTopics(
+        response.setTopics(
             access.shown(
                 ResourceType.TOPIC,
-                answer.topics(),
+                response.topics(),
                 topic -> ItemRule.topicName(image, topic.name(), topic.topicId())));
       };
     }
-    List<Refused<OffsetFetchRequestTopics>> refused =
+    List<Rejected<OffsetFetchRequestTopics>> rejected =
         ItemRule.needOnTopic(
                 AclOperation.DESCRIBE,
                 images,
                 OffsetFetchRequestTopics::name,
                 OffsetFetchRequestTopics::topicId)
             .take(access, group.topics());
-    return answer ->
-        answer.setTopics(joined(answer.topics(), answersTo(refused, OffsetFetchCheck::refused)));
+    return response ->
+        response.setTopics(
+            joined(response.topics(), responsesTo(rejected, OffsetFetchCheck::rejected)));
   }
 
-  private static OffsetFetchResponseTopic refused(OffsetFetchRequestTopic topic, Errors error) {
-    OffsetFetchRequestTopics asked =
+  private static OffsetFetchResponseTopic rejected(OffsetFetchRequestTopic topic, Errors error) {
+    OffsetFetchRequestTopics requested =
         new OffsetFetchRequestTopics()
             .setName(topic.name())
             .setPartitionIndexes(topic.partitionIndexes());
-    OffsetFetchResponseGroup answer =
-        new OffsetFetchResponseGroup().setTopics(List.of(refused(asked, error)));
-    return new OffsetFetchResponse.Builder(answer)
+    OffsetFetchResponseGroup response =
+        new OffsetFetchResponseGroup().setTopics(List.of(rejected(requested, error)));
+    return new OffsetFetchResponse.Builder(response)
         .build(WITHOUT_GROUP_ERROR)
         .data()
         .topics()
@@ -115,9 +116,9 @@ public record OffsetFetchCheck(ImageSource images)
   }
 
   /** The response to a topic whose partitions all fail with this error. */
-  public static OffsetFetchResponseTopics refused(OffsetFetchRequestTopics topic, Errors error) {
-    OffsetFetchRequestGroup asked = new OffsetFetchRequestGroup().setTopics(List.of(topic));
-    return OffsetFetchResponse.groupError(asked, error, WITHOUT_GROUP_ERROR)
+  public static OffsetFetchResponseTopics rejected(OffsetFetchRequestTopics topic, Errors error) {
+    OffsetFetchRequestGroup requested = new OffsetFetchRequestGroup().setTopics(List.of(topic));
+    return OffsetFetchResponse.groupError(requested, error, WITHOUT_GROUP_ERROR)
         .topics()
         .get(0)
         .setTopicId(topic.topicId());

@@ -77,7 +77,7 @@ public final class ShareGroupPermissions {
             DescribeShareGroupOffsetsRequestData::groups,
             DescribeShareGroupOffsetsResponseData::groups,
             DescribeShareGroupOffsetsResponseData::setGroups)
-        .refuseWith(
+        .rejectWith(
             need(AclOperation.DESCRIBE, ResourceType.GROUP, group -> group.groupId()),
             (group, error) ->
                 DescribeShareGroupOffsetsRequest.getErrorDescribedGroup(group.groupId(), error))
@@ -91,18 +91,18 @@ public final class ShareGroupPermissions {
   private static Consumer<DescribeShareGroupOffsetsResponseGroup> checkTopics(
       Access access, DescribeShareGroupOffsetsRequestGroup group) {
     if (group.topics() == null) {
-      return answer ->
-          answer.setTopics(
-              access.shown(ResourceType.TOPIC, answer.topics(), topic -> topic.topicName()));
+      return response ->
+          response.setTopics(
+              access.shown(ResourceType.TOPIC, response.topics(), topic -> topic.topicName()));
     }
     ItemRule<DescribeShareGroupOffsetsRequestTopic> rule =
         need(AclOperation.DESCRIBE, ResourceType.TOPIC, topic -> topic.topicName());
-    List<DescribeShareGroupOffsetsResponseTopic> refused =
-        ItemList.answersTo(rule.take(access, group.topics()), ShareGroupPermissions::refused);
-    return answer -> answer.setTopics(ItemList.joined(answer.topics(), refused));
+    List<DescribeShareGroupOffsetsResponseTopic> rejected =
+        ItemList.responsesTo(rule.take(access, group.topics()), ShareGroupPermissions::rejected);
+    return response -> response.setTopics(ItemList.joined(response.topics(), rejected));
   }
 
-  private static DescribeShareGroupOffsetsResponseTopic refused(
+  private static DescribeShareGroupOffsetsResponseTopic rejected(
       DescribeShareGroupOffsetsRequestTopic topic, Errors error) {
     return new DescribeShareGroupOffsetsResponseTopic()
         .setTopicName(topic.topicName())
@@ -124,13 +124,13 @@ public final class ShareGroupPermissions {
     return ItemList.keyed(
             AlterShareGroupOffsetsRequestData::topics,
             AlterShareGroupOffsetsResponseData::responses)
-        .refuseWith(
+        .rejectWith(
             need(AclOperation.READ, ResourceType.TOPIC, topic -> topic.topicName()),
-            ShareGroupPermissions::refused)
+            ShareGroupPermissions::rejected)
         .after(AclOperation.READ, ResourceType.GROUP, AlterShareGroupOffsetsRequestData::groupId);
   }
 
-  private static AlterShareGroupOffsetsResponseTopic refused(
+  private static AlterShareGroupOffsetsResponseTopic rejected(
       AlterShareGroupOffsetsRequestTopic topic, Errors error) {
     return new AlterShareGroupOffsetsResponseTopic()
         .setTopicName(topic.topicName())
@@ -152,7 +152,7 @@ public final class ShareGroupPermissions {
             DeleteShareGroupOffsetsRequestData::topics,
             DeleteShareGroupOffsetsResponseData::responses,
             DeleteShareGroupOffsetsResponseData::setResponses)
-        .refuseWith(
+        .rejectWith(
             need(AclOperation.READ, ResourceType.TOPIC, topic -> topic.topicName()),
             (topic, error) ->
                 new DeleteShareGroupOffsetsResponseTopic()

@@ -1,6 +1,6 @@
 package milena.kafka.api.permission;
 
-import static milena.kafka.api.permission.ItemList.answersTo;
+import static milena.kafka.api.permission.ItemList.responsesTo;
 import static milena.kafka.api.permission.ItemRule.need;
 import static milena.kafka.api.permission.ItemRule.needOnTopic;
 
@@ -14,7 +14,7 @@ import java.util.function.Function;
 import milena.common.ClientText;
 import milena.kafka.api.AuthorizedOperations;
 import milena.kafka.api.UnknownTopics;
-import milena.kafka.api.permission.ItemRule.Refused;
+import milena.kafka.api.permission.ItemRule.Rejected;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.Uuid;
@@ -60,8 +60,8 @@ public final class TopicPermissions {
       boolean wantsAll =
           request.topics() == null
               || access.context().apiVersion() == 0 && request.topics().isEmpty();
-      List<Refused<MetadataRequestTopic>> refused =
-          wantsAll ? List.of() : takeRefused(access, images, request, autoCreates);
+      List<Rejected<MetadataRequestTopic>> rejected =
+          wantsAll ? List.of() : takeRejected(access, images, request, autoCreates);
       boolean isNothingLeft = !wantsAll && request.topics().isEmpty();
       return handler
           .apply(request)
@@ -72,7 +72,7 @@ public final class TopicPermissions {
                 } else if (wantsAll) {
                   access.hide(ResourceType.TOPIC, response.topics(), MetadataResponseTopic::name);
                 }
-                response.topics().addAll(answersTo(refused, TopicPermissions::refused));
+                response.topics().addAll(responsesTo(rejected, TopicPermissions::rejected));
                 limitOperations(access, request, response);
                 return response;
               });
@@ -83,16 +83,16 @@ public final class TopicPermissions {
    * Removes the topics that the sender may not describe, and the missing ones that it may not
    * create. The authorizer is not asked about names beyond the limit.
    */
-  private static List<Refused<MetadataRequestTopic>> takeRefused(
+  private static List<Rejected<MetadataRequestTopic>> takeRejected(
       Access access, ImageSource images, MetadataRequestData request, BooleanSupplier autoCreates) {
     UnknownTopics.requireFew(request, images.current());
     List<MetadataRequestTopic> topics = request.topics();
-    List<Refused<MetadataRequestTopic>> refused =
+    List<Rejected<MetadataRequestTopic>> rejected =
         ItemRule.takeIf(
             topics,
             topic -> topic.name() != null && topic.name().length() > ClientText.NAME_CHARS_MAX,
             Errors.INVALID_TOPIC_EXCEPTION);
-    refused.addAll(
+    rejected.addAll(
         needOnTopic(
                 AclOperation.DESCRIBE,
                 images,
@@ -106,9 +106,9 @@ public final class TopicPermissions {
         && autoCreates.getAsBoolean()
         && topics.stream().anyMatch(topic -> isMissing(image, topic))
         && !access.allowsOnCluster(AclOperation.CREATE)) {
-      refused.addAll(need(AclOperation.CREATE, ResourceType.TOPIC, missing).take(access, topics));
+      rejected.addAll(need(AclOperation.CREATE, ResourceType.TOPIC, missing).take(access, topics));
     }
-    return refused;
+    return rejected;
   }
 
   private static boolean isMissing(ClusterImage image, MetadataRequestTopic topic) {
@@ -118,7 +118,7 @@ public final class TopicPermissions {
   }
 
   /** The library's response would have an empty name for an id, and call no topic internal. */
-  private static MetadataResponseTopic refused(MetadataRequestTopic topic, Errors error) {
+  private static MetadataResponseTopic rejected(MetadataRequestTopic topic, Errors error) {
     boolean isById = !topic.topicId().equals(Uuid.ZERO_UUID);
     return new MetadataResponseTopic()
         .setErrorCode(error.code())
@@ -171,9 +171,9 @@ public final class TopicPermissions {
         ItemList.keyed(
                 DescribeTopicPartitionsRequestData::topics,
                 DescribeTopicPartitionsResponseData::topics)
-            .refuseWith(
+            .rejectWith(
                 need(AclOperation.DESCRIBE, ResourceType.TOPIC, TopicRequest::name),
-                TopicPermissions::refused)
+                TopicPermissions::rejected)
             .then(TopicPermissions::describe);
     return (access, request, handler) -> {
       if (request.topics().isEmpty()) {
@@ -221,7 +221,7 @@ public final class TopicPermissions {
     return response;
   }
 
-  private static DescribeTopicPartitionsResponseTopic refused(TopicRequest topic, Errors error) {
+  private static DescribeTopicPartitionsResponseTopic rejected(TopicRequest topic, Errors error) {
     return new DescribeTopicPartitionsResponseTopic()
         .setErrorCode(error.code())
         .setName(topic.name())
@@ -230,7 +230,7 @@ public final class TopicPermissions {
 
   public static PermissionCheck<CreateTopicsRequestData, CreateTopicsResponseData> createTopics() {
     return ItemList.keyed(CreateTopicsRequestData::topics, CreateTopicsResponseData::topics)
-        .refuseWith(
+        .rejectWith(
             need(AclOperation.CREATE, ResourceType.TOPIC, CreatableTopic::name),
             (topic, error) ->
                 new CreatableTopicResult()
@@ -267,30 +267,30 @@ public final class TopicPermissions {
             needOnTopic(operation, images, DeleteTopicState::name, DeleteTopicState::topicId);
     ItemRule<DeleteTopicState> deletable =
         (access, topics) -> {
-          List<Refused<DeleteTopicState>> refused =
+          List<Rejected<DeleteTopicState>> rejected =
               rule.apply(AclOperation.DESCRIBE).take(access, topics);
-          for (Refused<DeleteTopicState> each :
+          for (Rejected<DeleteTopicState> each :
               rule.apply(AclOperation.DELETE).take(access, topics)) {
             // The answer to an id names the topic only if the sender may see it.
             DeleteTopicState topic = each.item();
             topic.setName(ItemRule.topicName(images.current(), topic.name(), topic.topicId()));
-            refused.add(each);
+            rejected.add(each);
           }
-          return refused;
+          return rejected;
         };
     ItemRule<String> deletableName =
         need(AclOperation.DESCRIBE, ResourceType.TOPIC, String::toString)
             .and(need(AclOperation.DELETE, ResourceType.TOPIC, name -> name));
     return ItemList.keyed(DeleteTopicsRequestData::topics, DeleteTopicsResponseData::responses)
-        .refuseWith(
-            deletable, (topic, error) -> refused(topic.name(), error).setTopicId(topic.topicId()))
+        .rejectWith(
+            deletable, (topic, error) -> rejected(topic.name(), error).setTopicId(topic.topicId()))
         .then(
             ItemList.keyed(DeleteTopicsRequestData::topicNames, DeleteTopicsResponseData::responses)
-                .refuseWith(deletableName, TopicPermissions::refused))
+                .rejectWith(deletableName, TopicPermissions::rejected))
         .unlessOnCluster(AclOperation.DELETE);
   }
 
-  private static DeletableTopicResult refused(String name, Errors error) {
+  private static DeletableTopicResult rejected(String name, Errors error) {
     return new DeletableTopicResult()
         .setName(name)
         .setErrorCode(error.code())
@@ -303,7 +303,7 @@ public final class TopicPermissions {
             CreatePartitionsRequestData::topics,
             CreatePartitionsResponseData::results,
             CreatePartitionsResponseData::setResults)
-        .refuseWith(
+        .rejectWith(
             need(AclOperation.ALTER, ResourceType.TOPIC, CreatePartitionsTopic::name),
             (topic, error) ->
                 new CreatePartitionsTopicResult()

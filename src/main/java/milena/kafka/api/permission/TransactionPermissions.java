@@ -74,11 +74,11 @@ public final class TransactionPermissions {
       allowed.removeIf(Topic::isInternal);
       return allowed.containsAll(names)
           ? handler.apply(request)
-          : CompletableFuture.completedFuture(refused(request, version, allowed));
+          : CompletableFuture.completedFuture(rejected(request, version, allowed));
     };
   }
 
-  private static AddPartitionsToTxnResponseData refused(
+  private static AddPartitionsToTxnResponseData rejected(
       AddPartitionsToTxnRequestData request, short version, Set<String> allowed) {
     AddPartitionsToTxnResponseData response =
         new AddPartitionsToTxnRequest(request, version)
@@ -117,7 +117,7 @@ public final class TransactionPermissions {
             TxnOffsetCommitRequestData::topics,
             TxnOffsetCommitResponseData::topics,
             TxnOffsetCommitResponseData::setTopics)
-        .refuse(
+        .reject(
             (access, topics) ->
                 (access.context().apiVersion() < COMMITS_BY_TOPIC_ID ? byName : readsById(images))
                     .take(access, topics))
@@ -143,7 +143,7 @@ public final class TransactionPermissions {
             DescribeTransactionsRequestData::transactionalIds,
             DescribeTransactionsResponseData::transactionStates,
             DescribeTransactionsResponseData::setTransactionStates)
-        .refuse(need(AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id -> id))
+        .reject(need(AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id -> id))
         .then(PermissionCheck.hiding(TransactionPermissions::hideTopics));
   }
 

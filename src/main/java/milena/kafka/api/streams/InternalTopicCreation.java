@@ -108,13 +108,13 @@ final class InternalTopicCreation {
 
   private CompletableFuture<Void> ask(
       RequestContext context, List<InternalTopic> topics, int pauseMs) {
-    CompletionStage<?> answer;
+    CompletionStage<?> reply;
     try {
-      answer = creator.handle(context, request(topics));
+      reply = creator.handle(context, request(topics));
     } catch (RuntimeException e) {
-      answer = CompletableFuture.failedFuture(e);
+      reply = CompletableFuture.failedFuture(e);
     }
-    return answer
+    return reply
         .<Void>handle(
             (response, failure) -> {
               long untilMs = nowMs.getAsLong() + pauseMs;

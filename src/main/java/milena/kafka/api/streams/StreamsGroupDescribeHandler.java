@@ -18,10 +18,10 @@ import milena.group.streams.Task.Role;
 import milena.group.streams.TaskOffsets;
 import milena.group.streams.Topology;
 import milena.group.streams.Topology.InternalTopic;
-import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.AuthorizedOperations;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.Responses;
 import milena.kafka.api.group.GroupProtocols;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
@@ -57,7 +57,7 @@ record StreamsGroupDescribeHandler(GroupCoordinators groups, GroupProtocols prot
     if (context.apiVersion() >= 1) {
       described = described.map(each -> each.thenCompose(group -> addVersion1(group, request)));
     }
-    return Answers.inTurns(described)
+    return Responses.inTurns(described)
         .thenApply(all -> new StreamsGroupDescribeResponseData().setGroups(all));
   }
 
@@ -66,7 +66,7 @@ record StreamsGroupDescribeHandler(GroupCoordinators groups, GroupProtocols prot
         groupId,
         new Describe(GroupType.STREAMS),
         Described.class,
-        described -> answer(groupId, described).setAuthorizedOperations(operations),
+        described -> respond(groupId, described).setAuthorizedOperations(operations),
         error ->
             new DescribedGroup()
                 .setGroupId(groupId)
@@ -97,7 +97,7 @@ record StreamsGroupDescribeHandler(GroupCoordinators groups, GroupProtocols prot
         .exceptionally(failure -> group.setTopologyDescriptionStatus(FAILED));
   }
 
-  private static DescribedGroup answer(String groupId, Described group) {
+  private static DescribedGroup respond(String groupId, Described group) {
     return new DescribedGroup()
         .setGroupId(groupId)
         .setGroupState(group.description().state())

@@ -58,12 +58,12 @@ record StreamsGroupHeartbeatHandler(
                   createTopics(context, heartbeat)
                       .thenApply(
                           failures ->
-                              answer(
+                              respond(
                                   context.apiVersion(), request.memberId(), heartbeat, failures)),
-              refused -> refusal(refused.error(), refused.why()))
-          .thenCompose(answer -> answer);
+              rejected -> rejection(rejected.error(), rejected.why()))
+          .thenCompose(response -> response);
     } catch (ApiException e) {
-      return refusal(Errors.forException(e), e.getMessage());
+      return rejection(Errors.forException(e), e.getMessage());
     }
   }
 
@@ -74,9 +74,9 @@ record StreamsGroupHeartbeatHandler(
         : topics.create(context, heartbeat.missing(), PAUSED_INTERVALS * heartbeat.intervalMs());
   }
 
-  private static StreamsGroupHeartbeatResponseData answer(
+  private static StreamsGroupHeartbeatResponseData respond(
       short version, String memberId, Heartbeat heartbeat, SortedMap<String, String> failures) {
-    StreamsGroupHeartbeatResponseData answer =
+    StreamsGroupHeartbeatResponseData response =
         new StreamsGroupHeartbeatResponseData()
             .setMemberId(memberId)
             .setMemberEpoch(heartbeat.epoch())
@@ -84,13 +84,13 @@ record StreamsGroupHeartbeatHandler(
             .setStatus(heartbeat.statuses().stream().map(each -> status(each, failures)).toList())
             .setEndpointInformationEpoch(heartbeat.endpointEpoch());
     if (heartbeat.epoch() > 0) {
-      answer.setTaskOffsetIntervalMs(TASK_OFFSET_INTERVAL_MS);
+      response.setTaskOffsetIntervalMs(TASK_OFFSET_INTERVAL_MS);
       if (version >= 1) {
-        addVersion1(answer, heartbeat);
+        addVersion1(response, heartbeat);
       }
     }
     if (heartbeat.assigned() != null) {
-      answer
+      response
           .setActiveTasks(tasks(heartbeat.assigned(), Role.ACTIVE))
           .setStandbyTasks(tasks(heartbeat.assigned(), Role.STANDBY))
           .setWarmupTasks(tasks(heartbeat.assigned(), Role.WARMUP));
@@ -98,20 +98,20 @@ record StreamsGroupHeartbeatHandler(
     if (heartbeat.endpoints() != null) {
       List<EndpointPartitions> endpoints =
           version >= 1 ? heartbeat.endpoints() : EndpointPartitions.joined(heartbeat.endpoints());
-      answer.setPartitionsByUserEndpoint(
+      response.setPartitionsByUserEndpoint(
           endpoints.stream().map(StreamsGroupHeartbeatHandler::endpoint).toList());
     }
-    return answer;
+    return response;
   }
 
   @SinceKafka("4.4")
-  private static void addVersion1(StreamsGroupHeartbeatResponseData answer, Heartbeat heartbeat) {
-    answer
+  private static void addVersion1(StreamsGroupHeartbeatResponseData response, Heartbeat heartbeat) {
+    response
         .setAcceptableRecoveryLag(ACCEPTABLE_RECOVERY_LAG)
         .setTopologyDescriptionRequired(heartbeat.asksForDescription());
   }
 
-  private static CompletionStage<StreamsGroupHeartbeatResponseData> refusal(
+  private static CompletionStage<StreamsGroupHeartbeatResponseData> rejection(
       Errors error, String why) {
     return CompletableFuture.completedFuture(
         new StreamsGroupHeartbeatResponseData().setErrorCode(error.code()).setErrorMessage(why));

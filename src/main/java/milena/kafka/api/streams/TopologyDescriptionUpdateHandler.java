@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
 import milena.broker.group.GroupCoordinators;
 import milena.common.SinceKafka;
 import milena.group.message.GroupResponse;
-import milena.group.message.GroupResponse.Refused;
+import milena.group.message.GroupResponse.Rejected;
 import milena.group.streams.DescriptionRequest.Kept;
 import milena.group.streams.DescriptionRequest.Update;
 import milena.group.streams.DescriptionStore.Failure;
@@ -35,14 +35,14 @@ record TopologyDescriptionUpdateHandler(GroupCoordinators groups, GroupProtocols
     protocols.requireStreamsGroups();
     String fault = fault(request);
     if (fault != null) {
-      return CompletableFuture.completedFuture(answer(Errors.INVALID_REQUEST, fault));
+      return CompletableFuture.completedFuture(respond(Errors.INVALID_REQUEST, fault));
     }
     byte[] description = DescriptionFormat.write(request.topologyDescription());
     return groups
         .descriptions()
         .update(
             request.groupId(), new Update(request.memberId(), request.topologyEpoch()), description)
-        .thenApply(TopologyDescriptionUpdateHandler::answer);
+        .thenApply(TopologyDescriptionUpdateHandler::respond);
   }
 
   /** Null if the request is sound. */
@@ -65,17 +65,17 @@ record TopologyDescriptionUpdateHandler(GroupCoordinators groups, GroupProtocols
     return null;
   }
 
-  private static StreamsGroupTopologyDescriptionUpdateResponseData answer(GroupResponse response) {
-    if (response instanceof Refused refused) {
-      return answer(refused.error(), refused.why());
+  private static StreamsGroupTopologyDescriptionUpdateResponseData respond(GroupResponse response) {
+    if (response instanceof Rejected rejected) {
+      return respond(rejected.error(), rejected.why());
     }
     Failure failure = ((Kept) response).failure();
     return failure == null
-        ? answer(Errors.NONE, null)
-        : answer(Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED, failure.why());
+        ? respond(Errors.NONE, null)
+        : respond(Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED, failure.why());
   }
 
-  private static StreamsGroupTopologyDescriptionUpdateResponseData answer(
+  private static StreamsGroupTopologyDescriptionUpdateResponseData respond(
       Errors error, String why) {
     return new StreamsGroupTopologyDescriptionUpdateResponseData()
         .setErrorCode(error.code())

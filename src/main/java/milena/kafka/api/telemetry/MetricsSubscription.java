@@ -26,11 +26,11 @@ record MetricsSubscription(int id, List<String> metrics, int intervalMs) {
         intervalMs = Math.min(intervalMs, each.intervalMs());
       }
     }
-    List<String> asked =
+    List<String> requested =
         metrics.contains(ClientMetricsConfig.ALL)
             ? List.of(ClientMetricsConfig.ALL)
             : List.copyOf(metrics);
-    int id = (31 * asked.hashCode() + intervalMs) ^ instanceId.hashCode();
-    return new MetricsSubscription(id, asked, intervalMs);
+    int id = (31 * requested.hashCode() + intervalMs) ^ instanceId.hashCode();
+    return new MetricsSubscription(id, requested, intervalMs);
   }
 }

@@ -13,7 +13,7 @@ final class PushingClient {
   private long lastMs;
 
   /** Whether the client has asked since its last push: the next one may come at once. */
-  private boolean hasAsked;
+  private boolean hasRequested;
 
   /** Whether the client is new here, or an error told it to ask again at once. */
   private boolean mustAsk = true;
@@ -38,7 +38,7 @@ final class PushingClient {
       return Errors.THROTTLING_QUOTA_EXCEEDED;
     }
     lastMs = nowMs;
-    hasAsked = true;
+    hasRequested = true;
     mustAsk = false;
     return Errors.NONE;
   }
@@ -49,11 +49,11 @@ final class PushingClient {
       return Errors.INVALID_REQUEST;
     }
     hasEnded = push.terminating();
-    if (!hasAsked && !mustAsk && !hasEnded && isEarly(nowMs)) {
+    if (!hasRequested && !mustAsk && !hasEnded && isEarly(nowMs)) {
       return Errors.THROTTLING_QUOTA_EXCEEDED;
     }
     lastMs = nowMs;
-    hasAsked = false;
+    hasRequested = false;
     Errors error = check(push);
     mustAsk =
         error == Errors.UNKNOWN_SUBSCRIPTION_ID || error == Errors.UNSUPPORTED_COMPRESSION_TYPE;

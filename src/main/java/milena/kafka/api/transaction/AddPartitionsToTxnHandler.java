@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import milena.common.ProducerIdAndEpoch;
-import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.Responses;
 import milena.kafka.transaction.TransactionAccess;
 import milena.kafka.transaction.TransactionPartitions;
 import milena.transaction.message.TransactionRequest.AddPartitions;
@@ -59,7 +59,7 @@ record AddPartitionsToTxnHandler(TransactionPartitions partitions)
 
   private CompletionStage<AddPartitionsToTxnResponseData> ofBroker(
       AddPartitionsToTxnRequestData request) {
-    return Answers.all(request.transactions().stream().map(this::add).toList())
+    return Responses.all(request.transactions().stream().map(this::add).toList())
         .thenApply(
             all ->
                 new AddPartitionsToTxnResponseData()
@@ -67,11 +67,12 @@ record AddPartitionsToTxnHandler(TransactionPartitions partitions)
                         new AddPartitionsToTxnResultCollection(all.iterator())));
   }
 
-  private CompletionStage<AddPartitionsToTxnResult> add(AddPartitionsToTxnTransaction asked) {
-    String id = asked.transactionalId();
-    ProducerIdAndEpoch producer = new ProducerIdAndEpoch(asked.producerId(), asked.producerEpoch());
-    Set<TopicPartition> wanted = partitions(asked.topics());
-    return (asked.verifyOnly()
+  private CompletionStage<AddPartitionsToTxnResult> add(AddPartitionsToTxnTransaction requested) {
+    String id = requested.transactionalId();
+    ProducerIdAndEpoch producer =
+        new ProducerIdAndEpoch(requested.producerId(), requested.producerEpoch());
+    Set<TopicPartition> wanted = partitions(requested.topics());
+    return (requested.verifyOnly()
             ? partitions.verify(id, new VerifyPartitions(producer, wanted))
             : partitions.addNow(id, new AddPartitions(producer, wanted, EPOCH_PER_TRANSACTION)))
         .thenApply(errors -> result(id, errors, true));

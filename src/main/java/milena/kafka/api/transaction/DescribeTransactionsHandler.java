@@ -3,9 +3,9 @@ package milena.kafka.api.transaction;
 import java.util.ArrayList;
 import java.util.concurrent.CompletionStage;
 import milena.common.Keyed;
-import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.Responses;
 import milena.kafka.transaction.TransactionAccess;
 import milena.transaction.message.TransactionMetadata;
 import milena.transaction.message.TransactionRequest;
@@ -27,7 +27,7 @@ record DescribeTransactionsHandler(TransactionAccess transactions)
   @Override
   public CompletionStage<DescribeTransactionsResponseData> handle(
       RequestContext context, DescribeTransactionsRequestData request) {
-    return Answers.inTurns(
+    return Responses.inTurns(
             request.transactionalIds().stream()
                 .map(
                     id ->

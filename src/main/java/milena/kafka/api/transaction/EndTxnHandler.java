@@ -34,17 +34,17 @@ record EndTxnHandler(TransactionAccess transactions) implements ApiHandler<EndTx
                 new ProducerIdAndEpoch(request.producerId(), request.producerEpoch()),
                 request.committed(),
                 version >= WITH_NEXT_EPOCH ? EPOCH_PER_TRANSACTION : SAME_EPOCH))
-        .thenApply(response -> answer(response, version));
+        .thenApply(response -> respond(response, version));
   }
 
-  private static EndTxnResponseData answer(TransactionResponse response, short version) {
+  private static EndTxnResponseData respond(TransactionResponse response, short version) {
     Errors error = TransactionAccess.toClient(response.error(), version >= WITH_FENCING);
-    EndTxnResponseData answer = new EndTxnResponseData().setErrorCode(error.code());
+    EndTxnResponseData reply = new EndTxnResponseData().setErrorCode(error.code());
     if (version >= WITH_NEXT_EPOCH && response instanceof Identity next) {
-      answer
+      reply
           .setProducerId(next.producer().producerId())
           .setProducerEpoch(next.producer().producerEpoch());
     }
-    return answer;
+    return reply;
   }
 }

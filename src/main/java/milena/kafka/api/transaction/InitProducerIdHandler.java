@@ -31,37 +31,37 @@ record InitProducerIdHandler(TransactionAccess transactions, int maxTimeoutMs)
     boolean namesId = given.producerId() != ProducerIdAndEpoch.NONE.producerId();
     boolean namesEpoch = given.producerEpoch() != ProducerIdAndEpoch.NONE.producerEpoch();
     if (namesId != namesEpoch || "".equals(request.transactionalId())) {
-      return CompletableFuture.completedFuture(refused(Errors.INVALID_REQUEST));
+      return CompletableFuture.completedFuture(rejected(Errors.INVALID_REQUEST));
     }
     if (request.transactionalId() == null) {
       return transactions
           .producerIds()
           .get()
-          .thenApply(id -> answer(new ProducerIdAndEpoch(id, (short) 0)));
+          .thenApply(id -> respond(new ProducerIdAndEpoch(id, (short) 0)));
     }
     int timeoutMs = request.transactionTimeoutMs();
     if (timeoutMs <= 0 || timeoutMs > maxTimeoutMs) {
-      return CompletableFuture.completedFuture(refused(Errors.INVALID_TRANSACTION_TIMEOUT));
+      return CompletableFuture.completedFuture(rejected(Errors.INVALID_TRANSACTION_TIMEOUT));
     }
     return transactions
         .ask(request.transactionalId(), new TransactionRequest.Init(given, timeoutMs))
-        .thenApply(response -> answer(response, context.apiVersion() >= WITH_FENCING));
+        .thenApply(response -> respond(response, context.apiVersion() >= WITH_FENCING));
   }
 
-  private static InitProducerIdResponseData answer(
+  private static InitProducerIdResponseData respond(
       TransactionResponse response, boolean knowsFencing) {
     return response instanceof Identity identity
-        ? answer(identity.producer())
-        : refused(TransactionAccess.toClient(response.error(), knowsFencing));
+        ? respond(identity.producer())
+        : rejected(TransactionAccess.toClient(response.error(), knowsFencing));
   }
 
-  private static InitProducerIdResponseData answer(ProducerIdAndEpoch producer) {
+  private static InitProducerIdResponseData respond(ProducerIdAndEpoch producer) {
     return new InitProducerIdResponseData()
         .setProducerId(producer.producerId())
         .setProducerEpoch(producer.producerEpoch());
   }
 
-  private static InitProducerIdResponseData refused(Errors error) {
-    return answer(ProducerIdAndEpoch.NONE).setErrorCode(error.code());
+  private static InitProducerIdResponseData rejected(Errors error) {
+    return respond(ProducerIdAndEpoch.NONE).setErrorCode(error.code());
   }
 }

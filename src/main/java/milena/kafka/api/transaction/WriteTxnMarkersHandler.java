@@ -10,9 +10,9 @@ import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.PartitionReplica.Append;
 import milena.common.ProducerIdAndEpoch;
 import milena.common.TopicIdPartition;
-import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.Responses;
 import milena.metadata.ImageSource;
 import milena.metadata.TopicImage;
 import milena.record.AppendOrigin;
@@ -66,16 +66,16 @@ public record WriteTxnMarkersHandler(
             new WritableTxnMarkerTopicResult().setName(topic.name());
         result.topics().add(ofTopic);
         for (int partition : topic.partitionIndexes()) {
-          WritableTxnMarkerPartitionResult answer =
+          WritableTxnMarkerPartitionResult reply =
               new WritableTxnMarkerPartitionResult().setPartitionIndex(partition);
-          ofTopic.partitions().add(answer);
+          ofTopic.partitions().add(reply);
           writes.add(
               write(marker, topic.name(), partition)
-                  .thenAccept(error -> answer.setErrorCode(error.code())));
+                  .thenAccept(error -> reply.setErrorCode(error.code())));
         }
       }
     }
-    return Answers.all(writes).thenApply(all -> response);
+    return Responses.all(writes).thenApply(all -> response);
   }
 
   private CompletionStage<Errors> write(WritableTxnMarker marker, String topic, int partition) {

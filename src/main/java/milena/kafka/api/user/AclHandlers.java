@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import milena.kafka.api.Answers;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.Responses;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -85,7 +85,7 @@ record AclHandlers(Optional<Authorizer> configured) {
         results.set(places.get(i), created.get(i));
       }
     }
-    return Answers.all(results)
+    return Responses.all(results)
         .thenApply(
             all ->
                 new CreateAclsResponseData()
@@ -129,7 +129,7 @@ record AclHandlers(Optional<Authorizer> configured) {
     if (filters.stream().anyMatch(AclBindingFilter::isUnknown)) {
       throw new InvalidRequestException("A filter has an unknown type or operation.");
     }
-    return Answers.all(authorizer.deleteAcls(context, filters))
+    return Responses.all(authorizer.deleteAcls(context, filters))
         .thenApply(
             all ->
                 new DeleteAclsResponseData()

@@ -30,12 +30,12 @@ record DescribeUserScramCredentialsHandler(ImageSource images)
         images.current().security().scramUsers().minus(SecurityImage.NOBODY);
     DescribeUserScramCredentialsResponseData response =
         new DescribeUserScramCredentialsResponseData();
-    List<UserName> asked = request.users() == null ? List.of() : request.users();
-    if (asked.isEmpty()) {
+    List<UserName> requested = request.users() == null ? List.of() : request.users();
+    if (requested.isEmpty()) {
       users.forEach((user, keys) -> response.results().add(result(user, keys)));
     }
     Map<String, Integer> counts = new LinkedHashMap<>();
-    asked.forEach(user -> counts.merge(user.name(), 1, Integer::sum));
+    requested.forEach(user -> counts.merge(user.name(), 1, Integer::sum));
     counts.forEach(
         (user, count) ->
             response

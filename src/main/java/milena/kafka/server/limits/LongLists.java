@@ -27,10 +27,10 @@ public final class LongLists {
   private LongLists() {}
 
   /** Whether a list at any depth has more than {@link MessageLimits#LIST_ENTRIES_MAX} entries. */
-  public static boolean areIn(ApiMessage answer) {
+  public static boolean areIn(ApiMessage response) {
     // These are frequent, and their requests and their bytes bound their lists.
-    return !(answer instanceof ProduceResponseData || answer instanceof RecordsResponse)
-        && isOrHasOne(answer);
+    return !(response instanceof ProduceResponseData || response instanceof RecordsResponse)
+        && isOrHasOne(response);
   }
 
   private static boolean isOrHasOne(Object part) {

@@ -82,8 +82,8 @@ public final class ResponseEncoder {
 
   /** Releases the files of a response. */
   public static void close(ApiMessage response) {
-    if (response instanceof RecordsResponse answer) {
-      answer.close();
+    if (response instanceof RecordsResponse reply) {
+      reply.close();
     }
   }
 
@@ -100,11 +100,11 @@ public final class ResponseEncoder {
   }
 
   private static int inBuffer(int bytes, ApiMessage response, int copiedBytesMax) {
-    if (!(response instanceof RecordsResponse answer)) {
+    if (!(response instanceof RecordsResponse reply)) {
       return bytes;
     }
     int[] left = {bytes};
-    answer.forEachRecords(
+    reply.forEachRecords(
         records -> {
           if (records instanceof RecordsSlice ranged && !isCopied(ranged, copiedBytesMax)) {
             left[0] -= records.sizeInBytes();

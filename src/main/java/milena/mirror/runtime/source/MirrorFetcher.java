@@ -225,10 +225,11 @@ final class MirrorFetcher {
         .thenAccept(response -> onStarts(response, outOfRange));
   }
 
-  private static void onStarts(ListOffsetsResponse response, Map<TopicPartition, Requested> asked) {
+  private static void onStarts(
+      ListOffsetsResponse response, Map<TopicPartition, Requested> requested) {
     for (ListOffsetsTopicResponse topic : response.topics()) {
       for (ListOffsetsPartitionResponse start : topic.partitions()) {
-        Requested each = asked.get(new TopicPartition(topic.name(), start.partitionIndex()));
+        Requested each = requested.get(new TopicPartition(topic.name(), start.partitionIndex()));
         if (start.errorCode() != Errors.NONE.code()) {
           each.fail(MirrorReads.reason(Errors.forCode(start.errorCode())));
         } else if (each.isCurrent()) {

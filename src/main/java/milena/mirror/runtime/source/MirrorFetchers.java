@@ -171,26 +171,26 @@ public final class MirrorFetchers implements AutoCloseable {
 
   private void requestMetadata() {
     awaitsMetadata = true;
-    List<MirroredPartition> asked = List.copyOf(partitions.values());
+    List<MirroredPartition> requested = List.copyOf(partitions.values());
     client
-        .metadata(asked.stream().map(each -> each.name.topic()).distinct().toList())
-        .thenAccept(metadata -> onMetadata(metadata, asked))
+        .metadata(requested.stream().map(each -> each.name.topic()).distinct().toList())
+        .thenAccept(metadata -> onMetadata(metadata, requested))
         .whenComplete(
             (done, failure) -> {
               awaitsMetadata = false;
               metadataMs = System.currentTimeMillis();
               if (failure != null) {
-                asked.stream()
+                requested.stream()
                     .filter(each -> each.state.isDue(metadataMs))
                     .forEach(each -> each.state.onError(SourceClient.reason(failure), metadataMs));
               }
             });
   }
 
-  private void onMetadata(MetadataResponse metadata, List<MirroredPartition> asked) {
+  private void onMetadata(MetadataResponse metadata, List<MirroredPartition> requested) {
     long nowMs = System.currentTimeMillis();
     Map<TopicPartition, SourceLeader> leaders = SourceLeader.allIn(metadata);
-    for (MirroredPartition each : asked) {
+    for (MirroredPartition each : requested) {
       SourceLeader leader = leaders.get(each.name);
       if (leader != null && partitions.get(each.replica) == each) {
         each.onLeader(leader, nowMs);

@@ -27,7 +27,7 @@ public record Sweep(
    * @param delayMs how long a directory stays after it was marked
    */
   public static Sweep plan(
-      List<String> folders,
+      List<String> directories,
       List<UnusedMark> marks,
       Predicate<TieredPartition> isNeeded,
       long nowMs,
@@ -35,8 +35,8 @@ public record Sweep(
     Map<Uuid, Long> markedMs = new HashMap<>();
     marks.forEach(mark -> markedMs.merge(mark.topicId(), mark.sinceMs(), Math::max));
     Sweep sweep = new Sweep(new ArrayList<>(), new ArrayList<>(marks), new ArrayList<>());
-    folders.stream()
-        .flatMap(folder -> ObjectName.parseTopic(folder).stream())
+    directories.stream()
+        .flatMap(directory -> ObjectName.parseTopic(directory).stream())
         .filter(isNeeded.negate())
         .forEach(
             topic -> {

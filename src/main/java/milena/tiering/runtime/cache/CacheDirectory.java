@@ -46,16 +46,16 @@ final class CacheDirectory {
   /** A name for a new file, in a directory that exists. */
   Path newFile() throws IOException {
     empty();
-    Path folder =
+    Path directory =
         directories.get().stream()
             .findFirst()
             .orElseThrow(() -> new IOException("no log directory is online"))
             .resolve(NAME);
-    if (!Files.isDirectory(folder)) {
-      Files.createDirectories(folder);
+    if (!Files.isDirectory(directory)) {
+      Files.createDirectories(directory);
     }
     // Not a counter, since a late download of the node's last run may still use the directory.
-    return folder.resolve(UUID.randomUUID() + ".piece");
+    return directory.resolve(UUID.randomUUID() + ".piece");
   }
 
   static void delete(Path file) {

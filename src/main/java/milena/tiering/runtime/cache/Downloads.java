@@ -37,7 +37,7 @@ final class Downloads {
   private final CacheContents contents;
   private final ReadMeters meters;
   private final DownloadGate gate;
-  private final CacheDirectory folder;
+  private final CacheDirectory directory;
   private final DownloadProblems problems;
   private boolean isSweepDue;
 
@@ -49,9 +49,9 @@ final class Downloads {
     this.contents = contents;
     this.meters = meters;
     this.gate = new DownloadGate(meters);
-    this.folder = new CacheDirectory(setup.directories());
+    this.directory = new CacheDirectory(setup.directories());
     this.problems = new DownloadProblems(setup.problems(), setup.inAMinute());
-    setup.threads().execute(folder::empty);
+    setup.threads().execute(directory::empty);
   }
 
   /**
@@ -143,7 +143,7 @@ final class Downloads {
   }
 
   private void download(CachedChunk chunk) throws IOException {
-    Path path = folder.newFile();
+    Path path = directory.newFile();
     disk = path.getParent().toFile();
     long freeBytes = disk.getUsableSpace();
     makeRoom();

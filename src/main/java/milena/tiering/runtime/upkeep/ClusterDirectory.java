@@ -29,7 +29,7 @@ public record ClusterDirectory(ObjectStore objects, String clusterId) {
 
   /** The directory of a partition. */
   public String of(TieredPartition partition) {
-    return ObjectName.folder(clusterId, partition);
+    return ObjectName.directory(clusterId, partition);
   }
 
   /** The names of the topics' directories, among others. */
@@ -44,8 +44,8 @@ public record ClusterDirectory(ObjectStore objects, String clusterId) {
 
   /** Lists the partitions of this partition's topic that have a directory. */
   public List<TieredPartition> partitionsBeside(TieredPartition one) throws IOException {
-    String folder = of(one);
-    return objects.list(folder.substring(0, folder.lastIndexOf(one.index() + "/"))).stream()
+    String directory = of(one);
+    return objects.list(directory.substring(0, directory.lastIndexOf(one.index() + "/"))).stream()
         .filter(name -> name.matches("(0|[1-9]\\d{0,5})/"))
         .map(name -> Integer.parseInt(name.replace("/", "")))
         .map(index -> new TieredPartition(one.topic(), one.topicId(), index))
@@ -92,25 +92,25 @@ public record ClusterDirectory(ObjectStore objects, String clusterId) {
    *
    * @param sizes the listing of the directory
    */
-  void add(String folder, Map<String, Long> sizes, SnapshotObject copy, Content content)
+  void add(String directory, Map<String, Long> sizes, SnapshotObject copy, Content content)
       throws IOException {
-    objects.put(folder + copy.name(), content);
-    objects.get(folder + copy.name(), Math.max(0, copy.sizeInBytes() - 1), 1);
+    objects.put(directory + copy.name(), content);
+    objects.get(directory + copy.name(), Math.max(0, copy.sizeInBytes() - 1), 1);
     Map<String, Long> now = new HashMap<>(sizes);
     now.put(copy.name(), (long) copy.sizeInBytes());
     for (SnapshotObject old : SnapshotObject.surplus(intact(now))) {
-      objects.delete(folder + old.name());
+      objects.delete(directory + old.name());
     }
     for (SnapshotObject old : SnapshotObject.among(List.copyOf(now.keySet()))) {
       if (!isWhole(old, now) && old.compareTo(copy.owner(), copy.epoch(), copy.end()) <= 0) {
         LOG.warn(
             "The object {}{} in {} was damaged: it had {} bytes. {} replaces it.",
-            folder,
+            directory,
             old.name(),
             objects,
             now.get(old.name()),
             copy.name());
-        objects.delete(folder + old.name());
+        objects.delete(directory + old.name());
       }
     }
   }

@@ -55,7 +55,7 @@ record MetadataUploads(
       return false;
     }
     ClusterDirectory cluster = new ClusterDirectory(objects, clusterId.get());
-    List<String> folders = cluster.names();
+    List<String> directories = cluster.names();
     Map<String, Long> sizes = objects.sizes(cluster.metadata());
     List<String> names = ClusterDirectory.intact(sizes);
     ClusterImage image = newest.get().orElse(null);
@@ -74,12 +74,12 @@ record MetadataUploads(
     long nowMs = wallMs.getAsLong();
     Sweep sweep =
         Sweep.plan(
-            folders,
+            directories,
             UnusedMark.among(names),
             topic -> isNeeded(image, topic),
             nowMs,
             deletedTopicsMs);
-    onUnknown.accept(spareUnknown(sweep, folders, image));
+    onUnknown.accept(spareUnknown(sweep, directories, image));
     List<TieredPartition> toEmpty =
         sweep.toEmpty().stream().filter(topic -> isUnused(image, topic)).toList();
     try {
@@ -122,12 +122,12 @@ record MetadataUploads(
     for (TieredPartition topic : topics) {
       int before = deleted;
       for (TieredPartition partition : cluster.partitionsBeside(topic)) {
-        String folder = cluster.of(partition);
-        for (String name : objects.list(folder).stream().filter(Sweep::isOwn).toList()) {
+        String directory = cluster.of(partition);
+        for (String name : objects.list(directory).stream().filter(Sweep::isOwn).toList()) {
           if (deleted++ == DELETIONS_MAX || !isStillUnused(topic)) {
             return false;
           }
-          objects.delete(folder + name);
+          objects.delete(directory + name);
         }
       }
       if (deleted > before) {
@@ -148,10 +148,10 @@ record MetadataUploads(
    * returns them. Absence from the image is no proof, because the metadata may be an older copy.
    */
   private static List<TieredPartition> spareUnknown(
-      Sweep sweep, List<String> folders, ClusterImage image) {
+      Sweep sweep, List<String> directories, ClusterImage image) {
     List<TieredPartition> unknown = new ArrayList<>();
-    for (String folder : folders) {
-      TieredPartition topic = ObjectName.parseTopic(folder).orElse(null);
+    for (String directory : directories) {
+      TieredPartition topic = ObjectName.parseTopic(directory).orElse(null);
       if (topic != null
           && isUnknown(image, topic)
           && sweep.toMark().removeIf(mark -> mark.topicId().equals(topic.topicId()))) {
@@ -161,28 +161,28 @@ record MetadataUploads(
     return unknown;
   }
 
-  private static boolean isUnknown(ClusterImage image, TieredPartition folder) {
-    if (image.topic(folder.topicId()) != null) {
+  private static boolean isUnknown(ClusterImage image, TieredPartition directory) {
+    if (image.topic(directory.topicId()) != null) {
       // Unless somebody has disabled its tiering since, the rollback has lost that setting.
       String deletes =
           image
-              .config(new ConfigResource(ConfigResource.Type.TOPIC, folder.topic()))
+              .config(new ConfigResource(ConfigResource.Type.TOPIC, directory.topic()))
               .get(TopicConfig.REMOTE_LOG_DELETE_ON_DISABLE_CONFIG);
       return Rollback.of(image).epoch() > 0
           && (deletes == null || !Boolean.parseBoolean(deletes.trim()));
     }
-    return !Topic.isInternal(folder.topic())
-        && !image.removals().hasTopic(folder.topicId())
-        && DeletedTopic.find(image, folder.topicId()).isEmpty();
+    return !Topic.isInternal(directory.topic())
+        && !image.removals().hasTopic(directory.topicId())
+        && DeletedTopic.find(image, directory.topicId()).isEmpty();
   }
 
   /** A topic that can still be undeleted is marked, but keeps its objects. */
-  private static boolean isUnused(ClusterImage image, TieredPartition folder) {
-    return !isNeeded(image, folder) && DeletedTopic.find(image, folder.topicId()).isEmpty();
+  private static boolean isUnused(ClusterImage image, TieredPartition directory) {
+    return !isNeeded(image, directory) && DeletedTopic.find(image, directory.topicId()).isEmpty();
   }
 
-  private static boolean isNeeded(ClusterImage image, TieredPartition folder) {
-    TopicImage topic = image.topic(folder.topicId());
+  private static boolean isNeeded(ClusterImage image, TieredPartition directory) {
+    TopicImage topic = image.topic(directory.topicId());
     return topic != null
         && (Topic.isInternal(topic.name())
             || topic.name().equals(LogConfig.SCHEMAS_TOPIC)

@@ -71,8 +71,8 @@ public final class OffsetUploads {
       return;
     }
     ClusterDirectory cluster = new ClusterDirectory(objects, image.clusterId().orElseThrow());
-    String folder = cluster.of(partition);
-    Map<String, Long> sizes = objects.sizes(folder);
+    String directory = cluster.of(partition);
+    Map<String, Long> sizes = objects.sizes(directory);
     List<String> names = ClusterDirectory.intact(sizes);
     SnapshotObject newest =
         SnapshotObject.among(names).stream().findFirst().filter(isEnough).orElse(null);
@@ -81,7 +81,7 @@ public final class OffsetUploads {
         batches.take(log, highWatermark);
         int bytes = (int) batches.sizeInBytes();
         newest = new SnapshotObject(owner, epoch, highWatermark, wallMs.getAsLong(), bytes);
-        cluster.add(folder, sizes, newest, batches);
+        cluster.add(directory, sizes, newest, batches);
       }
     }
     known.put(partition, newest);

@@ -89,7 +89,7 @@ public final class OwnedObjects implements ObjectStore {
       last = check;
     }
     if (check.owner().filter(own::yieldsTo).isPresent()) {
-      throw new StoreException(refusal(check.owner().get(), own));
+      throw new StoreException(rejection(check.owner().get(), own));
     }
     if (!check.fits()) {
       throw new StoreException(
@@ -101,7 +101,7 @@ public final class OwnedObjects implements ObjectStore {
     return check;
   }
 
-  private static String refusal(StorageOwner listed, StorageOwner own) {
+  private static String rejection(StorageOwner listed, StorageOwner own) {
     return listed.number() > own.number()
         ? "it belongs to the cluster that was restored from it at %s (stop this older cluster)"
             .formatted(Instant.ofEpochSecond(listed.sinceMs() / 1000))
@@ -129,9 +129,9 @@ public final class OwnedObjects implements ObjectStore {
   }
 
   @Override
-  public SortedMap<String, Long> sizes(String folder) throws IOException {
+  public SortedMap<String, Long> sizes(String directory) throws IOException {
     check(false);
-    return objects.sizes(folder);
+    return objects.sizes(directory);
   }
 
   @Override

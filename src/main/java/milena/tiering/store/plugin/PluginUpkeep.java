@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PluginUpkeep implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PluginUpkeep.class);
-  private static final Duration LOOK_INTERVAL = Duration.ofMillis(250);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
   private final SegmentCatalog catalog;
   private final PluginCleanup cleanup;
@@ -57,7 +57,7 @@ final class PluginUpkeep implements AutoCloseable {
     Runnable tell =
         new Chore("Notifying the plugin of leadership changes", () -> tell(images, clean));
     cleanup.resume(images.get());
-    repeat(teller, tell, LOOK_INTERVAL);
+    repeat(teller, tell, CHECK_INTERVAL);
     repeat(cleaner, clean, settings.cleanupInterval());
   }
 

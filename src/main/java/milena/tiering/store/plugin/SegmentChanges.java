@@ -42,7 +42,7 @@ final class SegmentChanges {
   /**
    * Set once the plugin's custom metadata exceeded the limit, after which each upload would fail.
    */
-  private volatile String refusal;
+  private volatile String rejection;
 
   /** Deletes the indexes that a crash has left. */
   SegmentChanges(
@@ -64,13 +64,13 @@ final class SegmentChanges {
   /** Returns the record of the finished upload. Each attempt has a new id. */
   RemoteLogSegmentMetadata copy(
       TieredPartition partition, ClosedSegment segment, TransferThrottle pace) throws IOException {
-    if (refusal != null) {
-      throw new StoreException(refusal);
+    if (rejection != null) {
+      throw new StoreException(rejection);
     }
     RemoteLogSegmentId id = RemoteLogSegmentId.generateNew(SegmentCatalog.id(partition));
-    Path folder = segment.directory().resolveSibling(STAGING).resolve(id.id().toString());
+    Path directory = segment.directory().resolveSibling(STAGING).resolve(id.id().toString());
     changing.add(id);
-    try (StagedSegment staged = StagedSegment.in(folder, segment)) {
+    try (StagedSegment staged = StagedSegment.in(directory, segment)) {
       // The plugin reads the file by itself, so the upload waits before it begins.
       for (int left = segment.sizeInBytes(); left > 0; left -= PACE_BYTES) {
         pace.await(Math.min(left, PACE_BYTES));
@@ -122,11 +122,11 @@ final class SegmentChanges {
 
   private void requireFits(RemoteLogSegmentMetadata segment) throws StoreException {
     if (!fits(segment)) {
-      refusal =
+      rejection =
           ("its plugin returned %d bytes of custom metadata for a segment. Raise"
                   + " remote.log.metadata.custom.metadata.max.bytes, and restart the node")
               .formatted(segment.customMetadata().orElseThrow().value().length);
-      throw new StoreException(refusal);
+      throw new StoreException(rejection);
     }
   }
 

@@ -19,34 +19,34 @@ import org.apache.kafka.server.log.remote.storage.LogSegmentData;
  * Prepares the files that a storage plugin uploads: the segment file, plus indexes and a producer
  * snapshot in a directory that {@link #close} deletes.
  */
-record StagedSegment(Path folder, LogSegmentData files) implements AutoCloseable {
+record StagedSegment(Path directory, LogSegmentData files) implements AutoCloseable {
 
   /**
-   * @param folder must not exist
+   * @param directory must not exist
    * @throws milena.log.segment.DamagedLogException if one of the batches is damaged
    */
-  static StagedSegment in(Path folder, ClosedSegment segment) throws IOException {
+  static StagedSegment in(Path directory, ClosedSegment segment) throws IOException {
     KafkaIndexes indexes = KafkaIndexes.of(segment);
     byte[] aborted = KafkaIndexes.transactionIndex(segment);
     long base = segment.baseOffset();
-    Files.createDirectories(folder);
+    Files.createDirectories(directory);
     try {
       return new StagedSegment(
-          folder,
+          directory,
           new LogSegmentData(
               LogFiles.path(segment.directory(), base, LogFiles.LOG),
               Files.write(
-                  LogFiles.path(folder, base, LogFiles.OFFSET_INDEX), indexes.offsetIndex()),
-              Files.write(LogFiles.path(folder, base, LogFiles.TIME_INDEX), indexes.timeIndex()),
+                  LogFiles.path(directory, base, LogFiles.OFFSET_INDEX), indexes.offsetIndex()),
+              Files.write(LogFiles.path(directory, base, LogFiles.TIME_INDEX), indexes.timeIndex()),
               aborted.length == 0
                   ? Optional.empty()
                   : Optional.of(
                       Files.write(
-                          LogFiles.path(folder, base, LogFiles.TRANSACTION_INDEX), aborted)),
-              snapshot(folder, segment),
+                          LogFiles.path(directory, base, LogFiles.TRANSACTION_INDEX), aborted)),
+              snapshot(directory, segment),
               epochs(segment)));
     } catch (IOException e) {
-      Utils.delete(folder.toFile());
+      Utils.delete(directory.toFile());
       throw e;
     }
   }
@@ -55,18 +55,18 @@ record StagedSegment(Path folder, LogSegmentData files) implements AutoCloseable
    * A log that was restored, compacted or hit by a loss of power may lack a snapshot. Plugins
    * insist on one, and get one without producers: followers take theirs from the leader.
    */
-  private static Path snapshot(Path folder, ClosedSegment segment) throws IOException {
+  private static Path snapshot(Path directory, ClosedSegment segment) throws IOException {
     String name = LogFiles.name(segment.nextOffset(), LogFiles.PRODUCER_SNAPSHOT);
     try {
       byte[] bytes = Files.readAllBytes(segment.directory().resolve(name));
       if (ProducerSnapshots.parse(ByteBuffer.wrap(bytes)) != null) {
-        return Files.write(folder.resolve(name), bytes);
+        return Files.write(directory.resolve(name), bytes);
       }
     } catch (NoSuchFileException missing) {
       // An unreadable snapshot is treated like a torn one.
     }
-    new ProducerSnapshots(folder, List.of()).write(segment.nextOffset(), List.of());
-    return folder.resolve(name);
+    new ProducerSnapshots(directory, List.of()).write(segment.nextOffset(), List.of());
+    return directory.resolve(name);
   }
 
   private static ByteBuffer epochs(ClosedSegment segment) {
@@ -75,6 +75,6 @@ record StagedSegment(Path folder, LogSegmentData files) implements AutoCloseable
 
   @Override
   public void close() throws IOException {
-    Utils.delete(folder.toFile());
+    Utils.delete(directory.toFile());
   }
 }

@@ -171,8 +171,8 @@ public class VoteCopyTest extends JUnitSuite {
     Files.write(meta, new byte[0]);
     assertTrue(VoteCopy.open(directory, group).isNew());
     Files.write(meta.resolveSibling("log_inprogress_0"), new byte[0]);
-    IOException refusal =
+    IOException rejection =
         Assert.assertThrows(IOException.class, () -> VoteCopy.open(directory, group));
-    assertTrue(refusal.getMessage(), refusal.getMessage().contains(meta.toString()));
+    assertTrue(rejection.getMessage(), rejection.getMessage().contains(meta.toString()));
   }
 }

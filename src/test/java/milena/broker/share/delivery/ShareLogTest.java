@@ -43,7 +43,7 @@ public class ShareLogTest extends JUnitSuite {
   private static List<Integer> letters(ShareLog log, long first, long last) throws IOException {
     var dead = List.of(new DeadRecords(first, last, 1, true));
     DeadLetterBatch batch =
-        log.letters(
+        log.deadLetters(
             new DeadLetterWrite(dead, DeadLetterWrite.Form.MANY, 7, (short) 0, 0),
             new DeadLetterBatch.Format("workers", log.partition(), true, false, 10_000));
     List<Integer> sizes = new ArrayList<>();

@@ -258,7 +258,7 @@ public class ReassignmentPlanTest extends JUnitSuite {
   }
 
   @Test
-  public void moreReplicasThanBrokersAreRefused() {
+  public void moreReplicasThanBrokersAreRejected() {
     Assert.assertThrows(
         CommandFailure.class, () -> spread(Map.of(partition(0), List.of(1, 2)), racks(1)));
   }

@@ -73,7 +73,7 @@ public class RecordFormatTest extends JUnitSuite {
 
   /** A line is written completely or refused. */
   @Test
-  public void unusableJsonIsRefused() {
+  public void unusableJsonIsRejected() {
     InputRecord input = InputRecord.json("t", null, List.of());
     for (String line :
         List.of(

@@ -66,7 +66,7 @@ public class ClusterHandlersTest extends JUnitSuite {
   }
 
   @Test
-  public void refusesControllerEndpoints() {
+  public void rejectsControllerEndpoints() {
     DescribeClusterResponseData controllers =
         admin.call(1, new DescribeClusterRequestData().setEndpointType((byte) 2));
     assertEquals(Errors.MISMATCHED_ENDPOINT_TYPE.code(), controllers.errorCode());

@@ -164,13 +164,13 @@ public class ConfigHandlersTest extends JUnitSuite {
 
   @Test
   public void refusesToDescribeMissingResources() {
-    refused(Type.TOPIC, "never", Errors.UNKNOWN_TOPIC_OR_PARTITION);
-    refused(Type.TOPIC, "a/b", Errors.INVALID_TOPIC_EXCEPTION);
-    refused(Type.BROKER, "2", Errors.INVALID_REQUEST);
-    refused(Type.BROKER, "one", Errors.INVALID_REQUEST);
-    refused(Type.BROKER_LOGGER, "", Errors.INVALID_REQUEST);
-    refused(Type.GROUP, "", Errors.INVALID_REQUEST);
-    refused(Type.UNKNOWN, "x", Errors.INVALID_REQUEST);
+    rejected(Type.TOPIC, "never", Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    rejected(Type.TOPIC, "a/b", Errors.INVALID_TOPIC_EXCEPTION);
+    rejected(Type.BROKER, "2", Errors.INVALID_REQUEST);
+    rejected(Type.BROKER, "one", Errors.INVALID_REQUEST);
+    rejected(Type.BROKER_LOGGER, "", Errors.INVALID_REQUEST);
+    rejected(Type.GROUP, "", Errors.INVALID_REQUEST);
+    rejected(Type.UNKNOWN, "x", Errors.INVALID_REQUEST);
   }
 
   @Test
@@ -183,7 +183,7 @@ public class ConfigHandlersTest extends JUnitSuite {
   }
 
   @Test
-  public void refusesInvalidChanges() {
+  public void rejectsInvalidChanges() {
     changed(Type.TOPIC, "words", "retention.ms", SET, "soon", Errors.INVALID_CONFIG);
     changed(Type.TOPIC, "words", "nonsense", SET, "1", Errors.INVALID_CONFIG);
     changed(Type.TOPIC, "words", "remote.storage.enable", SET, "true", Errors.INVALID_CONFIG);
@@ -310,7 +310,7 @@ public class ConfigHandlersTest extends JUnitSuite {
   }
 
   @Test
-  public void refusesDuplicateResources() {
+  public void rejectsDuplicateResources() {
     admin.images.apply(
         new BrokerEvent.BrokerRegistered(AdminFixture.broker(2, false, "PLAINTEXT")));
     IncrementalAlterConfigsRequestData request =
@@ -331,7 +331,7 @@ public class ConfigHandlersTest extends JUnitSuite {
         response.responses().stream().map(each -> Errors.forCode(each.errorCode())).toList());
   }
 
-  private void refused(Type type, String name, Errors error) {
+  private void rejected(Type type, String name, Errors error) {
     DescribeConfigsResult result = describe(4, type, name);
     assertEquals(type + " " + name, error, Errors.forCode(result.errorCode()));
     assertEquals(List.of(), result.configs());
@@ -370,7 +370,7 @@ public class ConfigHandlersTest extends JUnitSuite {
   }
 
   @Test
-  public void refusesCertificatesThatCannotBeUsed() {
+  public void rejectsCertificatesThatCannotBeUsed() {
     AdminFixture secure =
         new AdminFixture(
             KIT.testKit(), "listener.security.protocol.map=PLAINTEXT:SSL,CONTROLLER:PLAINTEXT");

@@ -172,11 +172,11 @@ public class MetadataHandlerTest extends JUnitSuite {
     assertEquals(
         Errors.UNKNOWN_TOPIC_OR_PARTITION.code(), response.topics().find("fresh").errorCode());
     AdminFixture strict = new AdminFixture(KIT.testKit(), "auto.create.topics.enable=false");
-    MetadataResponseData refused = strict.call(9, request(9, "fresh", "a/b", ""));
+    MetadataResponseData rejected = strict.call(9, request(9, "fresh", "a/b", ""));
     assertEquals(
-        Errors.UNKNOWN_TOPIC_OR_PARTITION.code(), refused.topics().find("fresh").errorCode());
-    assertEquals(Errors.INVALID_TOPIC_EXCEPTION.code(), refused.topics().find("a/b").errorCode());
-    assertEquals(Errors.INVALID_TOPIC_EXCEPTION.code(), refused.topics().find("").errorCode());
+        Errors.UNKNOWN_TOPIC_OR_PARTITION.code(), rejected.topics().find("fresh").errorCode());
+    assertEquals(Errors.INVALID_TOPIC_EXCEPTION.code(), rejected.topics().find("a/b").errorCode());
+    assertEquals(Errors.INVALID_TOPIC_EXCEPTION.code(), rejected.topics().find("").errorCode());
     assertNull(strict.images.current().topic("fresh"));
   }
 
@@ -235,8 +235,8 @@ public class MetadataHandlerTest extends JUnitSuite {
     assertEquals(AuthorizedOperations.CLUSTER, response.clusterAuthorizedOperations());
     assertEquals(
         AuthorizedOperations.TOPIC, response.topics().find("words").topicAuthorizedOperations());
-    MetadataResponseData unasked = admin.call(8, request(8, "words"));
-    assertEquals(Integer.MIN_VALUE, unasked.clusterAuthorizedOperations());
+    MetadataResponseData unrequested = admin.call(8, request(8, "words"));
+    assertEquals(Integer.MIN_VALUE, unrequested.clusterAuthorizedOperations());
   }
 
   private void addWords(Integer... replicas) {

@@ -83,7 +83,7 @@ public class TopicHandlersTest extends JUnitSuite {
   }
 
   @Test
-  public void refusesTopicsSeparately() {
+  public void rejectsTopicsSeparately() {
     admin.call(7, create(topic("there", 1, 1)));
     CreatableTopic bad = topic("bad", 1, 1);
     bad.configs().add(config("retention.ms", "soon"));
@@ -131,13 +131,13 @@ public class TopicHandlersTest extends JUnitSuite {
   @Test
   public void answersWhenTheTopicCanBeUsed() {
     admin.opens = false;
-    CompletableFuture<CreateTopicsResponseData> answer =
+    CompletableFuture<CreateTopicsResponseData> response =
         admin.start(7, create(topic("slow", 2, 1)).setTimeoutMs(60_000));
     TopicImage image =
         new ImageWaits(admin.images).until(now -> now.topic("slow") != null).join().topic("slow");
-    assertFalse(answer.isDone());
+    assertFalse(response.isDone());
     admin.open(image);
-    assertEquals(Errors.NONE.code(), answer.join().topics().find("slow").errorCode());
+    assertEquals(Errors.NONE.code(), response.join().topics().find("slow").errorCode());
   }
 
   @Test

@@ -13,24 +13,24 @@ public class ColdFetchTest extends FetchFixture {
   @Test
   public void readsOldRecordsOnlyOnceTheyAreLoaded() {
     first.append("a").append("b").append("c").recentFrom(2);
-    var answer = fetch(12, request(0, at(0, 0).setPartitionMaxBytes(ONE_BATCH)));
+    var response = fetch(12, request(0, at(0, 0).setPartitionMaxBytes(ONE_BATCH)));
     loop.runPendingTasks();
-    assertFalse(answer.isDone());
+    assertFalse(response.isDone());
     assertEquals(0, first.reads.get());
     readFromDisk();
     assertEquals(1, first.loads.get());
-    assertFalse(answer.isDone());
+    assertFalse(response.isDone());
     loop.runPendingTasks();
-    assertEquals(ONE_BATCH, part(now(answer), 0).records().sizeInBytes());
+    assertEquals(ONE_BATCH, part(now(response), 0).records().sizeInBytes());
   }
 
   @Test
   public void loadsTheNextOldRecordsAheadButNotRecentOnes() {
     first.append("a").append("b").append("c").recentFrom(2);
-    var answer = fetch(12, request(0, at(0, 0).setPartitionMaxBytes(ONE_BATCH)));
+    var response = fetch(12, request(0, at(0, 0).setPartitionMaxBytes(ONE_BATCH)));
     readFromDisk();
     loop.runPendingTasks();
-    now(answer);
+    now(response);
     readFromDisk();
     assertEquals(2, first.loads.get());
     for (int offset = 1; offset <= 2; offset++) {
@@ -55,13 +55,13 @@ public class ColdFetchTest extends FetchFixture {
   @Test
   public void aFetchWaitsForTheDiskBeyondItsWaitTime() {
     first.append("a").recentFrom(1);
-    var answer = fetch(12, request(500, at(0, 0)));
+    var response = fetch(12, request(500, at(0, 0)));
     loop.advanceTimeBy(501, TimeUnit.MILLISECONDS);
     loop.runScheduledPendingTasks();
-    assertFalse(answer.isDone());
+    assertFalse(response.isDone());
     readFromDisk();
     loop.runPendingTasks();
-    assertEquals(ONE_BATCH, part(now(answer), 0).records().sizeInBytes());
+    assertEquals(ONE_BATCH, part(now(response), 0).records().sizeInBytes());
   }
 
   /** Whoever asks about the consumer learns what it waits for. */
@@ -69,19 +69,19 @@ public class ColdFetchTest extends FetchFixture {
   public void theLeaderKnowsThatAConsumerWaitsForItsDisk() {
     first.append("a").recentFrom(1);
     assertEquals(0, topics.pace(0).diskPercent());
-    var answer = fetch(12, request(500, at(0, 0)));
+    var response = fetch(12, request(500, at(0, 0)));
     Await.until("the fetch waits for the disk", () -> topics.pace(0).diskPercent() > 0);
     readFromDisk();
     loop.runPendingTasks();
-    now(answer);
+    now(response);
     assertEquals(100, topics.pace(0).inHandPercent());
   }
 
   @Test
   public void aClosedConnectionStopsWaitingForTheDisk() {
     first.append("a").recentFrom(1);
-    var answer = fetch(12, request(500, at(0, 0)));
-    answer.cancel(false);
+    var response = fetch(12, request(500, at(0, 0)));
+    response.cancel(false);
     readFromDisk();
     loop.runPendingTasks();
     assertEquals(0, first.openSlices.get());

@@ -32,7 +32,7 @@ public class ConsumerMetersTest extends JUnitSuite {
   public void comparesWhatIsReadWithWhatComesIn() {
     after(0, 1_000_000);
     for (int second = 1; second <= 10; second++) {
-      meter.answered(2_000, 110 + second, RequestQuota.NONE, NOW + second * 1000L);
+      meter.responded(2_000, 110 + second, RequestQuota.NONE, NOW + second * 1000L);
     }
     assertEquals(
         new ConsumerStats(1, 5, 10_000, 2_000, 5_000, 1_000, 0, 0, 20, 0),
@@ -60,7 +60,7 @@ public class ConsumerMetersTest extends JUnitSuite {
     RequestQuota quota = quotas.of(KafkaPrincipal.ANONYMOUS, "shop");
     quota.pause(600);
     for (int second = 0; second < 10; second++) {
-      meter.answered(100, 101, quota, NOW + second * 1000L);
+      meter.responded(100, 101, quota, NOW + second * 1000L);
       meter.waits(Loading.FROM_DISK, NOW + second * 1000L + 700);
       meter.waits(Loading.FROM_DISK, NOW + second * 1000L + 800);
     }
@@ -83,7 +83,7 @@ public class ConsumerMetersTest extends JUnitSuite {
       boolean isMeasured = meters.ask(new Reader(partition, "c" + i, "host"), NOW) != null;
       assertEquals(i < ConsumerMeters.MAX, isMeasured);
     }
-    long later = NOW + ConsumerMeters.UNASKED_MS + 1;
+    long later = NOW + ConsumerMeters.UNREQUESTED_MS + 1;
     Reader endless = new Reader(partition, "x".repeat(ConsumerMeters.NAMES_MAX), "host");
     assertEquals(null, meters.ask(endless, later));
     assertEquals(true, meters.ask(new Reader(partition, "new", "host"), later) != null);

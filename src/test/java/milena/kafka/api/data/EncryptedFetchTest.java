@@ -90,21 +90,21 @@ public class EncryptedFetchTest extends JUnitSuite {
 
   @Test
   public void oneMebibyteIsDecryptedAndCountsAsEnough() {
-    List<PartitionData> answer = answered(fetch(request().setMinBytes(5 << 20)));
-    assertEquals(List.of(BATCHES * plainBytes, 3 * plainBytes), sizes(answer));
+    List<PartitionData> response = responded(fetch(request().setMinBytes(5 << 20)));
+    assertEquals(List.of(BATCHES * plainBytes, 3 * plainBytes), sizes(response));
   }
 
   @Test
-  public void withTooMuchUnsentAnAnswerHasOneBatch() {
+  public void withTooMuchUnsentAResponseHasOneBatch() {
     RequestContexts.setUnsentBytesOfNode(context, DecryptedBytes.UNSENT_MAX);
-    assertEquals(List.of(plainBytes, 0), sizes(answered(fetch(request()))));
+    assertEquals(List.of(plainBytes, 0), sizes(responded(fetch(request()))));
   }
 
   @Test
-  public void anAnswerCountsAsUnsentBeforeItIsWritten() {
+  public void aResponseCountsAsUnsentBeforeItIsWritten() {
     RequestContexts.setUnsentBytesOfNode(context, DecryptedBytes.UNSENT_MAX - 1);
-    assertEquals(List.of(BATCHES * plainBytes, 3 * plainBytes), sizes(answered(fetch(request()))));
-    assertEquals(List.of(plainBytes, 0), sizes(answered(fetch(request()))));
+    assertEquals(List.of(BATCHES * plainBytes, 3 * plainBytes), sizes(responded(fetch(request()))));
+    assertEquals(List.of(plainBytes, 0), sizes(responded(fetch(request()))));
   }
 
   @Test
@@ -112,10 +112,10 @@ public class EncryptedFetchTest extends JUnitSuite {
     logs.forEach(log -> log.keys = Keys.NONE);
     FetchRequestData request = request();
     request.replicaState().setReplicaId(1).setReplicaEpoch(1);
-    List<PartitionData> answer = answered(fetch(request));
+    List<PartitionData> response = responded(fetch(request));
 
-    assertEquals(List.of(BATCHES * storedBytes, BATCHES * storedBytes), sizes(answer));
-    try (LogSlice slice = ((RecordsSlice) answer.get(0).records()).take()) {
+    assertEquals(List.of(BATCHES * storedBytes, BATCHES * storedBytes), sizes(response));
+    try (LogSlice slice = ((RecordsSlice) response.get(0).records()).take()) {
       ByteBuffer first = ByteBuffer.allocate(storedBytes);
       slice.read(0, first);
       assertEquals(logs.get(0).stored().get(0).slice(), first.flip());
@@ -125,9 +125,9 @@ public class EncryptedFetchTest extends JUnitSuite {
   @Test
   public void aMissingKeyFailsOnlyItsPartition() {
     logs.get(0).keys = Keys.NONE;
-    List<PartitionData> answer = answered(fetch(request()));
-    assertEquals(Errors.KAFKA_STORAGE_ERROR.code(), answer.get(0).errorCode());
-    assertEquals(List.of(0, BATCHES * plainBytes), sizes(answer));
+    List<PartitionData> response = responded(fetch(request()));
+    assertEquals(Errors.KAFKA_STORAGE_ERROR.code(), response.get(0).errorCode());
+    assertEquals(List.of(0, BATCHES * plainBytes), sizes(response));
   }
 
   @Test
@@ -137,7 +137,7 @@ public class EncryptedFetchTest extends JUnitSuite {
     loop.runPendingTasks();
     assertFalse(waiting.isDone());
     loop.advanceTimeBy(1, TimeUnit.MINUTES);
-    assertEquals(Errors.KAFKA_STORAGE_ERROR.code(), answered(waiting).get(1).errorCode());
+    assertEquals(Errors.KAFKA_STORAGE_ERROR.code(), responded(waiting).get(1).errorCode());
   }
 
   private FetchRequestData request() {
@@ -156,13 +156,13 @@ public class EncryptedFetchTest extends JUnitSuite {
     return topics.fetchHandler(1).handle(context, request).toCompletableFuture();
   }
 
-  private List<PartitionData> answered(CompletableFuture<? extends FetchResponseData> call) {
+  private List<PartitionData> responded(CompletableFuture<? extends FetchResponseData> call) {
     loop.runPendingTasks();
     assertTrue("answered", call.isDone());
     return call.join().responses().get(0).partitions();
   }
 
-  private static List<Integer> sizes(List<PartitionData> answer) {
-    return answer.stream().map(data -> data.records().sizeInBytes()).toList();
+  private static List<Integer> sizes(List<PartitionData> response) {
+    return response.stream().map(data -> data.records().sizeInBytes()).toList();
   }
 }

@@ -43,7 +43,7 @@ public abstract class FetchFixture extends JUnitSuite {
           10 * ONE_BATCH,
           SESSIONS,
           Optional.empty());
-  final List<FetchResult> answers = new ArrayList<>();
+  final List<FetchResult> responses = new ArrayList<>();
   FilePartition first;
   FilePartition second;
 
@@ -57,10 +57,10 @@ public abstract class FetchFixture extends JUnitSuite {
 
   @After
   public void nothingStaysOpenOrWatched() {
-    answers.forEach(FetchResult::close);
-    for (FetchResult answer : List.copyOf(answers)) {
-      if (answer.sessionId() != 0) {
-        now(fetch(12, inSession(answer.sessionId(), FetchMetadata.FINAL_EPOCH, 0)));
+    responses.forEach(FetchResult::close);
+    for (FetchResult response : List.copyOf(responses)) {
+      if (response.sessionId() != 0) {
+        now(fetch(12, inSession(response.sessionId(), FetchMetadata.FINAL_EPOCH, 0)));
       }
     }
     for (FilePartition partition : List.of(first, second)) {
@@ -91,9 +91,9 @@ public abstract class FetchFixture extends JUnitSuite {
     return part(now(fetch(12, request(0, position))), 0).errorCode();
   }
 
-  void assertForbidden(FetchResponseData answer) {
-    assertEquals(Errors.TOPIC_AUTHORIZATION_FAILED.code(), part(answer, 0).errorCode());
-    assertEquals(0, part(answer, 0).records().sizeInBytes());
+  void assertForbidden(FetchResponseData response) {
+    assertEquals(Errors.TOPIC_AUTHORIZATION_FAILED.code(), part(response, 0).errorCode());
+    assertEquals(0, part(response, 0).records().sizeInBytes());
   }
 
   CompletableFuture<? extends FetchResponseData> fetchAllowed(
@@ -108,19 +108,19 @@ public abstract class FetchFixture extends JUnitSuite {
   }
 
   CompletableFuture<? extends FetchResponseData> fetch(
-      FetchHandler asked, int version, FetchRequestData request) {
-    return asked
+      FetchHandler requested, int version, FetchRequestData request) {
+    return requested
         .handle(RequestContexts.version(version, loop.eventLoop()), request)
         .toCompletableFuture();
   }
 
   FetchResponseData now(CompletableFuture<? extends FetchResponseData> stage) {
     assertTrue("It still waits", stage.isDone());
-    FetchResponseData answer = stage.join();
-    if (!answers.contains(answer)) {
-      answers.add((FetchResult) answer);
+    FetchResponseData response = stage.join();
+    if (!responses.contains(response)) {
+      responses.add((FetchResult) response);
     }
-    return answer;
+    return response;
   }
 
   static FetchRequestData request(int maxWaitMs, FetchPartition... positions) {
@@ -147,12 +147,12 @@ public abstract class FetchFixture extends JUnitSuite {
         .setPartitionMaxBytes(maxBytes);
   }
 
-  static int parts(FetchResponseData answer) {
-    return answer.responses().stream().mapToInt(topic -> topic.partitions().size()).sum();
+  static int parts(FetchResponseData response) {
+    return response.responses().stream().mapToInt(topic -> topic.partitions().size()).sum();
   }
 
-  static PartitionData part(FetchResponseData answer, int index) {
-    return answer.responses().stream()
+  static PartitionData part(FetchResponseData response, int index) {
+    return response.responses().stream()
         .flatMap(topic -> topic.partitions().stream())
         .filter(part -> part.partitionIndex() == index)
         .findFirst()

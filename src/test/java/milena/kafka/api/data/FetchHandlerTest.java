@@ -24,13 +24,13 @@ public class FetchHandlerTest extends FetchFixture {
   @Test
   public void answersAtOnceWhenThereAreRecords() {
     first.append("a").append("b");
-    FetchResponseData answer = now(fetch(12, request(500, at(0, 0))));
-    assertEquals(2 * ONE_BATCH, part(answer, 0).records().sizeInBytes());
-    assertEquals(2, part(answer, 0).highWatermark());
-    assertEquals(2, part(answer, 0).lastStableOffset());
-    assertEquals(0, part(answer, 0).logStartOffset());
-    assertNull(part(answer, 0).abortedTransactions());
-    assertEquals("t", answer.responses().get(0).topic());
+    FetchResponseData response = now(fetch(12, request(500, at(0, 0))));
+    assertEquals(2 * ONE_BATCH, part(response, 0).records().sizeInBytes());
+    assertEquals(2, part(response, 0).highWatermark());
+    assertEquals(2, part(response, 0).lastStableOffset());
+    assertEquals(0, part(response, 0).logStartOffset());
+    assertNull(part(response, 0).abortedTransactions());
+    assertEquals("t", response.responses().get(0).topic());
   }
 
   /** More bytes could hold more aborted transactions than a client reads in one list. */
@@ -53,36 +53,36 @@ public class FetchHandlerTest extends FetchFixture {
 
   @Test
   public void aFetchWaitsForTheFirstRecord() {
-    var answer = fetch(12, request(500, at(0, 0), at(1, 0)));
-    assertFalse(answer.isDone());
+    var response = fetch(12, request(500, at(0, 0), at(1, 0)));
+    assertFalse(response.isDone());
     second.append("a");
-    assertFalse(answer.isDone());
+    assertFalse(response.isDone());
     loop.runPendingTasks();
-    assertEquals(ONE_BATCH, part(now(answer), 1).records().sizeInBytes());
-    assertEquals(0, part(now(answer), 0).records().sizeInBytes());
+    assertEquals(ONE_BATCH, part(now(response), 1).records().sizeInBytes());
+    assertEquals(0, part(now(response), 0).records().sizeInBytes());
   }
 
   @Test
   public void aFetchWaitsForAsManyBytesAsItWants() {
-    var answer = fetch(12, request(500, at(0, 0)).setMinBytes(2 * ONE_BATCH));
+    var response = fetch(12, request(500, at(0, 0)).setMinBytes(2 * ONE_BATCH));
     first.append("a");
     loop.runPendingTasks();
-    assertFalse(answer.isDone());
+    assertFalse(response.isDone());
     assertEquals(0, first.openSlices.get());
     first.append("b");
     loop.runPendingTasks();
-    assertEquals(2 * ONE_BATCH, part(now(answer), 0).records().sizeInBytes());
+    assertEquals(2 * ONE_BATCH, part(now(response), 0).records().sizeInBytes());
   }
 
   @Test
   public void aFetchWaitsNoLongerThanItSays() {
-    var answer = fetch(12, request(500, at(0, 0)));
+    var response = fetch(12, request(500, at(0, 0)));
     loop.advanceTimeBy(400, TimeUnit.MILLISECONDS);
     loop.runScheduledPendingTasks();
-    assertFalse(answer.isDone());
+    assertFalse(response.isDone());
     loop.advanceTimeBy(101, TimeUnit.MILLISECONDS);
     loop.runScheduledPendingTasks();
-    assertEquals(0, part(now(answer), 0).records().sizeInBytes());
+    assertEquals(0, part(now(response), 0).records().sizeInBytes());
   }
 
   @Test
@@ -92,9 +92,9 @@ public class FetchHandlerTest extends FetchFixture {
 
   @Test
   public void aClosedConnectionLeavesNothingBehind() {
-    var answer = fetch(12, request(500, at(0, 0)));
+    var response = fetch(12, request(500, at(0, 0)));
     assertEquals(1, first.watchers.size());
-    answer.cancel(false);
+    response.cancel(false);
     assertEquals(0, first.watchers.size());
     first.append("a");
     loop.runPendingTasks();
@@ -132,14 +132,14 @@ public class FetchHandlerTest extends FetchFixture {
   @Test
   public void aCommittedReaderWaitsForTheLastStableOffset() {
     first.append("a").publish(1, 0);
-    var answer = fetch(12, request(500, at(0, 0)).setIsolationLevel((byte) 1));
+    var response = fetch(12, request(500, at(0, 0)).setIsolationLevel((byte) 1));
     first.append("b").publish(2, 0);
     loop.runPendingTasks();
-    assertFalse(answer.isDone());
+    assertFalse(response.isDone());
     first.publish(2, 2);
     loop.runPendingTasks();
-    assertEquals(2 * ONE_BATCH, part(now(answer), 0).records().sizeInBytes());
-    assertEquals(List.of(), part(now(answer), 0).abortedTransactions());
+    assertEquals(2 * ONE_BATCH, part(now(response), 0).records().sizeInBytes());
+    assertEquals(List.of(), part(now(response), 0).abortedTransactions());
   }
 
   @Test
@@ -147,9 +147,9 @@ public class FetchHandlerTest extends FetchFixture {
     first.append("a").append("b").append("c");
     second.append("a");
     FetchRequestData request = request(500, at(0, 0, 1), at(1, 0, 1));
-    FetchResponseData answer = now(fetch(12, request));
-    assertEquals(ONE_BATCH, part(answer, 0).records().sizeInBytes());
-    assertEquals(0, part(answer, 1).records().sizeInBytes());
+    FetchResponseData response = now(fetch(12, request));
+    assertEquals(ONE_BATCH, part(response, 0).records().sizeInBytes());
+    assertEquals(0, part(response, 1).records().sizeInBytes());
   }
 
   @Test
@@ -158,9 +158,9 @@ public class FetchHandlerTest extends FetchFixture {
       first.append("a");
       second.append("a");
     }
-    FetchResponseData answer = now(fetch(12, request(500, at(0, 0), at(1, 0))));
-    assertEquals(8 * ONE_BATCH, part(answer, 0).records().sizeInBytes());
-    assertEquals(2 * ONE_BATCH, part(answer, 1).records().sizeInBytes());
+    FetchResponseData response = now(fetch(12, request(500, at(0, 0), at(1, 0))));
+    assertEquals(8 * ONE_BATCH, part(response, 0).records().sizeInBytes());
+    assertEquals(2 * ONE_BATCH, part(response, 1).records().sizeInBytes());
     FetchResponseData less =
         now(fetch(12, request(500, at(0, 0), at(1, 0)).setMaxBytes(3 * ONE_BATCH)));
     assertEquals(3 * ONE_BATCH, part(less, 0).records().sizeInBytes());
@@ -187,28 +187,28 @@ public class FetchHandlerTest extends FetchFixture {
 
   @Test
   public void lostLeadershipEndsAWaitingFetch() {
-    var answer = fetch(16, request(500, at(0, 0).setCurrentLeaderEpoch(0)));
+    var response = fetch(16, request(500, at(0, 0).setCurrentLeaderEpoch(0)));
     first.leads(false, 1);
     loop.runPendingTasks();
-    assertEquals(Errors.FENCED_LEADER_EPOCH.code(), part(now(answer), 0).errorCode());
-    assertEquals(0, part(now(answer), 0).currentLeader().leaderId());
-    assertEquals("here", now(answer).nodeEndpoints().find(0).host());
+    assertEquals(Errors.FENCED_LEADER_EPOCH.code(), part(now(response), 0).errorCode());
+    assertEquals(0, part(now(response), 0).currentLeader().leaderId());
+    assertEquals("here", now(response).nodeEndpoints().find(0).host());
   }
 
   @Test
   public void aDeletedPartitionEndsAWaitingFetch() {
-    var answer = fetch(12, request(500, at(0, 0)));
+    var response = fetch(12, request(500, at(0, 0)));
     first.leave(topics.registry());
     loop.runPendingTasks();
-    assertEquals(Errors.NOT_LEADER_OR_FOLLOWER.code(), part(now(answer), 0).errorCode());
+    assertEquals(Errors.NOT_LEADER_OR_FOLLOWER.code(), part(now(response), 0).errorCode());
   }
 
   @Test
   public void aFailedDiskEndsAWaitingFetch() {
-    var answer = fetch(12, request(500, at(0, 0)));
+    var response = fetch(12, request(500, at(0, 0)));
     first.fail();
     loop.runPendingTasks();
-    assertEquals(Errors.KAFKA_STORAGE_ERROR.code(), part(now(answer), 0).errorCode());
+    assertEquals(Errors.KAFKA_STORAGE_ERROR.code(), part(now(response), 0).errorCode());
   }
 
   @Test
@@ -237,13 +237,13 @@ public class FetchHandlerTest extends FetchFixture {
   public void unknownTopicsDoNotEndTheWait() {
     FetchRequestData request = request(500, at(0, 0));
     request.topics().add(new FetchTopic().setTopic("unknown").setPartitions(List.of(at(0, 0))));
-    var answer = fetch(12, request);
-    assertFalse(answer.isDone());
+    var response = fetch(12, request);
+    assertFalse(response.isDone());
     first.append("a");
     loop.runPendingTasks();
     assertEquals(
         Errors.UNKNOWN_TOPIC_OR_PARTITION.code(),
-        now(answer).responses().get(1).partitions().get(0).errorCode());
+        now(response).responses().get(1).partitions().get(0).errorCode());
   }
 
   /** Only an error makes the follower report its offset again, which keeps it in the ISR. */
@@ -263,8 +263,8 @@ public class FetchHandlerTest extends FetchFixture {
     request
         .topics()
         .add(new FetchTopic().setTopicId(Uuid.randomUuid()).setPartitions(List.of(at(0, 0))));
-    FetchResponseData answer = now(fetch(13, request));
-    assertEquals(Errors.UNKNOWN_TOPIC_ID.code(), part(answer, 0).errorCode());
+    FetchResponseData response = now(fetch(13, request));
+    assertEquals(Errors.UNKNOWN_TOPIC_ID.code(), part(response, 0).errorCode());
   }
 
   @Test
@@ -272,27 +272,28 @@ public class FetchHandlerTest extends FetchFixture {
     first.append("a");
     FetchRequestData request = request(500, at(0, 0));
     request.topics().get(0).setTopic("").setTopicId(topics.id("t"));
-    FetchResponseData answer = now(fetch(13, request));
-    assertEquals(topics.id("t"), answer.responses().get(0).topicId());
-    assertEquals(ONE_BATCH, part(answer, 0).records().sizeInBytes());
+    FetchResponseData response = now(fetch(13, request));
+    assertEquals(topics.id("t"), response.responses().get(0).topicId());
+    assertEquals(ONE_BATCH, part(response, 0).records().sizeInBytes());
   }
 
   @Test
-  public void refusesAFollowerWithoutItsBrokerEpoch() {
+  public void rejectsAFollowerWithoutItsBrokerEpoch() {
     FetchRequestData follower = request(500, at(0, 0)).setReplicaId(1);
     assertEquals(Errors.NOT_LEADER_OR_FOLLOWER.code(), now(fetch(12, follower)).errorCode());
   }
 
   @Test
-  public void forbiddenTopicsAreRefusedWhileOthersAreServed() {
+  public void forbiddenTopicsAreRejectedWhileOthersAreServed() {
     first.append("a");
     topics.topic("u", 1);
     topics.host("u", 0).append("a");
     FetchRequestData request = request(500, at(0, 0));
     request.topics().add(new FetchTopic().setTopic("u").setPartitions(List.of(at(0, 0))));
-    FetchResponseData answer = now(fetchAllowed(request, "u"::equals));
-    assertForbidden(answer);
-    assertEquals(ONE_BATCH, answer.responses().get(1).partitions().get(0).records().sizeInBytes());
+    FetchResponseData response = now(fetchAllowed(request, "u"::equals));
+    assertForbidden(response);
+    assertEquals(
+        ONE_BATCH, response.responses().get(1).partitions().get(0).records().sizeInBytes());
   }
 
   @Test
@@ -306,11 +307,11 @@ public class FetchHandlerTest extends FetchFixture {
   @Test
   public void aWaitingFetchLosesAccessToo() {
     AtomicBoolean mayRead = new AtomicBoolean(true);
-    var answer = fetchAllowed(request(500, at(0, 0)), name -> mayRead.get());
-    assertFalse(answer.isDone());
+    var response = fetchAllowed(request(500, at(0, 0)), name -> mayRead.get());
+    assertFalse(response.isDone());
     mayRead.set(false);
     first.append("a");
     loop.runPendingTasks();
-    assertForbidden(now(answer));
+    assertForbidden(now(response));
   }
 }

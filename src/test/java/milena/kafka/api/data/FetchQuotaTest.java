@@ -59,12 +59,12 @@ public class FetchQuotaTest extends JUnitSuite {
     FetchRequestData request =
         new FetchRequestData().setMinBytes(1).setSessionId(session).setSessionEpoch(epoch);
     request.topics().add(new FetchTopic().setTopic("t").setPartitions(List.of(position)));
-    try (FetchResult answer =
+    try (FetchResult response =
         (FetchResult) handler.handle(context, request).toCompletableFuture().join()) {
-      assertEquals(0, answer.errorCode());
+      assertEquals(0, response.errorCode());
       return new Fetched(
-          answer.sessionId(),
-          answer.responses().stream()
+          response.sessionId(),
+          response.responses().stream()
               .flatMap(topic -> topic.partitions().stream())
               .mapToInt(part -> part.records().sizeInBytes())
               .sum());

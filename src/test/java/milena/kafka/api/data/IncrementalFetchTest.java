@@ -55,23 +55,23 @@ public class IncrementalFetchTest extends FetchFixture {
   @Test
   public void aFetchInASessionWaitsAsWell() {
     int session = now(fetch(12, request(0, at(0, 0), at(1, 0)).setSessionEpoch(0))).sessionId();
-    var answer = fetch(12, inSession(session, 1, 500));
-    assertFalse(answer.isDone());
+    var response = fetch(12, inSession(session, 1, 500));
+    assertFalse(response.isDone());
     first.append("a");
     loop.runPendingTasks();
-    assertEquals(1, parts(now(answer)));
+    assertEquals(1, parts(now(response)));
   }
 
   @Test
   public void aFetchInASessionWaitsForAsManyBytesAsItWants() {
     int session = now(fetch(12, request(0, at(0, 0)).setSessionEpoch(0))).sessionId();
-    var answer = fetch(12, inSession(session, 1, 500).setMinBytes(2 * ONE_BATCH));
+    var response = fetch(12, inSession(session, 1, 500).setMinBytes(2 * ONE_BATCH));
     first.append("a");
     loop.runPendingTasks();
-    assertFalse(answer.isDone());
+    assertFalse(response.isDone());
     first.append("b");
     loop.runPendingTasks();
-    assertEquals(2 * ONE_BATCH, part(now(answer), 0).records().sizeInBytes());
+    assertEquals(2 * ONE_BATCH, part(now(response), 0).records().sizeInBytes());
   }
 
   @Test
@@ -95,13 +95,13 @@ public class IncrementalFetchTest extends FetchFixture {
     first.write("a", 0).publish(0, 0);
     int session = now(fetch(12, request(0, at(0, 0), at(1, 0)).setSessionEpoch(0))).sessionId();
     now(fetch(12, inSession(session, 1, 0)));
-    var answer = fetch(12, inSession(session, 2, 500));
+    var response = fetch(12, inSession(session, 2, 500));
     first.startsAt(0);
     loop.runPendingTasks();
-    assertFalse(answer.isDone());
+    assertFalse(response.isDone());
     first.publish(1, 1);
     loop.runPendingTasks();
-    assertEquals(ONE_BATCH, part(now(answer), 0).records().sizeInBytes());
+    assertEquals(ONE_BATCH, part(now(response), 0).records().sizeInBytes());
   }
 
   @Test
@@ -129,16 +129,16 @@ public class IncrementalFetchTest extends FetchFixture {
   public void lostLeadershipAndDeletionEndAWaitInASession() {
     int session = now(fetch(10, request(0, at(0, 0), at(1, 0)).setSessionEpoch(0))).sessionId();
     now(fetch(10, inSession(session, 1, 0)));
-    var answer = fetch(10, inSession(session, 2, 500));
+    var response = fetch(10, inSession(session, 2, 500));
     first.leads(false, 1);
     loop.runPendingTasks();
-    assertEquals(Errors.NOT_LEADER_OR_FOLLOWER.code(), part(now(answer), 0).errorCode());
+    assertEquals(Errors.NOT_LEADER_OR_FOLLOWER.code(), part(now(response), 0).errorCode());
     first.leads(true, 2);
     now(fetch(10, inSession(session, 3, 0)));
-    answer = fetch(10, inSession(session, 4, 500));
+    response = fetch(10, inSession(session, 4, 500));
     second.leave(topics.registry());
     loop.runPendingTasks();
-    assertEquals(Errors.NOT_LEADER_OR_FOLLOWER.code(), part(now(answer), 1).errorCode());
+    assertEquals(Errors.NOT_LEADER_OR_FOLLOWER.code(), part(now(response), 1).errorCode());
   }
 
   @Test
@@ -169,7 +169,7 @@ public class IncrementalFetchTest extends FetchFixture {
   }
 
   @Test
-  public void refusesAWrongSessionEpoch() {
+  public void rejectsAWrongSessionEpoch() {
     int session = now(fetch(12, request(0, at(0, 0)).setSessionEpoch(0))).sessionId();
     assertEquals(
         Errors.INVALID_FETCH_SESSION_EPOCH.code(),
@@ -183,7 +183,7 @@ public class IncrementalFetchTest extends FetchFixture {
   }
 
   @Test
-  public void refusesAWaitingRequestOnceTheNextHasCome() {
+  public void rejectsAWaitingRequestOnceTheNextHasCome() {
     int session = now(fetch(12, request(0, at(0, 0)).setSessionEpoch(0))).sessionId();
     var late = fetch(12, inSession(session, 1, 500));
     now(fetch(12, inSession(session, 2, 0)));

@@ -42,8 +42,8 @@ public class ListOffsetsHandlerTest extends JUnitSuite {
 
   @Test
   public void latestIsTheEndOfTheVisibleRecords() {
-    assertAnswer(-1, 5, 3, ask(LATEST_VERSION, -1));
-    assertAnswer(
+    assertResponse(-1, 5, 3, ask(LATEST_VERSION, -1));
+    assertResponse(
         -1,
         4,
         3,
@@ -51,37 +51,37 @@ public class ListOffsetsHandlerTest extends JUnitSuite {
             LATEST_VERSION,
             new ListOffsetsRequestData().setReplicaId(-1).setIsolationLevel((byte) 1),
             at(-1)));
-    assertAnswer(
+    assertResponse(
         -1, 6, 3, ask(LATEST_VERSION, new ListOffsetsRequestData().setReplicaId(-2), at(-1)));
   }
 
   @Test
   public void earliestIsTheLogsStart() {
-    assertAnswer(-1, 1, 3, ask(LATEST_VERSION, -2));
-    assertAnswer(-1, 1, 3, ask(LATEST_VERSION, -4));
+    assertResponse(-1, 1, 3, ask(LATEST_VERSION, -2));
+    assertResponse(-1, 1, 3, ask(LATEST_VERSION, -4));
   }
 
   @Test
   public void nothingIsTiered() {
-    assertAnswer(-1, -1, -1, ask(LATEST_VERSION, -5));
-    assertAnswer(-1, -1, -1, ask(LATEST_VERSION, -6));
+    assertResponse(-1, -1, -1, ask(LATEST_VERSION, -5));
+    assertResponse(-1, -1, -1, ask(LATEST_VERSION, -6));
   }
 
   @Test
   public void aTimestampFindsTheFirstRecordAtOrPastIt() {
-    assertAnswer(500, 2, 3, ask(LATEST_VERSION, 250));
+    assertResponse(500, 2, 3, ask(LATEST_VERSION, 250));
   }
 
   @Test
   public void findsTheLargestTimestamp() {
     partition.publish(6, 6);
-    assertAnswer(600, 5, 3, ask(LATEST_VERSION, -3));
+    assertResponse(600, 5, 3, ask(LATEST_VERSION, -3));
   }
 
   @Test
   public void findsOnlyVisibleRecords() {
-    assertAnswer(-1, -1, -1, ask(LATEST_VERSION, 550));
-    assertAnswer(-1, -1, -1, ask(LATEST_VERSION, -3));
+    assertResponse(-1, -1, -1, ask(LATEST_VERSION, 550));
+    assertResponse(-1, -1, -1, ask(LATEST_VERSION, -3));
   }
 
   @Test
@@ -130,7 +130,7 @@ public class ListOffsetsHandlerTest extends JUnitSuite {
     request
         .topics()
         .add(new ListOffsetsTopic().setName("t").setPartitions(List.of(at(-1), at(-2))));
-    var answers =
+    var responses =
         handler
             .handle(RequestContexts.version(LATEST_VERSION), request)
             .toCompletableFuture()
@@ -138,8 +138,8 @@ public class ListOffsetsHandlerTest extends JUnitSuite {
             .topics()
             .get(0)
             .partitions();
-    assertEquals(Errors.INVALID_REQUEST.code(), answers.get(0).errorCode());
-    assertEquals(Errors.INVALID_REQUEST.code(), answers.get(1).errorCode());
+    assertEquals(Errors.INVALID_REQUEST.code(), responses.get(0).errorCode());
+    assertEquals(Errors.INVALID_REQUEST.code(), responses.get(1).errorCode());
   }
 
   private ListOffsetsPartitionResponse ask(int version, long timestamp) {
@@ -163,11 +163,11 @@ public class ListOffsetsHandlerTest extends JUnitSuite {
     return new ListOffsetsPartition().setPartitionIndex(0).setTimestamp(timestamp);
   }
 
-  private static void assertAnswer(
-      long timestamp, long offset, int epoch, ListOffsetsPartitionResponse answer) {
-    assertEquals(Errors.NONE.code(), answer.errorCode());
-    assertEquals(timestamp, answer.timestamp());
-    assertEquals(offset, answer.offset());
-    assertEquals(epoch, answer.leaderEpoch());
+  private static void assertResponse(
+      long timestamp, long offset, int epoch, ListOffsetsPartitionResponse response) {
+    assertEquals(Errors.NONE.code(), response.errorCode());
+    assertEquals(timestamp, response.timestamp());
+    assertEquals(offset, response.offset());
+    assertEquals(epoch, response.leaderEpoch());
   }
 }

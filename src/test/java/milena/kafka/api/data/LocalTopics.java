@@ -157,7 +157,7 @@ public final class LocalTopics implements AutoCloseable {
             .get(0)
             .partitions()
             .stream()
-            .flatMap(answer -> ConsumerStats.in(answer).stream())
+            .flatMap(response -> ConsumerStats.in(response).stream())
             .findFirst()
             .orElseThrow();
   }

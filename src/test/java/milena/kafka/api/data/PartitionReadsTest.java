@@ -66,7 +66,7 @@ public class PartitionReadsTest extends JUnitSuite {
     partition.producer(new ProducerStateView(5, 1, 17, 1000, -1, -1)).leads(false, 1);
     DescribeProducersRequestData request = new DescribeProducersRequestData();
     request.topics().add(new TopicRequest().setName("t").setPartitionIndexes(List.of(0, 1, 2)));
-    var answers =
+    var responses =
         new DescribeProducersHandler(topics.partitions())
             .handle(RequestContexts.version(0), request)
             .toCompletableFuture()
@@ -74,27 +74,27 @@ public class PartitionReadsTest extends JUnitSuite {
             .topics()
             .get(0)
             .partitions();
-    assertEquals(17, answers.get(0).activeProducers().get(0).lastSequence());
-    assertEquals(Errors.NOT_LEADER_OR_FOLLOWER.code(), answers.get(1).errorCode());
-    assertEquals(Errors.UNKNOWN_TOPIC_OR_PARTITION.code(), answers.get(2).errorCode());
+    assertEquals(17, responses.get(0).activeProducers().get(0).lastSequence());
+    assertEquals(Errors.NOT_LEADER_OR_FOLLOWER.code(), responses.get(1).errorCode());
+    assertEquals(Errors.UNKNOWN_TOPIC_OR_PARTITION.code(), responses.get(2).errorCode());
   }
 
   @Test
   public void recordsAreDeletedByTheirPartition() throws Exception {
     TestProbe<PartitionReplica.Command> replica = kit.createTestProbe();
     partition.toldTo(replica.getRef());
-    var answer = deleteRecords("t", 0, 7);
-    DeleteRecords asked = replica.expectMessageClass(DeleteRecords.class);
-    assertEquals(7, asked.beforeOffset());
-    Recipient<RecordsDeleted> replyTo = asked.replyTo();
+    var response = deleteRecords("t", 0, 7);
+    DeleteRecords requested = replica.expectMessageClass(DeleteRecords.class);
+    assertEquals(7, requested.beforeOffset());
+    Recipient<RecordsDeleted> replyTo = requested.replyTo();
     replyTo.tell(new RecordsDeleted((short) 0, 7));
-    var result = answer.get(30, TimeUnit.SECONDS).topics().find("t").partitions().find(0);
+    var result = response.get(30, TimeUnit.SECONDS).topics().find("t").partitions().find(0);
     assertEquals(0, result.errorCode());
     assertEquals(7, result.lowWatermark());
   }
 
   @Test
-  public void refusesAnInvalidDeletion() throws Exception {
+  public void rejectsAnInvalidDeletion() throws Exception {
     topics.topic("__consumer_offsets", 1);
     assertEquals(Errors.NOT_LEADER_OR_FOLLOWER.code(), deletionError("t", 1));
     assertEquals(Errors.UNKNOWN_TOPIC_OR_PARTITION.code(), deletionError("u", 0));
@@ -150,9 +150,9 @@ public class PartitionReadsTest extends JUnitSuite {
         .get(0);
   }
 
-  private static void assertEnd(int epoch, long offset, EpochEndOffset answer) {
-    assertEquals(Errors.NONE.code(), answer.errorCode());
-    assertEquals(epoch, answer.leaderEpoch());
-    assertEquals(offset, answer.endOffset());
+  private static void assertEnd(int epoch, long offset, EpochEndOffset response) {
+    assertEquals(Errors.NONE.code(), response.errorCode());
+    assertEquals(epoch, response.leaderEpoch());
+    assertEquals(offset, response.endOffset());
   }
 }

@@ -76,13 +76,13 @@ public class ProduceHandlerTest extends JUnitSuite {
 
   @Test
   public void theLastPartitionToAnswerCompletesTheResponse() throws Exception {
-    var answer = produce(12, (short) -1, topic("t", 0, 1));
+    var response = produce(12, (short) -1, topic("t", 0, 1));
     appended(first, 5);
-    assertFalse(answer.isDone());
+    assertFalse(response.isDone());
     appended(second, 7);
-    assertEquals(5, part(answer, 0).baseOffset());
-    assertEquals(7, part(answer, 1).baseOffset());
-    assertEquals(Errors.NONE.code(), part(answer, 0).errorCode());
+    assertEquals(5, part(response, 0).baseOffset());
+    assertEquals(7, part(response, 1).baseOffset());
+    assertEquals(Errors.NONE.code(), part(response, 0).errorCode());
   }
 
   @Test
@@ -97,37 +97,37 @@ public class ProduceHandlerTest extends JUnitSuite {
   @Test
   public void topicsMayBeNamedByTheirId() throws Exception {
     TopicProduceData byId = topic("", 0).setTopicId(topics.id("t"));
-    var answer = produce(13, (short) 1, byId);
+    var response = produce(13, (short) 1, byId);
     appended(first, 1);
-    assertEquals(1, part(answer, 0).baseOffset());
-    assertEquals(topics.id("t"), answer.get().responses().iterator().next().topicId());
+    assertEquals(1, part(response, 0).baseOffset());
+    assertEquals(topics.id("t"), response.get().responses().iterator().next().topicId());
   }
 
   @Test
   public void eachPartitionHasItsOwnError() throws Exception {
-    var answer = produce(12, (short) 1, topic("t", 0, 2, 3), topic("unknown", 0));
+    var response = produce(12, (short) 1, topic("t", 0, 2, 3), topic("unknown", 0));
     appended(first, 1);
-    assertEquals(Errors.NONE.code(), part(answer, 0).errorCode());
-    assertEquals(Errors.NOT_LEADER_OR_FOLLOWER.code(), part(answer, 2).errorCode());
-    assertEquals(Errors.UNKNOWN_TOPIC_OR_PARTITION.code(), part(answer, 3).errorCode());
-    var unknown = answer.get().responses().find("unknown", Uuid.ZERO_UUID);
+    assertEquals(Errors.NONE.code(), part(response, 0).errorCode());
+    assertEquals(Errors.NOT_LEADER_OR_FOLLOWER.code(), part(response, 2).errorCode());
+    assertEquals(Errors.UNKNOWN_TOPIC_OR_PARTITION.code(), part(response, 3).errorCode());
+    var unknown = response.get().responses().find("unknown", Uuid.ZERO_UUID);
     assertEquals(
         Errors.UNKNOWN_TOPIC_OR_PARTITION.code(), unknown.partitionResponses().get(0).errorCode());
   }
 
   @Test
   public void reportsAnUnknownTopicId() throws Exception {
-    var answer = produce(13, (short) 1, topic("", 0).setTopicId(Uuid.randomUuid()));
-    assertEquals(Errors.UNKNOWN_TOPIC_ID.code(), part(answer, 0).errorCode());
+    var response = produce(13, (short) 1, topic("", 0).setTopicId(Uuid.randomUuid()));
+    assertEquals(Errors.UNKNOWN_TOPIC_ID.code(), part(response, 0).errorCode());
   }
 
   @Test
   public void redirectsClientsToTheLeader() throws Exception {
-    var answer = produce(10, (short) 1, topic("t", 2));
-    assertEquals(0, part(answer, 2).currentLeader().leaderId());
-    assertEquals(3, part(answer, 2).currentLeader().leaderEpoch());
-    assertEquals("here", answer.get().nodeEndpoints().find(0).host());
-    assertEquals("rack", answer.get().nodeEndpoints().find(0).rack());
+    var response = produce(10, (short) 1, topic("t", 2));
+    assertEquals(0, part(response, 2).currentLeader().leaderId());
+    assertEquals(3, part(response, 2).currentLeader().leaderEpoch());
+    assertEquals("here", response.get().nodeEndpoints().find(0).host());
+    assertEquals("rack", response.get().nodeEndpoints().find(0).rack());
     assertTrue(produce(9, (short) 1, topic("t", 2)).get().nodeEndpoints().isEmpty());
   }
 
@@ -140,19 +140,19 @@ public class ProduceHandlerTest extends JUnitSuite {
   }
 
   @Test
-  public void withoutAcksThereIsNoAnswer() throws Exception {
-    var answer = produce(12, (short) 0, topic("t", 0));
+  public void withoutAcksThereIsNoResponse() throws Exception {
+    var response = produce(12, (short) 0, topic("t", 0));
     appended(first, 5);
-    assertNull(answer.get());
+    assertNull(response.get());
   }
 
   @Test
   public void anErrorWithoutAcksClosesTheConnection() throws Exception {
-    var answer = produce(12, (short) 0, topic("t", 0, 1));
-    append(first).listener().completed(refused(Errors.CORRUPT_MESSAGE));
+    var response = produce(12, (short) 0, topic("t", 0, 1));
+    append(first).listener().completed(rejected(Errors.CORRUPT_MESSAGE));
     appended(second, 5);
     try {
-      answer.get();
+      response.get();
     } catch (ExecutionException e) {
       assertTrue(e.getCause() instanceof ConnectionClosing);
       return;
@@ -164,8 +164,8 @@ public class ProduceHandlerTest extends JUnitSuite {
   public void internalTopicsAreForToolsOnly() throws Exception {
     topics.topic("__consumer_offsets", 1);
     topics.host("__consumer_offsets", 0);
-    var answer = produce(12, (short) 1, topic("__consumer_offsets", 0));
-    assertEquals(Errors.INVALID_TOPIC_EXCEPTION.code(), part(answer, 0).errorCode());
+    var response = produce(12, (short) 1, topic("__consumer_offsets", 0));
+    assertEquals(Errors.INVALID_TOPIC_EXCEPTION.code(), part(response, 0).errorCode());
   }
 
   @Test
@@ -180,7 +180,7 @@ public class ProduceHandlerTest extends JUnitSuite {
   }
 
   @Test
-  public void refusesAPartitionWithoutRecords() throws Exception {
+  public void rejectsAPartitionWithoutRecords() throws Exception {
     TopicProduceData none = topic("t", 0);
     none.partitionData().get(0).setRecords(null);
     assertEquals(Errors.INVALID_RECORD.code(), part(produce(12, (short) 1, none), 0).errorCode());
@@ -188,14 +188,14 @@ public class ProduceHandlerTest extends JUnitSuite {
 
   @Test
   public void reportsErrorsOfSingleRecordsFromVersionEight() throws Exception {
-    var answer = produce(8, (short) 1, topic("t", 0));
+    var response = produce(8, (short) 1, topic("t", 0));
     append(first)
         .listener()
         .completed(
             new AppendResult(
                 Errors.INVALID_RECORD, "bad", -1, -1, 0, List.of(new InvalidRecord(3, "no key"))));
-    assertEquals("bad", part(answer, 0).errorMessage());
-    assertEquals(3, part(answer, 0).recordErrors().get(0).batchIndex());
+    assertEquals("bad", part(response, 0).errorMessage());
+    assertEquals(3, part(response, 0).recordErrors().get(0).batchIndex());
   }
 
   @Test
@@ -222,10 +222,10 @@ public class ProduceHandlerTest extends JUnitSuite {
 
   @Test
   public void stopsWaitingForAReplicaThatOpensSlowly() throws Exception {
-    var answer = produceAtLeader(topic("t", 2));
+    var response = produceAtLeader(topic("t", 2));
     loop.advanceTimeBy(OpeningReplicas.OPENING_MAX_NANOS, TimeUnit.NANOSECONDS);
     loop.runScheduledPendingTasks();
-    assertEquals(Errors.NOT_LEADER_OR_FOLLOWER.code(), part(answer, 2).errorCode());
+    assertEquals(Errors.NOT_LEADER_OR_FOLLOWER.code(), part(response, 2).errorCode());
     assertEquals(0, holds.get());
     FilePartition third = topics.host("t", 2);
     assertFalse(third.inbox.hasMessages());
@@ -304,13 +304,13 @@ public class ProduceHandlerTest extends JUnitSuite {
         .completed(new AppendResult(Errors.NONE, null, baseOffset, -1, 0, List.of()));
   }
 
-  private static AppendResult refused(Errors error) {
-    return AppendResult.refused(error, null, 0);
+  private static AppendResult rejected(Errors error) {
+    return AppendResult.rejected(error, null, 0);
   }
 
   private static PartitionProduceResponse part(
-      CompletableFuture<ProduceResponseData> answer, int index) throws Exception {
-    return answer.get().responses().stream()
+      CompletableFuture<ProduceResponseData> response, int index) throws Exception {
+    return response.get().responses().stream()
         .flatMap(topic -> topic.partitionResponses().stream())
         .filter(part -> part.index() == index)
         .findFirst()

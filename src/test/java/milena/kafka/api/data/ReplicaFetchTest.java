@@ -35,13 +35,13 @@ public class ReplicaFetchTest extends FetchFixture {
   @Test
   public void aConsumerAheadOfAFollowerWaitsForIt() {
     first.append("a").write("b", 0).write("c", 0).publish(1, 1).leads(false, 0);
-    var answer = fetch(11, request(500, at(0, 2)));
+    var response = fetch(11, request(500, at(0, 2)));
     first.publish(2, 2);
     loop.runPendingTasks();
-    assertFalse(answer.isDone());
+    assertFalse(response.isDone());
     first.publish(3, 3);
     loop.runPendingTasks();
-    assertEquals(ONE_BATCH, part(now(answer), 0).records().sizeInBytes());
+    assertEquals(ONE_BATCH, part(now(response), 0).records().sizeInBytes());
   }
 
   @Test
@@ -83,27 +83,27 @@ public class ReplicaFetchTest extends FetchFixture {
   @Test
   public void delaysAFollowerIfNoClientAwaitsReplication() {
     first.write("a", 0).publish(0, 0);
-    var answer = fetch(17, fromReplica(at(0, 0)));
-    assertFalse(answer.isDone());
+    var response = fetch(17, fromReplica(at(0, 0)));
+    assertFalse(response.isDone());
     first.write("b", 0).publish(0, 0);
     loop.runPendingTasks();
-    assertFalse(answer.isDone());
+    assertFalse(response.isDone());
     loop.advanceTimeBy(5, TimeUnit.MILLISECONDS);
     loop.runScheduledPendingTasks();
-    assertEquals(2 * ONE_BATCH, part(now(answer), 0).records().sizeInBytes());
+    assertEquals(2 * ONE_BATCH, part(now(response), 0).records().sizeInBytes());
   }
 
   @Test
   public void endsTheDelayWhenAClientAwaitsReplication() {
     FetchRequestData begin = fromReplica(at(0, 0)).setSessionEpoch(0).setMaxWaitMs(0);
     int session = now(fetch(17, begin)).sessionId();
-    var answer = fetch(17, inSession(session, 1, 500).setReplicaState(replica()));
+    var response = fetch(17, inSession(session, 1, 500).setReplicaState(replica()));
     first.write("a", 0).publish(0, 0);
     loop.runPendingTasks();
-    assertFalse(answer.isDone());
+    assertFalse(response.isDone());
     first.awaited(true);
     loop.runPendingTasks();
-    assertEquals(ONE_BATCH, part(now(answer), 0).records().sizeInBytes());
+    assertEquals(ONE_BATCH, part(now(response), 0).records().sizeInBytes());
     now(fetch(17, inSession(session, FetchMetadata.FINAL_EPOCH, 0)));
   }
 
@@ -151,7 +151,7 @@ public class ReplicaFetchTest extends FetchFixture {
   public void sendsTheHighWatermarkAtOnceToAFollowerThatServesConsumers() {
     first.write("a", 0).publish(0, 0);
     for (boolean rackAware : List.of(false, true)) {
-      FetchHandler asked =
+      FetchHandler requested =
           new FetchHandler(
               topics.partitions(),
               TestThrottles.off(),
@@ -160,19 +160,19 @@ public class ReplicaFetchTest extends FetchFixture {
               SESSIONS,
               rackAware ? Optional.of(new RackAwareReplicaSelector()) : Optional.empty());
       FetchRequestData begin = fromReplica(at(0, 1)).setSessionEpoch(0).setMaxWaitMs(0);
-      int session = now(fetch(asked, 17, begin)).sessionId();
+      int session = now(fetch(requested, 17, begin)).sessionId();
       FetchRequestData wait = inSession(session, 1, 500).setReplicaState(replica());
-      var answer = fetch(asked, 17, wait);
-      assertFalse(answer.isDone());
+      var response = fetch(requested, 17, wait);
+      assertFalse(response.isDone());
       first.publish(1, 1);
       loop.runPendingTasks();
-      assertEquals(rackAware, answer.isDone());
+      assertEquals(rackAware, response.isDone());
       if (rackAware) {
-        assertEquals(1, part(now(answer), 0).highWatermark());
+        assertEquals(1, part(now(response), 0).highWatermark());
       }
-      answer.cancel(false);
+      response.cancel(false);
       first.publish(0, 0);
-      now(fetch(asked, 17, inSession(session, FetchMetadata.FINAL_EPOCH, 0)));
+      now(fetch(requested, 17, inSession(session, FetchMetadata.FINAL_EPOCH, 0)));
     }
   }
 }

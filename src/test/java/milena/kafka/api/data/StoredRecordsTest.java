@@ -50,7 +50,7 @@ public class StoredRecordsTest extends JUnitSuite {
   private final EmbeddedChannel loop = new EmbeddedChannel();
   private final LocalTopics topics = new LocalTopics();
   private final FetchHandler handler = topics.fetchHandler(1);
-  private final List<FetchResult> answers = new ArrayList<>();
+  private final List<FetchResult> responses = new ArrayList<>();
   private TieredReplica tiered;
   private FilePartition local;
 
@@ -64,7 +64,7 @@ public class StoredRecordsTest extends JUnitSuite {
 
   @After
   public void close() {
-    answers.forEach(FetchResult::close);
+    responses.forEach(FetchResult::close);
     tiered.close();
     topics.close();
     loop.finish();
@@ -72,10 +72,10 @@ public class StoredRecordsTest extends JUnitSuite {
 
   @Test
   public void aFetchLeavesWhenItsPieceHasArrived() {
-    var answer = fetch(request(0, at(0, 10)).setMinBytes(1 << 20));
-    assertFalse("even if the client wouldn't wait", answer.isDone());
+    var response = fetch(request(0, at(0, 10)).setMinBytes(1 << 20));
+    assertFalse("even if the client wouldn't wait", response.isDone());
     load();
-    assertEquals(90 * BATCH_BYTES, part(answer, 0).records().sizeInBytes());
+    assertEquals(90 * BATCH_BYTES, part(response, 0).records().sizeInBytes());
     assertEquals(0, tiered.handle.watchers());
   }
 
@@ -100,19 +100,19 @@ public class StoredRecordsTest extends JUnitSuite {
   public void aConsumerWaitsWithoutAnErrorWhileTheStoreIsAway() {
     tiered.isAway = true;
     for (int maxWaitMs : new int[] {0, 60_000}) {
-      var answer = fetch(request(maxWaitMs, at(0, 0)));
+      var response = fetch(request(maxWaitMs, at(0, 0)));
       load();
       pass(FETCH_WAIT_MS - 1);
-      assertFalse(answer.isDone());
+      assertFalse(response.isDone());
       pass(1);
-      assertEmpty(part(answer, 0));
+      assertEmpty(part(response, 0));
     }
     assertEquals(2, shown("kafka_server_delayedremotefetchmetrics_expires_total"), 0);
 
     tiered.isAway = false;
-    var answer = fetch(request(500, at(0, 0)));
+    var response = fetch(request(500, at(0, 0)));
     load();
-    assertEquals(100 * BATCH_BYTES, part(answer, 0).records().sizeInBytes());
+    assertEquals(100 * BATCH_BYTES, part(response, 0).records().sizeInBytes());
   }
 
   @Test
@@ -146,19 +146,19 @@ public class StoredRecordsTest extends JUnitSuite {
     tiered.keyed.append(tiered.batch(NOW).producer(7, (short) 0, 0).transactional(true).build());
     tiered.write(60).keyed.append(new ControlRecord(false, 0).toBatch(7, (short) 0, NOW));
     tiered.move().publish();
-    var answer = fetch(request(0, at(0, 240)).setIsolationLevel((byte) 1));
+    var response = fetch(request(0, at(0, 240)).setIsolationLevel((byte) 1));
     load();
-    assertEquals(250, part(answer, 0).abortedTransactions().get(0).firstOffset());
+    assertEquals(250, part(response, 0).abortedTransactions().get(0).firstOffset());
   }
 
   @Test
   public void aSegmentThatGoesDuringAFetchResetsNobody() throws IOException {
     tiered.removeBelow(200);
-    var answer = fetch(request(0, at(0, 150)));
+    var response = fetch(request(0, at(0, 150)));
     tiered.publish();
     loop.runPendingTasks();
     load();
-    assertEquals(50 * BATCH_BYTES, part(answer, 0).records().sizeInBytes());
+    assertEquals(50 * BATCH_BYTES, part(response, 0).records().sizeInBytes());
   }
 
   @Test
@@ -177,10 +177,10 @@ public class StoredRecordsTest extends JUnitSuite {
   @Test
   public void theLeaderMeasuresTheWaitForTheStore() {
     assertEquals(0, topics.pace(0).storePercent());
-    var answer = fetch(request(0, at(0, 0)));
+    var response = fetch(request(0, at(0, 0)));
     Await.until("the wait shows", () -> topics.pace(0).storePercent() > 0);
     assertEquals(0, topics.pace(0).diskPercent());
-    answer.cancel(false);
+    response.cancel(false);
   }
 
   @Test
@@ -257,10 +257,10 @@ public class StoredRecordsTest extends JUnitSuite {
         .setPartitionMaxBytes(1 << 20);
   }
 
-  private PartitionData part(CompletableFuture<? extends FetchResponseData> answer, int index) {
-    assertTrue("It still waits", answer.isDone());
-    answers.add((FetchResult) answer.join());
-    return answer.join().responses().get(0).partitions().stream()
+  private PartitionData part(CompletableFuture<? extends FetchResponseData> response, int index) {
+    assertTrue("It still waits", response.isDone());
+    responses.add((FetchResult) response.join());
+    return response.join().responses().get(0).partitions().stream()
         .filter(part -> part.partitionIndex() == index)
         .findFirst()
         .orElseThrow();

@@ -76,10 +76,10 @@ public class TieredFollowerFetchTest extends JUnitSuite {
 
   @Test
   public void aFollowerBelowTheLocalStartGetsTheHistoryFromAnotherThread() {
-    var answer = send(request(at(0, 50, 3)));
-    assertFalse(answer.isDone());
+    var response = send(request(at(0, 50, 3)));
+    assertFalse(response.isDone());
     leaders.get(0).publish(view(0, 200));
-    PartitionData data = finish(answer).get(0);
+    PartitionData data = finish(response).get(0);
     assertEquals(Errors.OFFSET_MOVED_TO_TIERED_STORAGE.code(), data.errorCode());
     TieredHistory history = history(data);
     assertEquals(List.of(0L, 100L), List.of(history.logStart(), history.localStart()));
@@ -108,16 +108,16 @@ public class TieredFollowerFetchTest extends JUnitSuite {
   }
 
   @Test
-  public void anAnswerHasOnlySoManyHistories() {
+  public void aResponseHasOnlySoManyHistories() {
     FetchPartition[] all =
         IntStream.range(0, PARTITIONS).mapToObj(i -> at(i, 0, -1)).toArray(FetchPartition[]::new);
     assertEquals(MovedPartitions.HISTORIES_MAX, histories(fetch(request(all))));
     assertEquals(1, histories(fetch(request(all).setMaxBytes(100))));
   }
 
-  private static long histories(List<PartitionData> answer) {
-    assertEquals(PARTITIONS, answer.size());
-    return answer.stream().map(TierFields::history).filter(Objects::nonNull).count();
+  private static long histories(List<PartitionData> response) {
+    assertEquals(PARTITIONS, response.size());
+    return response.stream().map(TierFields::history).filter(Objects::nonNull).count();
   }
 
   @Test
@@ -148,8 +148,8 @@ public class TieredFollowerFetchTest extends JUnitSuite {
     return told(fetch(request(moved).setSessionId(session).setSessionEpoch(epoch)));
   }
 
-  private static List<Long> told(List<PartitionData> answer) {
-    return answer.stream().map(TierFields::tieredEnd).toList();
+  private static List<Long> told(List<PartitionData> response) {
+    return response.stream().map(TierFields::tieredEnd).toList();
   }
 
   private static TieredHistory history(PartitionData data) {
@@ -193,12 +193,14 @@ public class TieredFollowerFetchTest extends JUnitSuite {
         .toCompletableFuture();
   }
 
-  private List<PartitionData> finish(CompletableFuture<? extends FetchResponseData> answer) {
+  private List<PartitionData> finish(CompletableFuture<? extends FetchResponseData> response) {
     loop.runPendingTasks();
     disk.forEach(Runnable::run);
     disk.clear();
-    assertTrue(answer.isDone());
-    return answer.join().responses().stream().flatMap(each -> each.partitions().stream()).toList();
+    assertTrue(response.isDone());
+    return response.join().responses().stream()
+        .flatMap(each -> each.partitions().stream())
+        .toList();
   }
 
   private List<PartitionData> fetch(FetchRequestData request) {

@@ -43,10 +43,10 @@ import org.scalatestplus.junit.JUnitSuite;
 public class TransactionalProduceTest extends JUnitSuite {
   private static final long PRODUCER = 7;
 
-  private record Question(
-      String id, Mode mode, CompletableFuture<Map<TopicPartition, Errors>> answer) {}
+  private record Request(
+      String id, Mode mode, CompletableFuture<Map<TopicPartition, Errors>> response) {}
 
-  private final ArrayDeque<Question> asked = new ArrayDeque<>();
+  private final ArrayDeque<Request> requested = new ArrayDeque<>();
   private final ArrayDeque<Errors> prepared = new ArrayDeque<>();
   private final LocalTopics topics = new LocalTopics();
   private final ProduceHandler handler = handler(60_000);
@@ -57,13 +57,13 @@ public class TransactionalProduceTest extends JUnitSuite {
         LocalTopics.BROKER,
         (id, producer, partitions, mode) -> {
           assertEquals(PRODUCER, producer.producerId());
-          Question question = new Question(id, mode, new CompletableFuture<>());
+          Request request = new Request(id, mode, new CompletableFuture<>());
           if (prepared.isEmpty()) {
-            asked.add(question);
+            requested.add(request);
           } else {
-            answer(question, prepared.remove());
+            respond(request, prepared.remove());
           }
-          return question.answer();
+          return request.response();
         },
         CombinedNode.config(
                 "add.partitions.to.txn.retry.backoff.ms=1",
@@ -90,16 +90,16 @@ public class TransactionalProduceTest extends JUnitSuite {
   @Test
   public void theFirstBatchWaitsForTheCoordinator() throws Exception {
     for (int version : new int[] {11, 12}) {
-      var answer = produce(version, "x", batch(PRODUCER));
+      var response = produce(version, "x", batch(PRODUCER));
       assertFalse(partition.inbox.hasMessages());
       assertEquals("the next request must not overtake it", 1, heldBack.getAndSet(0));
-      assertEquals("x", asked.peek().id());
-      assertEquals(version < 12 ? Mode.VERIFY : Mode.ADD, asked.peek().mode());
-      answer(asked.remove(), Errors.NONE);
+      assertEquals("x", requested.peek().id());
+      assertEquals(version < 12 ? Mode.VERIFY : Mode.ADD, requested.peek().mode());
+      respond(requested.remove(), Errors.NONE);
       Append append = (Append) partition.inbox.receiveMessage();
       assertSame(guard, ((AppendOrigin.Client) append.origin()).guard());
       append.listener().completed(new AppendResult(Errors.NONE, null, 5, -1, 0, List.of()));
-      assertEquals(5, part(answer).baseOffset());
+      assertEquals(5, part(response).baseOffset());
     }
   }
 
@@ -107,7 +107,7 @@ public class TransactionalProduceTest extends JUnitSuite {
   public void nobodyIsAskedWhileTheTransactionIsOpenInTheLog() {
     partition.guardedBy(null);
     produce(12, "x", batch(PRODUCER));
-    assertTrue(asked.isEmpty());
+    assertTrue(requested.isEmpty());
     assertTrue(partition.inbox.hasMessages());
     assertEquals("later batches may follow at once", 0, heldBack.get());
   }
@@ -120,12 +120,12 @@ public class TransactionalProduceTest extends JUnitSuite {
             Errors.NOT_COORDINATOR,
             Errors.COORDINATOR_NOT_AVAILABLE,
             Errors.COORDINATOR_LOAD_IN_PROGRESS)) {
-      assertEquals(Errors.NOT_ENOUGH_REPLICAS, refusal(12, busy));
+      assertEquals(Errors.NOT_ENOUGH_REPLICAS, rejection(12, busy));
     }
-    assertEquals(Errors.NOT_ENOUGH_REPLICAS, refusal(11, Errors.CONCURRENT_TRANSACTIONS));
-    assertEquals(Errors.INVALID_TXN_STATE, refusal(10, Errors.TRANSACTION_ABORTABLE));
-    assertEquals(Errors.TRANSACTION_ABORTABLE, refusal(11, Errors.TRANSACTION_ABORTABLE));
-    assertEquals(Errors.INVALID_PRODUCER_EPOCH, refusal(12, Errors.INVALID_PRODUCER_EPOCH));
+    assertEquals(Errors.NOT_ENOUGH_REPLICAS, rejection(11, Errors.CONCURRENT_TRANSACTIONS));
+    assertEquals(Errors.INVALID_TXN_STATE, rejection(10, Errors.TRANSACTION_ABORTABLE));
+    assertEquals(Errors.TRANSACTION_ABORTABLE, rejection(11, Errors.TRANSACTION_ABORTABLE));
+    assertEquals(Errors.INVALID_PRODUCER_EPOCH, rejection(12, Errors.INVALID_PRODUCER_EPOCH));
     assertFalse("nothing was written", partition.inbox.hasMessages());
   }
 
@@ -135,9 +135,9 @@ public class TransactionalProduceTest extends JUnitSuite {
     prepared.add(Errors.PRODUCER_FENCED);
     assertEquals(Errors.PRODUCER_FENCED, errorOf(produce(12, "x", batch(PRODUCER))));
     ProduceHandler impatient = handler(0);
-    var answer = produce(impatient, 12, "x", batch(PRODUCER));
-    answer(asked.remove(), Errors.CONCURRENT_TRANSACTIONS);
-    assertEquals(Errors.CONCURRENT_TRANSACTIONS, errorOf(answer));
+    var response = produce(impatient, 12, "x", batch(PRODUCER));
+    respond(requested.remove(), Errors.CONCURRENT_TRANSACTIONS);
+    assertEquals(Errors.CONCURRENT_TRANSACTIONS, errorOf(response));
   }
 
   @Test
@@ -147,24 +147,24 @@ public class TransactionalProduceTest extends JUnitSuite {
     assertEquals(
         Errors.INVALID_PRODUCER_ID_MAPPING,
         errorOf(produce(12, "x", batch(PRODUCER), batch(PRODUCER + 1))));
-    assertTrue(asked.isEmpty());
+    assertTrue(requested.isEmpty());
   }
 
   @Test
   public void aFollowerSendsProducersToTheLeaderWithoutAskingAnyone() throws Exception {
     partition.leads(false, 4);
     assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, errorOf(produce(12, "x", batch(PRODUCER))));
-    assertTrue(asked.isEmpty());
+    assertTrue(requested.isEmpty());
   }
 
-  private Errors refusal(int version, Errors ofCoordinator) throws Exception {
-    var answer = produce(version, "x", batch(PRODUCER));
-    answer(asked.remove(), ofCoordinator);
-    return errorOf(answer);
+  private Errors rejection(int version, Errors ofCoordinator) throws Exception {
+    var response = produce(version, "x", batch(PRODUCER));
+    respond(requested.remove(), ofCoordinator);
+    return errorOf(response);
   }
 
-  private static void answer(Question question, Errors error) {
-    question.answer().complete(Map.of(new TopicPartition("t", 0), error));
+  private static void respond(Request request, Errors error) {
+    request.response().complete(Map.of(new TopicPartition("t", 0), error));
   }
 
   private static ByteBuffer batch(long producerId) {
@@ -219,14 +219,14 @@ public class TransactionalProduceTest extends JUnitSuite {
     public void release() {}
 
     @Override
-    public void answerFirst() {
+    public void respondToFirst() {
       heldBack.incrementAndGet();
     }
   }
 
   private static ProduceResponseData.PartitionProduceResponse part(
-      CompletableFuture<ProduceResponseData> answer) throws Exception {
-    return answer
+      CompletableFuture<ProduceResponseData> response) throws Exception {
+    return response
         .get(30, TimeUnit.SECONDS)
         .responses()
         .iterator()
@@ -235,7 +235,7 @@ public class TransactionalProduceTest extends JUnitSuite {
         .get(0);
   }
 
-  private static Errors errorOf(CompletableFuture<ProduceResponseData> answer) throws Exception {
-    return Errors.forCode(part(answer).errorCode());
+  private static Errors errorOf(CompletableFuture<ProduceResponseData> response) throws Exception {
+    return Errors.forCode(part(response).errorCode());
   }
 }

@@ -83,28 +83,28 @@ public class ConsumerGroupHandlersTest extends JUnitSuite {
         new ConsumerGroupHeartbeatResponseData());
   }
 
-  private static void refused(Errors error, Consumer<ConsumerGroupHeartbeatRequestData> change) {
-    ConsumerGroupHeartbeatResponseData answer = beat("refusing", change);
-    assertEquals(answer.errorMessage(), error, Errors.forCode(answer.errorCode()));
+  private static void rejected(Errors error, Consumer<ConsumerGroupHeartbeatRequestData> change) {
+    ConsumerGroupHeartbeatResponseData response = beat("refusing", change);
+    assertEquals(response.errorMessage(), error, Errors.forCode(response.errorCode()));
   }
 
   @Test
-  public void refusesRequestsThatSayTooLittle() {
-    refused(Errors.INVALID_REQUEST, request -> request.setGroupId(""));
-    refused(Errors.INVALID_REQUEST, request -> request.setMemberId(""));
-    refused(Errors.INVALID_REQUEST, request -> request.setInstanceId(""));
-    refused(Errors.INVALID_REQUEST, request -> request.setRackId(""));
-    refused(Errors.INVALID_REQUEST, request -> request.setRebalanceTimeoutMs(-1));
-    refused(Errors.INVALID_REQUEST, request -> request.setTopicPartitions(null));
-    refused(
+  public void rejectsRequestsThatSayTooLittle() {
+    rejected(Errors.INVALID_REQUEST, request -> request.setGroupId(""));
+    rejected(Errors.INVALID_REQUEST, request -> request.setMemberId(""));
+    rejected(Errors.INVALID_REQUEST, request -> request.setInstanceId(""));
+    rejected(Errors.INVALID_REQUEST, request -> request.setRackId(""));
+    rejected(Errors.INVALID_REQUEST, request -> request.setRebalanceTimeoutMs(-1));
+    rejected(Errors.INVALID_REQUEST, request -> request.setTopicPartitions(null));
+    rejected(
         Errors.INVALID_REQUEST,
         request -> request.setTopicPartitions(List.of(new TopicPartitions().setTopicId(topicId))));
-    refused(Errors.INVALID_REQUEST, request -> request.setSubscribedTopicNames(null));
-    refused(Errors.INVALID_REQUEST, request -> request.setMemberEpoch(-2));
-    refused(Errors.INVALID_REQUEST, request -> request.setMemberEpoch(-3));
-    refused(Errors.INVALID_REGULAR_EXPRESSION, request -> request.setSubscribedTopicRegex("("));
-    refused(Errors.UNSUPPORTED_ASSIGNOR, request -> request.setServerAssignor("mine"));
-    refused(Errors.GROUP_ID_NOT_FOUND, request -> request.setMemberEpoch(5));
+    rejected(Errors.INVALID_REQUEST, request -> request.setSubscribedTopicNames(null));
+    rejected(Errors.INVALID_REQUEST, request -> request.setMemberEpoch(-2));
+    rejected(Errors.INVALID_REQUEST, request -> request.setMemberEpoch(-3));
+    rejected(Errors.INVALID_REGULAR_EXPRESSION, request -> request.setSubscribedTopicRegex("("));
+    rejected(Errors.UNSUPPORTED_ASSIGNOR, request -> request.setServerAssignor("mine"));
+    rejected(Errors.GROUP_ID_NOT_FOUND, request -> request.setMemberEpoch(5));
   }
 
   @Test
@@ -161,7 +161,7 @@ public class ConsumerGroupHandlersTest extends JUnitSuite {
   @Test
   public void aStoredPatternThatCannotBeMatchedCostsOnlyItsMember() throws Exception {
     String deep = "a?".repeat(16_000) + "x";
-    refused(Errors.INVALID_REGULAR_EXPRESSION, request -> request.setSubscribedTopicRegex(deep));
+    rejected(Errors.INVALID_REGULAR_EXPRESSION, request -> request.setSubscribedTopicRegex(deep));
     set("deep", "consumer.assignment.interval.ms", "0");
     ConsumerRequest.Heartbeat unchecked =
         new ConsumerRequest.Heartbeat(
@@ -200,7 +200,7 @@ public class ConsumerGroupHandlersTest extends JUnitSuite {
   }
 
   private static Errors fetched(String group, String memberId, int epoch) {
-    OffsetFetchRequestGroup asked =
+    OffsetFetchRequestGroup requested =
         new OffsetFetchRequestGroup()
             .setGroupId(group)
             .setMemberId(memberId)
@@ -210,7 +210,7 @@ public class ConsumerGroupHandlersTest extends JUnitSuite {
         call(
                 new OffsetFetchHandler(groups, world.images()),
                 (short) 9,
-                new OffsetFetchRequestData().setGroups(List.of(asked)),
+                new OffsetFetchRequestData().setGroups(List.of(requested)),
                 new OffsetFetchResponseData())
             .groups()
             .get(0)
@@ -220,12 +220,12 @@ public class ConsumerGroupHandlersTest extends JUnitSuite {
   /** Clients end with this error, and not with one that they would try again. */
   @Test
   public void aBrokerCanLeaveTheProtocolOut() {
-    ConsumerGroupHeartbeatResponseData answer =
+    ConsumerGroupHeartbeatResponseData response =
         call(
             heartbeats("classic"),
             (short) 1,
             new ConsumerGroupHeartbeatRequestData().setGroupId("g"),
             new ConsumerGroupHeartbeatResponseData());
-    assertEquals(Errors.UNSUPPORTED_VERSION.code(), answer.errorCode());
+    assertEquals(Errors.UNSUPPORTED_VERSION.code(), response.errorCode());
   }
 }

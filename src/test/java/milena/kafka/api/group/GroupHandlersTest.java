@@ -103,7 +103,7 @@ public class GroupHandlersTest extends JUnitSuite {
 
   /** Waits until the coordinator has loaded its groups; before that it knows no members. */
   private static void awaitCoordinator(String group) {
-    HeartbeatHandler asked = new HeartbeatHandler(groups);
+    HeartbeatHandler requested = new HeartbeatHandler(groups);
     HeartbeatRequestData beat =
         new HeartbeatRequestData().setGroupId(group).setMemberId("nobody").setGenerationId(1);
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
@@ -111,7 +111,7 @@ public class GroupHandlersTest extends JUnitSuite {
     while (told != Errors.UNKNOWN_MEMBER_ID.code()) {
       assertTrue(Errors.forCode(told).name(), System.nanoTime() < deadline);
       told =
-          call(asked, ApiKeys.HEARTBEAT.latestVersion(false), beat, new HeartbeatResponseData())
+          call(requested, ApiKeys.HEARTBEAT.latestVersion(false), beat, new HeartbeatResponseData())
               .errorCode();
     }
   }
@@ -224,7 +224,7 @@ public class GroupHandlersTest extends JUnitSuite {
       loading.file(0).write("uncommitted", 0);
       loading.lead(1, 3);
       // Until the partition is hosted again, the answer is NOT_COORDINATOR.
-      GroupResponse stillLoading = new GroupResponse.Refused(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+      GroupResponse stillLoading = new GroupResponse.Rejected(Errors.COORDINATOR_LOAD_IN_PROGRESS);
       CoordinatorWorld.await(
           () ->
               stillLoading.equals(
@@ -246,7 +246,7 @@ public class GroupHandlersTest extends JUnitSuite {
   }
 
   @Test
-  public void invalidJoinsAreRefused() {
+  public void invalidJoinsAreRejected() {
     JoinGroupRequestData impatient = joinOf("bounded", "").setSessionTimeoutMs(1);
     assertEquals(
         Errors.INVALID_SESSION_TIMEOUT.code(),
@@ -314,19 +314,19 @@ public class GroupHandlersTest extends JUnitSuite {
               new OffsetFetchRequestGroup().setGroupId("offsets").setTopics(List.of(topic)),
               new OffsetFetchRequestGroup().setGroupId("offsets").setTopics(null)));
     }
-    OffsetFetchResponseData answer = call(fetch, version, request, new OffsetFetchResponseData());
+    OffsetFetchResponseData response = call(fetch, version, request, new OffsetFetchResponseData());
     List<Long> offsets = new ArrayList<>();
     if (version < 8) {
-      answer.topics().get(0).partitions().forEach(p -> offsets.add(p.committedOffset()));
+      response.topics().get(0).partitions().forEach(p -> offsets.add(p.committedOffset()));
     } else {
-      answer
+      response
           .groups()
           .get(0)
           .topics()
           .get(0)
           .partitions()
           .forEach(p -> offsets.add(p.committedOffset()));
-      assertEquals(1, answer.groups().get(1).topics().size());
+      assertEquals(1, response.groups().get(1).topics().size());
     }
     assertEquals(List.of(99L, -1L), offsets);
   }

@@ -51,7 +51,7 @@ public class TxnOffsetCommitHandlerTest extends JUnitSuite {
   private static GroupCoordinators groups;
   private static Uuid topicId;
 
-  private final List<String> asked = new ArrayList<>();
+  private final List<String> requested = new ArrayList<>();
   private Errors verified = Errors.NONE;
   private final TxnOffsetCommitHandler commit = handler(world.replicas());
 
@@ -67,7 +67,7 @@ public class TxnOffsetCommitHandlerTest extends JUnitSuite {
     assertEquals("id", id);
     assertEquals(PRODUCER, producer);
     assertEquals(List.of(OFFSETS), List.copyOf(partitions));
-    asked.add(mode.name());
+    requested.add(mode.name());
     return CompletableFuture.completedFuture(Map.of(OFFSETS, verified));
   }
 
@@ -98,8 +98,8 @@ public class TxnOffsetCommitHandlerTest extends JUnitSuite {
       String group = "g" + v;
       assertEquals(
           List.of(Errors.NONE, Errors.UNKNOWN_TOPIC_OR_PARTITION), commit(commit, group, v));
-      assertEquals(List.of(v >= 5 ? "ADD" : "VERIFY"), asked);
-      asked.clear();
+      assertEquals(List.of(v >= 5 ? "ADD" : "VERIFY"), requested);
+      requested.clear();
       for (int fetchVersion = 7; fetchVersion <= 9; fetchVersion++) {
         Fetched unstable = new Fetched(Errors.UNSTABLE_OFFSET_COMMIT, -1);
         assertEquals(unstable, fetch(group, fetchVersion, true));
@@ -131,7 +131,7 @@ public class TxnOffsetCommitHandlerTest extends JUnitSuite {
             new FetchOffsets(queries, true, null, -1),
             OffsetsFetched.class,
             fetched -> fetched.offsets().stream().map(each -> each.offset()).toList(),
-            refusal -> List.of());
+            rejection -> List.of());
     assertEquals(List.of(42L, -1L), offsets.toCompletableFuture().get(30, TimeUnit.SECONDS));
   }
 
@@ -140,22 +140,22 @@ public class TxnOffsetCommitHandlerTest extends JUnitSuite {
     world.file(0).guardedBy(null);
     verified = Errors.TRANSACTION_ABORTABLE;
     assertEquals(Errors.NONE, commit(commit, "open", 5).get(0));
-    assertEquals(List.of(), asked);
+    assertEquals(List.of(), requested);
   }
 
   @Test
   public void refusalsAreToldAsTheClientsVersionKnowsThem() {
-    refused(Errors.TRANSACTION_ABORTABLE, 3, Errors.INVALID_TXN_STATE);
-    refused(Errors.TRANSACTION_ABORTABLE, 4, Errors.TRANSACTION_ABORTABLE);
-    refused(Errors.NETWORK_EXCEPTION, 1, Errors.COORDINATOR_NOT_AVAILABLE);
-    refused(Errors.NETWORK_EXCEPTION, 2, Errors.COORDINATOR_LOAD_IN_PROGRESS);
-    refused(Errors.COORDINATOR_LOAD_IN_PROGRESS, 1, Errors.COORDINATOR_NOT_AVAILABLE);
-    refused(Errors.CONCURRENT_TRANSACTIONS, 5, Errors.CONCURRENT_TRANSACTIONS);
-    refused(Errors.INVALID_PRODUCER_EPOCH, 5, Errors.INVALID_PRODUCER_EPOCH);
+    rejected(Errors.TRANSACTION_ABORTABLE, 3, Errors.INVALID_TXN_STATE);
+    rejected(Errors.TRANSACTION_ABORTABLE, 4, Errors.TRANSACTION_ABORTABLE);
+    rejected(Errors.NETWORK_EXCEPTION, 1, Errors.COORDINATOR_NOT_AVAILABLE);
+    rejected(Errors.NETWORK_EXCEPTION, 2, Errors.COORDINATOR_LOAD_IN_PROGRESS);
+    rejected(Errors.COORDINATOR_LOAD_IN_PROGRESS, 1, Errors.COORDINATOR_NOT_AVAILABLE);
+    rejected(Errors.CONCURRENT_TRANSACTIONS, 5, Errors.CONCURRENT_TRANSACTIONS);
+    rejected(Errors.INVALID_PRODUCER_EPOCH, 5, Errors.INVALID_PRODUCER_EPOCH);
     assertEquals("nothing is pending", Errors.NONE, fetch("refused", 9, true).error());
   }
 
-  private void refused(Errors byCoordinator, int version, Errors told) {
+  private void rejected(Errors byCoordinator, int version, Errors told) {
     verified = byCoordinator;
     assertEquals(
         List.of(told, Errors.UNKNOWN_TOPIC_OR_PARTITION), commit(commit, "refused", version));
@@ -165,7 +165,7 @@ public class TxnOffsetCommitHandlerTest extends JUnitSuite {
   public void onlyTheGroupsCoordinatorTakesOffsets() {
     assertEquals(Errors.INVALID_GROUP_ID, commit(commit, "", 5).get(0));
     assertEquals(Errors.NOT_COORDINATOR, commit(handler(new PartitionRegistry()), "g", 5).get(0));
-    assertEquals("asks nobody", List.of(), asked);
+    assertEquals("asks nobody", List.of(), requested);
   }
 
   @Test
@@ -174,8 +174,8 @@ public class TxnOffsetCommitHandlerTest extends JUnitSuite {
     request.topics().get(0).setName("other").setTopicId(new Uuid(9, 9));
     assertEquals(Errors.UNKNOWN_TOPIC_OR_PARTITION, commit(commit, request, 5).get(0));
     assertEquals(Errors.UNKNOWN_TOPIC_ID, commit(commit, request, 6).get(0));
-    var answer = call(commit, 6, request, new TxnOffsetCommitResponseData());
-    assertEquals(new Uuid(9, 9), answer.topics().get(0).topicId());
+    var response = call(commit, 6, request, new TxnOffsetCommitResponseData());
+    assertEquals(new Uuid(9, 9), response.topics().get(0).topicId());
   }
 
   @Test
@@ -183,8 +183,8 @@ public class TxnOffsetCommitHandlerTest extends JUnitSuite {
     var missing = request("missing").setMemberId("m").setGenerationIdOrMemberEpoch(1);
     assertEquals(Errors.ILLEGAL_GENERATION, commit(commit, missing, 5).get(0));
     assertEquals(Errors.GROUP_ID_NOT_FOUND, commit(commit, missing, 6).get(0));
-    refused(Errors.STALE_MEMBER_EPOCH, 5, Errors.ILLEGAL_GENERATION);
-    refused(Errors.STALE_MEMBER_EPOCH, 6, Errors.STALE_MEMBER_EPOCH);
+    rejected(Errors.STALE_MEMBER_EPOCH, 5, Errors.ILLEGAL_GENERATION);
+    rejected(Errors.STALE_MEMBER_EPOCH, 6, Errors.STALE_MEMBER_EPOCH);
   }
 
   /** Commits offset 42 of an existing partition, and one of an unknown partition. */

@@ -26,7 +26,7 @@ public class InternalTopicCreationTest extends JUnitSuite {
   private static final int PAUSE_MS = 10_000;
 
   private final List<String> created = new ArrayList<>();
-  private final CompletableFuture<CreateTopicsResponseData> answer = new CompletableFuture<>();
+  private final CompletableFuture<CreateTopicsResponseData> reply = new CompletableFuture<>();
   private Set<String> forbidden = Set.of();
   private long nowMs;
 
@@ -46,7 +46,7 @@ public class InternalTopicCreationTest extends JUnitSuite {
                                   + topic.numPartitions()
                                   + " "
                                   + topic.replicationFactor()));
-              return answer;
+              return reply;
             }
           },
           (context, names) ->
@@ -64,7 +64,7 @@ public class InternalTopicCreationTest extends JUnitSuite {
         .toCompletableFuture();
   }
 
-  private void answer(Errors error, String... names) {
+  private void respond(Errors error, String... names) {
     CreateTopicsResponseData response = new CreateTopicsResponseData();
     for (String name : names) {
       response
@@ -75,7 +75,7 @@ public class InternalTopicCreationTest extends JUnitSuite {
                   .setErrorCode(error.code())
                   .setErrorMessage(error == Errors.NONE ? null : "No."));
     }
-    answer.complete(response);
+    reply.complete(response);
   }
 
   @Test
@@ -83,13 +83,13 @@ public class InternalTopicCreationTest extends JUnitSuite {
     CompletableFuture<Map<String, String>> first = ask("a", "b");
     ask("b", "c");
     assertEquals(List.of("a 3 -1", "b 3 -1", "c 3 -1"), created);
-    answer(Errors.NONE, "a", "b", "c");
+    respond(Errors.NONE, "a", "b", "c");
     assertEquals(Map.of(), first.join());
   }
 
   @Test
   public void aFailureIsToldAndHoldsBackTheNextAttempt() {
-    answer(Errors.INVALID_REPLICATION_FACTOR, "a");
+    respond(Errors.INVALID_REPLICATION_FACTOR, "a");
     assertEquals(Map.of("a", "No."), ask("a").join());
     nowMs += PAUSE_MS - 1;
     assertEquals(Map.of("a", "No."), ask("a").join());
@@ -102,7 +102,7 @@ public class InternalTopicCreationTest extends JUnitSuite {
   @Test
   public void aClientGetsNoTopicThatItMayNotCreate() {
     forbidden = Set.of("a");
-    answer(Errors.NONE, "b");
+    respond(Errors.NONE, "b");
     assertEquals(Set.of("a"), ask("a", "b").join().keySet());
     assertEquals(List.of("b 3 -1"), created);
   }

@@ -82,10 +82,10 @@ public class TelemetryApisTest extends JUnitSuite {
     return Errors.forCode(push.handle(context, request).toCompletableFuture().join().errorCode());
   }
 
-  private static PushTelemetryRequestData metrics(GetTelemetrySubscriptionsResponseData answer) {
+  private static PushTelemetryRequestData metrics(GetTelemetrySubscriptionsResponseData response) {
     return new PushTelemetryRequestData()
-        .setClientInstanceId(answer.clientInstanceId())
-        .setSubscriptionId(answer.subscriptionId())
+        .setClientInstanceId(response.clientInstanceId())
+        .setSubscriptionId(response.subscriptionId())
         .setCompressionType(CompressionType.ZSTD.id)
         .setMetrics(packed("org.apache.kafka.producer.request.latency.avg", 1.5));
   }
@@ -115,31 +115,31 @@ public class TelemetryApisTest extends JUnitSuite {
     subscribe("one", "metrics=b.,a.", "interval.ms=5000", "match=client_id=test-.*");
     subscribe("two", "metrics=c.", "interval.ms=2000", "match=client_software_name=.*java");
     subscribe("other", "metrics=*", "interval.ms=100", "match=client_source_port=1");
-    var answer = ask(Uuid.ZERO_UUID);
-    assertEquals(List.of("a.", "b.", "c."), answer.requestedMetrics());
-    assertEquals(2000, answer.pushIntervalMs());
-    assertEquals(MAX_BYTES, answer.telemetryMaxBytes());
+    var response = ask(Uuid.ZERO_UUID);
+    assertEquals(List.of("a.", "b.", "c."), response.requestedMetrics());
+    assertEquals(2000, response.pushIntervalMs());
+    assertEquals(MAX_BYTES, response.telemetryMaxBytes());
     assertEquals(
-        List.of((byte) 4, (byte) 3, (byte) 1, (byte) 2), answer.acceptedCompressionTypes());
-    assertNotEquals(Uuid.ZERO_UUID, answer.clientInstanceId());
+        List.of((byte) 4, (byte) 3, (byte) 1, (byte) 2), response.acceptedCompressionTypes());
+    assertNotEquals(Uuid.ZERO_UUID, response.clientInstanceId());
     subscribe("all", "metrics=*");
-    var changed = ask(answer.clientInstanceId());
+    var changed = ask(response.clientInstanceId());
     assertEquals("a change is told at once", List.of("*"), changed.requestedMetrics());
-    assertNotEquals(answer.subscriptionId(), changed.subscriptionId());
+    assertNotEquals(response.subscriptionId(), changed.subscriptionId());
   }
 
   @Test
   public void withoutASubscriptionNothingIsAsked() {
-    var answer = ask(Uuid.ZERO_UUID);
-    assertEquals(List.of(), answer.requestedMetrics());
-    assertEquals(300_000, answer.pushIntervalMs());
+    var response = ask(Uuid.ZERO_UUID);
+    assertEquals(List.of(), response.requestedMetrics());
+    assertEquals(300_000, response.pushIntervalMs());
   }
 
   @Test
   public void metricsReachThoseWhoTakeThem() {
     subscribe("all", "metrics=*", "interval.ms=" + INTERVAL_MS);
-    var answer = ask(Uuid.ZERO_UUID);
-    assertEquals(Errors.NONE, push(metrics(answer)));
+    var response = ask(Uuid.ZERO_UUID);
+    assertEquals(Errors.NONE, push(metrics(response)));
     assertEquals(List.of(INTERVAL_MS + " OTLP"), received);
     ClientMetrics.Client client = shown.current().get(0);
     assertEquals("test-client", client.clientId());
@@ -149,40 +149,41 @@ public class TelemetryApisTest extends JUnitSuite {
   }
 
   @Test
-  public void refusesWhatComesTooEarly() {
+  public void rejectsWhatComesTooEarly() {
     subscribe("all", "metrics=*", "interval.ms=" + INTERVAL_MS);
-    var answer = ask(Uuid.ZERO_UUID);
-    assertEquals(Errors.NONE, push(metrics(answer)));
+    var response = ask(Uuid.ZERO_UUID);
+    assertEquals(Errors.NONE, push(metrics(response)));
     nowMs += INTERVAL_MS - 1;
-    assertEquals(Errors.THROTTLING_QUOTA_EXCEEDED, push(metrics(answer)));
+    assertEquals(Errors.THROTTLING_QUOTA_EXCEEDED, push(metrics(response)));
     assertEquals(
-        Errors.THROTTLING_QUOTA_EXCEEDED.code(), ask(answer.clientInstanceId()).errorCode());
+        Errors.THROTTLING_QUOTA_EXCEEDED.code(), ask(response.clientInstanceId()).errorCode());
     nowMs += 1;
-    assertEquals(Errors.NONE, push(metrics(answer)));
-    assertEquals("the last push may", Errors.NONE, push(metrics(answer).setTerminating(true)));
+    assertEquals(Errors.NONE, push(metrics(response)));
+    assertEquals("the last push may", Errors.NONE, push(metrics(response).setTerminating(true)));
     nowMs += INTERVAL_MS;
-    assertEquals("nothing comes after it", Errors.INVALID_REQUEST, push(metrics(answer)));
+    assertEquals("nothing comes after it", Errors.INVALID_REQUEST, push(metrics(response)));
   }
 
   @Test
-  public void refusesMetricsThatItCannotUse() {
+  public void rejectsMetricsThatItCannotUse() {
     subscribe("all", "metrics=*", "interval.ms=" + INTERVAL_MS);
-    var answer = ask(Uuid.ZERO_UUID);
-    assertEquals(Errors.UNKNOWN_SUBSCRIPTION_ID, push(metrics(answer).setSubscriptionId(1)));
-    assertEquals("it asks again at once", 0, ask(answer.clientInstanceId()).errorCode());
+    var response = ask(Uuid.ZERO_UUID);
+    assertEquals(Errors.UNKNOWN_SUBSCRIPTION_ID, push(metrics(response).setSubscriptionId(1)));
+    assertEquals("it asks again at once", 0, ask(response.clientInstanceId()).errorCode());
     assertEquals(
-        Errors.UNSUPPORTED_COMPRESSION_TYPE, push(metrics(answer).setCompressionType((byte) 9)));
-    assertEquals(0, ask(answer.clientInstanceId()).errorCode());
+        Errors.UNSUPPORTED_COMPRESSION_TYPE, push(metrics(response).setCompressionType((byte) 9)));
+    assertEquals(0, ask(response.clientInstanceId()).errorCode());
     ByteBuffer large = ByteBuffer.allocate(MAX_BYTES + 1);
-    assertEquals(Errors.TELEMETRY_TOO_LARGE, push(metrics(answer).setMetrics(large)));
+    assertEquals(Errors.TELEMETRY_TOO_LARGE, push(metrics(response).setMetrics(large)));
     nowMs += INTERVAL_MS;
     ByteBuffer bomb = packed("x".repeat(MAX_BYTES), 1);
     assertEquals(
-        "unpacked, too", Errors.TELEMETRY_TOO_LARGE, push(metrics(answer).setMetrics(bomb)));
+        "unpacked, too", Errors.TELEMETRY_TOO_LARGE, push(metrics(response).setMetrics(bomb)));
     nowMs += INTERVAL_MS;
     ByteBuffer damaged = ByteBuffer.allocate(10);
-    assertEquals(Errors.INVALID_RECORD, push(metrics(answer).setMetrics(damaged)));
-    assertEquals(Errors.INVALID_REQUEST, push(metrics(answer).setClientInstanceId(Uuid.ZERO_UUID)));
+    assertEquals(Errors.INVALID_RECORD, push(metrics(response).setMetrics(damaged)));
+    assertEquals(
+        Errors.INVALID_REQUEST, push(metrics(response).setClientInstanceId(Uuid.ZERO_UUID)));
     assertEquals(List.of(), received);
   }
 }

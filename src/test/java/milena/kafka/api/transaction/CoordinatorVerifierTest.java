@@ -32,7 +32,8 @@ public class CoordinatorVerifierTest extends JUnitSuite {
   private static final int COORDINATOR = 1;
   private static final TopicPartition PARTITION = new TopicPartition("t", 0);
 
-  private record Sent(AddPartitionsToTxnRequestData request, CompletableFuture<ApiMessage> answer) {
+  private record Sent(
+      AddPartitionsToTxnRequestData request, CompletableFuture<ApiMessage> response) {
     List<String> ids() {
       return request.transactions().stream().map(each -> each.transactionalId()).toList();
     }
@@ -53,9 +54,9 @@ public class CoordinatorVerifierTest extends JUnitSuite {
         partitions,
         (broker, request, version, timeout) -> {
           assertEquals(COORDINATOR, broker);
-          CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
-          sent.add(new Sent((AddPartitionsToTxnRequestData) request, answer));
-          return answer;
+          CompletableFuture<ApiMessage> response = new CompletableFuture<>();
+          sent.add(new Sent((AddPartitionsToTxnRequestData) request, response));
+          return response;
         },
         () -> verifies);
   }
@@ -98,10 +99,10 @@ public class CoordinatorVerifierTest extends JUnitSuite {
     var second = ask(elsewhere, "b", begin("b"), Mode.ADD);
     var third = ask(elsewhere, "c", begin("c"), Mode.VERIFY);
     assertEquals(List.of("a"), sent.peek().ids());
-    answer(sent.remove());
+    respond(sent.remove());
     assertEquals(Errors.NONE, first.join());
     assertEquals(List.of("b", "c"), sent.peek().ids());
-    answer(sent.remove());
+    respond(sent.remove());
     assertEquals(Errors.NONE, second.join());
     assertEquals(Errors.TRANSACTION_ABORTABLE, third.join());
     assertTrue(sent.isEmpty());
@@ -122,8 +123,8 @@ public class CoordinatorVerifierTest extends JUnitSuite {
     assertEquals(Errors.INVALID_PRODUCER_EPOCH, fenced.join());
     assertEquals(Errors.NETWORK_EXCEPTION, repeated.join());
     assertEquals(Errors.INVALID_PRODUCER_EPOCH, late.join());
-    answer(sent.remove());
-    answer(sent.remove());
+    respond(sent.remove());
+    respond(sent.remove());
     assertEquals(Errors.NONE, last.join());
   }
 
@@ -132,9 +133,9 @@ public class CoordinatorVerifierTest extends JUnitSuite {
     createTopics();
     var lost = ask(elsewhere, "a", begin("a"), Mode.ADD);
     var next = ask(elsewhere, "b", begin("b"), Mode.ADD);
-    sent.remove().answer().completeExceptionally(new IOException("closed"));
+    sent.remove().response().completeExceptionally(new IOException("closed"));
     assertEquals(Errors.NETWORK_EXCEPTION, lost.join());
-    answer(sent.remove());
+    respond(sent.remove());
     assertEquals(Errors.NONE, next.join());
   }
 
@@ -168,9 +169,9 @@ public class CoordinatorVerifierTest extends JUnitSuite {
         .toCompletableFuture();
   }
 
-  private void answer(Sent request) {
+  private void respond(Sent request) {
     request
-        .answer()
+        .response()
         .complete(
             new AddPartitionsToTxnHandler(partitions)
                 .handle(RequestContexts.version(5), request.request())

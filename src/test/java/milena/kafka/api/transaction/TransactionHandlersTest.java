@@ -113,7 +113,7 @@ public class TransactionHandlersTest extends JUnitSuite {
   }
 
   @Test
-  public void invalidIdentitiesAndTimeoutsAreRefused() {
+  public void invalidIdentitiesAndTimeoutsAreRejected() {
     assertEquals(Errors.INVALID_REQUEST, initError("", 1_000, ProducerIdAndEpoch.NONE));
     assertEquals(
         Errors.INVALID_REQUEST, initError(null, 1_000, new ProducerIdAndEpoch(7, (short) -1)));
@@ -218,7 +218,7 @@ public class TransactionHandlersTest extends JUnitSuite {
           list(2, new ListTransactionsRequestData().setTransactionalIdPattern(pattern))
               .errorCode());
     }
-    coordinators.refusal = Errors.COORDINATOR_LOAD_IN_PROGRESS;
+    coordinators.rejection = Errors.COORDINATOR_LOAD_IN_PROGRESS;
     assertEquals(
         Errors.COORDINATOR_LOAD_IN_PROGRESS.code(),
         list(2, new ListTransactionsRequestData()).errorCode());

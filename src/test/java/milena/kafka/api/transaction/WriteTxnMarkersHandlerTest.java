@@ -50,7 +50,7 @@ public class WriteTxnMarkersHandlerTest extends JUnitSuite {
   public void eachPartitionGetsItsMarkerAndOffsetsThroughTheirGroups() {
     topics.topic("t", 2);
     FilePartition partition = topics.host("t", 0);
-    var answer =
+    var response =
         handler
             .handle(RequestContexts.version(2), request("t", 0, "t", 1, "__consumer_offsets", 3))
             .toCompletableFuture();
@@ -61,15 +61,15 @@ public class WriteTxnMarkersHandlerTest extends JUnitSuite {
     assertTrue(batch.isControl() && batch.isTransactional());
     assertEquals(7, batch.producerId());
     assertEquals(5, batch.producerEpoch());
-    append.listener().completed(AppendResult.refused(Errors.INVALID_PRODUCER_EPOCH, null, 0));
-    assertFalse("the groups have not taken their offsets yet", answer.isDone());
+    append.listener().completed(AppendResult.rejected(Errors.INVALID_PRODUCER_EPOCH, null, 0));
+    assertFalse("the groups have not taken their offsets yet", response.isDone());
     ofGroups.complete(Errors.NONE);
     assertEquals(
         Map.of(
             "t-0", Errors.INVALID_PRODUCER_EPOCH,
             "t-1", Errors.UNKNOWN_TOPIC_OR_PARTITION,
             "__consumer_offsets-3", Errors.NONE),
-        errors(answer.join()));
+        errors(response.join()));
   }
 
   private static WriteTxnMarkersRequestData request(Object... partitions) {

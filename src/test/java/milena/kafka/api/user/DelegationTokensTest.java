@@ -38,7 +38,7 @@ import milena.kafka.authentication.SaslExchange;
 import milena.kafka.authentication.SaslOutcome;
 import milena.kafka.authentication.SaslOutcome.Accepted;
 import milena.kafka.authentication.SaslOutcome.Challenge;
-import milena.kafka.authentication.SaslOutcome.Refused;
+import milena.kafka.authentication.SaslOutcome.Rejected;
 import milena.kafka.authentication.SecureListener;
 import milena.metadata.DelegationToken;
 import milena.metadata.SecurityEvent;
@@ -196,7 +196,7 @@ public class DelegationTokensTest extends JUnitSuite {
   }
 
   @Test
-  public void refusalsHaveKafkasErrors() {
+  public void rejectionsHaveKafkasErrors() {
     byte[] password = create(ann).hmac();
     RequestContext bob = sender("bob", SecurityProtocol.SASL_SSL);
     KafkaPrincipal withToken = new KafkaPrincipal("User", "ann", true);
@@ -241,7 +241,7 @@ public class DelegationTokensTest extends JUnitSuite {
     byte[] password = tokens.passwords().orElseThrow().of("old");
     assertEquals(Errors.DELEGATION_TOKEN_EXPIRED, error(() -> renew(ann, password, 1)));
     assertEquals(List.of(), described());
-    assertTrue(login("old", password) instanceof Refused);
+    assertTrue(login("old", password) instanceof Rejected);
     String fresh = create(ann).tokenId();
     assertEquals(List.of(fresh), List.copyOf(tokens.all().keySet()));
   }
@@ -262,8 +262,8 @@ public class DelegationTokensTest extends JUnitSuite {
     assertEquals("User:ann", accepted.principal().toString());
     assertTrue(accepted.principal().tokenAuthenticated());
     assertEquals(token.expiryTimestampMs(), accepted.expiryMs().orElseThrow());
-    assertEquals(new Refused(null), login(token.tokenId(), new byte[64]));
-    assertEquals(new Refused(null), login("unknown", token.hmac()));
+    assertEquals(new Rejected(null), login(token.tokenId(), new byte[64]));
+    assertEquals(new Rejected(null), login("unknown", token.hmac()));
     String stored = images.current().security().toString();
     assertFalse(stored, stored.contains(Base64.getEncoder().encodeToString(token.hmac())));
   }

@@ -20,7 +20,7 @@ public class ApiTableTest extends JUnitSuite {
     return Api.forAll(ApiSpec.of(key), (context, request) -> new CompletableFuture<>());
   }
 
-  private static String refusal(Set<ApiKeys> announced, List<List<Api<?>>> subjects) {
+  private static String rejection(Set<ApiKeys> announced, List<List<Api<?>>> subjects) {
     return Assert.assertThrows(
             IllegalArgumentException.class, () -> new ApiTable(announced, subjects, null))
         .getMessage();
@@ -30,10 +30,10 @@ public class ApiTableTest extends JUnitSuite {
   public void whatWasAnnouncedNeedsExactlyOneHandler() {
     assertEquals(
         "No handler for FETCH",
-        refusal(Set.of(ApiKeys.FETCH, ApiKeys.HEARTBEAT), List.of(List.of(HEARTBEAT))));
+        rejection(Set.of(ApiKeys.FETCH, ApiKeys.HEARTBEAT), List.of(List.of(HEARTBEAT))));
     assertEquals(
         "Two handlers for HEARTBEAT",
-        refusal(Set.of(ApiKeys.HEARTBEAT), List.of(List.of(HEARTBEAT), List.of(HEARTBEAT))));
+        rejection(Set.of(ApiKeys.HEARTBEAT), List.of(List.of(HEARTBEAT), List.of(HEARTBEAT))));
   }
 
   @Test

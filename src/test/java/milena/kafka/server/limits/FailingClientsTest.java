@@ -36,7 +36,7 @@ public class FailingClientsTest extends JUnitSuite {
   }
 
   @Test
-  public void refusedRequestsCountOnlyWhenThereAreMany() {
+  public void rejectedRequestsCountOnlyWhenThereAreMany() {
     String reason = "it lacks the permission WRITE on the topic orders";
     for (int i = 0; i < FailingClients.DENIALS; i++) {
       pass(1);

@@ -57,7 +57,7 @@ public final class MetadataScenarios extends StreamScenario {
   private MetadataClient client() {
     return MetadataClient.create(
         consuming().withProperty("allow.auto.create.topics", "false"),
-        Timeout.create(PATIENCE),
+        Timeout.create(TIMEOUT),
         target.system(),
         materializer.executionContext());
   }

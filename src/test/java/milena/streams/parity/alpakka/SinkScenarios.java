@@ -179,7 +179,7 @@ public final class SinkScenarios extends StreamScenario {
     TopicPartition partition = new TopicPartition(topic(1, 3), 0);
     MetadataClient client =
         MetadataClient.create(
-            consuming(), Timeout.create(PATIENCE), target.system(), target.system().dispatcher());
+            consuming(), Timeout.create(TIMEOUT), target.system(), target.system().dispatcher());
     CompletionStage<Long> end = client.getEndOffsetForPartition(partition);
     client.close();
     expect("end offset", 3L, await(end));

@@ -54,11 +54,11 @@ abstract class StreamScenario extends Scenario {
         .withProperty("auto.offset.reset", "earliest")
         .withProperty("heartbeat.interval.ms", "200")
         .withProperty("fetch.max.wait.ms", "100")
-        .withCommitTimeout(PATIENCE)
-        .withPositionTimeout(PATIENCE)
-        .withOffsetForTimesTimeout(PATIENCE)
-        .withMetadataRequestTimeout(PATIENCE)
-        .withPartitionHandlerWarning(PATIENCE)
+        .withCommitTimeout(TIMEOUT)
+        .withPositionTimeout(TIMEOUT)
+        .withOffsetForTimesTimeout(TIMEOUT)
+        .withMetadataRequestTimeout(TIMEOUT)
+        .withPartitionHandlerWarning(TIMEOUT)
         .withStopTimeout(STOP_TIMEOUT);
   }
 

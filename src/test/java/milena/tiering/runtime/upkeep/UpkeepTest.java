@@ -244,7 +244,7 @@ public class UpkeepTest extends JUnitSuite {
             cluster.of(ORDERS) + "notes.txt",
             cluster.of(ORDERS).replace("/10/", "/old/") + SEGMENT,
             "shop/photos/0/" + SEGMENT,
-            ObjectName.folder("other", ORDERS) + SEGMENT,
+            ObjectName.directory("other", ORDERS) + SEGMENT,
             cluster.of(OFFSETS) + new SnapshotObject(0, 0, 1, 1, 0).name());
     for (String key : kept) {
       store.put(key, NOTHING);
@@ -264,8 +264,8 @@ public class UpkeepTest extends JUnitSuite {
     apply(tiering(false));
     round();
     nowMs += DAY_MS;
-    int[] answers = {2};
-    assertFalse(round(() -> answers[0]-- > 0 ? Optional.of(image) : Optional.empty()));
+    int[] responses = {2};
+    assertFalse(round(() -> responses[0]-- > 0 ? Optional.of(image) : Optional.empty()));
     store.put(cluster.metadata() + new SnapshotObject(0, 0, 99, 1, 0).name(), NOTHING);
     Assert.assertThrows(IOException.class, this::round);
     assertEquals(2, store.list(cluster.of(ORDERS)).size());
@@ -284,7 +284,7 @@ public class UpkeepTest extends JUnitSuite {
 
   /** Node 1 leads, node 2 has been silent for that long, and node 3 has never answered. */
   private MetadataLog ledLog(LongSupplier silenceMs) {
-    InvocationHandler answers =
+    InvocationHandler responses =
         (log, method, arguments) ->
             method.getName().equals("image")
                 ? image
@@ -299,7 +299,7 @@ public class UpkeepTest extends JUnitSuite {
                     List.of());
     return (MetadataLog)
         Proxy.newProxyInstance(
-            getClass().getClassLoader(), new Class<?>[] {MetadataLog.class}, answers);
+            getClass().getClassLoader(), new Class<?>[] {MetadataLog.class}, responses);
   }
 
   @Test

@@ -44,10 +44,10 @@ record AlterPartitionReassignmentsHandler(ControllerClient controller)
             replyTo ->
                 new Controller.AlterReassignments(
                     wanted, request.allowReplicationFactorChange(), replyTo))
-        .thenApply(reply -> answer(request, reply.outcomes()));
+        .thenApply(reply -> respond(request, reply.outcomes()));
   }
 
-  private static AlterPartitionReassignmentsResponseData answer(
+  private static AlterPartitionReassignmentsResponseData respond(
       AlterPartitionReassignmentsRequestData request, List<Outcome> outcomes) {
     AlterPartitionReassignmentsResponseData response =
         new AlterPartitionReassignmentsResponseData()
@@ -62,11 +62,11 @@ record AlterPartitionReassignmentsHandler(ControllerClient controller)
     }
     int next = 0;
     for (ReassignableTopic topic : request.topics()) {
-      ReassignableTopicResponse answered = new ReassignableTopicResponse().setName(topic.name());
-      response.responses().add(answered);
+      ReassignableTopicResponse responded = new ReassignableTopicResponse().setName(topic.name());
+      response.responses().add(responded);
       for (ReassignablePartition partition : topic.partitions()) {
         Outcome outcome = outcomes.get(next++);
-        answered
+        responded
             .partitions()
             .add(
                 new ReassignablePartitionResponse()

@@ -15,9 +15,9 @@ import java.util.function.Predicate;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.reconciler.ReplicaReconciler;
 import milena.common.TopicIdPartition;
-import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.Responses;
 import milena.metadata.ImageSource;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.TopicPartition;
@@ -52,7 +52,7 @@ record AlterReplicaLogDirsHandler(
   public CompletionStage<AlterReplicaLogDirsResponseData> handle(
       RequestContext context, AlterReplicaLogDirsRequestData request) {
     AlterReplicaLogDirsResponseData response = new AlterReplicaLogDirsResponseData();
-    List<CompletionStage<Void>> asked = new ArrayList<>();
+    List<CompletionStage<Void>> requested = new ArrayList<>();
     for (AlterReplicaLogDir wanted : request.dirs()) {
       Optional<ReplicaDirectory> target = directory(wanted.path());
       for (AlterReplicaLogDirTopic topic : wanted.topics()) {
@@ -60,16 +60,16 @@ record AlterReplicaLogDirsHandler(
             new AlterReplicaLogDirTopicResult().setTopicName(topic.name());
         response.results().add(result);
         for (int partition : topic.partitions()) {
-          AlterReplicaLogDirPartitionResult answer =
+          AlterReplicaLogDirPartitionResult reply =
               new AlterReplicaLogDirPartitionResult().setPartitionIndex(partition);
-          result.partitions().add(answer);
-          asked.add(
+          result.partitions().add(reply);
+          requested.add(
               move(target, topic.name(), partition)
-                  .thenAccept(error -> answer.setErrorCode(error.code())));
+                  .thenAccept(error -> reply.setErrorCode(error.code())));
         }
       }
     }
-    return Answers.all(asked).thenApply(all -> response);
+    return Responses.all(requested).thenApply(all -> response);
   }
 
   private Optional<ReplicaDirectory> directory(String path) {

@@ -30,19 +30,19 @@ public record DescribeClusterHandler(int nodeId, ImageSource images)
   @Override
   public CompletionStage<DescribeClusterResponseData> handle(
       RequestContext context, DescribeClusterRequestData request) {
-    return CompletableFuture.completedFuture(answer(context, request));
+    return CompletableFuture.completedFuture(respond(context, request));
   }
 
-  private DescribeClusterResponseData answer(
+  private DescribeClusterResponseData respond(
       RequestContext context, DescribeClusterRequestData request) {
     if (request.endpointType() == CONTROLLERS) {
-      return refused(
+      return rejected(
           Errors.MISMATCHED_ENDPOINT_TYPE,
           "The request was sent to an endpoint of type BROKER, but we wanted an endpoint of type"
               + " CONTROLLER");
     }
     if (request.endpointType() != BROKERS) {
-      return refused(
+      return rejected(
           Errors.UNSUPPORTED_ENDPOINT_TYPE,
           "Unsupported endpoint type " + (request.endpointType() & 0xff));
     }
@@ -85,7 +85,7 @@ public record DescribeClusterHandler(int nodeId, ImageSource images)
         : response;
   }
 
-  static DescribeClusterResponseData refused(Errors error, String message) {
+  static DescribeClusterResponseData rejected(Errors error, String message) {
     return new DescribeClusterResponseData().setErrorCode(error.code()).setErrorMessage(message);
   }
 }

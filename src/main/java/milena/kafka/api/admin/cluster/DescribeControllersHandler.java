@@ -72,7 +72,7 @@ public record DescribeControllersHandler(
               ? Errors.INVALID_REQUEST
               : wantsBrokers ? Errors.MISMATCHED_ENDPOINT_TYPE : Errors.UNSUPPORTED_ENDPOINT_TYPE;
       return CompletableFuture.completedFuture(
-          DescribeClusterHandler.refused(
+          DescribeClusterHandler.rejected(
               error,
               "This port is a controller's. Use --bootstrap-controller, or name a broker's port."));
     }

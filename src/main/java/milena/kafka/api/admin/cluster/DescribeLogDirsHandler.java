@@ -45,10 +45,10 @@ record DescribeLogDirsHandler(
   @Override
   public CompletionStage<DescribeLogDirsResponseData> handle(
       RequestContext context, DescribeLogDirsRequestData request) {
-    return CompletableFuture.supplyAsync(() -> answer(request));
+    return CompletableFuture.supplyAsync(() -> respond(request));
   }
 
-  private DescribeLogDirsResponseData answer(DescribeLogDirsRequestData request) {
+  private DescribeLogDirsResponseData respond(DescribeLogDirsRequestData request) {
     Map<ReplicaDirectory, Map<String, DescribeLogDirsTopic>> topics = new HashMap<>();
     Set<TopicPartition> wanted = wanted(request);
     for (PartitionHandle handle : registry.all()) {

@@ -45,7 +45,7 @@ record DescribeQuorumHandler(
     LongSupplier clockMs)
     implements ApiHandler<DescribeQuorumRequestData> {
   private static final String METADATA_TOPIC = "__cluster_metadata";
-  private static final int PATIENCE_MS = 5_000;
+  private static final int TIMEOUT_MS = 5_000;
 
   private static final short WITH_NODES = 2;
 
@@ -61,13 +61,13 @@ record DescribeQuorumHandler(
     }
     return controller
         .<QuorumDescribed>ask(
-            PATIENCE_MS,
+            TIMEOUT_MS,
             replyTo ->
                 new Controller.DescribeQuorum(replyTo, TaggedField.TEST_COMMIT.isIn(request)))
-        .thenApply(described -> answer(context.apiVersion(), request, described));
+        .thenApply(described -> respond(context.apiVersion(), request, described));
   }
 
-  private DescribeQuorumResponseData answer(
+  private DescribeQuorumResponseData respond(
       short version, DescribeQuorumRequestData request, QuorumDescribed described) {
     DescribeQuorumResponseData response = new DescribeQuorumResponseData();
     if (!described.outcome().ok()) {
@@ -76,17 +76,17 @@ record DescribeQuorumHandler(
           .setErrorMessage(described.outcome().message());
     }
     for (TopicData topic : request.topics()) {
-      var answered = new DescribeQuorumResponseData.TopicData().setTopicName(topic.topicName());
+      var responded = new DescribeQuorumResponseData.TopicData().setTopicName(topic.topicName());
       for (PartitionData partition : topic.partitions()) {
         boolean known = topic.topicName().equals(METADATA_TOPIC) && partition.partitionIndex() == 0;
-        answered
+        responded
             .partitions()
             .add(
                 known
                     ? partition(described.state())
                     : FollowerOffsets.unknown(partition.partitionIndex()));
       }
-      response.topics().add(answered);
+      response.topics().add(responded);
     }
     return version < WITH_NODES ? response : response.setNodes(nodes(described.state()));
   }

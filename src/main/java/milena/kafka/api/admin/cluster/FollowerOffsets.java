@@ -11,7 +11,7 @@ import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.PartitionReplica.DescribeFollowers;
 import milena.broker.partition.PartitionView;
 import milena.common.TopicIdPartition;
-import milena.kafka.api.Answers;
+import milena.kafka.api.Responses;
 import milena.metadata.ImageSource;
 import milena.metadata.TopicImage;
 import milena.replication.FollowerPosition;
@@ -31,14 +31,14 @@ import org.apache.kafka.common.protocol.Errors;
  */
 record FollowerOffsets(ImageSource images, PartitionRegistry registry, LongSupplier clockMs) {
   /** A replica that is deleted meanwhile doesn't respond. */
-  private static final int PATIENCE_S = 5;
+  private static final int TIMEOUT_S = 5;
 
   CompletionStage<DescribeQuorumResponseData> describe(DescribeQuorumRequestData request) {
     List<CompletionStage<TopicData>> topics = new ArrayList<>();
     for (DescribeQuorumRequestData.TopicData topic : request.topics()) {
       TopicImage image = images.current().topic(topic.topicName());
       topics.add(
-          Answers.all(
+          Responses.all(
                   topic.partitions().stream()
                       .map(partition -> describe(image, partition.partitionIndex()))
                       .toList())
@@ -46,7 +46,7 @@ record FollowerOffsets(ImageSource images, PartitionRegistry registry, LongSuppl
                   partitions ->
                       new TopicData().setTopicName(topic.topicName()).setPartitions(partitions)));
     }
-    return Answers.all(topics).thenApply(all -> new DescribeQuorumResponseData().setTopics(all));
+    return Responses.all(topics).thenApply(all -> new DescribeQuorumResponseData().setTopics(all));
   }
 
   private CompletionStage<PartitionData> describe(TopicImage topic, int index) {
@@ -58,7 +58,7 @@ record FollowerOffsets(ImageSource images, PartitionRegistry registry, LongSuppl
     CompletableFuture<List<FollowerPosition>> followers = new CompletableFuture<>();
     handle.replica().tell(new DescribeFollowers(followers));
     return followers
-        .completeOnTimeout(List.of(), PATIENCE_S, TimeUnit.SECONDS)
+        .completeOnTimeout(List.of(), TIMEOUT_S, TimeUnit.SECONDS)
         .thenApply(positions -> partition(index, handle.view(), positions));
   }
 

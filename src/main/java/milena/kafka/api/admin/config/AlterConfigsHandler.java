@@ -33,12 +33,13 @@ record AlterConfigsHandler(IncrementalAlterConfigsHandler incremental)
                     .setResponses(results.stream().map(AlterConfigsHandler::result).toList()));
   }
 
-  private static AlterConfigsResource changes(AlterConfigsRequestData.AlterConfigsResource asked) {
+  private static AlterConfigsResource changes(
+      AlterConfigsRequestData.AlterConfigsResource requested) {
     AlterConfigsResource resource =
         new AlterConfigsResource()
-            .setResourceType(asked.resourceType())
-            .setResourceName(asked.resourceName());
-    for (AlterConfigsRequestData.AlterableConfig config : asked.configs()) {
+            .setResourceType(requested.resourceType())
+            .setResourceName(requested.resourceName());
+    for (AlterConfigsRequestData.AlterableConfig config : requested.configs()) {
       Keyed.add(
           resource.configs(),
           new AlterableConfig()

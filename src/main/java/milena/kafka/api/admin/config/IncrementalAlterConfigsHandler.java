@@ -159,9 +159,9 @@ record IncrementalAlterConfigsHandler(
       throw new InvalidRequestException("Error due to duplicate config keys");
     }
     TreeSet<String> nulls = new TreeSet<>();
-    for (AlterableConfig asked : resource.configs()) {
-      if (asked.value() == null && asked.configOperation() != Kind.DELETE.id()) {
-        nulls.add(asked.name());
+    for (AlterableConfig requested : resource.configs()) {
+      if (requested.value() == null && requested.configOperation() != Kind.DELETE.id()) {
+        nulls.add(requested.name());
       }
     }
     if (!nulls.isEmpty()) {
@@ -183,12 +183,12 @@ record IncrementalAlterConfigsHandler(
           throw new InvalidRequestException("Unknown resource type " + resource.resourceType());
     }
     List<ConfigChange.Op> ops = new ArrayList<>();
-    for (AlterableConfig asked : resource.configs()) {
-      Kind kind = Kind.forId(asked.configOperation());
+    for (AlterableConfig requested : resource.configs()) {
+      Kind kind = Kind.forId(requested.configOperation());
       if (kind == null) {
-        throw new InvalidRequestException("Unknown operations type " + asked.configOperation());
+        throw new InvalidRequestException("Unknown operations type " + requested.configOperation());
       }
-      ops.add(new ConfigChange.Op(asked.name(), kind, asked.value()));
+      ops.add(new ConfigChange.Op(requested.name(), kind, requested.value()));
     }
     return new ConfigChange(new ConfigResource(type, resource.resourceName()), replace, ops);
   }

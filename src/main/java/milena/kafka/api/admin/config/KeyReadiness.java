@@ -70,8 +70,9 @@ final class KeyReadiness {
   }
 
   /** Other errors say that the setting is another broker's, or that this one may not ask. */
-  private static boolean isBehind(ApiMessage answer, ConfigResource resource, ConfigChange.Op op) {
-    return ((DescribeConfigsResponseData) answer)
+  private static boolean isBehind(
+      ApiMessage response, ConfigResource resource, ConfigChange.Op op) {
+    return ((DescribeConfigsResponseData) response)
         .results().stream()
             .anyMatch(
                 result ->

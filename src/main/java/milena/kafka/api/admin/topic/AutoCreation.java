@@ -26,7 +26,7 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
  * client's first attempt to write succeeds.
  */
 final class AutoCreation {
-  private static final int PATIENCE_MS = 1000;
+  private static final int TIMEOUT_MS = 1000;
 
   private final ControllerClient controller;
   private final EffectiveSettings settings;
@@ -75,9 +75,9 @@ final class AutoCreation {
                   failures.put(topic.name(), toClient(topic.outcome().toError()));
                 }
               }
-              return readiness.await(ready, PATIENCE_MS).thenApply(done -> failures);
+              return readiness.await(ready, TIMEOUT_MS).thenApply(done -> failures);
             })
-        .completeOnTimeout(Map.of(), PATIENCE_MS, TimeUnit.MILLISECONDS);
+        .completeOnTimeout(Map.of(), TIMEOUT_MS, TimeUnit.MILLISECONDS);
   }
 
   private static boolean isKnown(CompletableFuture<CreatedTopic> made) {
@@ -121,9 +121,9 @@ final class AutoCreation {
   }
 
   /** The error for the client; most refusals only mean that the topic doesn't exist. */
-  private static Errors toClient(Errors refusal) {
-    return switch (refusal) {
-      case INVALID_TOPIC_EXCEPTION, INVALID_REPLICATION_FACTOR, INVALID_PARTITIONS -> refusal;
+  private static Errors toClient(Errors rejection) {
+    return switch (rejection) {
+      case INVALID_TOPIC_EXCEPTION, INVALID_REPLICATION_FACTOR, INVALID_PARTITIONS -> rejection;
       case TOPIC_ALREADY_EXISTS -> Errors.LEADER_NOT_AVAILABLE;
       default -> Errors.UNKNOWN_TOPIC_OR_PARTITION;
     };

@@ -58,7 +58,7 @@ record CreatePartitionsHandler(
             this::added,
             THROTTLED_SINCE_VERSION,
             request.timeoutMs(),
-            topic -> response.results().add(result(topic.topic(), MutationAdmission.REFUSED)))
+            topic -> response.results().add(result(topic.topic(), MutationAdmission.REJECTED)))
         .thenCompose(admitted -> create(admitted, request, response));
   }
 

@@ -46,15 +46,15 @@ record CreateTopicsHandler(
   @Override
   public CompletionStage<CreateTopicsResponseData> handle(
       RequestContext context, CreateTopicsRequestData request) {
-    Map<String, Outcome> refused = refused(request);
+    Map<String, Outcome> rejected = rejected(request);
     List<NewTopic> wanted = new ArrayList<>();
     for (CreatableTopic topic : request.topics()) {
-      if (!refused.containsKey(topic.name())) {
+      if (!rejected.containsKey(topic.name())) {
         wanted.add(wanted(topic));
       }
     }
     CreateTopicsResponseData response = new CreateTopicsResponseData();
-    refused.forEach((name, outcome) -> Keyed.add(response.topics(), result(name, outcome)));
+    rejected.forEach((name, outcome) -> Keyed.add(response.topics(), result(name, outcome)));
     return admission
         .admit(
             context,
@@ -62,7 +62,7 @@ record CreateTopicsHandler(
             this::partitions,
             THROTTLED_SINCE_VERSION,
             request.timeoutMs(),
-            topic -> Keyed.add(response.topics(), result(topic.name(), MutationAdmission.REFUSED)))
+            topic -> Keyed.add(response.topics(), result(topic.name(), MutationAdmission.REJECTED)))
         .thenCompose(admitted -> create(admitted, request, response));
   }
 
@@ -99,21 +99,21 @@ record CreateTopicsHandler(
   }
 
   /** Topics that are rejected without asking the controller. */
-  private static Map<String, Outcome> refused(CreateTopicsRequestData request) {
-    Map<String, Outcome> refused = new LinkedHashMap<>();
+  private static Map<String, Outcome> rejected(CreateTopicsRequestData request) {
+    Map<String, Outcome> rejected = new LinkedHashMap<>();
     Set<String> names = new HashSet<>();
     for (CreatableTopic topic : request.topics()) {
       if (!names.add(topic.name())) {
-        refused.put(topic.name(), Outcome.of(Errors.INVALID_REQUEST, "Duplicate topic name."));
+        rejected.put(topic.name(), Outcome.of(Errors.INVALID_REQUEST, "Duplicate topic name."));
       } else if (topic.name().equals(Topic.CLUSTER_METADATA_TOPIC_NAME)) {
-        refused.put(
+        rejected.put(
             topic.name(),
             Outcome.of(
                 Errors.INVALID_REQUEST,
                 "Creation of internal topic " + topic.name() + " is prohibited."));
       }
     }
-    return refused;
+    return rejected;
   }
 
   private static NewTopic wanted(CreatableTopic topic) {

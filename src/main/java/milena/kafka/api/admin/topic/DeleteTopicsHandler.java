@@ -80,7 +80,7 @@ record DeleteTopicsHandler(
             request.timeoutMs(),
             id ->
                 Keyed.add(
-                    response.responses(), result(doomed.get(id), id, MutationAdmission.REFUSED)))
+                    response.responses(), result(doomed.get(id), id, MutationAdmission.REJECTED)))
         .thenCompose(
             admitted ->
                 confirmMissing(missing, request.timeoutMs(), response).thenApply(done -> admitted))

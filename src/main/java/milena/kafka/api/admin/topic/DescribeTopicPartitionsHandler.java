@@ -90,16 +90,16 @@ record DescribeTopicPartitionsHandler(ImageSource images, EffectiveSettings sett
         Keyed.add(response.topics(), unknown(name));
         return true;
       }
-      DescribeTopicPartitionsResponseTopic answer =
+      DescribeTopicPartitionsResponseTopic reply =
           new DescribeTopicPartitionsResponseTopic()
               .setName(name)
               .setTopicId(topic.id())
               .setIsInternal(Topic.isInternal(name))
               .setTopicAuthorizedOperations(AuthorizedOperations.TOPIC);
-      Keyed.add(response.topics(), answer);
+      Keyed.add(response.topics(), reply);
       int end = Math.min(topic.partitions().size(), first + room);
       for (int i = first; i < end; i++) {
-        answer.partitions().add(partition(i, topic.partition(i)));
+        reply.partitions().add(partition(i, topic.partition(i)));
       }
       room -= Math.max(0, end - first);
       if (end < topic.partitions().size()) {

@@ -44,7 +44,7 @@ record ElectLeadersHandler(ControllerClient controller)
     return controller
         .<LeadersElected>ask(
             request.timeoutMs(), replyTo -> new Controller.ElectLeaders(type, wanted, replyTo))
-        .thenApply(reply -> answer(context.apiVersion(), wanted, reply));
+        .thenApply(reply -> respond(context.apiVersion(), wanted, reply));
   }
 
   private static List<Named> named(Iterable<TopicPartitions> topics) {
@@ -55,7 +55,7 @@ record ElectLeadersHandler(ControllerClient controller)
     return named;
   }
 
-  private static ElectLeadersResponseData answer(
+  private static ElectLeadersResponseData respond(
       short version, Optional<List<Named>> wanted, LeadersElected reply) {
     ElectLeadersResponseData response = new ElectLeadersResponseData();
     List<Elected> results = reply.partitions();

@@ -58,12 +58,12 @@ record MetadataHandler(
     if (missing.isEmpty()
         || !request.allowAutoTopicCreation()
         || !settings.broker().topics().autoCreate()) {
-      return failovers.respond(() -> answer(context, request, Map.of()));
+      return failovers.respond(() -> respond(context, request, Map.of()));
     }
     return admission
         .countCreated(context, missing.size() * settings.broker().topics().partitions())
         .thenCompose(counted -> creation.create(missing))
-        .thenApply(made -> answer(context, request, made));
+        .thenApply(made -> respond(context, request, made));
   }
 
   private static void requireReadable(RequestContext context, MetadataRequestData request) {
@@ -107,7 +107,7 @@ record MetadataHandler(
     return missing;
   }
 
-  private MetadataResponseData answer(
+  private MetadataResponseData respond(
       RequestContext context, MetadataRequestData request, Map<String, Errors> failures) {
     ListenerView view = new ListenerView(images.current(), context.listenerName());
     MetadataResponseData response =
@@ -151,7 +151,7 @@ record MetadataHandler(
       }
       return topics;
     }
-    Set<Uuid> answered = new LinkedHashSet<>();
+    Set<Uuid> responded = new LinkedHashSet<>();
     Set<String> unknown = new LinkedHashSet<>();
     for (MetadataRequestTopic wanted : request.topics()) {
       TopicImage topic =
@@ -159,7 +159,7 @@ record MetadataHandler(
               ? view.image().topic(wanted.topicId())
               : wanted.name() == null ? null : view.image().topic(wanted.name());
       if (topic != null) {
-        if (answered.add(topic.id())) {
+        if (responded.add(topic.id())) {
           topics.add(known(view, version, topic, operations));
         }
       } else if (isById(wanted)) {
@@ -187,24 +187,24 @@ record MetadataHandler(
 
   private static MetadataResponseTopic known(
       ListenerView view, short version, TopicImage topic, int operations) {
-    MetadataResponseTopic answer =
+    MetadataResponseTopic response =
         new MetadataResponseTopic()
             .setErrorCode(Errors.NONE.code())
             .setName(topic.name())
             .setTopicId(topic.id())
             .setIsInternal(Topic.isInternal(topic.name()))
             .setTopicAuthorizedOperations(operations);
-    List<MetadataResponsePartition> partitions = answer.partitions();
+    List<MetadataResponsePartition> partitions = response.partitions();
     for (PartitionImage partition : topic.partitions()) {
       partitions.add(partition(view, version, partitions.size(), partition));
     }
-    return answer;
+    return response;
   }
 
   private static MetadataResponsePartition partition(
       ListenerView view, short version, int index, PartitionImage partition) {
     Errors error = view.leaderError(partition, version >= 6);
-    MetadataResponsePartition answer =
+    MetadataResponsePartition response =
         new MetadataResponsePartition()
             .setPartitionIndex(index)
             .setLeaderId(error == Errors.NONE ? partition.leader() : PartitionImage.NO_LEADER)
@@ -214,14 +214,14 @@ record MetadataHandler(
             .setOfflineReplicas(view.offlineReplicas(partition));
     if (version == 0) {
       // Version 0 can't mark replicas as offline, so they are left out.
-      answer
+      response
           .setReplicaNodes(view.reachable(partition.replicas()))
           .setIsrNodes(view.reachable(partition.isr()));
       boolean complete =
-          answer.replicaNodes().size() == partition.replicas().size()
-              && answer.isrNodes().size() == partition.isr().size();
+          response.replicaNodes().size() == partition.replicas().size()
+              && response.isrNodes().size() == partition.isr().size();
       error = error == Errors.NONE && !complete ? Errors.REPLICA_NOT_AVAILABLE : error;
     }
-    return answer.setErrorCode(error.code());
+    return response.setErrorCode(error.code());
   }
 }

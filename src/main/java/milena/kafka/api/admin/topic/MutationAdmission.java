@@ -23,15 +23,15 @@ record MutationAdmission(ControllerClient controller) {
   private static final int COUNT_TIMEOUT_MS = 1_000;
 
   /** The result of a change that isn't admitted. */
-  static final Outcome REFUSED = Outcome.of(Errors.THROTTLING_QUOTA_EXCEEDED);
+  static final Outcome REJECTED = Outcome.of(Errors.THROTTLING_QUOTA_EXCEEDED);
 
   /**
    * Returns those of a request's changes that are admitted: the first ones.
    *
    * @param partitions how many a change creates or deletes
-   * @param knownSince clients know {@link #REFUSED} from this version on; older clients are only
+   * @param knownSince clients know {@link #REJECTED} from this version on; older clients are only
    *     throttled
-   * @param refuse gets each of the other changes
+   * @param reject gets each of the other changes
    */
   <T> CompletionStage<List<T>> admit(
       RequestContext context,
@@ -39,7 +39,7 @@ record MutationAdmission(ControllerClient controller) {
       Function<T, Integer> partitions,
       int knownSince,
       int timeoutMs,
-      Consumer<T> refuse) {
+      Consumer<T> reject) {
     Optional<QuotaLimit> limit = context.quota().limit(QuotaType.MUTATIONS);
     if (changes.isEmpty() || limit.isEmpty()) {
       return CompletableFuture.completedFuture(changes);
@@ -54,7 +54,7 @@ record MutationAdmission(ControllerClient controller) {
             reply -> {
               reply.outcome().requireOk();
               context.quota().pause(reply.pauseMs());
-              changes.subList(reply.count(), changes.size()).forEach(refuse);
+              changes.subList(reply.count(), changes.size()).forEach(reject);
               return changes.subList(0, reply.count());
             });
   }

@@ -80,18 +80,18 @@ public record TopicReadiness(int nodeId, ImageWaits images, PartitionRegistry re
     }
 
     void start() {
-      Runnable end = registry.onEnter(this::look);
+      Runnable end = registry.onEnter(this::check);
       done.whenComplete((ready, failure) -> end.run());
       for (TopicIdPartition id : missing) {
         PartitionHandle handle = registry.find(id);
         if (handle != null) {
-          look(handle);
+          check(handle);
         }
       }
       completeWhenAllOpen();
     }
 
-    private void look(PartitionHandle handle) {
+    private void check(PartitionHandle handle) {
       if (!missing.contains(handle.id())) {
         return;
       }

@@ -180,7 +180,7 @@ public final class DeadLetterSender implements DeadLetters {
           .call(broker, request, VERSION)
           .whenComplete(
               (response, failure) -> {
-                sent.values().forEach(each -> answer(each, (ProduceResponseData) response));
+                sent.values().forEach(each -> respond(each, (ProduceResponseData) response));
                 disk.execute(() -> sendNext(broker));
               });
     }
@@ -213,7 +213,7 @@ public final class DeadLetterSender implements DeadLetters {
       if (!topics.find(job.group(), job.source().partition()).equals(job.target())) {
         throw new NotLeaderOrFollowerException("their topic has changed");
       }
-      DeadLetterBatch letters = job.source().letters(job.parcel(), job.target().format());
+      DeadLetterBatch letters = job.source().deadLetters(job.parcel(), job.target().format());
       if (letters.letters() > 0) {
         return letters;
       }
@@ -241,7 +241,7 @@ public final class DeadLetterSender implements DeadLetters {
   /**
    * @param response null if the broker didn't respond
    */
-  private void answer(Sent sent, ProduceResponseData response) {
+  private void respond(Sent sent, ProduceResponseData response) {
     Job job = sent.job();
     Errors error = errorOf(job.target().partition(), response);
     if (error == Errors.NONE) {

@@ -156,7 +156,7 @@ public final class DeadLetterTopics {
   private DeadLetterTopic check(ClusterImage image, String group, TopicPartition source) {
     DeadLetterTopic topic = describe(image, group);
     topic
-        .refusal(source.topic())
+        .rejection(source.topic())
         .ifPresent(
             reason -> {
               throw new InvalidTopicException(reason);
@@ -188,7 +188,8 @@ public final class DeadLetterTopics {
               // retriable.
               throw new NetworkException(topic.name() + " can't be created yet", failure);
             })
-        .thenAccept(answer -> ((CreateTopicsResponseData) answer).topics().forEach(this::require));
+        .thenAccept(
+            response -> ((CreateTopicsResponseData) response).topics().forEach(this::require));
   }
 
   /** Another broker may have been faster. */

@@ -10,8 +10,8 @@ import milena.broker.share.delivery.ShareHandle;
 import milena.broker.share.delivery.ShareLeaders;
 import milena.common.Keyed;
 import milena.common.TopicIdPartition;
-import milena.kafka.api.Answers;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.Responses;
 import milena.kafka.api.data.LeaderHint;
 import milena.kafka.api.data.LocalPartitions;
 import milena.kafka.api.group.GroupProtocols;
@@ -66,7 +66,7 @@ record ShareAcknowledgeHandler(
               if (closes) {
                 sessions.end(session);
               }
-              return answer(context, consumer.groupId(), errors);
+              return respond(context, consumer.groupId(), errors);
             });
   }
 
@@ -89,40 +89,40 @@ record ShareAcknowledgeHandler(
     return all;
   }
 
-  private ShareAcknowledgeResponseData answer(
+  private ShareAcknowledgeResponseData respond(
       RequestContext context, String groupId, Map<TopicIdPartition, Errors> errors) {
-    ShareAcknowledgeResponseData answer =
+    ShareAcknowledgeResponseData response =
         new ShareAcknowledgeResponseData()
             .setAcquisitionLockTimeoutMs(leaders.settings(groupId).lockMs());
     errors.forEach(
         (id, error) -> {
-          ShareAcknowledgeTopicResponse topic = answer.responses().find(id.topicId());
+          ShareAcknowledgeTopicResponse topic = response.responses().find(id.topicId());
           if (topic == null) {
             topic = new ShareAcknowledgeTopicResponse().setTopicId(id.topicId());
-            Keyed.add(answer.responses(), topic);
+            Keyed.add(response.responses(), topic);
           }
           PartitionData data =
               new PartitionData().setPartitionIndex(id.partition()).setErrorCode(error.code());
           topic.partitions().add(data);
           if (error == Errors.NOT_LEADER_OR_FOLLOWER) {
-            hint(context, id, data, answer);
+            hint(context, id, data, response);
           }
         });
-    return answer;
+    return response;
   }
 
   private void hint(
       RequestContext context,
       TopicIdPartition id,
       PartitionData data,
-      ShareAcknowledgeResponseData answer) {
+      ShareAcknowledgeResponseData response) {
     ClusterImage image = partitions.image();
     LeaderHint hint =
         LeaderHint.of(image, image.topic(id.topicId()), id.partition(), context.listenerName());
     data.currentLeader().setLeaderId(hint.leaderId()).setLeaderEpoch(hint.leaderEpoch());
-    if (hint.endpoint().isPresent() && answer.nodeEndpoints().find(hint.leaderId()) == null) {
+    if (hint.endpoint().isPresent() && response.nodeEndpoints().find(hint.leaderId()) == null) {
       Keyed.add(
-          answer.nodeEndpoints(),
+          response.nodeEndpoints(),
           new NodeEndpoint()
               .setNodeId(hint.leaderId())
               .setHost(hint.endpoint().get().host())
@@ -149,7 +149,7 @@ record ShareAcknowledgeHandler(
       Map<TopicIdPartition, List<Acknowledgement>> all,
       boolean mayRenew,
       Predicate<String> mayRead) {
-    return Answers.byKey(
+    return Responses.byKey(
         all.keySet(),
         id -> {
           List<Acknowledgement> its = all.get(id);

@@ -141,7 +141,7 @@ final class ShareFetchCall extends CompletableFuture<Map<TopicIdPartition, Share
     int wanted = params.recordsMax() - records;
     boolean isFull = decryptedBytes > 0 && decryptedBytes >= DecryptedBytes.max(sources.context());
     if (next == ready.size() || isFull || left <= 0 || wanted <= 0 || session.hasEnded()) {
-      asked();
+      requested();
       return;
     }
     ShareFetchSources.Source source = ready.get(next);
@@ -161,7 +161,7 @@ final class ShareFetchCall extends CompletableFuture<Map<TopicIdPartition, Share
               }
               Runnable goOn =
                   () -> {
-                    onAnswer(source, delivery, failure);
+                    onResponse(source, delivery, failure);
                     ask(ready, next + 1);
                   };
               if (!runOnEventLoop(goOn) && delivery != null) {
@@ -196,7 +196,7 @@ final class ShareFetchCall extends CompletableFuture<Map<TopicIdPartition, Share
     }
   }
 
-  private void onAnswer(ShareFetchSources.Source source, Delivery delivery, Throwable failure) {
+  private void onResponse(ShareFetchSources.Source source, Delivery delivery, Throwable failure) {
     if (failure != null) {
       results.put(source.id(), new Result(Errors.forException(failure), null));
     } else if (delivery.error() != Errors.NONE) {
@@ -210,7 +210,7 @@ final class ShareFetchCall extends CompletableFuture<Map<TopicIdPartition, Share
     }
   }
 
-  private void asked() {
+  private void requested() {
     isAsking = false;
     if (!results.isEmpty() || isDue || sources.hasUrgentError()) {
       finish();

@@ -38,7 +38,7 @@ record ShareFetchHandler(
   private static final byte RECORD_LIMIT = 1;
 
   /** The maximum delay of a rejection, since the client may have disconnected by then. */
-  private static final int REFUSAL_MS_MAX = 10_000;
+  private static final int REJECTION_MS_MAX = 10_000;
 
   @Override
   public String groupId(ShareFetchRequestData request) {
@@ -61,7 +61,7 @@ record ShareFetchHandler(
     ShareSession session =
         opens ? sessions.open(consumer, context.connection()) : sessions.find(consumer);
     if (session == null) {
-      return refuseLater(context, request.maxWaitMs());
+      return rejectLater(context, request.maxWaitMs());
     }
     if (!closes) {
       session.advance(request.shareSessionEpoch());
@@ -84,7 +84,7 @@ record ShareFetchHandler(
             sessions.release(session); // again, since the leaders were still in use
           }
         });
-    return answer(context, call, errors, closes ? session : null);
+    return respond(context, call, errors, closes ? session : null);
   }
 
   private static boolean wantsRecords(ShareFetchRequestData request) {
@@ -140,31 +140,31 @@ record ShareFetchHandler(
   /**
    * Delays the rejection by the request's wait time, because the client retries without backoff.
    */
-  private static CompletionStage<ShareFetchResponseData> refuseLater(
+  private static CompletionStage<ShareFetchResponseData> rejectLater(
       RequestContext context, int waitMs) {
-    CompletableFuture<ShareFetchResponseData> refusal = new CompletableFuture<>();
+    CompletableFuture<ShareFetchResponseData> rejection = new CompletableFuture<>();
     context
         .connection()
         .eventLoop()
         .schedule(
             () ->
-                refusal.complete(
+                rejection.complete(
                     new ShareFetchResponseData()
                         .setErrorCode(Errors.SHARE_SESSION_LIMIT_REACHED.code())),
-            Math.min(waitMs, REFUSAL_MS_MAX),
+            Math.min(waitMs, REJECTION_MS_MAX),
             TimeUnit.MILLISECONDS);
-    return refusal;
+    return rejection;
   }
 
   /**
    * @param closing the session that ends with this response; null for none
    */
-  private CompletionStage<ShareFetchResult> answer(
+  private CompletionStage<ShareFetchResult> respond(
       RequestContext context,
       ShareFetchCall call,
       CompletableFuture<Map<TopicIdPartition, Errors>> errors,
       ShareSession closing) {
-    CompletableFuture<ShareFetchResult> answer = new CompletableFuture<>();
+    CompletableFuture<ShareFetchResult> response = new CompletableFuture<>();
     call.thenCombine(
             errors,
             (fetched, acknowledged) ->
@@ -176,14 +176,14 @@ record ShareFetchHandler(
                 sessions.end(closing);
               }
               if (failure != null) {
-                answer.completeExceptionally(failure);
+                response.completeExceptionally(failure);
                 return;
               }
               complete.setAcquisitionLockTimeoutMs(leaders.settings(call.groupId()).lockMs());
-              if (!answer.complete(complete)) {
+              if (!response.complete(complete)) {
                 complete.close(); // the client is gone
               }
             });
-    return answer;
+    return response;
   }
 }

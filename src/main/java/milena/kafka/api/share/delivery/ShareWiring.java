@@ -28,7 +28,7 @@ public final class ShareWiring {
 
   /**
    * @param states persists the share partition states
-   * @param letters takes their dead-letter records
+   * @param deadLetters takes their dead-letter records
    * @param readAhead loads old records into the page cache
    * @param metrics registers the consumers' metrics
    */
@@ -36,14 +36,14 @@ public final class ShareWiring {
       ApiParts parts,
       GroupProtocols protocols,
       ShareStates states,
-      DeadLetters letters,
+      DeadLetters deadLetters,
       ReadAhead readAhead,
       Metrics metrics) {
     ShareLeaders leaders =
         new ShareLeaders(
             parts.system(),
             new ShareLeaders.Setup(
-                states, group -> settings(parts, group), letters, readAhead, Time.SYSTEM));
+                states, group -> settings(parts, group), deadLetters, readAhead, Time.SYSTEM));
     ShareSessions sessions =
         new ShareSessions(parts.config().groups().share().sessionsMax(), leaders);
     ShareCounters counters = new ShareCounters(sessions);

@@ -48,11 +48,11 @@ record AlterShareGroupOffsetsHandler(
             prepared ->
                 states
                     .create(groupId, prepared.stateEpoch(), wanted)
-                    .thenApply(errors -> answer(request, image, errors)),
+                    .thenApply(errors -> respond(request, image, errors)),
             error ->
                 CompletableFuture.completedStage(
                     AlterShareGroupOffsetsRequest.getErrorResponseData(error)))
-        .thenCompose(answer -> answer);
+        .thenCompose(response -> response);
   }
 
   /** The partitions that exist. */
@@ -70,22 +70,22 @@ record AlterShareGroupOffsetsHandler(
     return wanted;
   }
 
-  private static AlterShareGroupOffsetsResponseData answer(
+  private static AlterShareGroupOffsetsResponseData respond(
       AlterShareGroupOffsetsRequestData request,
       ClusterImage image,
       Map<TopicIdPartition, Errors> errors) {
     AlterShareGroupOffsetsResponseData response = new AlterShareGroupOffsetsResponseData();
     for (AlterShareGroupOffsetsRequestTopic topic : request.topics()) {
       TopicImage known = image.topic(topic.topicName());
-      AlterShareGroupOffsetsResponseTopic answer =
+      AlterShareGroupOffsetsResponseTopic reply =
           new AlterShareGroupOffsetsResponseTopic().setTopicName(topic.topicName());
       if (known != null) {
-        answer.setTopicId(known.id());
+        reply.setTopicId(known.id());
       }
       for (AlterShareGroupOffsetsRequestPartition each : topic.partitions()) {
         TopicIdPartition id = image.partitionId(topic.topicName(), each.partitionIndex());
         Errors error = id == null ? Errors.UNKNOWN_TOPIC_OR_PARTITION : errors.get(id);
-        answer
+        reply
             .partitions()
             .add(
                 new AlterShareGroupOffsetsResponsePartition()
@@ -93,7 +93,7 @@ record AlterShareGroupOffsetsHandler(
                     .setErrorCode(error.code())
                     .setErrorMessage(error.message()));
       }
-      Keyed.add(response.responses(), answer);
+      Keyed.add(response.responses(), reply);
     }
     return response;
   }

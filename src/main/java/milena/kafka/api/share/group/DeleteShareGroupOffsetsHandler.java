@@ -54,17 +54,17 @@ record DeleteShareGroupOffsetsHandler(
             prepared ->
                 states
                     .delete(groupId, prepared.partitions())
-                    .thenApply(errors -> answer(request, image, errors)),
+                    .thenApply(errors -> respond(request, image, errors)),
             error ->
                 CompletableFuture.completedStage(
                     DeleteShareGroupOffsetsRequest.getErrorDeleteResponseData(error)))
-        .thenCompose(answer -> answer);
+        .thenCompose(response -> response);
   }
 
   /**
    * @param errors by topic; one that the group never read is missing
    */
-  private static DeleteShareGroupOffsetsResponseData answer(
+  private static DeleteShareGroupOffsetsResponseData respond(
       DeleteShareGroupOffsetsRequestData request, ClusterImage image, Map<Uuid, Errors> errors) {
     DeleteShareGroupOffsetsResponseData response = new DeleteShareGroupOffsetsResponseData();
     for (DeleteShareGroupOffsetsRequestTopic topic : request.topics()) {

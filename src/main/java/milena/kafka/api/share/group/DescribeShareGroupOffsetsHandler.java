@@ -14,9 +14,9 @@ import milena.common.TopicIdPartition;
 import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupType;
 import milena.group.sharemembers.ShareResponse.Described;
-import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.Responses;
 import milena.kafka.api.group.GroupProtocols;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
@@ -50,7 +50,7 @@ record DescribeShareGroupOffsetsHandler(
   public CompletionStage<DescribeShareGroupOffsetsResponseData> handle(
       RequestContext context, DescribeShareGroupOffsetsRequestData request) {
     protocols.requireShareGroups();
-    return Answers.inTurns(request.groups().stream().map(this::describe))
+    return Responses.inTurns(request.groups().stream().map(this::describe))
         .thenApply(all -> new DescribeShareGroupOffsetsResponseData().setGroups(all));
   }
 
@@ -71,7 +71,7 @@ record DescribeShareGroupOffsetsHandler(
                     ? describe(request, Set.of()) // not an error, as in OffsetFetch
                     : CompletableFuture.completedStage(
                         DescribeShareGroupOffsetsRequest.getErrorDescribedGroup(groupId, error)))
-        .thenCompose(answer -> answer);
+        .thenCompose(response -> response);
   }
 
   /** The partitions that a request names, by their topics' names. */
@@ -123,39 +123,39 @@ record DescribeShareGroupOffsetsHandler(
       ClusterImage image,
       Map<TopicIdPartition, ShareStateResponse> summaries,
       Map<TopicPartition, Long> ends) {
-    List<DescribeShareGroupOffsetsResponseTopic> answers = new ArrayList<>();
+    List<DescribeShareGroupOffsetsResponseTopic> responses = new ArrayList<>();
     wanted.forEach(
         (name, partitions) -> {
           TopicImage topic = image.topic(name);
-          DescribeShareGroupOffsetsResponseTopic answer =
+          DescribeShareGroupOffsetsResponseTopic response =
               new DescribeShareGroupOffsetsResponseTopic().setTopicName(name);
           if (topic != null) {
-            answer.setTopicId(topic.id());
+            response.setTopicId(topic.id());
           }
           for (int each : partitions) {
             ShareStateResponse summary = summaries.get(image.partitionId(name, each));
-            answer
+            response
                 .partitions()
                 .add(partition(each, summary, ends.get(new TopicPartition(name, each))));
           }
-          answers.add(answer);
+          responses.add(response);
         });
-    return answers;
+    return responses;
   }
 
   /** Without a state, or if it can't be read, there is no offset. That is no error. */
   private static DescribeShareGroupOffsetsResponsePartition partition(
       int index, ShareStateResponse summary, Long end) {
-    DescribeShareGroupOffsetsResponsePartition answer =
+    DescribeShareGroupOffsetsResponsePartition response =
         new DescribeShareGroupOffsetsResponsePartition()
             .setPartitionIndex(index)
             .setStartOffset(UNKNOWN)
             .setLag(UNKNOWN);
     if (!(summary instanceof Summary state)) {
-      return answer;
+      return response;
     }
     boolean hasLag = state.startOffset() >= 0 && end != null;
-    return answer
+    return response
         .setStartOffset(state.startOffset())
         .setLeaderEpoch(state.leaderEpoch())
         .setLag(hasLag ? Math.max(0, end - state.startOffset() - state.finalCount()) : UNKNOWN);

@@ -18,7 +18,7 @@ import milena.group.sharemembers.ShareRequest.DeleteStates;
 import milena.group.sharemembers.ShareRequest.StatesCreated;
 import milena.group.sharemembers.ShareRequest.StatesDeleted;
 import milena.group.sharemembers.ShareResponse.Deletion;
-import milena.kafka.api.Answers;
+import milena.kafka.api.Responses;
 import milena.share.state.SharePartitionKey;
 import milena.share.state.ShareStateRequest;
 import milena.share.state.ShareStateRequest.Delete;
@@ -58,9 +58,9 @@ public record GroupStates(GroupCoordinators groups, ShareStates states) {
                       .ask(groupId, new StatesCreated(created))
                       .thenApply(
                           noted -> {
-                            if (noted instanceof GroupResponse.Refused refused) {
+                            if (noted instanceof GroupResponse.Rejected rejected) {
                               // The group will have these states created again.
-                              created.forEach(each -> errors.put(each, refused.error()));
+                              created.forEach(each -> errors.put(each, rejected.error()));
                             }
                             return errors;
                           });
@@ -97,8 +97,8 @@ public record GroupStates(GroupCoordinators groups, ShareStates states) {
     return groups
         .ask(groupId, new DeleteStates(null))
         .thenCompose(
-            answer -> {
-              if (answer instanceof Deletion deletion) {
+            response -> {
+              if (response instanceof Deletion deletion) {
                 return delete(groupId, deletion.partitions())
                     .thenApply(
                         errors ->
@@ -107,7 +107,7 @@ public record GroupStates(GroupCoordinators groups, ShareStates states) {
                                 .findAny()
                                 .orElse(Errors.NONE));
               }
-              Errors error = ((GroupResponse.Refused) answer).error();
+              Errors error = ((GroupResponse.Rejected) response).error();
               return CompletableFuture.completedFuture(
                   error == Errors.GROUP_ID_NOT_FOUND ? Errors.NONE : error);
             });
@@ -116,7 +116,7 @@ public record GroupStates(GroupCoordinators groups, ShareStates states) {
   /** The summaries of these partitions' states, or why they can't be read. */
   CompletionStage<Map<TopicIdPartition, ShareStateResponse>> read(
       String groupId, Collection<TopicIdPartition> partitions) {
-    return Answers.byKey(
+    return Responses.byKey(
         partitions, each -> states.ask(new SharePartitionKey(groupId, each), new ReadSummary()));
   }
 
@@ -124,7 +124,7 @@ public record GroupStates(GroupCoordinators groups, ShareStates states) {
       String groupId,
       Collection<TopicIdPartition> partitions,
       Function<TopicIdPartition, ShareStateRequest> request) {
-    return Answers.byKey(
+    return Responses.byKey(
         partitions,
         each ->
             states

@@ -7,9 +7,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.ToLongFunction;
 import milena.client.BrokerClient;
 import milena.common.TaggedField;
-import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.Responses;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
@@ -33,16 +33,20 @@ public record LostDeadLetters(
   /** Returns the sum over the brokers that respond. */
   public static CompletionStage<Long> of(
       String group, Collection<Integer> brokers, BrokerClient sender) {
-    return Answers.all(brokers.stream().map(broker -> ask(group, broker, sender)).toList())
+    return Responses.all(brokers.stream().map(broker -> ask(group, broker, sender)).toList())
         .thenApply(all -> all.stream().mapToLong(Long::longValue).sum());
   }
 
   private static CompletionStage<Long> ask(String group, int broker, BrokerClient sender) {
-    var asked = new DescribeShareGroupOffsetsRequestGroup().setGroupId(group).setTopics(List.of());
-    TaggedField.LOST_DEAD_LETTERS.put(asked);
+    var requested =
+        new DescribeShareGroupOffsetsRequestGroup().setGroupId(group).setTopics(List.of());
+    TaggedField.LOST_DEAD_LETTERS.put(requested);
     return sender
-        .call(broker, new DescribeShareGroupOffsetsRequestData().setGroups(List.of(asked)), VERSION)
-        .thenApply(answer -> ((DescribeShareGroupOffsetsResponseData) answer).groups().get(0))
+        .call(
+            broker,
+            new DescribeShareGroupOffsetsRequestData().setGroups(List.of(requested)),
+            VERSION)
+        .thenApply(response -> ((DescribeShareGroupOffsetsResponseData) response).groups().get(0))
         .thenApply(TaggedField.LOST_DEAD_LETTERS::getLongs)
         .thenApply(lost -> lost.length == 0 ? 0 : lost[0])
         .exceptionally(failure -> 0L);
@@ -56,9 +60,9 @@ public record LostDeadLetters(
       return offsets.handle(context, request);
     }
     String group = request.groups().get(0).groupId();
-    var answer = new DescribeShareGroupOffsetsResponseGroup().setGroupId(group);
-    TaggedField.LOST_DEAD_LETTERS.putLongs(answer, lost.applyAsLong(group));
+    var response = new DescribeShareGroupOffsetsResponseGroup().setGroupId(group);
+    TaggedField.LOST_DEAD_LETTERS.putLongs(response, lost.applyAsLong(group));
     return CompletableFuture.completedFuture(
-        new DescribeShareGroupOffsetsResponseData().setGroups(List.of(answer)));
+        new DescribeShareGroupOffsetsResponseData().setGroups(List.of(response)));
   }
 }

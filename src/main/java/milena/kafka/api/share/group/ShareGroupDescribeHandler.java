@@ -11,10 +11,10 @@ import milena.group.message.GroupType;
 import milena.group.modern.ModernDescription.DescribedMember;
 import milena.group.sharemembers.ShareMember;
 import milena.group.sharemembers.ShareResponse.Described;
-import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.AuthorizedOperations;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.Responses;
 import milena.kafka.api.group.GroupProtocols;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
@@ -36,7 +36,7 @@ record ShareGroupDescribeHandler(
       RequestContext context, ShareGroupDescribeRequestData request) {
     protocols.requireShareGroups();
     int operations = AuthorizedOperations.ofGroup(request.includeAuthorizedOperations());
-    return Answers.inTurns(request.groupIds().stream().map(id -> describe(id, operations)))
+    return Responses.inTurns(request.groupIds().stream().map(id -> describe(id, operations)))
         .thenApply(all -> new ShareGroupDescribeResponseData().setGroups(all));
   }
 
@@ -45,7 +45,7 @@ record ShareGroupDescribeHandler(
         groupId,
         new Describe(GroupType.SHARE),
         Described.class,
-        described -> answer(groupId, described).setAuthorizedOperations(operations),
+        described -> respond(groupId, described).setAuthorizedOperations(operations),
         error ->
             new DescribedGroup()
                 .setGroupId(groupId)
@@ -56,7 +56,7 @@ record ShareGroupDescribeHandler(
                         : error.message()));
   }
 
-  private DescribedGroup answer(String groupId, Described group) {
+  private DescribedGroup respond(String groupId, Described group) {
     ClusterImage image = images.current();
     return new DescribedGroup()
         .setGroupId(groupId)

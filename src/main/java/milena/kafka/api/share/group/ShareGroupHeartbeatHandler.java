@@ -55,8 +55,8 @@ record ShareGroupHeartbeatHandler(
             request.subscribedTopicNames());
     return groups
         .ask(groupId, heartbeat)
-        .thenCompose(answer -> withStates(groupId, heartbeat, answer))
-        .thenApply(answer -> response(request.memberId(), answer));
+        .thenCompose(response -> withStates(groupId, heartbeat, response))
+        .thenApply(response -> response(request.memberId(), response));
   }
 
   private static void check(ShareGroupHeartbeatRequestData request) {
@@ -122,15 +122,15 @@ record ShareGroupHeartbeatHandler(
   }
 
   private static ShareGroupHeartbeatResponseData response(String memberId, GroupResponse response) {
-    if (response instanceof GroupResponse.Refused refused) {
-      return new ShareGroupHeartbeatResponseData().setErrorCode(refused.error().code());
+    if (response instanceof GroupResponse.Rejected rejected) {
+      return new ShareGroupHeartbeatResponseData().setErrorCode(rejected.error().code());
     }
-    ShareResponse.Heartbeat answer = (ShareResponse.Heartbeat) response;
+    ShareResponse.Heartbeat reply = (ShareResponse.Heartbeat) response;
     return new ShareGroupHeartbeatResponseData()
         .setMemberId(memberId)
-        .setMemberEpoch(answer.epoch())
-        .setHeartbeatIntervalMs(answer.heartbeatIntervalMs())
-        .setAssignment(answer.assignment() == null ? null : assignment(answer.assignment()));
+        .setMemberEpoch(reply.epoch())
+        .setHeartbeatIntervalMs(reply.heartbeatIntervalMs())
+        .setAssignment(reply.assignment() == null ? null : assignment(reply.assignment()));
   }
 
   private static Assignment assignment(Set<TopicIdPartition> partitions) {

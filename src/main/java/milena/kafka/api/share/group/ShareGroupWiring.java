@@ -22,7 +22,7 @@ public final class ShareGroupWiring {
 
   /**
    * @param ends requests the end offsets of partitions from their leaders
-   * @param lostLetters how many dead-letter records of a group this node has given up
+   * @param lostDeadLetters how many dead-letter records of a group this node has given up
    */
   public static List<Api<?>> apis(
       ApiParts parts,
@@ -30,7 +30,7 @@ public final class ShareGroupWiring {
       GroupProtocols protocols,
       GroupStates states,
       Function<Collection<TopicPartition>, CompletionStage<Map<TopicPartition, Long>>> ends,
-      ToLongFunction<String> lostLetters) {
+      ToLongFunction<String> lostDeadLetters) {
     ImageSource images = parts.images();
     return List.of(
         Api.of(
@@ -45,7 +45,7 @@ public final class ShareGroupWiring {
             ApiSpec.DESCRIBE_SHARE_GROUP_OFFSETS,
             new LostDeadLetters(
                 new DescribeShareGroupOffsetsHandler(groups, protocols, states, images, ends),
-                lostLetters),
+                lostDeadLetters),
             ShareGroupPermissions::describeOffsets),
         Api.of(
                 ApiSpec.ALTER_SHARE_GROUP_OFFSETS,

@@ -7,11 +7,11 @@ import java.util.concurrent.CompletionStage;
 import milena.client.BrokerClient;
 import milena.client.CallBatcher;
 import milena.kafka.api.ApiSpec;
-import milena.kafka.api.share.state.ShareStateMessages.Question;
+import milena.kafka.api.share.state.ShareStateMessages.Request;
 import milena.share.state.SharePartitionKey;
 import milena.share.state.ShareStateRequest;
 import milena.share.state.ShareStateResponse;
-import milena.share.state.ShareStateResponse.Refused;
+import milena.share.state.ShareStateResponse.Rejected;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -23,7 +23,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class RemoteShareStates {
   private record Route(int broker, String groupId, ApiKeys api) {}
 
-  private record Operation(Question question, CompletableFuture<ShareStateResponse> response) {}
+  private record Operation(Request query, CompletableFuture<ShareStateResponse> response) {}
 
   private final BrokerClient brokers;
   private final CallBatcher<Route, List<Operation>> batches =
@@ -36,19 +36,17 @@ final class RemoteShareStates {
   /** Completes with NETWORK_EXCEPTION if the broker doesn't respond. */
   CompletionStage<ShareStateResponse> ask(
       int broker, SharePartitionKey key, ShareStateRequest request) {
-    Operation operation = new Operation(new Question(key, request), new CompletableFuture<>());
+    Operation operation = new Operation(new Request(key, request), new CompletableFuture<>());
     batches.add(
-        new Route(broker, key.groupId(), operation.question().api()),
-        batch -> batch.add(operation));
+        new Route(broker, key.groupId(), operation.query().api()), batch -> batch.add(operation));
     return operation.response();
   }
 
   private CompletionStage<?> send(Route route, List<Operation> batch) {
-    ApiMessage request =
-        ShareStateMessages.request(batch.stream().map(Operation::question).toList());
+    ApiMessage request = ShareStateMessages.request(batch.stream().map(Operation::query).toList());
     return brokers
         .call(route.broker(), request, ApiSpec.of(route.api()).maxVersion())
-        .thenApply(ShareStateMessages::answers)
+        .thenApply(ShareStateMessages::responses)
         .exceptionally(failure -> List.of())
         .thenAccept(responses -> complete(batch, responses));
   }
@@ -59,7 +57,7 @@ final class RemoteShareStates {
           .get(k)
           .response()
           .complete(
-              k < responses.size() ? responses.get(k) : new Refused(Errors.NETWORK_EXCEPTION));
+              k < responses.size() ? responses.get(k) : new Rejected(Errors.NETWORK_EXCEPTION));
     }
   }
 }

@@ -20,7 +20,7 @@ import milena.share.state.ShareStateDecisions;
 import milena.share.state.ShareStateRequest;
 import milena.share.state.ShareStateRequest.Initialize;
 import milena.share.state.ShareStateResponse;
-import milena.share.state.ShareStateResponse.Refused;
+import milena.share.state.ShareStateResponse.Rejected;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -64,11 +64,11 @@ public final class ShareStateClient implements ShareStates {
   @Override
   public CompletionStage<ShareStateResponse> ask(SharePartitionKey key, ShareStateRequest request) {
     return RETRIES
-        .retryWhile(() -> askOnce(key, request), answer -> isRetriable(key, answer.error()))
+        .retryWhile(() -> askOnce(key, request), response -> isRetriable(key, response.error()))
         .thenApply(
             last ->
                 isRetriable(key, last.error())
-                    ? new Refused(Errors.COORDINATOR_NOT_AVAILABLE)
+                    ? new Rejected(Errors.COORDINATOR_NOT_AVAILABLE)
                     : last);
   }
 
@@ -83,12 +83,12 @@ public final class ShareStateClient implements ShareStates {
     TopicImage states = images.current().topic(Topic.SHARE_GROUP_STATE_TOPIC_NAME);
     if (states == null) {
       return request instanceof Initialize
-          ? topic.create().thenApply(created -> new Refused(Errors.COORDINATOR_NOT_AVAILABLE))
+          ? topic.create().thenApply(created -> new Rejected(Errors.COORDINATOR_NOT_AVAILABLE))
           : CompletableFuture.completedFuture(ShareStateDecisions.ofNothing(request));
     }
     int broker = Coordinators.brokerFor(key.coordinatorKey(), states);
     if (broker == PartitionImage.NO_LEADER) {
-      return CompletableFuture.completedFuture(new Refused(Errors.COORDINATOR_NOT_AVAILABLE));
+      return CompletableFuture.completedFuture(new Rejected(Errors.COORDINATOR_NOT_AVAILABLE));
     }
     return broker == nodeId ? askHere(key, request) : remote.ask(broker, key, request);
   }
@@ -97,7 +97,7 @@ public final class ShareStateClient implements ShareStates {
   CompletionStage<ShareStateResponse> askHere(SharePartitionKey key, ShareStateRequest request) {
     return exists(key.partition())
         ? local.ask(key.coordinatorKey(), request)
-        : CompletableFuture.completedFuture(new Refused(Errors.UNKNOWN_TOPIC_OR_PARTITION));
+        : CompletableFuture.completedFuture(new Rejected(Errors.UNKNOWN_TOPIC_OR_PARTITION));
   }
 
   private boolean exists(TopicIdPartition partition) {

@@ -2,10 +2,10 @@ package milena.kafka.api.share.state;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import milena.kafka.api.Answers;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
-import milena.kafka.api.share.state.ShareStateMessages.Question;
+import milena.kafka.api.Responses;
+import milena.kafka.api.share.state.ShareStateMessages.Request;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -15,14 +15,14 @@ record ShareStateHandler(ApiKeys api, ShareStateClient states) implements ApiHan
 
   @Override
   public CompletionStage<ApiMessage> handle(RequestContext context, ApiMessage request) {
-    List<Question> questions;
+    List<Request> requests;
     try {
-      questions = ShareStateMessages.questions(request);
+      requests = ShareStateMessages.requests(request);
     } catch (IllegalArgumentException e) {
       throw new InvalidRequestException(e.getMessage(), e);
     }
-    return Answers.all(
-            questions.stream().map(each -> states.askHere(each.key(), each.request())).toList())
-        .thenApply(answers -> ShareStateMessages.response(api, questions, answers));
+    return Responses.all(
+            requests.stream().map(each -> states.askHere(each.key(), each.request())).toList())
+        .thenApply(responses -> ShareStateMessages.response(api, requests, responses));
   }
 }

@@ -18,7 +18,7 @@ import milena.share.state.ShareStateRequest.ReadSummary;
 import milena.share.state.ShareStateRequest.Write;
 import milena.share.state.ShareStateResponse;
 import milena.share.state.ShareStateResponse.Done;
-import milena.share.state.ShareStateResponse.Refused;
+import milena.share.state.ShareStateResponse.Rejected;
 import milena.share.state.ShareStateResponse.State;
 import milena.share.state.ShareStateResponse.Summary;
 import milena.share.state.StateBatch;
@@ -57,7 +57,7 @@ final class ShareStateMessages {
   private static final int UNKNOWN = -1;
 
   /** A request to the share coordinator, and what it is about. */
-  record Question(SharePartitionKey key, ShareStateRequest request) {
+  record Request(SharePartitionKey key, ShareStateRequest request) {
     ApiKeys api() {
       return APIS.get(request.getClass());
     }
@@ -68,14 +68,14 @@ final class ShareStateMessages {
   // Requests --------------------------------------------------------------------------------
 
   /**
-   * @param questions at least one; all for the same API and about the same group
+   * @param requests at least one; all for the same API and about the same group
    */
-  static ApiMessage request(List<Question> questions) {
-    ApiKeys api = questions.get(0).api();
+  static ApiMessage request(List<Request> requests) {
+    ApiKeys api = requests.get(0).api();
     Struct request =
         withoutTags(new Struct(api.messageType.requestSchemas()[api.latestVersion()]))
-            .set("group_id", questions.get(0).key().groupId());
-    setTopics(request, TOPICS, questions, (entry, k) -> set(entry, questions.get(k).request()));
+            .set("group_id", requests.get(0).key().groupId());
+    setTopics(request, TOPICS, requests, (entry, k) -> set(entry, requests.get(k).request()));
     return read(request, api.messageType.newRequest());
   }
 
@@ -99,20 +99,20 @@ final class ShareStateMessages {
   /**
    * @throws IllegalArgumentException when the request makes no sense
    */
-  static List<Question> questions(ApiMessage message) {
+  static List<Request> requests(ApiMessage message) {
     ApiKeys api = ApiKeys.forId(message.apiKey());
     Struct request = structOf(message, api.messageType.requestSchemas());
-    List<Question> questions = new ArrayList<>();
+    List<Request> requests = new ArrayList<>();
     for (Struct topic : array(request, TOPICS)) {
       for (Struct entry : array(topic, PARTITIONS)) {
-        ShareStateRequest asked = requestOf(api, entry);
+        ShareStateRequest requested = requestOf(api, entry);
         TopicIdPartition id =
             new TopicIdPartition((Uuid) topic.get("topic_id"), entry.getInt("partition"));
-        questions.add(
-            new Question(new SharePartitionKey(request.getString("group_id"), id), asked));
+        requests.add(
+            new Request(new SharePartitionKey(request.getString("group_id"), id), requested));
       }
     }
-    return questions;
+    return requests;
   }
 
   private static ShareStateRequest requestOf(ApiKeys api, Struct entry) {
@@ -135,23 +135,23 @@ final class ShareStateMessages {
   // Responses -------------------------------------------------------------------------------
 
   static ApiMessage response(
-      ApiKeys api, List<Question> questions, List<ShareStateResponse> answers) {
+      ApiKeys api, List<Request> requests, List<ShareStateResponse> responses) {
     Struct response =
         withoutTags(new Struct(api.messageType.responseSchemas()[api.latestVersion()]));
-    setTopics(response, RESULTS, questions, (entry, k) -> set(api, entry, answers.get(k)));
+    setTopics(response, RESULTS, requests, (entry, k) -> set(api, entry, responses.get(k)));
     return read(response, api.messageType.newResponse());
   }
 
-  private static void set(ApiKeys api, Struct entry, ShareStateResponse answer) {
-    Errors error = answer.error();
+  private static void set(ApiKeys api, Struct entry, ShareStateResponse response) {
+    Errors error = response.error();
     entry.set("error_code", error.code());
     entry.set("error_message", error == Errors.NONE ? null : error.message());
     if (api == ApiKeys.READ_SHARE_GROUP_STATE) {
-      State state = answer instanceof State found ? found : new State(0, 0, List.of());
+      State state = response instanceof State found ? found : new State(0, 0, List.of());
       entry.set(STATE_EPOCH, state.stateEpoch()).set(START_OFFSET, state.startOffset());
       setBatches(entry, state.batches());
     } else if (api == ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY) {
-      Summary summary = answer instanceof Summary found ? found : new Summary(0, 0, 0, UNKNOWN);
+      Summary summary = response instanceof Summary found ? found : new Summary(0, 0, 0, UNKNOWN);
       entry
           .set(STATE_EPOCH, summary.stateEpoch())
           .set(LEADER_EPOCH, summary.leaderEpoch())
@@ -160,18 +160,18 @@ final class ShareStateMessages {
     }
   }
 
-  static List<ShareStateResponse> answers(ApiMessage message) {
+  static List<ShareStateResponse> responses(ApiMessage message) {
     ApiKeys api = ApiKeys.forId(message.apiKey());
     return array(structOf(message, api.messageType.responseSchemas()), RESULTS).stream()
         .flatMap(topic -> array(topic, PARTITIONS).stream())
-        .map(entry -> answerOf(api, entry))
+        .map(entry -> responseOf(api, entry))
         .toList();
   }
 
-  private static ShareStateResponse answerOf(ApiKeys api, Struct entry) {
+  private static ShareStateResponse responseOf(ApiKeys api, Struct entry) {
     Errors error = Errors.forCode(entry.getShort("error_code"));
     if (error != Errors.NONE) {
-      return new Refused(error);
+      return new Rejected(error);
     }
     return switch (api) {
       case READ_SHARE_GROUP_STATE ->
@@ -192,10 +192,10 @@ final class ShareStateMessages {
    * @param content fills in the partition's entry for the question with this index
    */
   private static void setTopics(
-      Struct message, String field, List<Question> questions, ObjIntConsumer<Struct> content) {
-    Struct[] topics = new Struct[questions.size()];
+      Struct message, String field, List<Request> requests, ObjIntConsumer<Struct> content) {
+    Struct[] topics = new Struct[requests.size()];
     for (int k = 0; k < topics.length; k++) {
-      TopicIdPartition id = questions.get(k).key().partition();
+      TopicIdPartition id = requests.get(k).key().partition();
       topics[k] = withoutTags(message.instance(field)).set("topic_id", id.topicId());
       Struct entry = withoutTags(topics[k].instance(PARTITIONS)).set("partition", id.partition());
       content.accept(entry, k);

@@ -27,13 +27,13 @@ public class KeyReadinessTest extends JUnitSuite {
   private final BrokerClient broker = (id, request, version, timeout) -> completedFuture(showing());
 
   @Test
-  public void theAnswerWaitsUntilTheBrokerShowsTheKey() {
+  public void theResponseWaitsUntilTheBrokerShowsTheKey() {
     set(broker, LogConfig.ENCRYPTION_KEY).join();
     assertEquals(List.of("x"), List.copyOf(shown));
   }
 
   @Test
-  public void theAnswerWaitsUntilTheBrokerHasDroppedTheKey() {
+  public void theResponseWaitsUntilTheBrokerHasDroppedTheKey() {
     for (ConfigChange.Op op :
         List.of(
             new ConfigChange.Op(LogConfig.ENCRYPTION_KEY, ConfigChange.Kind.SET, ""),

@@ -41,10 +41,10 @@ public class DeadLetterCountersTest extends JUnitSuite {
     Pattern name = Pattern.compile("_deadletterqueue(\\w+)");
     for (String file : List.of("grafana/milena.json", "prometheus/milena.rules.yml")) {
       String text = Files.readString(Path.of(System.getProperty("basedir", ""), "deploy", file));
-      List<String> asked =
+      List<String> requested =
           name.matcher(text).results().map(m -> NAME.formatted(m.group(1))).toList();
-      assertTrue(file, asked.contains(NAME.formatted("lostrecordcount")));
-      assertTrue(file, ShownMetrics.by(counters).keySet().containsAll(asked));
+      assertTrue(file, requested.contains(NAME.formatted("lostrecordcount")));
+      assertTrue(file, ShownMetrics.by(counters).keySet().containsAll(requested));
     }
   }
 

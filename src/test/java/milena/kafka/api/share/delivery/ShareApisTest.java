@@ -172,9 +172,9 @@ public class ShareApisTest extends ShareFixture {
     append(10);
     Consumer a = new Consumer("a");
     a.fetch();
-    states.refusal = Errors.COORDINATOR_NOT_AVAILABLE;
+    states.rejection = Errors.COORDINATOR_NOT_AVAILABLE;
     assertEquals(Errors.COORDINATOR_NOT_AVAILABLE, a.acknowledge(0, 9, Type.ACCEPT));
-    states.refusal = null;
+    states.rejection = null;
     assertEquals(Errors.NONE, a.acknowledge(0, 9, Type.ACCEPT));
   }
 
@@ -278,18 +278,18 @@ public class ShareApisTest extends ShareFixture {
     FetchTopic deleted = new FetchTopic().setTopicId(Uuid.randomUuid());
     deleted.partitions().add(new FetchPartition());
     request.topics().add(deleted);
-    ShareFetchResult answer = a.send(request, any -> true).get(WAIT_MS, TimeUnit.MILLISECONDS);
-    answers.add(answer);
-    assertEquals(Errors.NONE.code(), answer.errorCode());
+    ShareFetchResult response = a.send(request, any -> true).get(WAIT_MS, TimeUnit.MILLISECONDS);
+    responses.add(response);
+    assertEquals(Errors.NONE.code(), response.errorCode());
     assertEquals(
         Errors.UNKNOWN_TOPIC_ID.code(),
-        answer.responses().find(deleted.topicId()).partitions().get(0).errorCode());
+        response.responses().find(deleted.topicId()).partitions().get(0).errorCode());
     assertEquals(
-        1, answer.responses().find(topics.id("t")).partitions().get(0).acquiredRecords().size());
+        1, response.responses().find(topics.id("t")).partitions().get(0).acquiredRecords().size());
   }
 
   @Test
-  public void aForbiddenTopicIsRefused() throws Exception {
+  public void aForbiddenTopicIsRejected() throws Exception {
     append(1);
     Consumer a = new Consumer("a");
     assertEquals(

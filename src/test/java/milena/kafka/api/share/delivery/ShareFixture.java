@@ -62,7 +62,7 @@ public abstract class ShareFixture extends JUnitSuite {
   final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
   final LocalTopics topics = new LocalTopics();
   final StoredStates states = new StoredStates();
-  final List<ShareFetchResult> answers = new ArrayList<>();
+  final List<ShareFetchResult> responses = new ArrayList<>();
   volatile ShareSettings settings = settings(30_000, 2000);
   ShareFetchHandler fetches;
   ShareAcknowledgeHandler acknowledgements;
@@ -110,7 +110,7 @@ public abstract class ShareFixture extends JUnitSuite {
 
   @After
   public void nothingStaysOpen() {
-    answers.forEach(ShareFetchResult::close);
+    responses.forEach(ShareFetchResult::close);
     assertEquals(0, partition.openSlices.get());
     topics.close();
     loop.shutdownNow();
@@ -173,13 +173,13 @@ public abstract class ShareFixture extends JUnitSuite {
     CompletableFuture<ShareFetchResult> send(
         ShareFetchRequestData request, Predicate<String> mayRead) {
       context = RequestContexts.next(context);
-      CompletableFuture<ShareFetchResult> answer =
+      CompletableFuture<ShareFetchResult> reply =
           fetches
               .handle(RequestContexts.withQuota(context, quota), request, mayRead)
               .thenApply(response -> (ShareFetchResult) response)
               .toCompletableFuture();
       epoch++;
-      return answer;
+      return reply;
     }
 
     /** What it gets: "first-last x deliveries". */
@@ -232,17 +232,17 @@ public abstract class ShareFixture extends JUnitSuite {
         .setAcknowledgeTypes(bytes(Type.ACCEPT));
   }
 
-  PartitionData data(CompletableFuture<ShareFetchResult> answer) throws Exception {
-    ShareFetchResult got = answer.get(WAIT_MS, TimeUnit.MILLISECONDS);
-    answers.add(got);
+  PartitionData data(CompletableFuture<ShareFetchResult> response) throws Exception {
+    ShareFetchResult got = response.get(WAIT_MS, TimeUnit.MILLISECONDS);
+    responses.add(got);
     assertEquals(Errors.NONE.code(), got.errorCode());
     return got.responses().isEmpty()
         ? new PartitionData()
         : got.responses().iterator().next().partitions().get(0);
   }
 
-  List<String> acquired(CompletableFuture<ShareFetchResult> answer) throws Exception {
-    PartitionData data = data(answer);
+  List<String> acquired(CompletableFuture<ShareFetchResult> response) throws Exception {
+    PartitionData data = data(response);
     assertEquals(Errors.NONE, Errors.forCode(data.errorCode()));
     List<String> all = new ArrayList<>();
     for (AcquiredRecords each : data.acquiredRecords()) {

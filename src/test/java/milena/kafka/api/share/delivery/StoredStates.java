@@ -26,17 +26,18 @@ final class StoredStates implements ShareStates {
   private final Map<SharePartitionKey, Stored> states = new HashMap<>();
 
   /** The answer to the next writes; null to store them. */
-  volatile Errors refusal;
+  volatile Errors rejection;
 
   /** The answers wait for this. */
   volatile CompletableFuture<Void> open = CompletableFuture.completedFuture(null);
 
   @Override
   public CompletionStage<ShareStateResponse> ask(SharePartitionKey key, ShareStateRequest request) {
-    return open.thenApply(now -> answer(key, request));
+    return open.thenApply(now -> respond(key, request));
   }
 
-  private synchronized ShareStateResponse answer(SharePartitionKey key, ShareStateRequest request) {
+  private synchronized ShareStateResponse respond(
+      SharePartitionKey key, ShareStateRequest request) {
     Stored stored = states.computeIfAbsent(key, absent -> new Stored());
     if (request instanceof Read read) {
       stored.leaderEpoch = read.leaderEpoch();
@@ -45,10 +46,10 @@ final class StoredStates implements ShareStates {
     }
     Write write = (Write) request;
     if (write.leaderEpoch() < stored.leaderEpoch) {
-      return new ShareStateResponse.Refused(Errors.FENCED_LEADER_EPOCH);
+      return new ShareStateResponse.Rejected(Errors.FENCED_LEADER_EPOCH);
     }
-    if (refusal != null) {
-      return new ShareStateResponse.Refused(refusal);
+    if (rejection != null) {
+      return new ShareStateResponse.Rejected(rejection);
     }
     stored.startOffset = write.startOffset();
     for (StateBatch batch : write.batches()) {

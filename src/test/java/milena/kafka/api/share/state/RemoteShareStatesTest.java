@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.client.BrokerClient;
 import milena.common.TopicIdPartition;
-import milena.kafka.api.share.state.ShareStateMessages.Question;
+import milena.kafka.api.share.state.ShareStateMessages.Request;
 import milena.share.state.DeliveryState;
 import milena.share.state.SharePartitionKey;
 import milena.share.state.ShareState;
@@ -25,7 +25,7 @@ import milena.share.state.ShareStateRequest.ReadSummary;
 import milena.share.state.ShareStateRequest.Write;
 import milena.share.state.ShareStateResponse;
 import milena.share.state.ShareStateResponse.Done;
-import milena.share.state.ShareStateResponse.Refused;
+import milena.share.state.ShareStateResponse.Rejected;
 import milena.share.state.ShareStateResponse.State;
 import milena.share.state.ShareStateResponse.Summary;
 import milena.share.state.StateBatch;
@@ -50,23 +50,23 @@ public class RemoteShareStatesTest extends JUnitSuite {
     assertEquals(new State(4, 5, List.of()), ask(new Read(2)));
     assertEquals(new Done(), ask(new Write(4, 2, 6, List.of(batch))));
     assertEquals(new State(4, 6, List.of(batch)), ask(new Read(2)));
-    assertEquals(new Refused(Errors.FENCED_LEADER_EPOCH), ask(new Read(1)));
+    assertEquals(new Rejected(Errors.FENCED_LEADER_EPOCH), ask(new Read(1)));
     assertEquals(new Summary(4, 2, 6, 3), ask(new ReadSummary()));
     assertEquals(new Done(), ask(new Delete()));
-    assertEquals(new Refused(Errors.INVALID_REQUEST), ask(new Read(2)));
+    assertEquals(new Rejected(Errors.INVALID_REQUEST), ask(new Read(2)));
   }
 
   @Test
   public void whatGathersTravelsTogether() {
-    List<CompletionStage<ShareStateResponse>> answers = new ArrayList<>();
+    List<CompletionStage<ShareStateResponse>> responses = new ArrayList<>();
     for (int k = 0; k < 10; k++) {
-      answers.add(states.ask(2, key("g", k), new Initialize(1, k)));
+      responses.add(states.ask(2, key("g", k), new Initialize(1, k)));
     }
-    answers.add(states.ask(2, key("other", 0), new Initialize(1, 0)));
+    responses.add(states.ask(2, key("other", 0), new Initialize(1, 0)));
     assertEquals("one at a time for each group", 2, broker.requests.size());
-    broker.answerAll();
-    assertEquals("the first, nine of its group, another group's", 3, broker.answered);
-    answers.forEach(answer -> assertEquals(new Done(), answer.toCompletableFuture().join()));
+    broker.responseAll();
+    assertEquals("the first, nine of its group, another group's", 3, broker.responded);
+    responses.forEach(response -> assertEquals(new Done(), response.toCompletableFuture().join()));
     assertEquals(9, ((State) ask(key("g", 9), new Read(0))).startOffset());
   }
 
@@ -74,10 +74,14 @@ public class RemoteShareStatesTest extends JUnitSuite {
   public void aFailedRequestFailsItsOperationsAndTheNextRequestIsSent() {
     CompletionStage<ShareStateResponse> lost = states.ask(2, key("g", 0), new Read(1));
     CompletionStage<ShareStateResponse> unsent = states.ask(2, key("g", 1), new Read(1));
-    broker.requests.remove(0).answer().completeExceptionally(new java.io.IOException("gone"));
-    broker.requests.remove(0).answer().completeExceptionally(new java.io.IOException("still gone"));
-    assertEquals(new Refused(Errors.NETWORK_EXCEPTION), lost.toCompletableFuture().join());
-    assertEquals(new Refused(Errors.NETWORK_EXCEPTION), unsent.toCompletableFuture().join());
+    broker.requests.remove(0).response().completeExceptionally(new java.io.IOException("gone"));
+    broker
+        .requests
+        .remove(0)
+        .response()
+        .completeExceptionally(new java.io.IOException("still gone"));
+    assertEquals(new Rejected(Errors.NETWORK_EXCEPTION), lost.toCompletableFuture().join());
+    assertEquals(new Rejected(Errors.NETWORK_EXCEPTION), unsent.toCompletableFuture().join());
     assertEquals(new Done(), ask(new Initialize(4, 5)));
   }
 
@@ -86,9 +90,9 @@ public class RemoteShareStatesTest extends JUnitSuite {
   }
 
   private ShareStateResponse ask(SharePartitionKey key, ShareStateRequest request) {
-    CompletionStage<ShareStateResponse> answer = states.ask(2, key, request);
-    broker.answerAll();
-    return answer.toCompletableFuture().join();
+    CompletionStage<ShareStateResponse> response = states.ask(2, key, request);
+    broker.responseAll();
+    return response.toCompletableFuture().join();
   }
 
   private static SharePartitionKey key(String group, int partition) {
@@ -98,32 +102,32 @@ public class RemoteShareStatesTest extends JUnitSuite {
   private static final class OtherBroker implements BrokerClient {
     private final List<Sent> requests = new ArrayList<>();
     private final Map<SharePartitionKey, ShareState> stored = new HashMap<>();
-    private int answered;
+    private int responded;
 
-    private record Sent(ApiMessage request, CompletableFuture<ApiMessage> answer) {}
+    private record Sent(ApiMessage request, CompletableFuture<ApiMessage> response) {}
 
     @Override
     public CompletionStage<ApiMessage> call(
         int brokerId, ApiMessage request, short version, Duration timeout) {
       Sent sent = new Sent(request, new CompletableFuture<>());
       requests.add(sent);
-      return sent.answer();
+      return sent.response();
     }
 
-    void answerAll() {
+    void responseAll() {
       while (!requests.isEmpty()) {
         Sent sent = requests.remove(0);
-        answered++;
-        sent.answer().complete(serve(sent.request()));
+        responded++;
+        sent.response().complete(serve(sent.request()));
       }
     }
 
     private ApiMessage serve(ApiMessage request) {
-      List<Question> questions = ShareStateMessages.questions(request);
+      List<Request> requests = ShareStateMessages.requests(request);
       return ShareStateMessages.response(
           ApiKeys.forId(request.apiKey()),
-          questions,
-          questions.stream().map(each -> decide(each.key(), each.request())).toList());
+          requests,
+          requests.stream().map(each -> decide(each.key(), each.request())).toList());
     }
 
     private ShareStateResponse decide(SharePartitionKey key, ShareStateRequest request) {

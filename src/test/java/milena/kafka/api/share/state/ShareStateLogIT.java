@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import milena.common.TopicIdPartition;
-import milena.kafka.api.share.state.ShareStateMessages.Question;
+import milena.kafka.api.share.state.ShareStateMessages.Request;
 import milena.node.MilenaNode;
 import milena.share.state.DeliveryState;
 import milena.share.state.SharePartitionKey;
@@ -18,7 +18,7 @@ import milena.share.state.ShareStateRequest.Read;
 import milena.share.state.ShareStateRequest.Write;
 import milena.share.state.ShareStateResponse;
 import milena.share.state.ShareStateResponse.Done;
-import milena.share.state.ShareStateResponse.Refused;
+import milena.share.state.ShareStateResponse.Rejected;
 import milena.share.state.ShareStateResponse.State;
 import milena.share.state.StateBatch;
 import milena.testing.WireClient;
@@ -124,22 +124,22 @@ public class ShareStateLogIT extends JUnitSuite {
   private static ShareStateResponse ask(
       WireClient client, SharePartitionKey key, ShareStateRequest request) throws Exception {
     while (true) {
-      ShareStateResponse answer = askOnce(client, key, request);
-      if (!answer.equals(new Refused(Errors.COORDINATOR_LOAD_IN_PROGRESS))
-          && !answer.equals(new Refused(Errors.NOT_COORDINATOR))) {
-        return answer;
+      ShareStateResponse response = askOnce(client, key, request);
+      if (!response.equals(new Rejected(Errors.COORDINATOR_LOAD_IN_PROGRESS))
+          && !response.equals(new Rejected(Errors.NOT_COORDINATOR))) {
+        return response;
       }
     }
   }
 
   private static ShareStateResponse askOnce(
       WireClient client, SharePartitionKey key, ShareStateRequest request) throws Exception {
-    Question question = new Question(key, request);
+    Request query = new Request(key, request);
     ApiMessage response =
         client.call(
-            question.api().messageType.newResponse().getClass(),
-            ShareStateMessages.request(List.of(question)),
-            question.api().latestVersion());
-    return ShareStateMessages.answers(response).get(0);
+            query.api().messageType.newResponse().getClass(),
+            ShareStateMessages.request(List.of(query)),
+            query.api().latestVersion());
+    return ShareStateMessages.responses(response).get(0);
   }
 }

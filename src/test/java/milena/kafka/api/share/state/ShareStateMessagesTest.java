@@ -4,13 +4,13 @@ import static org.junit.Assert.assertEquals;
 
 import java.util.List;
 import milena.common.TopicIdPartition;
-import milena.kafka.api.share.state.ShareStateMessages.Question;
+import milena.kafka.api.share.state.ShareStateMessages.Request;
 import milena.share.state.DeliveryState;
 import milena.share.state.SharePartitionKey;
 import milena.share.state.ShareStateRequest.ReadSummary;
 import milena.share.state.ShareStateRequest.Write;
 import milena.share.state.ShareStateResponse;
-import milena.share.state.ShareStateResponse.Refused;
+import milena.share.state.ShareStateResponse.Rejected;
 import milena.share.state.ShareStateResponse.Summary;
 import milena.share.state.StateBatch;
 import org.apache.kafka.common.Uuid;
@@ -49,7 +49,7 @@ public class ShareStateMessagesTest extends JUnitSuite {
     WriteStateData topic = new WriteStateData().setTopicId(TOPIC).setPartitions(List.of(partition));
     assertEquals(
         new WriteShareGroupStateRequestData().setGroupId("g").setTopics(List.of(topic)),
-        ShareStateMessages.request(List.of(new Question(KEY, new Write(4, 5, 6, List.of(batch))))));
+        ShareStateMessages.request(List.of(new Request(KEY, new Write(4, 5, 6, List.of(batch))))));
   }
 
   @Test
@@ -65,20 +65,20 @@ public class ShareStateMessagesTest extends JUnitSuite {
   }
 
   @Test
-  public void aRefusalLeavesTheOtherFieldsAtTheirDefaults() {
+  public void aRejectionLeavesTheOtherFieldsAtTheirDefaults() {
     Errors error = Errors.NOT_COORDINATOR;
     assertEquals(
         new PartitionResult()
             .setPartition(3)
             .setErrorCode(error.code())
             .setErrorMessage(error.message()),
-        resultOf(new Refused(error)));
+        resultOf(new Rejected(error)));
   }
 
-  private static PartitionResult resultOf(ShareStateResponse answer) {
-    Question question = new Question(KEY, new ReadSummary());
+  private static PartitionResult resultOf(ShareStateResponse reply) {
+    Request request = new Request(KEY, new ReadSummary());
     ApiMessage response =
-        ShareStateMessages.response(question.api(), List.of(question), List.of(answer));
+        ShareStateMessages.response(request.api(), List.of(request), List.of(reply));
     return ((ReadShareGroupStateSummaryResponseData) response).results().get(0).partitions().get(0);
   }
 }

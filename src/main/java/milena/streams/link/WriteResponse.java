@@ -9,9 +9,9 @@ import org.apache.kafka.common.protocol.Errors;
  * @param baseOffset of the batch's first record, also for duplicates
  * @param logAppendTimeMs -1 unless the topic uses append time
  */
-public record WriteAnswer(Errors error, String message, long baseOffset, long logAppendTimeMs) {
+public record WriteResponse(Errors error, String message, long baseOffset, long logAppendTimeMs) {
   /** The batch was not appended, or the result is unknown. */
-  public static WriteAnswer refused(Errors error) {
-    return new WriteAnswer(error, null, -1, -1);
+  public static WriteResponse rejected(Errors error) {
+    return new WriteResponse(error, null, -1, -1);
   }
 }

@@ -13,16 +13,16 @@ import org.apache.kafka.common.protocol.Errors;
  * @param aborted aborted transactions in {@code records}; only for reads of committed records
  * @param records whole batches, or nothing if none arrived in time; owned by the receiver
  */
-public record ReadAnswer(
+public record ReadResponse(
     Errors error, long highWatermark, List<AbortedTransaction> aborted, ByteBuffer records) {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-  public ReadAnswer {
+  public ReadResponse {
     aborted = List.copyOf(aborted);
   }
 
   /** A response without records. */
-  public static ReadAnswer empty(Errors error, long highWatermark) {
-    return new ReadAnswer(error, highWatermark, List.of(), NOTHING.duplicate());
+  public static ReadResponse empty(Errors error, long highWatermark) {
+    return new ReadResponse(error, highWatermark, List.of(), NOTHING.duplicate());
   }
 }

@@ -10,10 +10,10 @@ import java.util.Random;
 import milena.power.Disk;
 
 /** Objects are put into a folder. After a loss of power each is whole, and there if it was put. */
-public final class FolderStory {
+public final class DirectoryStory {
   private static final List<String> KEYS = List.of("c/t/0/a", "c/t/0/b", "c/t/1/a", "d");
 
-  private FolderStory() {}
+  private DirectoryStory() {}
 
   public static void run(Disk disk, Random random) throws IOException {
     ObjectStore store = new DirectoryObjects(disk.root());

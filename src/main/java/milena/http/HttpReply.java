@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.function.Function;
 
 /** Represents an HTTP response. */
-public record HttpAnswer(int status, Map<String, String> headers, Body body) {
+public record HttpReply(int status, Map<String, String> headers, Body body) {
   private static final String CONTENT_TYPE = "Content-Type";
 
   /** The body of a response. */
@@ -25,17 +25,17 @@ public record HttpAnswer(int status, Map<String, String> headers, Body body) {
   record Events(Function<EventStream, Runnable> begin) implements Body {}
 
   /** A whole body of this type. */
-  public static HttpAnswer of(int status, String contentType, ByteBuf body) {
-    return new HttpAnswer(status, Map.of(CONTENT_TYPE, contentType), new Whole(body));
+  public static HttpReply of(int status, String contentType, ByteBuf body) {
+    return new HttpReply(status, Map.of(CONTENT_TYPE, contentType), new Whole(body));
   }
 
   /** A line of plain text. */
-  public static HttpAnswer text(int status, String line) {
+  public static HttpReply text(int status, String line) {
     return of(status, "text/plain; charset=utf-8", utf8(line + "\n"));
   }
 
   /** JSON that is already written. */
-  public static HttpAnswer json(int status, String json) {
+  public static HttpReply json(int status, String json) {
     return of(status, "application/json", utf8(json));
   }
 
@@ -44,8 +44,8 @@ public record HttpAnswer(int status, Map<String, String> headers, Body body) {
    *
    * @param source runs on the connection's event loop, and must not block; closed in any case
    */
-  public static HttpAnswer pieces(String contentType, ChunkedInput<ByteBuf> source) {
-    return new HttpAnswer(200, Map.of(CONTENT_TYPE, contentType), new Pieces(source));
+  public static HttpReply pieces(String contentType, ChunkedInput<ByteBuf> source) {
+    return new HttpReply(200, Map.of(CONTENT_TYPE, contentType), new Pieces(source));
   }
 
   /**
@@ -54,18 +54,18 @@ public record HttpAnswer(int status, Map<String, String> headers, Body body) {
    * @param begin called on the connection's event loop; what it returns runs once when the client
    *     has left
    */
-  public static HttpAnswer events(Function<EventStream, Runnable> begin) {
-    return new HttpAnswer(
+  public static HttpReply events(Function<EventStream, Runnable> begin) {
+    return new HttpReply(
         200,
         Map.of(CONTENT_TYPE, "text/event-stream", "Cache-Control", "no-cache"),
         new Events(begin));
   }
 
   /** Returns a copy with one more header. */
-  public HttpAnswer with(String header, String value) {
+  public HttpReply with(String header, String value) {
     Map<String, String> all = new LinkedHashMap<>(headers);
     all.put(header, value);
-    return new HttpAnswer(status, all, body);
+    return new HttpReply(status, all, body);
   }
 
   private static ByteBuf utf8(String text) {

@@ -20,7 +20,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Removes the writes that a test wants rejected from Produce requests. It is thread-safe. */
-final class RefusedWrites {
+final class RejectedWrites {
   private final Map<String, Queue<Order>> orders = new HashMap<>();
 
   private static final class Order {
@@ -33,7 +33,7 @@ final class RefusedWrites {
     }
   }
 
-  synchronized void refuse(String topic, int count, Errors error) {
+  synchronized void reject(String topic, int count, Errors error) {
     orders.computeIfAbsent(topic, any -> new ArrayDeque<>()).add(new Order(error, count));
   }
 
@@ -47,33 +47,33 @@ final class RefusedWrites {
       ProduceRequestData request,
       BrokerParts broker,
       ApiHandler<ApiMessage> handler) {
-    List<WriteRefusal> refusals = take(request, broker.core().images().current());
+    List<WriteRejection> rejections = take(request, broker.core().images().current());
     CompletionStage<? extends ApiMessage> served = handler.handle(context, request);
-    if (refusals.isEmpty()) {
+    if (rejections.isEmpty()) {
       return served;
     }
     return served.thenApply(
         response -> {
           if (request.acks() == 0) {
-            throw new ConnectionClosing("Produce with acks=0 failed: " + refusals.get(0).error());
+            throw new ConnectionClosing("Produce with acks=0 failed: " + rejections.get(0).error());
           }
-          refusals.forEach(each -> each.addTo((ProduceResponseData) response, context, broker));
+          rejections.forEach(each -> each.addTo((ProduceResponseData) response, context, broker));
           return response;
         });
   }
 
-  private synchronized List<WriteRefusal> take(ProduceRequestData request, ClusterImage image) {
-    List<WriteRefusal> refusals = new ArrayList<>();
+  private synchronized List<WriteRejection> take(ProduceRequestData request, ClusterImage image) {
+    List<WriteRejection> rejections = new ArrayList<>();
     for (TopicProduceData data : request.topicData()) {
       TopicImage topic = image.topic(data.name(), data.topicId());
       Errors error = topic == null ? Errors.NONE : next(topic.name());
       if (error != Errors.NONE) {
         data.partitionData()
-            .forEach(each -> refusals.add(new WriteRefusal(data, topic, each.index(), error)));
+            .forEach(each -> rejections.add(new WriteRejection(data, topic, each.index(), error)));
         data.setPartitionData(List.of());
       }
     }
-    return refusals;
+    return rejections;
   }
 
   private Errors next(String topic) {

@@ -10,19 +10,19 @@ import java.util.stream.Stream;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-public class AnswersTest extends JUnitSuite {
+public class ResponsesTest extends JUnitSuite {
   @Test
   public void manyPartsAreAskedInTurnsAndAnsweredInOrder() {
-    int parts = 2 * Answers.OPEN_MAX + 1;
-    List<CompletableFuture<Integer>> asked = new ArrayList<>();
+    int parts = 2 * Responses.OPEN_MAX + 1;
+    List<CompletableFuture<Integer>> requested = new ArrayList<>();
     CompletableFuture<List<Integer>> all =
-        Answers.inTurns(
-                Stream.generate(CompletableFuture<Integer>::new).limit(parts).peek(asked::add))
+        Responses.inTurns(
+                Stream.generate(CompletableFuture<Integer>::new).limit(parts).peek(requested::add))
             .toCompletableFuture();
 
-    assertEquals(Answers.OPEN_MAX, asked.size());
-    for (int i = 0; i < asked.size(); i++) {
-      asked.get(i).complete(i);
+    assertEquals(Responses.OPEN_MAX, requested.size());
+    for (int i = 0; i < requested.size(); i++) {
+      requested.get(i).complete(i);
     }
     assertEquals(IntStream.range(0, parts).boxed().toList(), all.getNow(null));
   }

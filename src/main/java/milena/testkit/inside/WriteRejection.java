@@ -17,9 +17,9 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Builds the error response for one partition's write, as Apache Kafka would.
  *
- * @param asked names the topic as the request does
+ * @param requested names the topic as the request does
  */
-record WriteRefusal(TopicProduceData asked, TopicImage topic, int partition, Errors error) {
+record WriteRejection(TopicProduceData requested, TopicImage topic, int partition, Errors error) {
   private static final int LEADER_HINTS_SINCE_VERSION = 10;
   private static final int ABORTABLE_SINCE_VERSION = 11;
   private static final int CONCURRENT_SINCE_VERSION = 12;
@@ -41,26 +41,27 @@ record WriteRefusal(TopicProduceData asked, TopicImage topic, int partition, Err
 
   void addTo(ProduceResponseData response, RequestContext context, BrokerParts broker) {
     Errors told = inVersion(context.apiVersion());
-    PartitionProduceResponse answer =
+    PartitionProduceResponse reply =
         new PartitionProduceResponse()
             .setIndex(partition)
             .setErrorCode(told.code())
             .setBaseOffset(-1);
     if (WITH_LOG_START.contains(error) && topic.partition(partition) != null) {
       PartitionHandle replica = broker.registry().find(new TopicIdPartition(topic.id(), partition));
-      answer.setLogStartOffset(replica == null ? -1 : replica.view().log().logStartOffset());
+      reply.setLogStartOffset(replica == null ? -1 : replica.view().log().logStartOffset());
     }
     if (told == Errors.NOT_LEADER_OR_FOLLOWER
         && context.apiVersion() >= LEADER_HINTS_SINCE_VERSION) {
       LeaderHint.of(broker.core().images().current(), topic, partition, context.listenerName())
-          .addTo(response, answer);
+          .addTo(response, reply);
     }
-    TopicProduceResponse ofTopic = response.responses().find(asked.name(), asked.topicId());
+    TopicProduceResponse ofTopic = response.responses().find(requested.name(), requested.topicId());
     if (ofTopic == null) {
-      ofTopic = new TopicProduceResponse().setName(asked.name()).setTopicId(asked.topicId());
+      ofTopic =
+          new TopicProduceResponse().setName(requested.name()).setTopicId(requested.topicId());
       Keyed.add(response.responses(), ofTopic);
     }
-    ofTopic.partitionResponses().add(answer);
+    ofTopic.partitionResponses().add(reply);
   }
 
   /** Older clients get the error that Kafka gives them for the same cause. */

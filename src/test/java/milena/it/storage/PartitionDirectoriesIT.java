@@ -24,7 +24,7 @@ import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** A node loads the partition directories on its disks, and chooses a disk for new ones. */
-public class PartitionFoldersIT extends JUnitSuite {
+public class PartitionDirectoriesIT extends JUnitSuite {
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 
   private Path first;
@@ -65,8 +65,8 @@ public class PartitionFoldersIT extends JUnitSuite {
       }
       createAndWrite("t" + i);
     }
-    assertEquals(5, folders(first, ".*-0").size());
-    assertEquals(5, folders(second, ".*-0").size());
+    assertEquals(5, directories(first, ".*-0").size());
+    assertEquals(5, directories(second, ".*-0").size());
   }
 
   @Test
@@ -83,7 +83,7 @@ public class PartitionFoldersIT extends JUnitSuite {
     start(first + "," + second);
     assertEquals(0, createAndWrite("old"));
     assertFalse("the deleted topic's folder", Files.exists(second.resolve("t-0")));
-    assertEquals(List.of("old-0.unknown-stray"), folders(second, ".*-stray"));
+    assertEquals(List.of("old-0.unknown-stray"), directories(second, ".*-stray"));
   }
 
   /** Returns the offset of a new topic's first record. */
@@ -96,7 +96,7 @@ public class PartitionFoldersIT extends JUnitSuite {
     }
   }
 
-  private static List<String> folders(Path directory, String pattern) throws IOException {
+  private static List<String> directories(Path directory, String pattern) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       return files
           .map(file -> file.getFileName().toString())
