@@ -94,10 +94,8 @@
     <attachartifact file="${out}/artifacts/milena-sources.jar" type="jar" classifier="sources"/>
     <delete dir="${out}/apidocs"/>
     <javadoc destdir="${out}/apidocs" classpathref="maven.compile.classpath" encoding="UTF-8"
-             additionalparam="-quiet -notimestamp -Xdoclint:none" failonerror="true">
-      <fileset dir="../src/main/java/milena" includes="node/MilenaNode.java node/CannotStart.java
-               streams/*.java streams/javadsl/*.java streams/cluster/**/*.java streams/testkit/**/*.java
-               testkit/*.java testkit/junit?/*.java"/>
+             additionalparam="-quiet -notimestamp -Xdoclint:all,-missing" failonerror="true">
+      <fileset dir="../src/main/java/milena" includesfile="public-api.txt"/>
     </javadoc>
     <jar destfile="${out}/artifacts/milena-javadoc.jar" basedir="${out}/apidocs"
          modificationtime="${project.build.outputTimestamp}"/>

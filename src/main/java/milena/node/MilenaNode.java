@@ -33,7 +33,11 @@ public final class MilenaNode implements NodeHandle {
     this.node = node;
   }
 
-  /** For internal use. */
+  /**
+   * For internal use.
+   *
+   * @hidden
+   */
   public static MilenaNode of(NodeHandle node) {
     return node instanceof MilenaNode itself ? itself : new MilenaNode(node);
   }

@@ -8,6 +8,8 @@ import milena.streams.Brokers;
 /**
  * Implements the operations of a {@link MilenaNode}, whose node runs in this JVM or in the process
  * of {@code milena-test}; it is for internal use. The default methods can't reach another process.
+ *
+ * @hidden
  */
 public interface NodeHandle extends AutoCloseable {
   String bootstrapServers();

@@ -21,7 +21,11 @@ public final class Brokers implements AutoCloseable {
   private final BrokerLink link;
   private final Map<String, String> clientProperties;
 
-  /** For internal use. */
+  /**
+   * For internal use.
+   *
+   * @hidden
+   */
   public Brokers(BrokerLink link) {
     this(link, Map.of());
   }
@@ -82,7 +86,11 @@ public final class Brokers implements AutoCloseable {
     return isPlain ? value.toString() : null;
   }
 
-  /** For internal use: the brokers of each stream's own {@code bootstrap.servers}. */
+  /**
+   * For internal use: the brokers of each stream's own {@code bootstrap.servers}.
+   *
+   * @hidden
+   */
   public static Brokers fromSettings() {
     StreamLibraries.require();
     return new Brokers(new PortLinks());
@@ -93,7 +101,11 @@ public final class Brokers implements AutoCloseable {
     return clientProperties;
   }
 
-  /** For internal use. */
+  /**
+   * For internal use.
+   *
+   * @hidden
+   */
   public BrokerLink link() {
     return link;
   }

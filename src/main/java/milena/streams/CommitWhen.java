@@ -11,10 +11,12 @@ public enum CommitWhen {
    */
   NextOffsetObserved;
 
+  /** Returns {@link #OffsetFirstObserved}, as in Alpakka Kafka. */
   public static CommitWhen offsetFirstObserved() {
     return OffsetFirstObserved;
   }
 
+  /** Returns {@link #NextOffsetObserved}, as in Alpakka Kafka. */
   public static CommitWhen nextOffsetObserved() {
     return NextOffsetObserved;
   }

@@ -80,26 +80,32 @@ public record CommitterSettings(
     return "akka.kafka.committer";
   }
 
+  /** Sets the number of offsets at which a batch is committed. */
   public CommitterSettings withMaxBatch(long offsets) {
     return new CommitterSettings(offsets, maxInterval, parallelism, delivery, when);
   }
 
+  /** Sets the time after which an unfinished batch is committed. */
   public CommitterSettings withMaxInterval(Duration interval) {
     return new CommitterSettings(maxBatch, interval, parallelism, delivery, when);
   }
 
+  /** As {@link #withMaxInterval(Duration)}, for Scala. */
   public CommitterSettings withMaxInterval(FiniteDuration interval) {
     return withMaxInterval(Duration.ofNanos(interval.toNanos()));
   }
 
+  /** Sets the number of unfinished commits at which the committer backpressures. */
   public CommitterSettings withParallelism(int commits) {
     return new CommitterSettings(maxBatch, maxInterval, commits, delivery, when);
   }
 
+  /** Sets whether the committer waits for the results of its commits. */
   public CommitterSettings withDelivery(CommitDelivery value) {
     return new CommitterSettings(maxBatch, maxInterval, parallelism, value, when);
   }
 
+  /** Sets when an offset is added to the batch. */
   public CommitterSettings withCommitWhen(CommitWhen value) {
     return new CommitterSettings(maxBatch, maxInterval, parallelism, delivery, value);
   }

@@ -29,6 +29,7 @@ public record ConnectionCheckerSettings(
     return "connection-checker";
   }
 
+  /** The path of the checker's section from the root of the configuration. */
   public static String fullConfigPath() {
     return ConsumerSettings.configPath() + "." + configPath();
   }
@@ -61,22 +62,27 @@ public record ConnectionCheckerSettings(
     return new ConnectionCheckerSettings(true, maxRetries, checkInterval, factor);
   }
 
+  /** Turns the checker on or off. */
   public ConnectionCheckerSettings withEnable(boolean isEnabled) {
     return new ConnectionCheckerSettings(isEnabled, maxRetries, checkInterval, factor);
   }
 
+  /** Sets the number of retries after a failed check. */
   public ConnectionCheckerSettings withMaxRetries(int retries) {
     return new ConnectionCheckerSettings(enable, retries, checkInterval, factor);
   }
 
+  /** Sets the factor by which the interval grows after each failed check. */
   public ConnectionCheckerSettings withFactor(double multiplier) {
     return new ConnectionCheckerSettings(enable, maxRetries, checkInterval, multiplier);
   }
 
+  /** Sets the time between two checks. */
   public ConnectionCheckerSettings withCheckInterval(Duration interval) {
     return withCheckInterval(DurationConverters.toScala(interval));
   }
 
+  /** As {@link #withCheckInterval(Duration)}, for Scala. */
   public ConnectionCheckerSettings withCheckInterval(FiniteDuration interval) {
     return new ConnectionCheckerSettings(enable, maxRetries, interval, factor);
   }

@@ -44,7 +44,11 @@ public final class ConsumerMessage {
     }
   }
 
-  /** For internal use: commits offsets for the source that they come from. */
+  /**
+   * For internal use: commits offsets for the source that they come from.
+   *
+   * @hidden
+   */
   @FunctionalInterface
   public interface OffsetKeeper {
     /** Completes when the offsets are committed, or their partitions belong to another member. */
@@ -66,7 +70,11 @@ public final class ConsumerMessage {
     }
   }
 
-  /** For internal use: the offsets to commit, by the source that they come from. */
+  /**
+   * For internal use: the offsets to commit, by the source that they come from.
+   *
+   * @hidden
+   */
   public static Map<OffsetKeeper, List<Position>> positions(Committable committable) {
     if (committable instanceof CommittableOffset offset) {
       return Map.of(offset.keeper, List.of(offset.next));
@@ -81,7 +89,11 @@ public final class ConsumerMessage {
     return all;
   }
 
-  /** For internal use: the last offset of each partition. */
+  /**
+   * For internal use: the last offset of each partition.
+   *
+   * @hidden
+   */
   public static List<CommittableOffset> lastOffsets(Committable committable) {
     if (committable instanceof CommittableOffset offset) {
       return List.of(offset);
@@ -96,6 +108,8 @@ public final class ConsumerMessage {
 
   /**
    * For internal use: whether an offset follows another one of its partition that arrived earlier.
+   *
+   * @hidden
    */
   public static boolean isAfter(CommittableOffset offset, CommittableOffset earlier) {
     return offset.keeper == earlier.keeper
@@ -103,13 +117,18 @@ public final class ConsumerMessage {
         : offset.offset() > earlier.offset();
   }
 
-  /** For internal use: see {@link OffsetKeeper#isCurrent}. */
+  /**
+   * For internal use: see {@link OffsetKeeper#isCurrent}.
+   *
+   * @hidden
+   */
   public static boolean isCurrent(CommittableOffset offset) {
     return offset.keeper.isCurrent(offset.next);
   }
 
   /** A partition with the consumer group that reads it. */
   public record GroupTopicPartition(String groupId, String topic, int partition) {
+    /** The topic and partition, without the group. */
     public TopicPartition topicPartition() {
       return new TopicPartition(topic, partition);
     }
@@ -123,11 +142,13 @@ public final class ConsumerMessage {
     private final GroupTopicPartition key;
     private final long offset;
 
+    /** The offset of a record in this partition. */
     public PartitionOffset(GroupTopicPartition key, long offset) {
       this.key = key;
       this.offset = offset;
     }
 
+    /** The group, topic and partition. */
     public GroupTopicPartition key() {
       return key;
     }
@@ -137,6 +158,7 @@ public final class ConsumerMessage {
       return offset;
     }
 
+    /** This offset, with a text that is committed with it. */
     public PartitionOffsetMetadata withMetadata(String metadata) {
       return new PartitionOffsetMetadata(key, offset, metadata);
     }
@@ -178,6 +200,7 @@ public final class ConsumerMessage {
 
   /** An offset that is committed with metadata, as every {@link CommittableOffset} is. */
   public sealed interface CommittableOffsetMetadata extends Committable {
+    /** The record's group, partition and offset. */
     PartitionOffset partitionOffset();
 
     /** Empty unless the source adds metadata. */
@@ -190,7 +213,11 @@ public final class ConsumerMessage {
     private final Position next;
     private final OffsetKeeper keeper;
 
-    /** For internal use. */
+    /**
+     * For internal use.
+     *
+     * @hidden
+     */
     public CommittableOffset(GroupTopicPartition key, Position next, OffsetKeeper keeper) {
       super(key, next.offset() - 1);
       this.next = next;
@@ -241,6 +268,7 @@ public final class ConsumerMessage {
       return createCommittableOffsetBatch(List.of(this, more));
     }
 
+    /** Whether the batch has no offset. */
     public boolean isEmpty() {
       return offsets.isEmpty();
     }

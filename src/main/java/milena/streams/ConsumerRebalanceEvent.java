@@ -9,6 +9,7 @@ import scala.jdk.javaapi.CollectionConverters;
 public sealed interface ConsumerRebalanceEvent extends NoSerializationVerificationNeeded
     permits TopicPartitionsAssigned, TopicPartitionsRevoked {
 
+  /** The subscription of the source that was rebalanced. */
   Subscription sub();
 
   /** The partitions as a Scala set, as in Alpakka Kafka. */

@@ -221,6 +221,7 @@ public final class ConsumerSettings<K, V> {
     return with(copy -> copy.completesAtEndOffsets = completes);
   }
 
+  /** Makes the source fail when no broker responds. */
   public ConsumerSettings<K, V> withConnectionChecker(ConnectionCheckerSettings checker) {
     return with(copy -> copy.checker = checker);
   }
@@ -241,6 +242,7 @@ public final class ConsumerSettings<K, V> {
     return with(ConsumerTiming.STOP, time);
   }
 
+  /** As {@link #withStopTimeout(Duration)}, for Scala. */
   public ConsumerSettings<K, V> withStopTimeout(FiniteDuration time) {
     return withStopTimeout(DurationConverters.toJava(time));
   }
@@ -250,6 +252,7 @@ public final class ConsumerSettings<K, V> {
     return with(ConsumerTiming.CLOSE, time);
   }
 
+  /** As {@link #withCloseTimeout(Duration)}, for Scala. */
   public ConsumerSettings<K, V> withCloseTimeout(FiniteDuration time) {
     return withCloseTimeout(DurationConverters.toJava(time));
   }
@@ -259,6 +262,7 @@ public final class ConsumerSettings<K, V> {
     return with(ConsumerTiming.COMMIT, time);
   }
 
+  /** As {@link #withCommitTimeout(Duration)}, for Scala. */
   public ConsumerSettings<K, V> withCommitTimeout(FiniteDuration time) {
     return withCommitTimeout(DurationConverters.toJava(time));
   }
@@ -268,6 +272,7 @@ public final class ConsumerSettings<K, V> {
     return with(ConsumerTiming.COMMIT_WARNING, time);
   }
 
+  /** As {@link #withCommitWarning(Duration)}, for Scala. */
   public ConsumerSettings<K, V> withCommitWarning(FiniteDuration time) {
     return withCommitWarning(DurationConverters.toJava(time));
   }
@@ -277,6 +282,7 @@ public final class ConsumerSettings<K, V> {
     return with(ConsumerTiming.COMMIT_REFRESH, time);
   }
 
+  /** As {@link #withCommitRefreshInterval(Duration)}, for Scala. */
   public ConsumerSettings<K, V> withCommitRefreshInterval(FiniteDuration time) {
     return withCommitRefreshInterval(DurationConverters.toJava(time));
   }
@@ -286,6 +292,7 @@ public final class ConsumerSettings<K, V> {
     return with(ConsumerTiming.METADATA, time);
   }
 
+  /** As {@link #withMetadataRequestTimeout(Duration)}, for Scala. */
   public ConsumerSettings<K, V> withMetadataRequestTimeout(FiniteDuration time) {
     return withMetadataRequestTimeout(DurationConverters.toJava(time));
   }
@@ -298,6 +305,7 @@ public final class ConsumerSettings<K, V> {
     return with(ConsumerTiming.HANDLER_WARNING, time);
   }
 
+  /** As {@link #withPartitionHandlerWarning(Duration)}, for Scala. */
   public ConsumerSettings<K, V> withPartitionHandlerWarning(FiniteDuration time) {
     return withPartitionHandlerWarning(DurationConverters.toJava(time));
   }
@@ -307,6 +315,7 @@ public final class ConsumerSettings<K, V> {
     return this;
   }
 
+  /** As {@link #withPollInterval(Duration)}, for Scala. */
   public ConsumerSettings<K, V> withPollInterval(FiniteDuration time) {
     return this;
   }
@@ -316,6 +325,7 @@ public final class ConsumerSettings<K, V> {
     return this;
   }
 
+  /** As {@link #withPollTimeout(Duration)}, for Scala. */
   public ConsumerSettings<K, V> withPollTimeout(FiniteDuration time) {
     return this;
   }
@@ -328,6 +338,7 @@ public final class ConsumerSettings<K, V> {
     return this;
   }
 
+  /** As {@link #withWaitClosePartition(Duration)}, for Scala. */
   public ConsumerSettings<K, V> withWaitClosePartition(FiniteDuration time) {
     return this;
   }
@@ -337,6 +348,7 @@ public final class ConsumerSettings<K, V> {
     return this;
   }
 
+  /** As {@link #withDrainingCheckInterval(Duration)}, for Scala. */
   public ConsumerSettings<K, V> withDrainingCheckInterval(FiniteDuration time) {
     return this;
   }
@@ -348,6 +360,7 @@ public final class ConsumerSettings<K, V> {
     return this;
   }
 
+  /** As {@link #withPositionTimeout(Duration)}, for Scala. */
   public ConsumerSettings<K, V> withPositionTimeout(FiniteDuration time) {
     return this;
   }
@@ -359,6 +372,7 @@ public final class ConsumerSettings<K, V> {
     return this;
   }
 
+  /** As {@link #withOffsetForTimesTimeout(Duration)}, for Scala. */
   public ConsumerSettings<K, V> withOffsetForTimesTimeout(FiniteDuration time) {
     return this;
   }
@@ -378,6 +392,7 @@ public final class ConsumerSettings<K, V> {
             new AbstractConfig(new ConfigDef(), properties(), false).originalsStrings());
   }
 
+  /** The brokers that were given, or else those in {@code bootstrap.servers}. */
   public Brokers brokers() {
     return values.brokers;
   }
@@ -392,34 +407,42 @@ public final class ConsumerSettings<K, V> {
     return valueDeserializer;
   }
 
+  /** See {@link #withStopTimeout(Duration)}. */
   public Duration stopTimeout() {
     return values.timings.get(ConsumerTiming.STOP);
   }
 
+  /** See {@link #withCommitTimeout(Duration)}. */
   public Duration commitTimeout() {
     return values.timings.get(ConsumerTiming.COMMIT);
   }
 
+  /** See {@link #withCommitWarning(Duration)}. */
   public Duration commitTimeWarning() {
     return values.timings.get(ConsumerTiming.COMMIT_WARNING);
   }
 
+  /** See {@link #withCommitRefreshInterval(Duration)}. */
   public Duration commitRefreshInterval() {
     return values.timings.get(ConsumerTiming.COMMIT_REFRESH);
   }
 
+  /** See {@link #withPartitionHandlerWarning(Duration)}. */
   public Duration partitionHandlerWarning() {
     return values.timings.get(ConsumerTiming.HANDLER_WARNING);
   }
 
+  /** See {@link #withCloseTimeout(Duration)}. */
   public Duration getCloseTimeout() {
     return values.timings.get(ConsumerTiming.CLOSE);
   }
 
+  /** See {@link #withMetadataRequestTimeout(Duration)}. */
   public Duration getMetadataRequestTimeout() {
     return values.timings.get(ConsumerTiming.METADATA);
   }
 
+  /** See {@link #withDispatcher}. */
   public String dispatcher() {
     return namesDispatcher() ? values.dispatcher : "akka.actor.default-blocking-io-dispatcher";
   }
@@ -429,10 +452,12 @@ public final class ConsumerSettings<K, V> {
     return values.dispatcher != null;
   }
 
+  /** See {@link #withConnectionChecker}. */
   public ConnectionCheckerSettings connectionCheckerSettings() {
     return values.checker;
   }
 
+  /** See {@link #withCompleteAtEndOffsets}. */
   public boolean completesAtEndOffsets() {
     return values.completesAtEndOffsets;
   }
@@ -447,7 +472,11 @@ public final class ConsumerSettings<K, V> {
     return Optional.ofNullable(getProperty("group.instance.id"));
   }
 
-  /** Where to start in partitions without a committed offset. */
+  /**
+   * For internal use: where to start in partitions without a committed offset.
+   *
+   * @hidden
+   */
   public OffsetReset offsetReset() {
     return OffsetReset.of(property("auto.offset.reset").trim());
   }

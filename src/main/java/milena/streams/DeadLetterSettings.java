@@ -77,10 +77,12 @@ public final class DeadLetterSettings {
         producerSettings, topic, maxRetries, minBackoff, maxBackoff, retriable);
   }
 
+  /** The settings with which dead-letter records are written. */
   public ProducerSettings<byte[], byte[]> producerSettings() {
     return producerSettings;
   }
 
+  /** The dead-letter topic. */
   public String topic() {
     return topic;
   }

@@ -6,6 +6,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 public final class KafkaConnectionFailed extends Exception {
   private final int attempts;
 
+  /** A failure after this many retries, of which the last has timed out. */
   public KafkaConnectionFailed(TimeoutException te, int attempts) {
     super("No broker responded to the connection check and its " + attempts + " retries", te);
     this.attempts = attempts;

@@ -84,6 +84,7 @@ public final class MilenaClient implements AutoCloseable {
     return builder().members(members).join();
   }
 
+  /** Begins the settings of a client. */
   public static Builder builder() {
     return new Builder();
   }

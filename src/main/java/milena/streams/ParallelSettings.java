@@ -81,22 +81,27 @@ public final class ParallelSettings {
     return new ParallelSettings(parallelism, maxWindow, maxWaitingBytes, failureTimeout, timeout);
   }
 
+  /** See {@link #withDrainTimeout}. */
   public Optional<Duration> drainTimeout() {
     return Optional.ofNullable(drainTimeout);
   }
 
+  /** The most steps that run at a time. */
   public int parallelism() {
     return parallelism;
   }
 
+  /** See {@link #withMaxWindow}. */
   public int maxWindow() {
     return maxWindow;
   }
 
+  /** See {@link #withMaxWaitingBytes}. */
   public long maxWaitingBytes() {
     return maxWaitingBytes;
   }
 
+  /** See {@link #withFailureTimeout}. */
   public Duration failureTimeout() {
     return failureTimeout;
   }

@@ -10,7 +10,11 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 public final class ProducerMessage {
   private ProducerMessage() {}
 
-  /** For internal use: the records of any kind of envelope. */
+  /**
+   * For internal use: the records of any kind of envelope.
+   *
+   * @hidden
+   */
   public static <K, V> List<ProducerRecord<K, V>> recordsOf(Envelope<K, V, ?> envelope) {
     if (envelope instanceof MultiMessage<K, V, ?> multi) {
       return multi.records();
@@ -24,6 +28,7 @@ public final class ProducerMessage {
    * @param <P> type of the passed value
    */
   public sealed interface Envelope<K, V, P> {
+    /** The value that the flow passes on with the result, such as an offset to commit. */
     P passThrough();
 
     /** Returns the same records with another passed value. */
@@ -66,6 +71,7 @@ public final class ProducerMessage {
 
   /** The result for an envelope whose records are all acknowledged. */
   public sealed interface Results<K, V, P> {
+    /** The envelope's pass-through value. */
     P passThrough();
   }
 

@@ -140,6 +140,7 @@ public final class ProducerSettings<K, V> {
     return withProperty("bootstrap.servers", servers);
   }
 
+  /** Sets the name of the sink in quotas and metrics. */
   public ProducerSettings<K, V> withClientId(String clientId) {
     return withProperty("client.id", clientId);
   }
@@ -177,6 +178,7 @@ public final class ProducerSettings<K, V> {
     return with("eos-commit-interval", interval);
   }
 
+  /** As {@link #withEosCommitInterval(Duration)}, for Scala. */
   public ProducerSettings<K, V> withEosCommitInterval(FiniteDuration interval) {
     return withEosCommitInterval(Duration.ofNanos(interval.toNanos()));
   }
@@ -186,6 +188,7 @@ public final class ProducerSettings<K, V> {
     return with("close-timeout", timeout);
   }
 
+  /** As {@link #withCloseTimeout(Duration)}, for Scala. */
   public ProducerSettings<K, V> withCloseTimeout(FiniteDuration timeout) {
     return withCloseTimeout(Duration.ofNanos(timeout.toNanos()));
   }
@@ -237,18 +240,22 @@ public final class ProducerSettings<K, V> {
     return valueSerializer;
   }
 
+  /** See {@link #withParallelism}. */
   public int parallelism() {
     return section.getInt("parallelism");
   }
 
+  /** See {@link #withEosCommitInterval(Duration)}. */
   public Duration eosCommitInterval() {
     return section.getDuration("eos-commit-interval");
   }
 
+  /** See {@link #withCloseTimeout(Duration)}. */
   public Duration closeTimeout() {
     return section.getDuration("close-timeout");
   }
 
+  /** See {@link #withCloseProducerOnStop}. */
   public boolean closeProducerOnStop() {
     return section.getBoolean("close-on-producer-stop");
   }
@@ -269,7 +276,11 @@ public final class ProducerSettings<K, V> {
     return parsed().isIdempotent();
   }
 
-  /** For internal use: the checked properties. Serializer instances replace their properties. */
+  /**
+   * For internal use: the checked properties. Serializer instances replace their properties.
+   *
+   * @hidden
+   */
   public SinkConfig parsed() {
     Map<String, String> all = new HashMap<>(properties);
     if (keySerializer != null) {

@@ -13,10 +13,13 @@ import org.apache.kafka.common.TopicPartition;
  * settings' {@code partition-handler-warning}.
  */
 public interface RestrictedConsumer {
+  /** The partitions that the source has now. */
   Set<TopicPartition> assignment();
 
+  /** The log start offsets. */
   Map<TopicPartition, Long> beginningOffsets(Collection<TopicPartition> partitions);
 
+  /** The high watermarks; with {@code read_committed}, the last stable offsets. */
   Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions);
 
   /** The first record with at least each timestamp; null for a partition without one. */
@@ -36,6 +39,7 @@ public interface RestrictedConsumer {
   /** The offset of the next record that the source will emit. */
   long position(TopicPartition partition);
 
+  /** Makes the source continue at this offset. */
   void seek(TopicPartition partition, long offset);
 
   /** Seeks in these partitions, or in all assigned ones if the collection is empty. */

@@ -32,6 +32,7 @@ public sealed interface Subscription
    *
    * @param listener null if there is none
    * @param handler null if there is none
+   * @hidden
    */
   record Observed(AutoSubscription topics, ActorRef listener, RebalanceHandler handler)
       implements AutoSubscription {

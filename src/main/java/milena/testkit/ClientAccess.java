@@ -11,6 +11,7 @@ import java.util.Map;
  *
  * @param ports one for each broker, or only that of the first broker; 0 for a free port
  * @param users the passwords for SASL by user name, in the order in which they were added
+ * @hidden
  */
 public record ClientAccess(List<Integer> ports, boolean tls, Map<String, String> users)
     implements Serializable {

@@ -43,6 +43,7 @@ public final class MilenaCluster implements AutoCloseable {
     settings.putIfAbsent("milena.rest.listener", "127.0.0.1:0");
   }
 
+  /** Begins the settings of a cluster. */
   public static Builder builder() {
     return new Builder();
   }

@@ -11,6 +11,8 @@ import milena.streams.Brokers;
  * Controls the nodes of a {@link DisposableBroker} or {@link MilenaCluster}, in this JVM or
  * another. It is not public API; {@link MilenaCluster} documents the methods. Calls may cross
  * processes, so signatures use only types of the JDK and the test kit.
+ *
+ * @hidden
  */
 public interface Nodes extends AutoCloseable {
   /** Where nodes run. */

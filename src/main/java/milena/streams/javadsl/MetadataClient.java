@@ -61,11 +61,13 @@ public final class MetadataClient implements AutoCloseable {
     return new MetadataClient(settings, timeout, executor);
   }
 
+  /** The log start offsets. */
   public CompletionStage<Map<TopicPartition, Long>> getBeginningOffsets(
       Set<TopicPartition> partitions) {
     return ask(all -> all.beginningOffsets(partitions, limit));
   }
 
+  /** One partition's log start offset. */
   public CompletionStage<Long> getBeginningOffsetForPartition(TopicPartition partition) {
     return getBeginningOffsets(Set.of(partition)).thenApply(offsets -> offsets.get(partition));
   }
@@ -75,10 +77,12 @@ public final class MetadataClient implements AutoCloseable {
     return ask(all -> all.endOffsets(partitions, limit));
   }
 
+  /** As {@link #getEndOffsets}, for one partition. */
   public CompletionStage<Long> getEndOffsetForPartition(TopicPartition partition) {
     return getEndOffsets(Set.of(partition)).thenApply(offsets -> offsets.get(partition));
   }
 
+  /** The partitions of all topics, by topic name. */
   public CompletionStage<Map<String, List<PartitionInfo>>> listTopics() {
     return ask(all -> all.listTopics(limit));
   }

@@ -30,6 +30,7 @@ public final class ProducerResultFactory {
         Objects.requireNonNullElse(record.timestamp(), 0L));
   }
 
+  /** The metadata of a record that was written at this offset. */
   public static RecordMetadata recordMetadata(String topic, int partition, long offset) {
     return metadata(new TopicPartition(topic, partition), offset, TIMESTAMP_MS);
   }
@@ -39,25 +40,30 @@ public final class ProducerResultFactory {
         partition, offset, 0, timestampMs, SERIALIZED_BYTES, SERIALIZED_BYTES);
   }
 
+  /** The result of a message, without an offset. */
   public static <K, V, P> Result<K, V, P> result(Message<K, V, P> message) {
     return result(recordMetadata(message.record()), message);
   }
 
+  /** The result of a message, with this metadata. */
   public static <K, V, P> Result<K, V, P> result(
       RecordMetadata metadata, Message<K, V, P> message) {
     return new Result<>(metadata, message);
   }
 
+  /** The result of one record of a multi-message. */
   public static <K, V> MultiResultPart<K, V> multiResultPart(
       RecordMetadata metadata, ProducerRecord<K, V> record) {
     return new MultiResultPart<>(metadata, record);
   }
 
+  /** The result of a multi-message, from those of its records. */
   public static <K, V, P> MultiResult<K, V, P> multiResult(
       Collection<MultiResultPart<K, V>> parts, P passThrough) {
     return new MultiResult<>(List.copyOf(parts), passThrough);
   }
 
+  /** The result of a multi-message, without offsets. */
   public static <K, V, P> MultiResult<K, V, P> multiResult(MultiMessage<K, V, P> message) {
     return multiResult(
         message.records().stream()
@@ -66,6 +72,7 @@ public final class ProducerResultFactory {
         message.passThrough());
   }
 
+  /** The result of an envelope without a record. */
   public static <K, V, P> PassThroughResult<K, V, P> passThroughResult(P passThrough) {
     return new PassThroughResult<>(passThrough);
   }
