@@ -7,7 +7,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import milena.broker.coordinator.CoordinatorMessage.Request;
+import milena.broker.coordinator.CoordinatorMessage.TransactionEnded;
+import milena.broker.coordinator.CoordinatorMessage.WriteCommitted;
+import milena.broker.coordinator.CoordinatorMessage.WriteRejected;
 import milena.broker.coordinator.Decision.Reply;
+import milena.broker.coordinator.PartitionMessage.Reload;
 import milena.broker.coordinator.PartitionWriter.Chain;
 import milena.broker.coordinator.PartitionWriter.Write;
 import org.apache.kafka.common.protocol.Errors;
@@ -16,14 +22,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Carries out the decisions of one group or transactional id while it is busy. It submits their
- * records, decides further requests meanwhile, and replies in order as the writes are committed.
- * Only one turn of its {@link CoordinatorHandle} uses it at a time.
+ * records, decides further requests meanwhile, and replies in order as the writes are committed. It
+ * runs in the partition's actor, or in a {@link GroupCoordinator}.
  *
  * <table>
  *   <caption>Outcomes of a write</caption>
  *   <tr><td>committed<td>its replies are sent, with the replies that depend on it
  *   <tr><td>overdue<td>its clients get a retriable error; it stays in effect, since it may commit
- *   <tr><td>refused<td>it is undone, with all decisions that depend on it
+ *   <tr><td>rejected<td>it is undone, with all decisions that depend on it
  * </table>
  */
 final class Coordinator<Q, R, V> {
@@ -32,21 +38,24 @@ final class Coordinator<Q, R, V> {
   /** A deadline that is handled later than this shows a pause, in which no requests arrived. */
   private static final long PAUSE_MS = 100;
 
-  /** The pause after a tick that has failed, since the next may fail, too. */
+  /** The backoff after a failure, since the next attempt may fail, too. */
   private static final long BACKOFF_MS = 1_000;
+
+  /** The most requests that wait for a response. Further ones get a retriable error. */
+  private static final int MAX_PENDING = 100_000;
 
   private static final Errors ASK_AGAIN = Errors.COORDINATOR_NOT_AVAILABLE;
 
   private final CoordinatorHandle<Q, R, V> handle;
   private final CoordinatorState<Q, R, V> state;
-  private final PartitionWriter writer;
+  private final PartitionEndpoint<Q, R, V> endpoint;
   private final CoordinatorEnvironment environment;
 
   /** Writes whose clients have been told to ask again. They are older than all that wait. */
-  private final Deque<Pending> overdue = new ArrayDeque<>(0);
+  private final Deque<PendingDecision<R>> overdue = new ArrayDeque<>(0);
 
   /** Decisions whose replies wait for a commit, in order. */
-  private final Deque<Pending> waiting = new ArrayDeque<>(2);
+  private final Deque<PendingDecision<R>> waiting = new ArrayDeque<>(2);
 
   /** Requests that a later decision will answer. */
   private final Set<CompletableFuture<R>> parked = new LinkedHashSet<>();
@@ -56,66 +65,104 @@ final class Coordinator<Q, R, V> {
 
   private Chain chain = new Chain();
   private long noTickBeforeMs = Long.MIN_VALUE;
+  private Consumer<Write> writer;
 
-  private final class Pending implements PartitionWriter.Outcome {
-    private final Decision<R> decision;
-    private final long untilMs = environment.steadyMs() + environment.writeTimeoutMs();
-    private boolean isReady;
-    private boolean isUndone;
-    private long firstOffset = -1;
-
-    Pending(Decision<R> decision) {
-      this.decision = decision;
-      this.isReady = decision.records().isEmpty();
-    }
-
-    @Override
-    public void committed(long offset) {
-      handle.report(() -> onCommitted(this, offset));
-    }
-
-    @Override
-    public void rejected(Errors error) {
-      handle.report(() -> onRejected(this, error));
-    }
-  }
+  /** Whether the state may differ from the log, until the partition is loaded again. */
+  private boolean hasFailed;
 
   Coordinator(
       CoordinatorHandle<Q, R, V> handle,
-      CoordinatorState<Q, R, V> state,
-      PartitionWriter writer,
-      CoordinatorEnvironment environment) {
+      PartitionEndpoint<Q, R, V> endpoint,
+      CoordinatorEnvironment environment,
+      Consumer<Write> writer) {
     this.handle = handle;
-    this.state = state;
-    this.writer = writer;
+    this.state = handle.state;
+    this.endpoint = endpoint;
     this.environment = environment;
+    this.writer = writer;
+  }
+
+  String id() {
+    return handle.id;
+  }
+
+  /** Called when another actor takes over. */
+  void writeWith(Consumer<Write> next) {
+    writer = next;
+  }
+
+  boolean hasMembers() {
+    return !hasFailed && state.hasMembers();
   }
 
   /** Whether the state alone holds all that must be kept. */
   boolean isIdle() {
-    return overdue.isEmpty()
+    return !hasFailed
+        && overdue.isEmpty()
         && waiting.isEmpty()
         && parked.isEmpty()
         && noTickBeforeMs <= environment.steadyMs();
   }
 
-  /** When {@link #tick} has something to do; Long.MAX_VALUE for never. */
+  /** When it needs a timeout; Long.MAX_VALUE for never. */
   long nextDeadlineMs() {
-    return Math.min(tickMs(), waiting.isEmpty() ? Long.MAX_VALUE : waiting.element().untilMs);
+    long writeMs = waiting.isEmpty() ? Long.MAX_VALUE : waiting.element().deadlineMs;
+    return hasFailed ? Long.MAX_VALUE : Math.min(tickMs(), writeMs);
   }
 
   private long tickMs() {
     return Math.max(state.nextDeadlineMs(), noTickBeforeMs);
   }
 
-  void decide(Q request, CompletableFuture<R> from) {
+  @SuppressWarnings("unchecked") // the endpoint has created the request
+  void receive(CoordinatorMessage message) {
+    if (!hasFailed) {
+      try {
+        dispatch(message);
+        endpoint.publish(handle);
+      } catch (Throwable failure) { // also an Error, which would end the node
+        LOG.error("{} has lost its state.", this, failure);
+        hasFailed = true;
+        environment.tell(new Reload("a coordinator has lost its state"), BACKOFF_MS);
+      }
+    }
+    if (hasFailed && message instanceof Request<?, ?> request) {
+      endpoint.reject((CompletableFuture<R>) request.reply(), ASK_AGAIN);
+    }
+  }
+
+  /** Deadlines that have passed come before a request, and after the result of a write. */
+  @SuppressWarnings("unchecked") // the messages return what this coordinator or its endpoint made
+  private void dispatch(CoordinatorMessage message) {
+    if (message instanceof Request<?, ?> request) {
+      tick();
+      decide((Q) request.request(), (CompletableFuture<R>) request.reply());
+      return;
+    }
+    if (message instanceof WriteCommitted committed) {
+      onCommitted((PendingDecision<R>) committed.write(), committed.firstOffset());
+    } else if (message instanceof WriteRejected rejected) {
+      onRejected((PendingDecision<R>) rejected.write(), rejected.error());
+    } else if (message instanceof TransactionEnded ended) {
+      state.transactionEnded(ended.producerId(), ended.committed(), ended.offset());
+      endpoint.publish(handle);
+      ended.applied().complete(null);
+    }
+    tick();
+  }
+
+  private void decide(Q request, CompletableFuture<R> from) {
+    if (parked.size() + waiting.size() >= MAX_PENDING) {
+      endpoint.reject(from, ASK_AGAIN);
+      return;
+    }
     parked.add(from);
     Decision<R> decision;
     try {
       decision = state.decide(request, from);
     } catch (Throwable failure) { // also an Error, which would end the node
-      LOG.error("{} failed to handle a {}.", handle, request.getClass().getSimpleName(), failure);
-      handle.reject(from, Errors.UNKNOWN_SERVER_ERROR);
+      LOG.error("{} failed to handle a {}.", this, request.getClass().getSimpleName(), failure);
+      endpoint.reject(from, Errors.UNKNOWN_SERVER_ERROR);
       restore();
       return;
     }
@@ -123,10 +170,10 @@ final class Coordinator<Q, R, V> {
   }
 
   /** Handles the deadlines that have passed. */
-  void tick() {
+  private void tick() {
     long nowMs = environment.steadyMs();
-    while (!waiting.isEmpty() && waiting.element().untilMs <= nowMs) {
-      Pending late = waiting.remove();
+    while (!waiting.isEmpty() && waiting.element().deadlineMs <= nowMs) {
+      PendingDecision<R> late = waiting.remove();
       if (!late.isReady) {
         overdue.add(late);
       }
@@ -141,7 +188,7 @@ final class Coordinator<Q, R, V> {
     try {
       decision = state.tick(nowMs - dueMs > PAUSE_MS ? nowMs - dueMs : 0);
     } catch (Throwable failure) {
-      LOG.error("{} could not handle its deadlines.", handle, failure);
+      LOG.error("{} could not handle its deadlines.", this, failure);
       noTickBeforeMs = nowMs + BACKOFF_MS;
       restore();
       return;
@@ -156,15 +203,16 @@ final class Coordinator<Q, R, V> {
       finish(decision, -1);
       return;
     }
-    Pending pending = new Pending(decision);
+    PendingDecision<R> pending =
+        new PendingDecision<>(decision, environment.steadyMs() + environment.writeTimeoutMs());
     waiting.add(pending);
     binding += decision.binds() ? 1 : 0;
     if (isWritten) {
-      writer.write(new Write(handle.id(), decision, chain, pending));
+      writer.accept(new Write(handle.id, pending, chain));
     }
   }
 
-  private void onCommitted(Pending pending, long firstOffset) {
+  private void onCommitted(PendingDecision<R> pending, long firstOffset) {
     pending.isReady = true;
     pending.firstOffset = firstOffset;
     release();
@@ -180,11 +228,11 @@ final class Coordinator<Q, R, V> {
     }
   }
 
-  private boolean mayFinish(Pending next) {
+  private boolean mayFinish(PendingDecision<R> next) {
     return next.isReady && (overdue.isEmpty() || next.isUndone || next.decision.isRead());
   }
 
-  private void finish(Pending pending) {
+  private void finish(PendingDecision<R> pending) {
     if (!pending.isUndone) {
       binding -= pending.decision.binds() ? 1 : 0;
       finish(pending.decision, pending.firstOffset);
@@ -193,18 +241,18 @@ final class Coordinator<Q, R, V> {
 
   private void finish(Decision<R> decision, long firstOffset) {
     decision.committed().accept(firstOffset);
-    handle.publish();
+    endpoint.publish(handle);
     for (Reply<R> reply : decision.replies()) {
-      handle.respond(reply.to(), reply.read() == null ? reply.response() : reply.read().get());
+      endpoint.respond(reply.to(), reply.read() == null ? reply.response() : reply.read().get());
     }
   }
 
-  private void onRejected(Pending rejected, Errors error) {
+  private void onRejected(PendingDecision<R> rejected, Errors error) {
     if (rejected.isUndone) {
       return;
     }
     if (rejected.decision.binds()) {
-      List<Pending> all = new ArrayList<>(overdue);
+      List<PendingDecision<R>> all = new ArrayList<>(overdue);
       all.addAll(waiting);
       for (int i = all.size() - 1; all.get(i) != rejected; i--) {
         if (!all.get(i).decision.isRead()) {
@@ -220,7 +268,7 @@ final class Coordinator<Q, R, V> {
     release();
   }
 
-  private void undo(Pending pending, Errors error) {
+  private void undo(PendingDecision<R> pending, Errors error) {
     if (pending.isUndone) {
       return;
     }
@@ -232,13 +280,18 @@ final class Coordinator<Q, R, V> {
   }
 
   private void rejectReplies(Decision<R> decision, Errors error) {
-    decision.replies().forEach(reply -> handle.reject(reply.to(), error));
+    decision.replies().forEach(reply -> endpoint.reject(reply.to(), error));
   }
 
   private void restore() {
     state.restore();
-    handle.publish();
-    parked.forEach(reply -> handle.reject(reply, ASK_AGAIN));
+    endpoint.publish(handle);
+    parked.forEach(reply -> endpoint.reject(reply, ASK_AGAIN));
     parked.clear();
+  }
+
+  @Override
+  public String toString() {
+    return "The coordinator of " + handle.id + " in " + endpoint;
   }
 }

@@ -1,55 +1,45 @@
 package milena.broker.coordinator;
 
 import java.nio.ByteBuffer;
-import java.util.Map;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import milena.broker.partition.PartitionReplica.AppendListener;
 import milena.record.AppendOrigin;
 
 /**
- * Provides the threads, clocks and log of a {@link ServedPartition}. A node has actors behind it
- * ({@link HostedPartition}), and the simulation has its queue of events. Any thread may call it. No
- * method blocks, or runs its callback before it returns.
+ * Provides the mailbox, clocks and log of a {@link ServedPartition}. A node has actors behind it
+ * ({@link HostedPartition}), and the simulation has its queue of events. No method blocks.
  */
 interface CoordinatorEnvironment {
-  /** Monotonic time, for deadlines. */
+  /** Monotonic time, for deadlines. Any thread may call it. */
   long steadyMs();
 
-  /** Milliseconds since 1970, for stored timestamps. */
+  /** Milliseconds since 1970, for stored timestamps. Any thread may call it. */
   long wallMs();
 
-  /** How long a response waits for its write. */
+  /** How long a response waits for its write. Any thread may call it. */
   long writeTimeoutMs();
 
-  /** Runs a turn on the actor that all coordinators without members share. */
-  void execute(Runnable turn);
+  /** Sends the partition a message. Any thread may call it. */
+  void tell(PartitionMessage message);
 
-  /** Starts an actor for the turns of one group. */
-  Actor startActor();
+  /** Sends the partition a message later. Any thread may call it. */
+  void tell(PartitionMessage message, long delayMs);
 
-  /** An actor that runs turns. */
-  interface Actor extends Executor {
-    /** No turn is waiting, and none follows. */
+  /** Whether a request may wait for a plugin, so that even an empty group needs an actor for it. */
+  boolean mayBlock();
+
+  /** Starts a {@link GroupCoordinator}. */
+  Group startGroup(Coordinator<?, ?, ?> coordinator);
+
+  /** The actor of a group. */
+  interface Group {
+    void tell(CoordinatorMessage message);
+
     void stop();
   }
-
-  /**
-   * Runs a short task later, on any thread.
-   *
-   * @return cancels the task
-   */
-  Runnable schedule(long delayMs, Runnable task);
 
   /** Appends a batch with acks=all, if the replica leads in this epoch. */
   void append(ByteBuffer batch, AppendOrigin origin, int leaderEpoch, AppendListener listener);
 
-  /** Reads the partition up to this offset. If that fails, it closes the partition. */
-  <Q, R, V> void load(
-      long endOffset,
-      Coordinators.Loading<Q, R, V> into,
-      Consumer<Map<String, CoordinatorState<Q, R, V>>> loaded);
-
-  /** The partition is closed. If this node still leads it, it must be reloaded. */
-  void closed();
+  /** Reads the partition up to this offset, and then sends it {@code Loaded} or {@code CLOSE}. */
+  void load(long endOffset, Coordinators.Loading<?, ?, ?> into);
 }

@@ -43,7 +43,7 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
    * @param time deadlines use its monotonic clock, so that changing the system clock expires no
    *     member
    * @param dispatcher runs the coordinators
-   * @param mayWait whether a turn may wait for a plugin, so that no other may queue behind it
+   * @param mayWait whether a request may wait for a plugin, so that no other may queue behind it
    */
   public record Setup<Q, R, V>(
       int nodeId,
@@ -56,7 +56,7 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
       DispatcherSelector dispatcher,
       boolean mayWait) {}
 
-  private record Hosted(TopicIdPartition id, ActorRef<HostedPartition.Command> partition) {}
+  private record Hosted(TopicIdPartition id, ActorRef<PartitionMessage> partition) {}
 
   private final Setup<Q, R, V> setup;
   private final Map<Integer, Hosted> hosted = new HashMap<>();
@@ -101,7 +101,7 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
     if (!gone.isEmpty()) {
       hosted
           .values()
-          .forEach(each -> each.partition().tell(new HostedPartition.TopicsDeleted(gone)));
+          .forEach(each -> each.partition().tell(new PartitionMessage.TopicsDeleted(gone)));
     }
     follow();
     return this;
@@ -148,7 +148,11 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
 
   private void host(TopicIdPartition id, int leaderEpoch) {
     Hosted fresh =
-        new Hosted(id, getContext().spawnAnonymous(HostedPartition.create(id, leaderEpoch, setup)));
+        new Hosted(
+            id,
+            getContext()
+                .spawnAnonymous(
+                    HostedPartition.create(id, leaderEpoch, setup), setup.dispatcher()));
     hosted.put(id.partition(), fresh);
     getContext().watchWith(fresh.partition(), new Stopped(fresh));
   }
@@ -156,7 +160,7 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
   private Behavior<Command> onReplicaStarted(ReplicaStarted started) {
     Hosted each = hosted.get(started.id().partition());
     if (each != null && each.id().equals(started.id())) {
-      each.partition().tell(HostedPartition.Signal.REPLICA_STARTED);
+      each.partition().tell(PartitionMessage.Signal.REPLICA_STARTED);
     }
     return this;
   }

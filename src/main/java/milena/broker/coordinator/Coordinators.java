@@ -28,7 +28,7 @@ import org.apache.kafka.common.utils.Utils;
  * @param <V> the immutable view for other threads
  */
 public abstract class Coordinators<Q, R, V> {
-  private final Map<Integer, ServedPartition<Q, R, V>> partitions = new ConcurrentHashMap<>();
+  private final Map<Integer, PartitionEndpoint<Q, R, V>> partitions = new ConcurrentHashMap<>();
   private final List<Consumer<V>> listeners = new CopyOnWriteArrayList<>();
   private volatile int partitionCount;
 
@@ -54,28 +54,29 @@ public abstract class Coordinators<Q, R, V> {
    */
   public CompletionStage<R> ask(String id, Q request) {
     int count = partitionCount;
-    ServedPartition<Q, R, V> served = count == 0 ? null : partitions.get(partitionFor(id, count));
-    return served == null
+    PartitionEndpoint<Q, R, V> endpoint =
+        count == 0 ? null : partitions.get(partitionFor(id, count));
+    return endpoint == null
         ? CompletableFuture.completedFuture(rejected(Errors.NOT_COORDINATOR))
-        : served.ask(id, request);
+        : endpoint.ask(id, request);
   }
 
   /** All that exist on this node. */
   public List<V> list() {
     List<V> views = new ArrayList<>();
-    partitions.values().forEach(served -> views.addAll(served.views()));
+    partitions.values().forEach(endpoint -> views.addAll(endpoint.views()));
     return views;
   }
 
   /** All that exist in one partition; null if this node doesn't serve it, or not yet. */
   public Collection<V> list(int partition) {
-    ServedPartition<Q, R, V> served = partitions.get(partition);
-    return served == null || !served.isServing() ? null : served.views();
+    PartitionEndpoint<Q, R, V> endpoint = partitions.get(partition);
+    return endpoint == null || !endpoint.isServing() ? null : endpoint.views();
   }
 
   /** Whether this node is still loading a partition. */
   public boolean isLoading() {
-    return partitions.values().stream().anyMatch(served -> !served.isServing());
+    return partitions.values().stream().anyMatch(endpoint -> !endpoint.isServing());
   }
 
   /**
@@ -95,10 +96,10 @@ public abstract class Coordinators<Q, R, V> {
    */
   public CompletionStage<Errors> writeMarker(
       int partition, ControlRecord marker, ProducerIdAndEpoch producer, int transactionVersion) {
-    ServedPartition<Q, R, V> served = partitions.get(partition);
-    return served == null
+    PartitionEndpoint<Q, R, V> endpoint = partitions.get(partition);
+    return endpoint == null
         ? CompletableFuture.completedFuture(Errors.NOT_LEADER_OR_FOLLOWER)
-        : served.writeMarker(marker, producer, transactionVersion);
+        : endpoint.writeMarker(marker, producer, transactionVersion);
   }
 
   // How the kind is stored ------------------------------------------------------------------
@@ -153,17 +154,17 @@ public abstract class Coordinators<Q, R, V> {
     partitionCount = count;
   }
 
-  void serve(int partition, ServedPartition<Q, R, V> served) {
-    ServedPartition<Q, R, V> before = partitions.put(partition, served);
+  void serve(int partition, PartitionEndpoint<Q, R, V> endpoint) {
+    PartitionEndpoint<Q, R, V> before = partitions.put(partition, endpoint);
     if (before != null) {
       before.close(); // its actor is still stopping
     }
   }
 
   /** Closes a partition. Waiting clients are told to look for the new coordinator. */
-  void resign(int partition, ServedPartition<Q, R, V> served) {
-    partitions.remove(partition, served);
-    served.close();
+  void resign(int partition, PartitionEndpoint<Q, R, V> endpoint) {
+    partitions.remove(partition, endpoint);
+    endpoint.close();
   }
 
   void changed(V view) {

@@ -1,6 +1,5 @@
 package milena.broker.coordinator;
 
-import akka.actor.Cancellable;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -10,13 +9,13 @@ import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
+import milena.broker.coordinator.PartitionMessage.Loaded;
+import milena.broker.coordinator.PartitionMessage.Published;
+import milena.broker.coordinator.PartitionMessage.Signal;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionReplica.Append;
 import milena.broker.partition.PartitionReplica.AppendListener;
@@ -28,53 +27,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hosts a {@link ServedPartition}: this actor connects the partition to its replica, and is the
- * parent of the actors that run the coordinators. {@link CoordinatorHost} stops it when another
- * node leads. It stops by itself when the partition closes; the host then starts another.
+ * The actor of a {@link ServedPartition}: it connects the partition to its replica, and is the
+ * parent of its {@link GroupCoordinator}s. {@link CoordinatorHost} stops it when another node
+ * leads. It stops by itself when the partition closes; the host then starts another.
  */
-final class HostedPartition<Q, R, V> extends AbstractBehavior<HostedPartition.Command> {
+final class HostedPartition<Q, R, V> extends AbstractBehavior<PartitionMessage> {
   private static final Logger LOG = LoggerFactory.getLogger(HostedPartition.class);
   private static final long LOAD_RETRY_MS = 200;
   private static final short ACKS_ALL = -1;
 
-  sealed interface Command {}
-
-  enum Signal implements Command {
-    REPLICA_STARTED,
-    CLOSED
-  }
-
-  /** Topics were deleted. */
-  record TopicsDeleted(Set<String> names) implements Command {}
-
-  private record Start(GroupActor actor) implements Command {}
-
-  private record Stop(GroupActor actor) implements Command {}
-
-  /** A coordinator's turn, as a message to the actor that runs it. */
-  private record Turn(Runnable work) {}
-
   private final TopicIdPartition id;
   private final CoordinatorHost.Setup<Q, R, V> setup;
   private final ActorSystem<?> system;
-  private final ActorRef<Command> self;
-
-  /** Runs the turns of coordinators that have no actor of their own. */
-  private final Executor shared;
-
+  private final ActorRef<PartitionMessage> self;
   private final ServedPartition<Q, R, V> served;
   private final ReplicaWatcher watcher = new ReplicaWatcher();
 
   /** Null until the replica has started. */
-  private volatile PartitionHandle replica;
+  private PartitionHandle replica;
 
-  static <Q, R, V> Behavior<Command> create(
+  static <Q, R, V> Behavior<PartitionMessage> create(
       TopicIdPartition id, int leaderEpoch, CoordinatorHost.Setup<Q, R, V> setup) {
-    return Behaviors.setup(context -> new HostedPartition<>(context, id, leaderEpoch, setup));
+    return Behaviors.withTimers(
+        timers ->
+            Behaviors.setup(
+                context -> new HostedPartition<>(context, timers, id, leaderEpoch, setup)));
   }
 
   private HostedPartition(
-      ActorContext<Command> context,
+      ActorContext<PartitionMessage> context,
+      TimerScheduler<PartitionMessage> timers,
       TopicIdPartition id,
       int leaderEpoch,
       CoordinatorHost.Setup<Q, R, V> setup) {
@@ -83,61 +65,33 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<HostedPartition.Co
     this.setup = setup;
     this.system = context.getSystem();
     this.self = context.getSelf();
-    this.shared =
-        setup.mayWait() ? system.dispatchers().lookup(setup.dispatcher()) : turnsOf(spawnTurns());
     this.served =
         new ServedPartition<>(
             id.partition(),
             leaderEpoch,
             setup.coordinators(),
             new ActorShell(),
+            DeadlineTimer.Timer.of(timers, Signal.TIMEOUT),
             () -> setup.images().current().topicIds().keySet());
-    setup.coordinators().serve(id.partition(), served);
+    setup.coordinators().serve(id.partition(), served.endpoint());
     onReplicaStarted();
   }
 
   @Override
-  public Receive<Command> createReceive() {
+  public Receive<PartitionMessage> createReceive() {
     return newReceiveBuilder()
-        .onMessage(Start.class, this::onStart)
-        .onMessage(Stop.class, this::onStop)
-        .onMessage(TopicsDeleted.class, this::onTopicsDeleted)
-        .onMessageEquals(Signal.REPLICA_STARTED, this::onReplicaStarted)
-        .onMessageEquals(Signal.CLOSED, Behaviors::stopped)
+        .onAnyMessage(
+            message -> message == Signal.REPLICA_STARTED ? onReplicaStarted() : serve(message))
         .onSignal(PostStop.class, this::onPostStop)
         .build();
   }
 
-  private ActorRef<Turn> spawnTurns() {
-    Behavior<Turn> turns =
-        Behaviors.receiveMessage(
-            turn -> {
-              turn.work().run();
-              return Behaviors.same();
-            });
-    return getContext().spawnAnonymous(turns, setup.dispatcher());
+  private Behavior<PartitionMessage> serve(PartitionMessage message) {
+    served.receive(message);
+    return served.endpoint().isClosed() ? Behaviors.stopped() : this;
   }
 
-  private static Executor turnsOf(ActorRef<Turn> actor) {
-    return turn -> actor.tell(new Turn(turn));
-  }
-
-  private Behavior<Command> onStart(Start start) {
-    start.actor().ref = spawnTurns();
-    return this;
-  }
-
-  private Behavior<Command> onStop(Stop stop) {
-    getContext().stop(stop.actor().ref);
-    return this;
-  }
-
-  private Behavior<Command> onTopicsDeleted(TopicsDeleted deleted) {
-    served.topicsDeleted(deleted.names());
-    return this;
-  }
-
-  private Behavior<Command> onReplicaStarted() {
+  private Behavior<PartitionMessage> onReplicaStarted() {
     PartitionHandle found = setup.replicas().find(id);
     if (found == replica) {
       return this;
@@ -150,8 +104,8 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<HostedPartition.Co
     return this;
   }
 
-  private Behavior<Command> onPostStop(PostStop stop) {
-    setup.coordinators().resign(id.partition(), served);
+  private Behavior<PartitionMessage> onPostStop(PostStop stop) {
+    setup.coordinators().resign(id.partition(), served.endpoint());
     if (replica != null) {
       replica.unwatch(watcher);
     }
@@ -167,11 +121,12 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<HostedPartition.Co
 
     @Override
     public synchronized void published(PartitionView view) {
-      served.published(
-          view.leading(),
-          view.leaderEpoch(),
-          view.highWatermark(),
-          view.leading() ? view.log().logEndOffset() : -1);
+      self.tell(
+          new Published(
+              view.leading(),
+              view.leaderEpoch(),
+              view.highWatermark(),
+              view.leading() ? view.log().logEndOffset() : -1));
     }
 
     @Override
@@ -181,33 +136,7 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<HostedPartition.Co
 
     @Override
     public void stopped() {
-      served.close();
-    }
-  }
-
-  /** The actor of a group with members. The shared one stands in until it has started. */
-  private static final class GroupActor implements CoordinatorEnvironment.Actor {
-    private final ActorRef<Command> parent;
-    private final Executor shared;
-    private volatile ActorRef<Turn> ref;
-
-    GroupActor(ActorRef<Command> parent, Executor shared) {
-      this.parent = parent;
-      this.shared = shared;
-    }
-
-    @Override
-    public void execute(Runnable turn) {
-      if (ref == null) {
-        shared.execute(turn);
-      } else {
-        ref.tell(new Turn(turn));
-      }
-    }
-
-    @Override
-    public void stop() {
-      parent.tell(new Stop(this));
+      self.tell(Signal.CLOSE);
     }
   }
 
@@ -228,24 +157,39 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<HostedPartition.Co
     }
 
     @Override
-    public void execute(Runnable turn) {
-      shared.execute(turn);
+    public void tell(PartitionMessage message) {
+      self.tell(message);
     }
 
     @Override
-    public Actor startActor() {
-      GroupActor actor = new GroupActor(self, shared);
-      self.tell(new Start(actor));
-      return actor;
+    public void tell(PartitionMessage message, long delayMs) {
+      system
+          .scheduler()
+          .scheduleOnce(
+              Duration.ofMillis(delayMs), () -> self.tell(message), system.executionContext());
     }
 
     @Override
-    public Runnable schedule(long delayMs, Runnable task) {
-      Cancellable timer =
-          system
-              .scheduler()
-              .scheduleOnce(Duration.ofMillis(delayMs), task, system.executionContext());
-      return timer::cancel;
+    public boolean mayBlock() {
+      return setup.mayWait();
+    }
+
+    @Override
+    public Group startGroup(Coordinator<?, ?, ?> coordinator) {
+      ActorRef<CoordinatorMessage> actor =
+          getContext()
+              .spawnAnonymous(GroupCoordinator.create(coordinator, this), setup.dispatcher());
+      return new Group() {
+        @Override
+        public void tell(CoordinatorMessage message) {
+          actor.tell(message);
+        }
+
+        @Override
+        public void stop() {
+          getContext().stop(actor);
+        }
+      };
     }
 
     @Override
@@ -258,28 +202,21 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<HostedPartition.Co
     }
 
     @Override
-    public <A, B, C> void load(
-        long endOffset,
-        Coordinators.Loading<A, B, C> into,
-        Consumer<Map<String, CoordinatorState<A, B, C>>> loaded) {
+    public void load(long endOffset, Coordinators.Loading<?, ?, ?> into) {
+      PartitionHandle from = replica;
       Runnable read =
           () -> {
             try {
-              LogView log = replica.view().log();
+              LogView log = from.view().log();
               int readBytes = (int) Math.max(1, Math.min(setup.readBytes(), log.sizeInBytes()));
               PartitionLoader.load(log, endOffset, readBytes, into);
-              loaded.accept(into.loaded());
+              tell(new Loaded<>(into.loaded()));
             } catch (IOException | RuntimeException e) {
-              LOG.warn("Could not read {}; retrying.", served, e);
-              schedule(LOAD_RETRY_MS, served::close);
+              LOG.warn("Could not read {}; retrying.", served.endpoint(), e);
+              tell(Signal.CLOSE, LOAD_RETRY_MS);
             }
           };
       system.dispatchers().lookup(DispatcherSelector.blocking()).execute(read);
-    }
-
-    @Override
-    public void closed() {
-      self.tell(Signal.CLOSED);
     }
   }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import milena.broker.coordinator.Decision.StoredRecord;
 import milena.broker.coordinator.Decision.Transaction;
@@ -14,13 +15,14 @@ import milena.broker.partition.PartitionReplica.AppendResult;
 import milena.common.ProducerIdAndEpoch;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
+import milena.record.ControlRecord;
 import milena.record.RecordBatch;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Appends to one partition of an internal topic, in the order of the calls, for as long as the
- * replica leads without a break. Thread-safe.
+ * replica leads without a break. The partition's actor owns it.
  *
  * <p>The next batch is sent when the log has accepted or rejected the last one, so that nothing is
  * appended that depends on a rejected write. Meanwhile the decisions of many coordinators
@@ -35,28 +37,20 @@ final class PartitionWriter {
   static final int MAX_OVERDUE_RECORDS = 10_000;
 
   private final CoordinatorEnvironment environment;
-  private final OpenTransactions transactions;
   private final Consumer<String> onLost;
   private final Deque<Entry> waiting = new ArrayDeque<>();
   private final Queue<Batch> uncommitted = new ArrayDeque<>();
+  private final Queue<Result> results = new ArrayDeque<>();
 
-  /** Whether a batch is on its way to the log. */
-  private boolean isAppending;
+  /** The batch that is on its way to the log; null if there is none. */
+  private Batch appending;
 
   /** How many of the next entries get a batch each, because together they were too large. */
   private int singles;
 
   private int leaderEpoch;
   private long endOffset;
-  private boolean isClosed;
-
-  /** Hears what became of a write, under the writer's lock, unless the writer is closed first. */
-  interface Outcome {
-    void committed(long firstOffset);
-
-    /** Nothing of it is stored. */
-    void rejected(Errors error);
-  }
+  private volatile boolean awaitsCommits;
 
   /**
    * Writes of one coordinator that may build on each other. Once a binding one is rejected, the
@@ -66,77 +60,119 @@ final class PartitionWriter {
     private boolean isBroken;
   }
 
-  sealed interface Entry {
-    Outcome outcome();
-  }
+  sealed interface Entry {}
 
   /** A decision of the coordinator with this id. */
-  record Write(String id, Decision<?> decision, Chain chain, Outcome outcome) implements Entry {}
+  record Write(String id, PendingDecision<?> pending, Chain chain) implements Entry {
+    Decision<?> decision() {
+      return pending.decision;
+    }
+  }
 
   /** The end of a transaction. */
-  record Marker(ByteBuffer batch, int transactionVersion, Outcome outcome) implements Entry {}
+  record Marker(
+      ControlRecord record,
+      ProducerIdAndEpoch producer,
+      int transactionVersion,
+      long deadlineMs,
+      CompletableFuture<Errors> done)
+      implements Entry {}
 
   /**
-   * @param endOffset where the log ends
+   * @param error NONE if the entry is committed; otherwise nothing of it is stored
+   */
+  record Result(Entry entry, Errors error, long firstOffset) {}
+
+  /**
    * @param onLost told why only reading the partition again can tell what is stored
    */
-  PartitionWriter(
-      CoordinatorEnvironment environment,
-      OpenTransactions transactions,
-      int leaderEpoch,
-      long endOffset,
-      Consumer<String> onLost) {
+  PartitionWriter(CoordinatorEnvironment environment, Consumer<String> onLost) {
     this.environment = environment;
-    this.transactions = transactions;
-    this.leaderEpoch = leaderEpoch;
-    this.endOffset = endOffset;
     this.onLost = onLost;
   }
 
+  /** Called before the first write. */
+  void startAt(long logEndOffset) {
+    endOffset = logEndOffset;
+  }
+
   void write(Entry entry) {
-    synchronized (this) {
-      if (isClosed) {
-        return;
-      }
-      waiting.add(entry);
-      if (isAppending) {
-        return;
-      }
-      isAppending = true;
+    waiting.add(entry);
+    if (appending == null) {
+      appendNext();
     }
-    appendNext();
   }
 
   /** The replica still leads, and has published this. */
-  synchronized void advance(int nowEpoch, long highWatermark) {
+  void advance(int nowEpoch, long highWatermark) {
     leaderEpoch = nowEpoch;
     while (!uncommitted.isEmpty() && uncommitted.element().endOffset() <= highWatermark) {
       uncommitted.remove().commit();
     }
+    updateAwaitsCommits();
   }
 
-  synchronized boolean awaitsCommits() {
-    return !uncommitted.isEmpty();
+  void onWritten(long baseOffset) {
+    if (baseOffset != endOffset) {
+      onLost.accept("another writer has appended to it");
+      return;
+    }
+    appending.baseOffset = baseOffset;
+    endOffset = appending.endOffset();
+    uncommitted.add(appending);
+    appendNext();
   }
 
-  /** Drops the writes that wait: they must not get into the log after those of the next writer. */
-  synchronized void close() {
-    isClosed = true;
-    waiting.clear();
-    uncommitted.clear();
-  }
-
-  private void appendNext() {
-    for (List<Entry> entries = gather(); !entries.isEmpty(); entries = gather()) {
-      Batch batch = new Batch(entries);
-      if (!batch.isRejectedAsExcess()) {
-        batch.append();
-        return;
-      }
+  void onFailed(Errors error) {
+    if (appending.retriesOrRejects(error)) {
+      appendNext();
+    } else {
+      onLost.accept("a write failed with " + error);
     }
   }
 
-  private synchronized List<Entry> gather() {
+  /** Results are queued, so that a coordinator gets none while it decides. */
+  boolean hasResult() {
+    return !results.isEmpty();
+  }
+
+  Result takeResult() {
+    return results.remove();
+  }
+
+  /** Any thread may call it. It is true before the replica gets a batch, which then hurries. */
+  boolean awaitsCommits() {
+    return awaitsCommits;
+  }
+
+  private void updateAwaitsCommits() {
+    awaitsCommits = appending != null || !uncommitted.isEmpty();
+  }
+
+  private void appendNext() {
+    appending = null;
+    while (appending == null && !waiting.isEmpty()) {
+      Batch batch = new Batch(gather());
+      if (isOverloaded()) {
+        batch.rejectForLackOfReplicas();
+      } else if (!batch.entries.isEmpty()) {
+        appending = batch;
+      }
+    }
+    updateAwaitsCommits();
+    if (appending != null) {
+      appending.append();
+    }
+  }
+
+  private boolean isOverloaded() {
+    Batch oldest = uncommitted.peek();
+    return oldest != null
+        && endOffset - oldest.baseOffset >= MAX_OVERDUE_RECORDS
+        && environment.steadyMs() - oldest.sentMs >= environment.writeTimeoutMs();
+  }
+
+  private List<Entry> gather() {
     List<Entry> entries = new ArrayList<>();
     int bytes = 0;
     while (!waiting.isEmpty() && bytes < BATCH_BYTES && mayJoin(entries)) {
@@ -147,7 +183,6 @@ final class PartitionWriter {
       }
     }
     singles = Math.max(0, singles - 1);
-    isAppending = !entries.isEmpty();
     return entries;
   }
 
@@ -165,7 +200,25 @@ final class PartitionWriter {
     return entry instanceof Write write ? write.decision().records() : List.of();
   }
 
-  private final class Batch implements AppendListener {
+  /** Runs in the replica. The high watermark decides about a batch that is in the log. */
+  private final class Listener implements AppendListener {
+    private boolean isWritten;
+
+    @Override
+    public void written(long baseOffset) {
+      isWritten = true;
+      environment.tell(new PartitionMessage.Written(baseOffset));
+    }
+
+    @Override
+    public void completed(AppendResult result) {
+      if (!isWritten) {
+        environment.tell(new PartitionMessage.AppendFailed(result.error()));
+      }
+    }
+  }
+
+  private final class Batch {
     private final List<Entry> entries;
     private final long sentMs = environment.steadyMs();
     private int epoch;
@@ -180,25 +233,15 @@ final class PartitionWriter {
       return baseOffset + recordCount;
     }
 
-    boolean isRejectedAsExcess() {
-      synchronized (PartitionWriter.this) {
-        Batch oldest = uncommitted.peek();
-        boolean isExcess =
-            oldest != null
-                && endOffset - oldest.baseOffset >= MAX_OVERDUE_RECORDS
-                && sentMs - oldest.sentMs >= environment.writeTimeoutMs();
-        if (isExcess) {
-          rejectForLackOfReplicas();
-        }
-        return isExcess;
-      }
-    }
-
     void append() {
       ByteBuffer bytes;
       AppendOrigin origin;
       if (entries.get(0) instanceof Marker marker) {
-        bytes = marker.batch();
+        ProducerIdAndEpoch producer = marker.producer();
+        bytes =
+            marker
+                .record()
+                .toBatch(producer.producerId(), producer.producerEpoch(), environment.wallMs());
         origin = new AppendOrigin.Marker(marker.transactionVersion());
       } else {
         Transaction transaction = ((Write) entries.get(0)).decision().transaction();
@@ -206,12 +249,8 @@ final class PartitionWriter {
         origin = new AppendOrigin.Coordinator(transaction == null ? null : transaction.guard());
       }
       recordCount = RecordBatch.at(bytes, bytes.position()).recordCount();
-      synchronized (PartitionWriter.this) {
-        if (!isClosed) {
-          epoch = leaderEpoch;
-          environment.append(bytes, origin, epoch, this);
-        }
-      }
+      epoch = leaderEpoch;
+      environment.append(bytes, origin, epoch, new Listener());
     }
 
     private ByteBuffer build(Transaction transaction) {
@@ -231,76 +270,37 @@ final class PartitionWriter {
       return batch.build();
     }
 
-    @Override
-    public void written(long at) {
-      baseOffset = at;
-      if (follows()) {
-        appendNext();
-      } else {
-        onLost.accept("another writer has appended to it");
-      }
-    }
-
-    private boolean follows() {
-      synchronized (PartitionWriter.this) {
-        if (isClosed || baseOffset != endOffset) {
-          return false;
-        }
-        endOffset = endOffset();
-        return uncommitted.add(this);
-      }
-    }
-
-    @Override
-    public void completed(AppendResult result) {
-      if (baseOffset >= 0) {
-        return; // the high watermark decides
-      }
-      if (retriesOrRejects(result.error())) {
-        appendNext();
-      } else {
-        onLost.accept("a write failed with " + result.error());
-      }
-    }
-
     /** False if the error leaves open whether the batch is in the log. */
-    private boolean retriesOrRejects(Errors error) {
-      synchronized (PartitionWriter.this) {
-        if (isClosed) {
+    boolean retriesOrRejects(Errors error) {
+      switch (error) {
+        case FENCED_LEADER_EPOCH -> {
+          putBack();
+          return leaderEpoch > epoch;
+        }
+        case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE -> {
+          if (entries.size() > 1) {
+            singles = entries.size();
+            putBack();
+          } else {
+            reject(error);
+          }
+        }
+        case NOT_ENOUGH_REPLICAS -> rejectForLackOfReplicas();
+        case KAFKA_STORAGE_ERROR,
+            NOT_LEADER_OR_FOLLOWER,
+            UNKNOWN_LEADER_EPOCH,
+            UNKNOWN_TOPIC_OR_PARTITION,
+            UNKNOWN_SERVER_ERROR -> {
           return false;
         }
-        switch (error) {
-          case FENCED_LEADER_EPOCH -> {
-            putBack();
-            return leaderEpoch > epoch;
-          }
-          case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE -> {
-            if (entries.size() > 1) {
-              singles = entries.size();
-              putBack();
-            } else {
-              reject(error);
-            }
-          }
-          case NOT_ENOUGH_REPLICAS -> rejectForLackOfReplicas();
-          case KAFKA_STORAGE_ERROR,
-              NOT_LEADER_OR_FOLLOWER,
-              UNKNOWN_LEADER_EPOCH,
-              UNKNOWN_TOPIC_OR_PARTITION,
-              UNKNOWN_SERVER_ERROR -> {
-            return false;
-          }
-          default -> reject(error);
-        }
-        return true;
+        default -> reject(error);
       }
+      return true;
     }
 
-    private void rejectForLackOfReplicas() {
-      reject(
-          entries.get(0) instanceof Marker
-              ? Errors.NOT_ENOUGH_REPLICAS
-              : Errors.COORDINATOR_NOT_AVAILABLE);
+    void rejectForLackOfReplicas() {
+      boolean isMarker = entries.stream().anyMatch(Marker.class::isInstance);
+      reject(isMarker ? Errors.NOT_ENOUGH_REPLICAS : Errors.COORDINATOR_NOT_AVAILABLE);
     }
 
     private void putBack() {
@@ -314,17 +314,14 @@ final class PartitionWriter {
         if (entry instanceof Write write && write.decision().binds()) {
           write.chain().isBroken = true;
         }
-        entry.outcome().rejected(error);
+        results.add(new Result(entry, error, -1));
       }
     }
 
     void commit() {
       long offset = baseOffset;
       for (Entry entry : entries) {
-        if (entry instanceof Write write && !isPlain(write)) {
-          transactions.join(write.decision().transaction().producer().producerId(), write.id());
-        }
-        entry.outcome().committed(offset);
+        results.add(new Result(entry, Errors.NONE, offset));
         offset += recordsOf(entry).size();
       }
     }

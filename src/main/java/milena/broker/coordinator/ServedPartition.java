@@ -1,17 +1,30 @@
 package milena.broker.coordinator;
 
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import milena.common.ProducerIdAndEpoch;
-import milena.record.ControlRecord;
+import milena.broker.coordinator.CoordinatorMessage.TransactionEnded;
+import milena.broker.coordinator.CoordinatorMessage.WriteCommitted;
+import milena.broker.coordinator.CoordinatorMessage.WriteRejected;
+import milena.broker.coordinator.Decision.Transaction;
+import milena.broker.coordinator.PartitionMessage.Append;
+import milena.broker.coordinator.PartitionMessage.AppendFailed;
+import milena.broker.coordinator.PartitionMessage.GroupIdle;
+import milena.broker.coordinator.PartitionMessage.Loaded;
+import milena.broker.coordinator.PartitionMessage.Published;
+import milena.broker.coordinator.PartitionMessage.Reload;
+import milena.broker.coordinator.PartitionMessage.Retry;
+import milena.broker.coordinator.PartitionMessage.Route;
+import milena.broker.coordinator.PartitionMessage.Signal;
+import milena.broker.coordinator.PartitionMessage.TopicsDeleted;
+import milena.broker.coordinator.PartitionMessage.Written;
+import milena.broker.coordinator.PartitionWriter.Marker;
+import milena.broker.coordinator.PartitionWriter.Write;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,8 +32,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Holds the coordinators of one partition of an internal topic, for as long as this node leads it
  * without interruption. A new leader epoch of the same leader is not an interruption, since the log
- * stays as it is. This is a plain object: its threads, time and log come from a {@link
- * CoordinatorEnvironment}. Thread-safe.
+ * stays as it is. This is the state of a {@link HostedPartition}, as a plain object that a
+ * simulation can run.
  *
  * <pre>
  *   waiting for the replica --> loading --> serving --> closed
@@ -30,15 +43,17 @@ import org.slf4j.LoggerFactory;
 final class ServedPartition<Q, R, V> {
   private static final Logger LOG = LoggerFactory.getLogger(ServedPartition.class);
 
-  /** The pause before a rejected request of this node is repeated, and before a reload. */
+  /** The backoff before a rejected request of this node is repeated. */
   private static final long RETRY_MS = 1_000;
 
-  private final String name;
   private final Coordinators<Q, R, V> kind;
   private final CoordinatorEnvironment environment;
   private final Supplier<Set<String>> topicNames;
-  private final Map<String, CoordinatorHandle<Q, R, V>> handles = new ConcurrentHashMap<>();
-  private final OpenTransactions transactions;
+  private final DeadlineTimer timer;
+  private final PartitionEndpoint<Q, R, V> endpoint;
+  private final PartitionWriter writer;
+  private final PartitionRouter<Q, R, V> router;
+  private final OpenTransactions transactions = new OpenTransactions();
 
   /** Topics that were deleted while the partition was being loaded. */
   private final Set<String> deletedMeanwhile = new HashSet<>();
@@ -52,12 +67,10 @@ final class ServedPartition<Q, R, V> {
   private long loadTo = -1;
 
   private boolean isLoading;
-  private volatile PartitionWriter writer;
-  private volatile boolean isServing;
-  private volatile boolean isClosed;
 
   /**
    * @param leaderEpoch in which the metadata has made this node the leader
+   * @param timer sends {@link Signal#TIMEOUT}
    * @param topicNames all topics that exist now
    */
   ServedPartition(
@@ -65,225 +78,190 @@ final class ServedPartition<Q, R, V> {
       int leaderEpoch,
       Coordinators<Q, R, V> kind,
       CoordinatorEnvironment environment,
+      DeadlineTimer.Timer timer,
       Supplier<Set<String>> topicNames) {
-    this.name = kind.topic() + "-" + partition;
     this.firstEpoch = leaderEpoch;
     this.kind = kind;
     this.environment = environment;
+    this.timer = new DeadlineTimer(timer);
     this.topicNames = topicNames;
-    this.transactions = new OpenTransactions(environment, handles::get);
+    this.endpoint = new PartitionEndpoint<>(partition, kind, environment);
+    this.writer = new PartitionWriter(environment, this::reload);
+    this.router = new PartitionRouter<>(endpoint, environment, writer);
   }
 
-  // The replica -----------------------------------------------------------------------------
-
-  /** Must be called with every view that the replica publishes, in order. */
-  void published(boolean leads, int epoch, long highWatermark, long logEndOffset) {
-    if (!follow(leads, epoch, highWatermark, logEndOffset)) {
-      close();
-    }
+  PartitionEndpoint<Q, R, V> endpoint() {
+    return endpoint;
   }
 
-  /** False after a break. */
-  private synchronized boolean follow(
-      boolean leads, int epoch, long highWatermark, long logEndOffset) {
-    if (loadTo < 0) {
-      if (!leads || epoch < firstEpoch) {
-        return true;
-      }
-      firstEpoch = epoch;
-      loadTo = logEndOffset;
-    } else if (!leads || epoch > leaderEpoch + 1) {
-      return false; // another node may have coordinated in an epoch that the replica has missed
-    }
-    leaderEpoch = epoch;
-    if (writer != null) {
-      writer.advance(epoch, highWatermark);
-    } else if (!isLoading && highWatermark >= loadTo) {
-      isLoading = true;
-      environment.load(loadTo, kind.load(firstEpoch), this::loaded);
-    }
-    return true;
-  }
-
-  /** Whether a write waits for the followers. */
+  /** Whether a write waits for the followers. Any thread may call it. */
   boolean awaitsCommits() {
-    return writer != null && writer.awaitsCommits();
+    return writer.awaitsCommits();
   }
 
-  private void loaded(Map<String, CoordinatorState<Q, R, V>> found) {
-    synchronized (this) {
-      if (isClosed) {
-        return;
-      }
-      writer = new PartitionWriter(environment, transactions, leaderEpoch, loadTo, this::reload);
+  /** Afterwards the endpoint may be closed. If this node still leads, it must load again. */
+  void receive(PartitionMessage message) {
+    if (endpoint.isClosed()) {
+      return;
     }
-    found.forEach(this::add);
-    Set<String> gone;
-    synchronized (this) {
-      isServing = true;
-      gone = Set.copyOf(deletedMeanwhile);
+    dispatch(message);
+    while (writer.hasResult() && !endpoint.isClosed()) {
+      deliver(writer.takeResult());
     }
-    LOG.debug("Loaded {}: {} coordinators", this, found.size());
-    // Commits are accepted only for topics in the image, and the leader's image includes all events
-    // before its epoch. So what the image lacks was deleted.
-    Set<String> existing = topicNames.get();
-    removeTopics(topic -> gone.contains(topic) || !existing.contains(topic));
-    if (isClosed) {
-      closeHandles();
-    }
+    timer.fireBy(Math.min(router.nextDeadlineMs(), transactions.nextDeadlineMs()), environment);
   }
 
-  private void add(String id, CoordinatorState<Q, R, V> state) {
-    CoordinatorHandle<Q, R, V> handle = new CoordinatorHandle<>(this, id, state);
-    handles.put(id, handle);
-    state.openTransactions().forEach(producer -> transactions.join(producer, id));
-    handle.publish();
-    if (state.nextDeadlineMs() != Long.MAX_VALUE) {
-      handle.wake();
+  @SuppressWarnings("unchecked") // only this partition's own parts send Loaded and Retry
+  private void dispatch(PartitionMessage message) {
+    if (message instanceof Route route) {
+      router.send(findOrCreate(route.id()), route.request());
+    } else if (message instanceof Append append) {
+      onAppend(append.entry());
+    } else if (message instanceof Written written) {
+      writer.onWritten(written.baseOffset());
+    } else if (message instanceof Published view) {
+      onPublished(view);
+    } else if (message instanceof AppendFailed failed) {
+      writer.onFailed(failed.error());
+    } else if (message instanceof GroupIdle idle) {
+      router.onGroupIdle(idle.id(), idle.received());
+    } else if (message instanceof Loaded<?, ?, ?> loaded) {
+      onLoaded(((Loaded<Q, R, V>) loaded).states());
+    } else if (message instanceof TopicsDeleted deleted) {
+      onTopicsDeleted(deleted.names());
+    } else if (message instanceof Retry<?> retry) {
+      askUntilAccepted(retry.id(), (Q) retry.request());
+    } else if (message instanceof Reload reload) {
+      reload(reload.reason());
+    } else if (message == Signal.TIMEOUT) {
+      timer.onFired();
+      transactions.expire(environment.steadyMs());
+      router.expire(environment.steadyMs());
+    } else if (message == Signal.CLOSE) {
+      endpoint.close();
     }
-  }
-
-  // Requests --------------------------------------------------------------------------------
-
-  /** Whether the partition is loaded, and not closed. */
-  boolean isServing() {
-    return isServing && !isClosed;
-  }
-
-  /** See {@link Coordinators#ask}. */
-  CompletionStage<R> ask(String id, Q request) {
-    if (isClosed || !isServing) {
-      return CompletableFuture.completedFuture(
-          rejected(isClosed ? Errors.NOT_COORDINATOR : Errors.COORDINATOR_LOAD_IN_PROGRESS));
-    }
-    CompletableFuture<R> reply = new CompletableFuture<>();
-    CoordinatorHandle<Q, R, V> handle = findOrCreate(id);
-    while (!handle.ask(request, reply)) {
-      CoordinatorHandle<Q, R, V> next = findOrCreate(id); // nothing was left of the last one
-      if (next == handle) {
-        return CompletableFuture.completedFuture(
-            rejected(isClosed ? Errors.NOT_COORDINATOR : Errors.COORDINATOR_NOT_AVAILABLE));
-      }
-      handle = next;
-    }
-    if (isClosed) {
-      handle.close(Errors.NOT_COORDINATOR);
-    }
-    return reply;
   }
 
   private CoordinatorHandle<Q, R, V> findOrCreate(String id) {
-    CoordinatorHandle<Q, R, V> known = handles.get(id);
-    return known != null
-        ? known
-        : handles.computeIfAbsent(
-            id, absent -> new CoordinatorHandle<>(this, id, kind.create(id, firstEpoch)));
+    CoordinatorHandle<Q, R, V> known = endpoint.handles.get(id);
+    return known != null ? known : router.add(id, kind.create(id, firstEpoch));
   }
 
-  List<V> views() {
-    return handles.values().stream().map(CoordinatorHandle::view).filter(Objects::nonNull).toList();
-  }
-
-  /** See {@link Coordinators#writeMarker}. */
-  CompletionStage<Errors> writeMarker(
-      ControlRecord marker, ProducerIdAndEpoch producer, int transactionVersion) {
-    return isServing
-        ? transactions.end(writer, marker, producer, transactionVersion)
-        : CompletableFuture.completedFuture(Errors.NOT_LEADER_OR_FOLLOWER);
-  }
-
-  /** Removes what is stored about these topics. */
-  void topicsDeleted(Set<String> names) {
-    synchronized (this) {
-      if (!isServing) {
-        deletedMeanwhile.addAll(names);
+  private void onPublished(Published view) {
+    if (loadTo < 0) {
+      if (!view.leads() || view.epoch() < firstEpoch) {
         return;
       }
+      firstEpoch = view.epoch();
+      loadTo = view.logEndOffset();
+      writer.startAt(loadTo);
+    } else if (!view.leads() || view.epoch() > leaderEpoch + 1) {
+      endpoint.close(); // another node may have coordinated in an epoch that the replica has missed
+      return;
     }
-    removeTopics(names::contains);
+    leaderEpoch = view.epoch();
+    writer.advance(leaderEpoch, view.highWatermark());
+    if (!isLoading && view.highWatermark() >= loadTo) {
+      isLoading = true;
+      environment.load(loadTo, kind.load(firstEpoch));
+    }
+  }
+
+  private void onLoaded(Map<String, CoordinatorState<Q, R, V>> states) {
+    states.forEach(
+        (id, state) -> {
+          state.openTransactions().forEach(producer -> transactions.join(producer, id));
+          router.restore(id, state);
+        });
+    endpoint.onLoaded();
+    LOG.debug("Loaded {}: {} coordinators", endpoint, states.size());
+    // Commits are accepted only for topics in the image, and the leader's image includes all events
+    // before its epoch. So what the image lacks was deleted.
+    Set<String> deleted = Set.copyOf(deletedMeanwhile);
+    Set<String> existing = topicNames.get();
+    removeTopics(topic -> deleted.contains(topic) || !existing.contains(topic));
+  }
+
+  private void onAppend(PartitionWriter.Entry entry) {
+    if (entry instanceof Marker marker) {
+      transactions.await(marker);
+    }
+    writer.write(entry);
+  }
+
+  private void deliver(PartitionWriter.Result result) {
+    boolean isCommitted = result.error() == Errors.NONE;
+    if (result.entry() instanceof Write write) {
+      Transaction transaction = write.decision().transaction();
+      if (isCommitted && transaction != null) {
+        transactions.join(transaction.producer().producerId(), write.id());
+      }
+      send(
+          write.id(),
+          isCommitted
+              ? new WriteCommitted(write.pending(), result.firstOffset())
+              : new WriteRejected(write.pending(), result.error()));
+    } else if (result.entry() instanceof Marker marker) {
+      if (isCommitted) {
+        onMarkerCommitted(marker, result.firstOffset());
+      } else {
+        marker.done().complete(result.error());
+      }
+    }
+  }
+
+  /** The marker's sender waits until the reads of all its coordinators show the outcome. */
+  private void onMarkerCommitted(Marker marker, long offset) {
+    long producerId = marker.producer().producerId();
+    List<CompletableFuture<Void>> all = new ArrayList<>();
+    for (String id : transactions.end(producerId)) {
+      CompletableFuture<Void> applied = new CompletableFuture<>();
+      if (send(
+          id, new TransactionEnded(producerId, marker.record().committed(), offset, applied))) {
+        all.add(applied);
+      }
+    }
+    CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
+        .thenRun(() -> marker.done().complete(Errors.NONE));
+  }
+
+  /** False if nothing is left of that coordinator. */
+  private boolean send(String id, CoordinatorMessage message) {
+    CoordinatorHandle<Q, R, V> handle = endpoint.handles.get(id);
+    if (handle != null) {
+      router.send(handle, message);
+    }
+    return handle != null;
+  }
+
+  private void onTopicsDeleted(Set<String> names) {
+    if (endpoint.isServing()) {
+      removeTopics(names::contains);
+    } else {
+      deletedMeanwhile.addAll(names);
+    }
   }
 
   private void removeTopics(Predicate<String> isDeleted) {
     Q request = kind.topicsDeleted(isDeleted);
     if (request != null) {
-      handles.keySet().forEach(id -> askUntilAccepted(id, request));
+      endpoint.handles.keySet().forEach(id -> askUntilAccepted(id, request));
     }
   }
 
   private void askUntilAccepted(String id, Q request) {
-    ask(id, request)
+    endpoint
+        .ask(id, request)
         .thenAccept(
             response -> {
-              if (kind.isRejected(response) && !isClosed) {
-                environment.schedule(RETRY_MS, () -> askUntilAccepted(id, request));
+              if (kind.isRejected(response) && !endpoint.isClosed()) {
+                environment.tell(new Retry<>(id, request), RETRY_MS);
               }
             });
   }
 
-  // Called by the handles -------------------------------------------------------------------
-
-  CoordinatorEnvironment environment() {
-    return environment;
-  }
-
-  PartitionWriter writer() {
-    return writer;
-  }
-
-  R rejected(Errors error) {
-    return kind.rejected(error);
-  }
-
-  void changed(V view) {
-    try {
-      kind.changed(view);
-    } catch (RuntimeException e) {
-      LOG.error("A listener of {} has failed.", this, e);
-    }
-  }
-
-  /** Nothing is left of this group or id. */
-  void remove(CoordinatorHandle<Q, R, V> handle) {
-    handles.remove(handle.id(), handle);
-  }
-
-  /** The last resort: a coordinator has failed to apply what is stored, or to return to it. */
-  void failed(CoordinatorHandle<Q, R, V> handle, Throwable failure) {
-    LOG.error("{} has lost its state.", handle, failure);
-    environment.schedule(RETRY_MS, () -> reload("a coordinator has lost its state"));
-  }
-
-  // The end ---------------------------------------------------------------------------------
-
-  private void reload(String why) {
-    if (!isClosed) {
-      LOG.warn("Reading {} again, since {}.", this, why);
-      close();
-    }
-  }
-
-  /** Tells all waiting and later clients to look for the new coordinator. */
-  void close() {
-    synchronized (this) {
-      if (isClosed) {
-        return;
-      }
-      isClosed = true;
-    }
-    if (writer != null) {
-      writer.close();
-    }
-    transactions.close();
-    closeHandles();
-    environment.closed();
-  }
-
-  private void closeHandles() {
-    handles.values().forEach(handle -> handle.close(Errors.NOT_COORDINATOR));
-  }
-
-  @Override
-  public String toString() {
-    return name;
+  private void reload(String reason) {
+    LOG.warn("Reading {} again, since {}.", endpoint, reason);
+    endpoint.close();
   }
 }

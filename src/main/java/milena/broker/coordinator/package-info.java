@@ -4,23 +4,22 @@
  * <p>A group or transactional id belongs to one partition of an internal topic. Its coordinator
  * runs on that partition's leader. {@link milena.broker.coordinator.CoordinatorHost}, one per node
  * and kind, follows the cluster image and starts a {@link
- * milena.broker.coordinator.HostedPartition} for each partition that this node leads. These two are
- * the actors. All else is plain objects behind a {@link
- * milena.broker.coordinator.CoordinatorEnvironment}, which a simulation runs as well.
+ * milena.broker.coordinator.HostedPartition} for each partition that this node leads. That actor
+ * owns the partition's writer and all idle state, and starts a {@link
+ * milena.broker.coordinator.GroupCoordinator} for each group with members. Their protocols are
+ * {@link milena.broker.coordinator.PartitionMessage} and {@link
+ * milena.broker.coordinator.CoordinatorMessage}. A simulation runs the same classes behind a {@link
+ * milena.broker.coordinator.CoordinatorEnvironment}.
  *
- * <p>A {@link milena.broker.coordinator.ServedPartition} reads its partition once, and has a {@link
- * milena.broker.coordinator.CoordinatorHandle} for each group or id in it. While a handle is busy,
- * its {@link milena.broker.coordinator.Coordinator} carries out its decisions. The {@link
- * milena.broker.coordinator.PartitionWriter} gathers them and appends them to the same partition.
+ * <p>A request takes this path: {@code Coordinators} → {@code PartitionEndpoint} → {@code
+ * ServedPartition} → {@code PartitionRouter} → {@code GroupCoordinator}, for a group with members →
+ * {@code Coordinator}. Its records return to the partition's {@code PartitionWriter}, which appends
+ * those of many coordinators in one batch.
  *
- * <p>API handlers send requests through {@link milena.broker.coordinator.Coordinators}, from any
- * thread. Locks are taken in this order: partition, writer, handle.
- *
- * <p>An idle transactional id takes about 0.4 KB of heap, and a group with one offset 1.4 KB. A
- * busy one works in <i>turns</i>: first write results, then deadlines, then up to 200 requests.
- * Each change applies in memory at once, and its response waits until the records that it depends
- * on are replicated. No other request depends on an offset commit, so a slow commit delays no
- * heartbeat. Readers such as OffsetFetch see only committed state.
+ * <p>An idle transactional id takes about 0.4 KB of heap, and a group with one offset 1.4 KB. Each
+ * change applies in memory at once, and its response waits until the records that it depends on are
+ * replicated. No other request depends on an offset commit, so a slow commit delays no heartbeat.
+ * Readers such as OffsetFetch see only committed state.
  *
  * <p>A failure affects as few clients as possible:
  *

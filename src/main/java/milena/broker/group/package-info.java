@@ -2,8 +2,8 @@
  * This package runs groups on the coordinator runtime, and stores them in {@code
  * __consumer_offsets}.
  *
- * <p>Every request takes the path {@code GroupCoordinators} → {@code ServedPartition} → {@code
- * CoordinatorHandle} → {@code Coordinator} → {@code StoredGroup} → {@code Group}. The resulting
+ * <p>Every request takes the path {@code GroupCoordinators} → {@code HostedPartition} → {@code
+ * GroupCoordinator} → {@code Coordinator} → {@code StoredGroup} → {@code Group}. The resulting
  * events take {@code GroupRecords} → {@code PartitionWriter} → {@code PartitionReplica}. Events of
  * many groups share one batch, which is appended on the same node with {@code acks=all}.
  *

@@ -21,7 +21,7 @@ import milena.simulation.Violation;
  *   <li>{@code AllAreAnswered}: in time, however slow the writes are.
  *   <li>{@code OthersGoOn}: a partition is read again only after another leader.
  *   <li>{@code DeadMembersLeave}, {@code GroupsSettle}: within a session after the faults.
- *   <li>{@code NoTurnIsLost}, {@code OnlyMembersNeedActors}: groups start and stop their actors.
+ *   <li>{@code NoMessageIsLost}, {@code OnlyMembersNeedActors}: groups start and stop their actors.
  *   <li>{@code MemoryIsTheLog}: in the end, reading the partitions again changes nothing.
  * </ul>
  */

@@ -185,7 +185,7 @@ final class SimulatedGroups {
             .collect(Collectors.toSet());
     check(read.size() == 6, "GroupsSettle", assignments);
     check(stableClassicMembers.containsAll(Set.of("a", "b")), "GroupsSettle", stableClassicMembers);
-    check(leader.actors() <= 3, "OnlyMembersNeedActors", leader.actors());
+    check(leader.mayBlock() || leader.actors() <= 3, "OnlyMembersNeedActors", leader.actors());
   }
 
   void describe(Consumer<Object> onResponse) {

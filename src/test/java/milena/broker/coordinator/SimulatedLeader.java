@@ -1,14 +1,17 @@
 package milena.broker.coordinator;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import milena.broker.coordinator.PartitionMessage.Loaded;
+import milena.broker.coordinator.PartitionMessage.Published;
+import milena.broker.coordinator.PartitionMessage.Signal;
 import milena.broker.partition.PartitionReplica.AppendListener;
 import milena.broker.partition.PartitionReplica.AppendResult;
 import milena.common.ProducerIdAndEpoch;
@@ -23,14 +26,14 @@ import org.apache.kafka.common.protocol.Errors;
  * The leader of one partition of an internal topic: its replica, with slow followers, refusals and
  * elections, and the shell of the product's own {@link ServedPartition}.
  */
-final class SimulatedLeader<Q, R, V> implements CoordinatorEnvironment {
+final class SimulatedLeader<Q, R, V> {
   static final int WRITE_TIMEOUT_MS = 2_000;
 
   private final RuntimeWorld world;
   private final Coordinators<Q, R, V> kind;
   private final BiConsumer<RecordBatch, RecordCursor> onCommitted;
   private final List<ByteBuffer> log = new ArrayList<>();
-  private ServedPartition<Q, R, V> served;
+  private Shell shell;
   private int committedBatches;
   private long highWatermark;
   private long endOffset;
@@ -38,7 +41,6 @@ final class SimulatedLeader<Q, R, V> implements CoordinatorEnvironment {
   private boolean leads = true;
   private int breaks;
   private int closings;
-  private int actors;
   private long stalledUntilMs;
   private long shortUntilMs;
   private long lastAppendMs;
@@ -60,8 +62,7 @@ final class SimulatedLeader<Q, R, V> implements CoordinatorEnvironment {
   }
 
   private void host() {
-    actors = 0;
-    served = new ServedPartition<>(0, epoch, kind, this, () -> Set.of("t"));
+    shell = new Shell();
     publish();
   }
 
@@ -73,12 +74,16 @@ final class SimulatedLeader<Q, R, V> implements CoordinatorEnvironment {
   }
 
   void ask(String id, Q request, long withinMs, Consumer<R> onResponse) {
-    await(served.ask(id, request), request, withinMs, onResponse);
+    await(shell.served.endpoint().ask(id, request), request, withinMs, onResponse);
   }
 
   void writeMarker(boolean commit, ProducerIdAndEpoch producer, Consumer<Errors> onResponse) {
     ControlRecord marker = new ControlRecord(commit, 0);
-    await(served.writeMarker(marker, producer, 2), marker, WRITE_TIMEOUT_MS, onResponse);
+    await(
+        shell.served.endpoint().writeMarker(marker, producer, 2),
+        marker,
+        WRITE_TIMEOUT_MS,
+        onResponse);
   }
 
   private <T> void await(
@@ -91,7 +96,12 @@ final class SimulatedLeader<Q, R, V> implements CoordinatorEnvironment {
 
   /** The actors that groups have for themselves. */
   int actors() {
-    return actors;
+    return shell.actors;
+  }
+
+  /** Whether an empty group has an actor too, while it has a request. */
+  boolean mayBlock() {
+    return shell.mayBlock;
   }
 
   // The replica -----------------------------------------------------------------------------
@@ -115,7 +125,7 @@ final class SimulatedLeader<Q, R, V> implements CoordinatorEnvironment {
 
   private void breakIf(RuntimeBug bug) {
     if (world.bug == bug) {
-      served.close();
+      shell.tell(Signal.CLOSE);
     }
   }
 
@@ -144,13 +154,11 @@ final class SimulatedLeader<Q, R, V> implements CoordinatorEnvironment {
   private void publish() {
     if (leads || world.bug != RuntimeBug.IGNORE_THE_BREAK) {
       boolean isEarly = world.bug == RuntimeBug.ANSWER_BEFORE_THE_COMMIT;
-      served.published(leads, epoch, isEarly ? endOffset : highWatermark, endOffset);
+      shell.tell(new Published(leads, epoch, isEarly ? endOffset : highWatermark, endOffset));
     }
   }
 
-  @Override
-  public void append(
-      ByteBuffer batch, AppendOrigin origin, int leaderEpoch, AppendListener listener) {
+  private void append(ByteBuffer batch, int leaderEpoch, AppendListener listener) {
     lastAppendMs = Math.max(lastAppendMs, steadyMs() + world.random.nextInt(20));
     world.in(lastAppendMs - steadyMs(), () -> take(batch, leaderEpoch, listener));
   }
@@ -217,86 +225,139 @@ final class SimulatedLeader<Q, R, V> implements CoordinatorEnvironment {
 
   // The shell -------------------------------------------------------------------------------
 
-  @Override
-  public long steadyMs() {
+  private long steadyMs() {
     return world.happenings.nowMs();
   }
 
-  @Override
-  public long wallMs() {
-    return world.happenings.nowMs();
+  /** An actor's mailbox and timer: messages arrive in order, each a little later. */
+  private final class Mailbox<M> implements DeadlineTimer.Timer {
+    private final Queue<M> messages = new ArrayDeque<>();
+    private final M timeout;
+    private Consumer<M> actor;
+    private int timers;
+
+    Mailbox(M timeout) {
+      this.timeout = timeout;
+    }
+
+    void tell(M message) {
+      messages.add(message);
+      world.in(world.random.nextInt(10), () -> actor.accept(messages.remove()));
+    }
+
+    @Override
+    public void start(long delayMs) {
+      int timer = ++timers;
+      world.in(
+          delayMs + 1,
+          () -> {
+            if (timer == timers) {
+              actor.accept(timeout);
+            }
+          });
+    }
+
+    @Override
+    public void cancel() {
+      timers++;
+    }
   }
 
-  @Override
-  public long writeTimeoutMs() {
-    return WRITE_TIMEOUT_MS;
-  }
+  /** One life of the partition's actor. */
+  private final class Shell implements CoordinatorEnvironment {
+    private final Mailbox<PartitionMessage> mailbox = new Mailbox<>(Signal.TIMEOUT);
+    private final ServedPartition<Q, R, V> served =
+        new ServedPartition<>(0, epoch, kind, this, mailbox, () -> Set.of("t"));
+    private final boolean mayBlock = world.random.nextInt(4) == 0;
+    private int actors;
 
-  @Override
-  public void execute(Runnable turn) {
-    world.in(world.random.nextInt(10), turn);
-  }
+    Shell() {
+      mailbox.actor = this::receive;
+    }
 
-  @Override
-  public Actor startActor() {
-    actors++;
-    return new Actor() {
-      private boolean isStopped;
-
-      @Override
-      public void execute(Runnable turn) {
-        world.in(
-            world.random.nextInt(10),
-            () -> {
-              RuntimeWorld.check(!isStopped, "NoTurnIsLost", "its actor has stopped");
-              turn.run();
-            });
+    private void receive(PartitionMessage message) {
+      if (served.endpoint().isClosed()) {
+        return;
       }
-
-      @Override
-      public void stop() {
-        isStopped = true;
-        actors--;
-      }
-    };
-  }
-
-  @Override
-  public Runnable schedule(long delayMs, Runnable task) {
-    AtomicBoolean isCancelled = new AtomicBoolean();
-    world.in(
-        delayMs + 1,
-        () -> {
-          if (!isCancelled.get()) {
-            task.run();
-          }
-        });
-    return () -> isCancelled.set(true);
-  }
-
-  @Override
-  public <A, B, C> void load(
-      long end,
-      Coordinators.Loading<A, B, C> into,
-      Consumer<Map<String, CoordinatorState<A, B, C>>> loaded) {
-    try (RecordCursor records = new RecordCursor()) {
-      for (int i = 0; i < log.size() && batch(i).baseOffset() < end; i++) {
-        PartitionLoader.take(log.get(i).duplicate(), 0, records, into);
+      served.receive(message);
+      if (served.endpoint().isClosed()) {
+        if (++closings > breaks) {
+          throw new Violation(
+              "OthersGoOn", served.endpoint() + " is read again though its leader stays");
+        }
+        world.in(1, SimulatedLeader.this::host);
       }
     }
-    world.in(world.random.nextInt(100), () -> loaded.accept(into.loaded()));
-  }
 
-  @Override
-  public void closed() {
-    closings++;
-    world.in(
-        1,
-        () -> {
-          if (closings > breaks) {
-            throw new Violation("OthersGoOn", served + " is read again though its leader stays");
-          }
-          host();
-        });
+    @Override
+    public long steadyMs() {
+      return world.happenings.nowMs();
+    }
+
+    @Override
+    public long wallMs() {
+      return world.happenings.nowMs();
+    }
+
+    @Override
+    public long writeTimeoutMs() {
+      return WRITE_TIMEOUT_MS;
+    }
+
+    @Override
+    public void tell(PartitionMessage message) {
+      mailbox.tell(message);
+    }
+
+    @Override
+    public void tell(PartitionMessage message, long delayMs) {
+      world.in(delayMs, () -> tell(message));
+    }
+
+    @Override
+    public boolean mayBlock() {
+      return mayBlock;
+    }
+
+    @Override
+    public Group startGroup(Coordinator<?, ?, ?> coordinator) {
+      actors++;
+      Mailbox<CoordinatorMessage> own = new Mailbox<>(CoordinatorMessage.Timeout.INSTANCE);
+      GroupCoordinator group = new GroupCoordinator(coordinator, this, own);
+      own.actor =
+          message -> {
+            if (!served.endpoint().isClosed()) {
+              group.receive(message);
+            }
+          };
+      return new Group() {
+        @Override
+        public void tell(CoordinatorMessage message) {
+          own.tell(message);
+        }
+
+        @Override
+        public void stop() {
+          actors--;
+          own.actor = message -> RuntimeWorld.check(false, "NoMessageIsLost", message);
+        }
+      };
+    }
+
+    @Override
+    public void append(
+        ByteBuffer batch, AppendOrigin origin, int leaderEpoch, AppendListener listener) {
+      SimulatedLeader.this.append(batch, leaderEpoch, listener);
+    }
+
+    @Override
+    public void load(long end, Coordinators.Loading<?, ?, ?> into) {
+      try (RecordCursor records = new RecordCursor()) {
+        for (int i = 0; i < log.size() && batch(i).baseOffset() < end; i++) {
+          PartitionLoader.take(log.get(i).duplicate(), 0, records, into);
+        }
+      }
+      world.in(world.random.nextInt(100), () -> tell(new Loaded<>(into.loaded())));
+    }
   }
 }
