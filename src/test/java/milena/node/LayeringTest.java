@@ -8,6 +8,7 @@ import static org.junit.Assert.assertEquals;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
@@ -17,9 +18,14 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import milena.client.CoordinatorLink;
+import milena.common.threads.Threads;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
@@ -237,6 +243,67 @@ public class LayeringTest extends JUnitSuite {
                         || c.isAssignableTo(java.util.Random.class)))
         .because("single-threaded code needs no thread, and repeatable code no chance")
         .check(classes);
+  }
+
+  /** New state belongs to an actor. Threads are for event loops and for calls that block. */
+  @Test
+  public void onlyTheseClassesOfANodeCreateThreads() {
+    Set<String> allowed =
+        Set.of(
+            // event loops and dispatchers
+            "EventLoops",
+            "FairHostedExecutor",
+            "NetworkLoop",
+            // TLS handshakes, authentication and connecting
+            "BrokerConnections",
+            "LoginQueue",
+            "Logins",
+            "NodeGreeting",
+            "NodePort",
+            // Ratis, remote storage, key services and plugins
+            "GroupPluginLoader",
+            "KeySettings",
+            "LogWorkerWaker",
+            "ParallelCalls",
+            "PluginUpkeep",
+            "RunningPlugin",
+            "S3Upload",
+            "TierThreads",
+            "VoterServer",
+            // slow requests
+            "Console",
+            "MetricsPage",
+            "MirrorRequests",
+            "SchemaRegistry",
+            // the rounds of a mirror's source
+            "RunningSource",
+            // starting and stopping
+            "MilenaClient",
+            "RunningNode",
+            "StartupThread");
+    assertEquals(
+        new TreeSet<>(allowed),
+        classes.stream()
+            .filter(
+                resideInAnyPackage("milena.common.threads", "milena..cli..", "milena.testkit..")
+                    .negate())
+            .filter(
+                type ->
+                    type.getCodeUnitAccessesFromSelf().stream()
+                        .anyMatch(LayeringTest::createsThreads))
+            .map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""))
+            .collect(Collectors.toCollection(TreeSet::new)));
+  }
+
+  private static boolean createsThreads(JavaAccess<?> call) {
+    JavaClass owner = call.getTargetOwner();
+    return call.getName().equals("<init>")
+        ? owner.isAssignableTo(Thread.class)
+            || owner.isAssignableTo(ThreadPoolExecutor.class)
+            || owner.isAssignableTo(ForkJoinPool.class)
+            || owner.getSimpleName().endsWith("EventLoopGroup")
+        : owner.isEquivalentTo(Executors.class) && call.getName().startsWith("new")
+            || owner.isEquivalentTo(Threads.class) && !call.getName().equals("resize");
   }
 
   @Test

@@ -32,7 +32,7 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /**
  * Runs rounds of generated streams. The cases of a round run concurrently, since they mostly wait.
- * See "Generated streams" in docs/reliability.md for the properties.
+ * See "Generated streams" in docs/internals/tests.md for the properties.
  */
 @Category(Slow.class)
 public class GeneratedStreamsIT extends JUnitSuite {
