@@ -46,7 +46,7 @@
     <kafka.version>4.4.0</kafka.version>
     <!-- An application that embeds Milena may pin Kafka's libraries to this version or later. -->
     <kafka.oldest>4.3.1</kafka.oldest>
-    <!-- Connect has its own version, since MirrorMaker and the file connectors of 4.4.0 can't be fetched yet. -->
+    <!-- Connect has its own version, which must be one that includes MirrorMaker and the file connectors. -->
     <connect.version>4.3.1</connect.version>
     <aws.version>2.59.7</aws.version>
     <protobuf.version>4.36.2</protobuf.version>
