@@ -63,7 +63,7 @@ public abstract class OutputCommand implements Callable<Integer> {
     }
   }
 
-  /** Prints a line and a table, or {@code answer} as JSON with {@code --json}. */
+  /** Prints a line and a table, or {@code response} as JSON with {@code --json}. */
   protected void show(String heading, ResultTable rows, Object response) {
     tell(heading, response);
     if (!json) {
@@ -76,7 +76,7 @@ public abstract class OutputCommand implements Callable<Integer> {
     out().flush();
   }
 
-  /** Prints a message, or {@code answer} as JSON with {@code --json}. */
+  /** Prints a message, or {@code response} as JSON with {@code --json}. */
   protected void tell(String message, Object response) {
     if (json) {
       showJson(response);

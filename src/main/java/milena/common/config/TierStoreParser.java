@@ -102,7 +102,7 @@ final class TierStoreParser {
         return uri;
       }
     } catch (URISyntaxException e) {
-      // Refused below.
+      // Rejected below.
     }
     throw new ConfigException(
         OWN + "s3.endpoint: must be https://HOST or http://HOST, with :PORT if there is one");

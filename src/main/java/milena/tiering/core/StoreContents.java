@@ -53,7 +53,7 @@ public final class StoreContents {
   }
 
   /**
-   * The contents after a listing that was asked for at {@code askedMs}, with this log. Many
+   * The contents after a listing that was asked for at {@code requestedMs}, with this log. Many
    * segments take long, so the thread that has listed calls this. It only reads what a task's
    * result alone changes, and a leader has one task at a time.
    */

@@ -36,7 +36,7 @@ public final class PluginClassLoader extends URLClassLoader {
   private final AtomicBoolean hasExited = new AtomicBoolean();
 
   /**
-   * @param classPath as Java's own: {@code folder/*} means its archives. Missing entries are
+   * @param classPath as Java's own: {@code directory/*} means its archives. Missing entries are
    *     skipped
    * @param brokerLibraries the class path of Kafka's broker
    */
