@@ -152,6 +152,8 @@ public final class VoterStory {
     tearTheTail();
     elect(acknowledged);
     append(1);
+    fillTheCopyOfVotes();
+    elect(acknowledged);
     voter.abandon();
   }
 
@@ -197,6 +199,12 @@ public final class VoterStory {
     disk.settle();
     promise("a start with a torn entry");
     voter = open(disk.root(), TestVoters.IDS);
+  }
+
+  /** The next vote then replaces the file. */
+  private void fillTheCopyOfVotes() throws IOException {
+    Files.writeString(file(disk.root(), "vote"), "\n".repeat(4096), StandardOpenOption.APPEND);
+    disk.settle();
   }
 
   private static Path file(Path root, String name) throws IOException {
