@@ -128,7 +128,7 @@ public class BrokerLifecycleTest extends JUnitSuite {
   }
 
   private FishingOutcome untilResponse(String message) {
-    return message.endsWith("Answer")
+    return message.endsWith("Response")
         ? FishingOutcomes.complete()
         : FishingOutcomes.continueAndIgnore();
   }
