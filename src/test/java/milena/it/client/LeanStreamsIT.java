@@ -71,8 +71,7 @@ public class LeanStreamsIT extends JUnitSuite {
           List.of(),
           Files.readAllLines(classes).stream()
               .filter(line -> line.startsWith("milena."))
-              .filter(
-                  line -> !line.matches("milena\\.(it|streams|common|record|threads|client)\\..*"))
+              .filter(line -> !line.matches("milena\\.(it|streams|common|record|client)\\..*"))
               .toList());
     }
   }

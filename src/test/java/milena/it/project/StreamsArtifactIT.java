@@ -114,7 +114,7 @@ public class StreamsArtifactIT extends JUnitSuite {
   @Test
   public void itHasNoBrokerAndNoLoggingBackend() throws IOException {
     String allowed =
-        "milena/(streams/.*|client/.*|(common|record|threads)/[^/]*)|reference.conf|META-INF/[A-Z.]+";
+        "milena/(streams/.*|client/.*|(common|common/threads|record)/[^/]*)|reference.conf|META-INF/[A-Z.]+";
     assertEquals(
         List.of(),
         files("milena-streams").stream().filter(name -> !name.matches(allowed)).toList());

@@ -30,15 +30,16 @@ public class OptionalRegistryIT extends JUnitSuite {
 
   @Test
   public void aNodeWithoutTheRegistryLoadsNoneOfItsClasses() throws IOException {
-    String registryClass =
-        "milena\\.(.*schema|http\\.registry|.*Rest\\b|.*RestSettings|http\\.HttpServer).*";
+    String registryClass = "milena\\.(.*schema|.*Rest\\b|.*RestSettings|http\\.HttpServer).*";
+    // Every broker has these, which find out whether the registry is needed.
+    String entryPoint = ".*\\.(LazyRegistry|CheckedAppends|ValidationFailures(Query)?)(\\$.*)?";
     StockTool run = run("", "-Xlog:class+load::none");
     run.printed("milena.node.MilenaNode source", "topics: [orders]");
     assertEquals(
         List.of(),
         run.lines().stream()
             .map(line -> line.split(" source")[0])
-            .filter(name -> name.matches(registryClass))
+            .filter(name -> name.matches(registryClass) && !name.matches(entryPoint))
             .toList());
   }
 
