@@ -15,6 +15,7 @@ import milena.testing.Linkage;
 import milena.testing.OldestKafka;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
+import org.springframework.kafka.test.EmbeddedKafkaBroker;
 
 /**
  * Our classes are compiled against the newest kafka-clients, and must link with the oldest. The
@@ -31,7 +32,7 @@ public class OldestLibraryTest extends JUnitSuite {
       List<String> names = new ArrayList<>();
       for (Path file : files.toList()) {
         String name = classes.relativize(file).toString().replace(File.separatorChar, '.');
-        if (name.endsWith(".class") && !name.startsWith("milena.cli.")) {
+        if (name.endsWith(".class") && !name.contains(".cli.")) {
           names.add(name.substring(0, name.lastIndexOf('.')));
         }
       }
@@ -49,9 +50,13 @@ public class OldestLibraryTest extends JUnitSuite {
     return name.startsWith("org.apache.kafka.");
   }
 
-  /** Has our classes and Kafka's for itself, and shares all others with the tests. */
+  /**
+   * Has our classes and Kafka's for itself, and shares all others with the tests. Spring Kafka is
+   * its own too: its signatures would tie Kafka's classes to those that other tests have loaded.
+   */
   private static URLClassLoader withOldestKafka(Path classes) throws Exception {
     List<URL> urls = new ArrayList<>(List.of(classes.toUri().toURL()));
+    urls.add(EmbeddedKafkaBroker.class.getProtectionDomain().getCodeSource().getLocation());
     for (File jar : OldestKafka.jars()) {
       urls.add(jar.toURI().toURL());
     }
@@ -71,7 +76,9 @@ public class OldestLibraryTest extends JUnitSuite {
           }
 
           private boolean isHidden(String name) {
-            return isKafkas(name) || name.startsWith("milena.");
+            return isKafkas(name)
+                || name.startsWith("milena.")
+                || name.startsWith("org.springframework.kafka.");
           }
         };
     return new URLClassLoader(urls.toArray(URL[]::new), others);
