@@ -2,6 +2,7 @@ package milena.metadata;
 
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import milena.common.TopicIdPartition;
+import org.apache.kafka.common.internals.Topic;
 
 /**
  * Holds the controller's knowledge about records that a partition's replicas may lack. Most
@@ -21,6 +23,10 @@ public record RecoveryNote(Map<String, String> settings) {
   private static final String DISPUTE = "dispute";
   private static final String BASELINE = "baseline";
   private static final String END = "end.";
+  private static final String LOSSES = "losses";
+
+  /** With this many, a transactional id has skipped all its producer epochs. */
+  private static final int LOSSES_KEPT = 4;
 
   /** The leader epochs that a note can name. */
   public enum Epoch {
@@ -165,6 +171,28 @@ public record RecoveryNote(Map<String, String> settings) {
         List.of(dispute.claimant, dispute.isCertain ? 1 : 0, dispute.epoch, dispute.offset));
   }
 
+  /**
+   * The first leader epochs after the latest elections that may have lost committed records. Only
+   * the partitions of {@code __transaction_state} have them.
+   */
+  public List<Integer> losses() {
+    return numbers(LOSSES).stream().flatMapToLong(Arrays::stream).mapToObj(n -> (int) n).toList();
+  }
+
+  /** Adds to the {@link #losses}, if the topic keeps them. */
+  public RecoveryNote withLoss(String topic, int leaderEpoch) {
+    if (!topic.equals(Topic.TRANSACTION_STATE_TOPIC_NAME)) {
+      return this;
+    }
+    return with(
+        LOSSES,
+        Stream.concat(losses().stream(), Stream.of(leaderEpoch))
+            .distinct()
+            .sorted(Comparator.reverseOrder())
+            .limit(LOSSES_KEPT)
+            .toList());
+  }
+
   /** Drops the entries that apply only while the partition has no leader. */
   public RecoveryNote afterElection() {
     Map<String, String> kept = new HashMap<>(settings);
@@ -183,7 +211,9 @@ public record RecoveryNote(Map<String, String> settings) {
 
   /** When all replicas are in sync. A restored one may still predate the unclean election. */
   public RecoveryNote afterAllAgree() {
-    return new RecoveryNote(Map.of()).with(Epoch.UNCLEAN, get(Epoch.UNCLEAN));
+    return new RecoveryNote(Map.of())
+        .with(Epoch.UNCLEAN, get(Epoch.UNCLEAN))
+        .with(LOSSES, losses());
   }
 
   private Optional<long[]> numbers(String name) {

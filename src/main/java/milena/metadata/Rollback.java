@@ -76,6 +76,10 @@ public record Rollback(
       for (int i = 0; i < topic.partitions().size(); i++) {
         TopicIdPartition id = new TopicIdPartition(topic.id(), i);
         events.add(new PartitionChanged(id, topic.partition(i).withLeaderEpoch(epoch)));
+        RecoveryNote note = RecoveryNote.of(image, id).withLoss(topic.name(), epoch);
+        if (!note.losses().isEmpty()) {
+          events.add(HiddenConfig.recovery(id).replacedBy(note.settings()));
+        }
       }
       stopRemoteDeletion(image, topic).ifPresent(events::add);
     }

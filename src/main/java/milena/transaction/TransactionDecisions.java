@@ -43,14 +43,14 @@ public final class TransactionDecisions {
 
   private final TransactionMetadata state;
   private final long freshProducerId;
-  private final int epochStep;
+  private final int losses;
   private final long nowMs;
   private final long updatedMs;
 
   private TransactionDecisions(
-      TransactionMetadata state, long freshProducerId, int epochStep, long nowMs) {
+      TransactionMetadata state, long freshProducerId, int losses, long nowMs) {
     this.state = state;
-    this.epochStep = epochStep;
+    this.losses = losses;
     this.freshProducerId = freshProducerId;
     this.nowMs = nowMs;
     this.updatedMs = state == null ? nowMs : Math.max(nowMs, state.updatedMs() + 1);
@@ -64,24 +64,22 @@ public final class TransactionDecisions {
    */
   public static TransactionDecision decide(
       TransactionMetadata state, TransactionRequest request, long nowMs) {
-    return decide(state, request, 1, nowMs);
+    return decide(state, request, 0, nowMs);
   }
 
   /**
-   * Decides on a state whose successors a power loss may have taken. Partitions may know their
-   * epochs, and would fence a new producer or drop its records as duplicates, so it skips them.
+   * Decides on a state whose successors the log may have lost. Partitions may know their epochs,
+   * and would fence a new producer or drop its records as duplicates, so the next epoch skips them.
+   * Partitions may also have records of a transaction that the state doesn't name, so the present
+   * epoch can only abort.
+   *
+   * @param losses how often the log may have lost records since it stored the state
    */
-  public static TransactionDecision decideAfterPowerLoss(
-      TransactionMetadata state, TransactionRequest request, long nowMs) {
-    return decide(state, request, LOST_EPOCHS_MAX, nowMs);
-  }
-
-  private static TransactionDecision decide(
-      TransactionMetadata state, TransactionRequest request, int epochStep, long nowMs) {
+  public static TransactionDecision decide(
+      TransactionMetadata state, TransactionRequest request, int losses, long nowMs) {
     return request instanceof WithProducerId with
-        ? new TransactionDecisions(state, with.producerId(), epochStep, nowMs)
-            .decide(with.request())
-        : new TransactionDecisions(state, NO_PRODUCER_ID, epochStep, nowMs).decide(request);
+        ? new TransactionDecisions(state, with.producerId(), losses, nowMs).decide(with.request())
+        : new TransactionDecisions(state, NO_PRODUCER_ID, losses, nowMs).decide(request);
   }
 
   private TransactionDecision decide(TransactionRequest request) {
@@ -183,6 +181,13 @@ public final class TransactionDecisions {
     if (fenced != Errors.NONE) {
       return reject(fenced);
     }
+    if (losses > 0) {
+      // Either error makes the client abort, and continue with a new epoch.
+      return reject(
+          request.transactionVersion() >= EPOCH_PER_TRANSACTION
+              ? Errors.TRANSACTION_ABORTABLE
+              : Errors.UNKNOWN_PRODUCER_ID);
+    }
     boolean open = state.state() == TransactionState.ONGOING;
     if (open && state.partitions().containsAll(request.partitions())) {
       return respond(new Done());
@@ -225,7 +230,13 @@ public final class TransactionDecisions {
     if (state.state().isPrepared()) {
       return reject(Errors.CONCURRENT_TRANSACTIONS);
     }
-    return state.state() == TransactionState.ONGOING ? close(request) : respondToRepeated(request);
+    if (losses > 0 && request.commit()) {
+      return reject(Errors.INVALID_TXN_STATE); // not abortable: it may have been committed
+    }
+    if (state.state() == TransactionState.ONGOING) {
+      return close(request);
+    }
+    return losses > 0 ? respond(new Identity(state.producer())) : respondToRepeated(request);
   }
 
   /** EndTxn from v5 on: a repeated request has the epoch before. */
@@ -243,7 +254,7 @@ public final class TransactionDecisions {
       return reject(fenced);
     }
     // The client may not know whether its records opened a transaction: then it aborts.
-    return state.state() == TransactionState.ONGOING || !request.commit()
+    return state.state() == TransactionState.ONGOING && losses == 0 || !request.commit()
         ? close(request)
         : reject(Errors.INVALID_TXN_STATE);
   }
@@ -327,14 +338,13 @@ public final class TransactionDecisions {
     return producer.equals(state.producer()) ? Errors.NONE : Errors.PRODUCER_FENCED;
   }
 
-  private static boolean isExhausted(ProducerIdAndEpoch producer) {
-    return producer.producerEpoch() >= LAST_EPOCH;
+  private boolean isExhausted(ProducerIdAndEpoch producer) {
+    return nextEpoch(producer).producerEpoch() > LAST_EPOCH;
   }
 
   private ProducerIdAndEpoch nextEpoch(ProducerIdAndEpoch producer) {
-    int epoch = producer.producerEpoch();
-    int next = Math.max(epoch + 1, Math.min(epoch + epochStep, LAST_EPOCH));
-    return new ProducerIdAndEpoch(producer.producerId(), (short) next);
+    int next = producer.producerEpoch() + Math.max(1, losses * LOST_EPOCHS_MAX);
+    return new ProducerIdAndEpoch(producer.producerId(), (short) Math.min(next, Short.MAX_VALUE));
   }
 
   private static TransactionDecision store(TransactionMetadata next, TransactionResponse response) {

@@ -37,8 +37,6 @@ import milena.testing.WireClient;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -354,72 +352,6 @@ public class ReturningReplicasIT extends JUnitSuite {
     assertEquals(numbers(11, 12), read(11).subList(9, 11));
     awaitProblem(2, Problem.Kind.DATA_LOSS, "power failure. Broker 2 has set aside offsets 9 to 9");
     assertEquals(numbers(10, 10), setAside(2));
-  }
-
-  @Test
-  public void aNewProducerSkipsTheEpochsThatTheTransactionLogHasLost() throws Exception {
-    start(
-        MilenaCluster.builder()
-            .controllers(1)
-            .brokers(1)
-            .config("transaction.state.log.num.partitions", "1"),
-        1,
-        2);
-    Path transactions = data(2).resolve("__transaction_state-0/00000000000000000000.log");
-    int last = 0;
-    // Each producer stores four states. The first one's last kept state is each of them in turn.
-    for (int lost = 4; lost <= 7; lost++) {
-      commit(++last);
-      commit(++last);
-      awaitCompleteTransaction();
-      kill(2);
-      dropLastBatches(transactions, lost);
-      Files.writeString(data(2).resolve("milena.boot"), "another\n");
-      cluster.startNode(2);
-      commit(++last);
-    }
-    try (Admin admin = admin()) {
-      long end =
-          admin
-              .listOffsets(Map.of(PARTITION, OffsetSpec.latest()))
-              .partitionResult(PARTITION)
-              .get()
-              .offset();
-      assertEquals(numbers(1, last), read(end));
-    }
-  }
-
-  private void awaitCompleteTransaction() {
-    try (Admin admin = admin()) {
-      Await.until(
-          "the transaction is complete",
-          () ->
-              admin.describeTransactions(List.of("id")).description("id").get().state()
-                  == TransactionState.COMPLETE_COMMIT);
-    }
-  }
-
-  private static void dropLastBatches(Path segment, int count) throws IOException {
-    byte[] bytes = Files.readAllBytes(segment);
-    List<Integer> starts = new ArrayList<>();
-    for (int at = 0;
-        at < bytes.length;
-        at += RecordBatch.at(ByteBuffer.wrap(bytes), at).sizeInBytes()) {
-      starts.add(at);
-    }
-    Files.write(segment, Arrays.copyOf(bytes, starts.get(starts.size() - count)));
-  }
-
-  private void commit(int value) {
-    Map<String, Object> properties =
-        Map.of("bootstrap.servers", cluster.bootstrapServers(), "transactional.id", "id");
-    try (KafkaProducer<String, String> producer =
-        new KafkaProducer<>(properties, new StringSerializer(), new StringSerializer())) {
-      producer.initTransactions();
-      producer.beginTransaction();
-      producer.send(new ProducerRecord<>(PARTITION.topic(), "" + value));
-      producer.commitTransaction();
-    }
   }
 
   /** Kills the broker, and leaves its files as after a reboot. Each record is a batch. */

@@ -46,6 +46,7 @@ public class TransactionDecisionsTest extends JUnitSuite {
   private ByteBuffer record;
   private long nowMs = 1_000_000;
   private long nextId = 100;
+  private int losses;
 
   @Test
   public void givesNewIdsTheirFirstEpoch() {
@@ -58,6 +59,42 @@ public class TransactionDecisionsTest extends JUnitSuite {
     identified(5);
     assertEquals("100:6", init());
     assertEquals("100:7", init());
+  }
+
+  @Test
+  public void skipsEpochsForEachLossUntilItNeedsAFreshId() {
+    List<String> identities = new ArrayList<>();
+    for (int count = 1; count <= 4; count++) {
+      losses = 0;
+      state = null;
+      nextId = 100;
+      identified(5);
+      losses = count;
+      identities.add(init());
+    }
+    assertEquals(List.of("100:10005", "100:20005", "100:30005", "101:0"), identities);
+  }
+
+  @Test
+  public void afterALossAnOpenTransactionCanOnlyAbort() {
+    ongoing(5, NEW, A);
+    losses = 1;
+    assertEquals("TRANSACTION_ABORTABLE", add(100, 5, NEW, B));
+    assertEquals("UNKNOWN_PRODUCER_ID", add(100, 5, OLD, B));
+    assertEquals("INVALID_TXN_STATE", end(100, 5, NEW, true));
+    assertEquals("INVALID_TXN_STATE", end(100, 5, OLD, true));
+    assertEquals("100:10005", end(100, 5, NEW, false));
+  }
+
+  @Test
+  public void afterALossACommitIsNotTakenForARepeatedOne() {
+    ongoing(5, OLD, A);
+    end(100, 5, OLD, true);
+    markersWritten(A);
+    losses = 1;
+    assertEquals("INVALID_TXN_STATE", end(100, 5, OLD, true));
+    assertEquals("100:5", end(100, 5, OLD, false));
+    assertEquals("100:10005", init(100, 5));
   }
 
   @Test
@@ -406,7 +443,7 @@ public class TransactionDecisionsTest extends JUnitSuite {
   }
 
   private TransactionResponse decide(TransactionRequest request) {
-    TransactionDecision decision = TransactionDecisions.decide(state, request, nowMs);
+    TransactionDecision decision = TransactionDecisions.decide(state, request, losses, nowMs);
     if (decision.response() instanceof NeedsProducerId) {
       return decide(new WithProducerId(request, nextId++));
     }

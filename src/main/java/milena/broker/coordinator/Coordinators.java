@@ -116,7 +116,7 @@ public abstract class Coordinators<Q, R, V> {
   /**
    * @param leaderEpoch the epoch in which this node leads the partition
    */
-  public abstract Loading<Q, R, V> load(int leaderEpoch);
+  public abstract Loading<Q, R, V> load(int partition, int leaderEpoch);
 
   public abstract R rejected(Errors error);
 

@@ -46,6 +46,7 @@ final class ServedPartition<Q, R, V> {
   /** The backoff before a rejected request of this node is repeated. */
   private static final long RETRY_MS = 1_000;
 
+  private final int partition;
   private final Coordinators<Q, R, V> kind;
   private final CoordinatorEnvironment environment;
   private final Supplier<Set<String>> topicNames;
@@ -80,6 +81,7 @@ final class ServedPartition<Q, R, V> {
       CoordinatorEnvironment environment,
       DeadlineTimer.Timer timer,
       Supplier<Set<String>> topicNames) {
+    this.partition = partition;
     this.firstEpoch = leaderEpoch;
     this.kind = kind;
     this.environment = environment;
@@ -163,7 +165,7 @@ final class ServedPartition<Q, R, V> {
     writer.advance(leaderEpoch, view.highWatermark());
     if (!isLoading && view.highWatermark() >= loadTo) {
       isLoading = true;
-      environment.load(loadTo, kind.load(firstEpoch));
+      environment.load(loadTo, kind.load(partition, firstEpoch));
     }
   }
 

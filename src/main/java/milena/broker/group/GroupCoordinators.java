@@ -127,7 +127,7 @@ public final class GroupCoordinators extends Coordinators<GroupRequest, GroupRes
   }
 
   @Override
-  public Loading<GroupRequest, GroupResponse, GroupView> load(int leaderEpoch) {
+  public Loading<GroupRequest, GroupResponse, GroupView> load(int partition, int leaderEpoch) {
     return new LoadedGroups();
   }
 

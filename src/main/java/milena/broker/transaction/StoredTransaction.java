@@ -1,5 +1,6 @@
 package milena.broker.transaction;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -40,8 +41,8 @@ final class StoredTransaction
   /** The committed state; null if the id is unknown. */
   private TransactionView view;
 
-  /** The identity that was loaded after a power loss; null otherwise. */
-  private final ProducerIdAndEpoch doubtful;
+  /** Null unless states after the loaded one may have been lost. */
+  private final DoubtfulProducer doubtful;
 
   /** The identity whose commit was put off, since its records may come after it. */
   private ProducerIdAndEpoch earlyCommit = ProducerIdAndEpoch.NONE;
@@ -57,12 +58,13 @@ final class StoredTransaction
       String transactionalId,
       int coordinatorEpoch,
       TransactionCoordinators kind,
-      TransactionMetadata metadata) {
+      TransactionMetadata metadata,
+      DoubtfulProducer doubtful) {
     this.transactionalId = transactionalId;
     this.coordinatorEpoch = coordinatorEpoch;
     this.kind = kind;
     this.metadata = metadata;
-    this.doubtful = metadata != null && kind.mayBeOutdated(metadata) ? metadata.producer() : null;
+    this.doubtful = doubtful;
     committed(metadata);
   }
 
@@ -99,15 +101,22 @@ final class StoredTransaction
     if (!isStored && state == before) {
       return Decision.respond(replies);
     }
-    List<StoredRecord> records =
-        isStored
-            ? List.of(
-                new StoredRecord(
-                    TransactionRecords.key(transactionalId), TransactionRecords.value(state)))
-            : List.of();
+    List<StoredRecord> records = isStored ? List.of(recordOf(state)) : List.of();
     metadata = state;
     return new Decision<>(
         records, null, isStored, offset -> committed(state), () -> metadata = before, replies);
+  }
+
+  private StoredRecord recordOf(TransactionMetadata state) {
+    ByteBuffer key = TransactionRecords.key(transactionalId);
+    ByteBuffer value = TransactionRecords.value(state);
+    return isDoubtful(state)
+        ? new StoredRecord(key, value, doubtful.header())
+        : new StoredRecord(key, value);
+  }
+
+  private boolean isDoubtful(TransactionMetadata state) {
+    return doubtful != null && state != null && state.producer().equals(doubtful.producer());
   }
 
   private Waiting nextWaiting() {
@@ -134,10 +143,8 @@ final class StoredTransaction
   }
 
   private TransactionDecision decide(TransactionMetadata state, TransactionRequest request) {
-    // A producer that ends its own transaction shows that the state is current.
-    return state != null && state.producer().equals(doubtful) && !(request instanceof End)
-        ? TransactionDecisions.decideAfterPowerLoss(state, request, kind.time.milliseconds())
-        : TransactionDecisions.decide(state, request, kind.time.milliseconds());
+    int losses = isDoubtful(state) ? doubtful.losses() : 0;
+    return TransactionDecisions.decide(state, request, losses, kind.time.milliseconds());
   }
 
   private static boolean awaitsMarkers(TransactionMetadata state) {

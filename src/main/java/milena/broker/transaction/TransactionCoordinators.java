@@ -1,13 +1,17 @@
 package milena.broker.transaction;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import milena.broker.coordinator.CoordinatorState;
 import milena.broker.coordinator.Coordinators;
+import milena.common.TopicIdPartition;
+import milena.metadata.ClusterImage;
+import milena.metadata.RecoveryNote;
 import milena.record.RecordBatch;
 import milena.record.RecordCursor;
 import milena.transaction.TransactionRecords;
-import milena.transaction.message.TransactionMetadata;
 import milena.transaction.message.TransactionRequest;
 import milena.transaction.message.TransactionResponse;
 import milena.transaction.message.TransactionResponse.Rejected;
@@ -24,23 +28,15 @@ public class TransactionCoordinators
     extends Coordinators<TransactionRequest, TransactionResponse, TransactionView> {
   final Time time;
   final int maxWaitMs;
-  private volatile long powerLossMs = Long.MIN_VALUE;
+  private final Supplier<ClusterImage> images;
 
   /**
    * @param maxWaitMs how long a request may wait for the last transaction's markers
    */
-  public TransactionCoordinators(Time time, int maxWaitMs) {
+  public TransactionCoordinators(Time time, Supplier<ClusterImage> images, int maxWaitMs) {
     this.time = time;
+    this.images = images;
     this.maxWaitMs = maxWaitMs;
-  }
-
-  /** Call it before the first load, if this broker may have lost its unflushed records. */
-  public void onPowerLoss() {
-    powerLossMs = time.milliseconds();
-  }
-
-  boolean mayBeOutdated(TransactionMetadata stored) {
-    return stored.updatedMs() < powerLossMs;
   }
 
   @Override
@@ -51,12 +47,16 @@ public class TransactionCoordinators
   @Override
   public CoordinatorState<TransactionRequest, TransactionResponse, TransactionView> create(
       String transactionalId, int leaderEpoch) {
-    return new StoredTransaction(transactionalId, leaderEpoch, this, null);
+    return new StoredTransaction(transactionalId, leaderEpoch, this, null, null);
   }
 
   @Override
-  public Loading<TransactionRequest, TransactionResponse, TransactionView> load(int leaderEpoch) {
-    return new LoadedTransactions(leaderEpoch);
+  public Loading<TransactionRequest, TransactionResponse, TransactionView> load(
+      int partition, int leaderEpoch) {
+    ClusterImage image = images.get();
+    TopicIdPartition id = image.partitionId(topic(), partition);
+    return new LoadedTransactions(
+        leaderEpoch, id == null ? List.of() : RecoveryNote.of(image, id).losses());
   }
 
   @Override
@@ -67,12 +67,14 @@ public class TransactionCoordinators
   private final class LoadedTransactions
       implements Loading<TransactionRequest, TransactionResponse, TransactionView> {
     private final int leaderEpoch;
+    private final List<Integer> losses;
     private final Map<
             String, CoordinatorState<TransactionRequest, TransactionResponse, TransactionView>>
         found = new HashMap<>();
 
-    LoadedTransactions(int leaderEpoch) {
+    LoadedTransactions(int leaderEpoch, List<Integer> losses) {
       this.leaderEpoch = leaderEpoch;
+      this.losses = losses;
     }
 
     @Override
@@ -89,7 +91,9 @@ public class TransactionCoordinators
                           stored.transactionalId(),
                           leaderEpoch,
                           TransactionCoordinators.this,
-                          stored.metadata()));
+                          stored.metadata(),
+                          DoubtfulProducer.of(
+                              stored.metadata().producer(), batch, record, losses)));
                 }
               });
     }

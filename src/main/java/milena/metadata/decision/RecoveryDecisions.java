@@ -409,7 +409,11 @@ public record RecoveryDecisions(ElectionRules rules) {
 
   private void resume(
       MetadataDelta delta, TopicIdPartition id, PartitionImage stopped, RecoveryNote note) {
-    RecoveryNotes.put(delta, id, note.afterElection().with(Epoch.AUTHORED, -1));
+    String topic = delta.image().topic(id.topicId()).name();
+    RecoveryNotes.put(
+        delta,
+        id,
+        note.afterElection().with(Epoch.AUTHORED, -1).withLoss(topic, stopped.leaderEpoch() + 1));
     delta.add(new PartitionChanged(id, stopped));
     Election.elect(stopped, terms(delta, id).withUnclean(false))
         .ifPresent(elected -> delta.add(new PartitionChanged(id, elected)));

@@ -23,7 +23,10 @@ final class RecoveryNotes {
       MetadataDelta delta, TopicIdPartition id, PartitionImage now, boolean mayBeUnclean) {
     PartitionImage before = delta.image().partition(id);
     if (RiskyElection.isFromOutsideIsr(before, now)) {
-      put(delta, id, elected(RecoveryNote.of(delta.image(), id), before, now, mayBeUnclean));
+      RecoveryNote note = elected(RecoveryNote.of(delta.image(), id), before, now, mayBeUnclean);
+      String topic = delta.image().topic(id.topicId()).name();
+      boolean isComplete = before.elr().contains(now.leader());
+      put(delta, id, isComplete ? note : note.withLoss(topic, now.leaderEpoch()));
     } else if (now.isr().size() > before.isr().size() && now.isr().containsAll(now.replicas())) {
       put(delta, id, RecoveryNote.of(delta.image(), id).afterAllAgree());
     }

@@ -39,7 +39,6 @@ import milena.encryption.runtime.NodeKeys;
 import milena.metadata.AnnouncedLogDirs;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
-import milena.metadata.PreviousStop;
 import milena.node.settings.NodeConfig;
 import milena.node.storage.Directories;
 import milena.node.storage.DirectoryGauges;
@@ -200,9 +199,6 @@ public final class BrokerActors {
                     (id, directory) -> assignments.tell(new DirectoryAssignment(id, directory)),
                     () -> self.tell(NodeGuardian.NoDirectoryLeft.INSTANCE))),
             "replicas");
-    if (read.previousStop() == PreviousStop.LOSSY) {
-      coordinators.transactions().onPowerLoss();
-    }
     coordinators.start(this::spawn);
     GroupShards.serveEarlierReleases(context.getSystem(), core.images(), core.blocking());
   }

@@ -56,7 +56,8 @@ public record CoordinatorActors(
         replicas,
         plugins,
         groups,
-        new TransactionCoordinators(Time.SYSTEM, config.transactions().retryMaxMs()),
+        new TransactionCoordinators(
+            Time.SYSTEM, core.images()::current, config.transactions().retryMaxMs()),
         new ShareStateCoordinators(Time.SYSTEM, config.shareState().updatesPerSnapshot()));
   }
 

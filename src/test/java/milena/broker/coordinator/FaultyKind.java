@@ -34,8 +34,8 @@ final class FaultyKind<Q, R, V> extends Coordinators<Q, R, V> {
   }
 
   @Override
-  public Loading<Q, R, V> load(int leaderEpoch) {
-    Loading<Q, R, V> loading = real.load(leaderEpoch);
+  public Loading<Q, R, V> load(int partition, int leaderEpoch) {
+    Loading<Q, R, V> loading = real.load(partition, leaderEpoch);
     return new Loading<>() {
       @Override
       public void record(RecordBatch batch, RecordCursor record) {

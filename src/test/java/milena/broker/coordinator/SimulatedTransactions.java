@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import milena.broker.transaction.TransactionCoordinators;
 import milena.common.ProducerIdAndEpoch;
+import milena.metadata.ClusterImage;
 import milena.record.RecordBatch;
 import milena.record.RecordCursor;
 import milena.transaction.TransactionRecords;
@@ -46,7 +47,8 @@ final class SimulatedTransactions {
   SimulatedTransactions(RuntimeWorld world) {
     this.world = world;
     TransactionCoordinators kind =
-        new TransactionCoordinators(new VirtualTime(world.happenings::nowMs), MARKER_WAIT_MS);
+        new TransactionCoordinators(
+            new VirtualTime(world.happenings::nowMs), () -> ClusterImage.EMPTY, MARKER_WAIT_MS);
     leader = new SimulatedLeader<>(world, kind, this::committed, this::shown);
     init();
     init();

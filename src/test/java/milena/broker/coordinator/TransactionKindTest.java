@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import milena.broker.transaction.TransactionCoordinators;
 import milena.common.ProducerIdAndEpoch;
+import milena.metadata.ClusterImage;
 import milena.transaction.message.TransactionMetadata;
 import milena.transaction.message.TransactionRequest;
 import milena.transaction.message.TransactionRequest.AddPartitions;
@@ -36,7 +37,9 @@ public class TransactionKindTest extends JUnitSuite {
 
   private final AtomicLong clockMs = new AtomicLong(1_000);
   private final CoordinatorState<TransactionRequest, TransactionResponse, TransactionView> id =
-      new TransactionCoordinators(new VirtualTime(clockMs::get), MAX_WAIT_MS).create("id", 1);
+      new TransactionCoordinators(
+              new VirtualTime(clockMs::get), () -> ClusterImage.EMPTY, MAX_WAIT_MS)
+          .create("id", 1);
   private int stored;
 
   @Before

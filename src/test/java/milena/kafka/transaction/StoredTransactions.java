@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import milena.broker.transaction.TransactionCoordinators;
 import milena.common.ProducerIdAndEpoch;
+import milena.metadata.ClusterImage;
 import milena.transaction.TransactionDecision;
 import milena.transaction.TransactionDecisions;
 import milena.transaction.message.TransactionMetadata;
@@ -33,7 +34,7 @@ public final class StoredTransactions extends TransactionCoordinators {
   public volatile long nowMs = 1_000;
 
   public StoredTransactions() {
-    super(Time.SYSTEM, 0);
+    super(Time.SYSTEM, () -> ClusterImage.EMPTY, 0);
   }
 
   public TransactionAccess access() {

@@ -45,7 +45,8 @@ public final class ShareStateCoordinators
   }
 
   @Override
-  public Loading<ShareStateRequest, ShareStateResponse, ShareStateView> load(int leaderEpoch) {
+  public Loading<ShareStateRequest, ShareStateResponse, ShareStateView> load(
+      int partition, int leaderEpoch) {
     return new LoadedStates();
   }
 

@@ -15,7 +15,6 @@ import java.util.Set;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterCommandGroup;
 import milena.cli.client.CommandFailure;
-import milena.cli.client.Configs;
 import milena.cli.client.Confirmation;
 import milena.cli.client.Json;
 import milena.cli.client.ResultTable;
@@ -28,7 +27,6 @@ import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -135,8 +133,8 @@ public final class TransactionsCommand extends ClusterCommandGroup {
       description = {
         "Finds transactions that block read_committed consumers and that no coordinator"
             + " will complete. Exit code 1 if there are any.",
-        "Looks at transactions whose last record is older than the brokers'"
-            + " transaction.max.timeout.ms, in all partitions that have a leader."
+        "Searches all partitions that have a leader. A transaction whose producer no coordinator"
+            + " lists is shown once it is older than the brokers' transaction.max.timeout.ms."
       })
   static final class FindHanging extends ClientCommand {
     @Parameters(
@@ -149,11 +147,10 @@ public final class TransactionsCommand extends ClusterCommandGroup {
     protected void run() {
       Admin admin = admin();
       Collection<String> names = topics.isEmpty() ? Topics.all(admin) : topics;
-      long now = System.currentTimeMillis();
       ResultTable rows =
           new ResultTable("topic", "partition", "start_offset", "last_written", "producer_id");
       Set<TopicPartition> led = Topics.leaders(admin, names).keySet();
-      HangingTransactions.find(admin, led, now - largestTimeoutMs(admin)).stream()
+      HangingTransactions.find(admin, led).stream()
           .sorted(Comparator.comparing(HangingTransactions.Open::partition, PartitionOrder.BY_NAME))
           .forEach(
               open ->
@@ -167,17 +164,6 @@ public final class TransactionsCommand extends ClusterCommandGroup {
                       open.producer().producerId()));
       show(rows, "No hanging transactions.");
       exitWithProblemIf(!rows.isEmpty());
-    }
-
-    private static long largestTimeoutMs(Admin admin) {
-      List<ConfigResource> brokers =
-          await(admin.describeCluster().nodes()).stream()
-              .map(node -> Configs.broker(node.id()))
-              .toList();
-      return await(admin.describeConfigs(brokers).all()).values().stream()
-          .mapToLong(config -> Long.parseLong(config.get("transaction.max.timeout.ms").value()))
-          .max()
-          .orElse(0);
     }
   }
 
@@ -213,7 +199,7 @@ public final class TransactionsCommand extends ClusterCommandGroup {
       TopicPartition at =
           Topics.requirePartition(topic, partition, Topics.partitionCount(admin, topic));
       HangingTransactions.Open hanging =
-          HangingTransactions.find(admin, List.of(at), Long.MAX_VALUE).stream()
+          HangingTransactions.find(admin, List.of(at), () -> Long.MAX_VALUE).stream()
               .filter(open -> open.startOffset() == startOffset)
               .findFirst()
               .orElseThrow(

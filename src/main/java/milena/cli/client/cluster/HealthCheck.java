@@ -67,6 +67,7 @@ final class HealthCheck {
   private final Set<Integer> usable = new HashSet<>();
 
   private List<Problem> problems = List.of();
+  private List<TopicPartition> transactional = List.of();
 
   /**
    * @throws KafkaException when no broker answers
@@ -108,8 +109,26 @@ final class HealthCheck {
     }
     partitions(metadata.topics());
     RackCheck.run(metadata, usable, findings);
-    return held.size() == metadata.brokers().size()
-        && !seen.contains(Topic.GROUP_METADATA_TOPIC_NAME);
+    boolean haveAllAnswered = held.size() == metadata.brokers().size();
+    if (haveAllAnswered && seen.contains(Topic.TRANSACTION_STATE_TOPIC_NAME)) {
+      transactional = led(metadata.topics());
+    }
+    return haveAllAnswered && !seen.contains(Topic.GROUP_METADATA_TOPIC_NAME);
+  }
+
+  /** After {@link #run}: the partitions to search for hanging transactions. */
+  List<TopicPartition> mayHaveTransactions() {
+    return transactional;
+  }
+
+  private List<TopicPartition> led(Collection<MetadataResponseTopic> topics) {
+    List<TopicPartition> led = new ArrayList<>();
+    for (MetadataResponseTopic topic : topics) {
+      topic.partitions().stream()
+          .filter(each -> held.containsKey(each.leaderId()))
+          .forEach(each -> led.add(new TopicPartition(topic.name(), each.partitionIndex())));
+    }
+    return led;
   }
 
   private <R extends ApiMessage> R ask(AbstractRequest.Builder<?> request) {

@@ -1,10 +1,18 @@
 package milena.cli.client.cluster;
 
+import java.util.List;
 import java.util.Map;
 import milena.cli.client.BrokerChecks;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.DirectBrokerClient;
 import milena.cli.client.ResultTable;
+import milena.cli.client.admin.HangingTransactions;
+import milena.common.ClientText;
+import milena.kafka.authentication.SecurityValues;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import picocli.CommandLine.Command;
 
 /** Checks a cluster's health and lists its problems. */
@@ -14,7 +22,7 @@ import picocli.CommandLine.Command;
       "Checks the cluster and lists its problems. Exit code 1 if it has any.",
       "Finds nodes that are down or reject each other, controllers without a majority, full"
           + " disks, partitions without a leader, with replicas out of sync or with a poor spread"
-          + " over racks, and too few brokers for consumer groups. Notices name clients that keep failing, and resources"
+          + " over racks, hanging transactions, and too few brokers for consumer groups. Notices name clients that keep failing, and resources"
           + " that you are not authorized to see; they don't change the exit code."
     })
 final class HealthCommand extends ClientCommand {
@@ -22,9 +30,13 @@ final class HealthCommand extends ClientCommand {
   protected void run() {
     Findings findings = new Findings();
     try (DirectBrokerClient brokers = new DirectBrokerClient(cluster.properties())) {
-      if (new HealthCheck(brokers, findings).run()) {
+      HealthCheck check = new HealthCheck(brokers, findings);
+      if (check.run()) {
         BrokerChecks.whyGroupsFail(admin())
             .ifPresent(why -> findings.add(Findings.ERROR, "no groups", why));
+      }
+      if (!check.mayHaveTransactions().isEmpty()) {
+        findHangingTransactions(check.mayHaveTransactions(), findings);
       }
     }
     ResultTable rows = findings.rows(!json);
@@ -34,5 +46,24 @@ final class HealthCommand extends ClientCommand {
       show(rows, "All is well.");
     }
     exitWithProblemIf(!findings.isHealthy());
+  }
+
+  private void findHangingTransactions(List<TopicPartition> partitions, Findings findings) {
+    try {
+      for (HangingTransactions.Open open : HangingTransactions.find(admin(), partitions)) {
+        findings.add(
+            Findings.ERROR,
+            "hanging transaction",
+            open.partition(),
+            ": read_committed consumers are blocked. See `milena transactions find-hanging`.");
+      }
+    } catch (KafkaException e) {
+      boolean isExcused =
+          e instanceof AuthorizationException || e instanceof UnsupportedVersionException;
+      findings.add(
+          isExcused ? Findings.NOTICE : Findings.WARNING,
+          "not seen",
+          ClientText.escaped("This check omits hanging transactions: " + SecurityValues.reason(e)));
+    }
   }
 }
