@@ -365,6 +365,49 @@ public class UnfinishedRecordsIT extends JUnitSuite {
   }
 
   @Test
+  public void aPoisonRecordDoesNotStopFilteredWindowsWithAHiddenEnd() throws Exception {
+    String poisoned = STREAMS.topic(1);
+    await(STREAMS.write(poisoned, List.of("poison")));
+    var steps =
+        Flow.<CommittableMessage<String, String>>create()
+            .map(
+                message -> {
+                  if (message.record().value().equals("poison")) {
+                    throw new IllegalStateException("unreadable");
+                  }
+                  return message.committableOffset();
+                })
+            .filter(offset -> offset.partitionOffset().offset() == 99);
+    var committer = Committer.<ConsumerMessage.CommittableOffset>sink(AT_THE_END.withMaxBatch(1));
+    for (boolean isMerged : List.of(false, true)) {
+      String group = STREAMS.topic(1);
+      var windows =
+          Consumer.committablePartitionedSource(
+                  member.withGroupId(group + "-group").withStopTimeout(Duration.ofSeconds(1)),
+                  Subscriptions.topics(topic, poisoned))
+              .map(pair -> pair.second().take(60));
+      Control control =
+          (isMerged
+                  ? windows
+                      .flatMapMerge(
+                          4,
+                          each ->
+                              each.via(steps)
+                                  .alsoTo(committer)
+                                  .recoverWithRetries(1, Throwable.class, Source::empty))
+                      .to(Sink.ignore())
+                  : windows.to(
+                      Sink.foreach(
+                          each -> each.async().via(steps).runWith(committer, STREAMS.system()))))
+              .run(STREAMS.system());
+      Await.until(
+          "only the last record is committed",
+          () -> STREAMS.committed(group).equals(Map.of(partition, 100L)));
+      await(control.shutdown());
+    }
+  }
+
+  @Test
   public void recordsThatAMergedWindowDropsBeforeItsOwnCommitterAreRepeated() throws Exception {
     Control control =
         Consumer.committablePartitionedSource(member, Subscriptions.topics(topic))

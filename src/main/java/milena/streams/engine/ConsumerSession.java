@@ -1,7 +1,6 @@
 package milena.streams.engine;
 
 import akka.Done;
-import akka.actor.ActorRef;
 import akka.actor.DeadLetterSuppression;
 import akka.actor.NoSerializationVerificationNeeded;
 import akka.actor.typed.Behavior;
@@ -78,16 +77,18 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
   /** A producer whose input has ended still has offsets, until this stage completes. */
   record Producing(CompletionStage<?> until) implements Command {}
 
-  /**
-   * The source of one partition was cancelled before its records were committed.
-   *
-   * @param actor runs that source's stream
-   */
-  record HandOver(PartitionFeed feed, CompletableFuture<StreamOutcome> outcome, ActorRef actor)
+  /** The source of one partition was cancelled before its records were committed. */
+  record HandOver(
+      PartitionFeed feed, CompletableFuture<StreamOutcome> outcome, StreamIdentity source)
       implements Command {}
 
-  /** A sink has failed in the stream that this actor runs. */
-  record SinkFailed(akka.actor.ActorRef streamActor) implements Command, DeadLetterSuppression {}
+  /** What all partitioned sources of the actor system hear; see {@link SinkFailures}. */
+  sealed interface StreamEvent extends Command, DeadLetterSuppression {}
+
+  record SinkFailed(StreamIdentity sink) implements StreamEvent {}
+
+  /** A partition's source has started outside the actor of its outer source. */
+  record SourceStarted(String run) implements StreamEvent {}
 
   /** The stage has ended. */
   record End(SourceEnd how) implements Command {}
@@ -210,7 +211,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
           .getSystem()
           .classicSystem()
           .getEventStream()
-          .subscribe(Adapter.toClassic(getContext().getSelf()), SinkFailed.class);
+          .subscribe(Adapter.toClassic(getContext().getSelf()), StreamEvent.class);
     }
     if (offsets != null) {
       offsets.startTimers();
@@ -304,6 +305,8 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
       new FeedHandover(handOver, parts, rebalances, this, repeatedFrom, this).start();
     } else if (command instanceof SinkFailed failure) {
       sinkFailures.add(failure, System.nanoTime());
+    } else if (command instanceof SourceStarted source) {
+      sinkFailures.add(source);
     } else if (command instanceof End ended) {
       onEnd(ended.how());
     }

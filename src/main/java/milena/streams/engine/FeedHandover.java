@@ -1,6 +1,5 @@
 package milena.streams.engine;
 
-import akka.actor.ActorRef;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +43,7 @@ final class FeedHandover {
 
   private final PartitionFeed feed;
   private final CompletableFuture<StreamOutcome> outcome;
-  private final ActorRef streamActor;
+  private final StreamIdentity source;
   private final ConsumerSession.Parts parts;
   private final Rebalances rebalances;
   private final Sinks sinks;
@@ -56,6 +55,7 @@ final class FeedHandover {
   private CompletableFuture<?> ownSink;
 
   private long busyNanos = startNanos;
+  private long observedNanos = startNanos - GRACE_NANOS;
   private boolean isOver;
   private boolean hasSinkInActorFailed;
   private boolean hasAnySinkFailed;
@@ -72,7 +72,7 @@ final class FeedHandover {
       SerialExecutor owner) {
     this.feed = cancelled.feed();
     this.outcome = cancelled.outcome();
-    this.streamActor = cancelled.actor();
+    this.source = cancelled.source();
     this.parts = parts;
     this.rebalances = rebalances;
     this.sinks = sinks;
@@ -127,7 +127,7 @@ final class FeedHandover {
   private boolean tryHandOver() {
     long nowNanos = System.nanoTime();
     StreamOutcome stream = outcome.getNow(StreamOutcome.RUNNING);
-    observeSinks();
+    observeSinks(nowNanos);
     boolean isCommittedLater = stream == StreamOutcome.MERGED && !hasOwnSinkEnded();
     if (isCommittedLater || feed.query(FeedState::isAllCommitted)) {
       resume();
@@ -150,10 +150,13 @@ final class FeedHandover {
     return true;
   }
 
-  private void observeSinks() {
+  private void observeSinks(long nowNanos) {
     ownSink = feed.takeOwnSink().orElse(ownSink);
-    hasSinkInActorFailed |= sinks.failures().hasSince(startNanos - GRACE_NANOS, streamActor);
-    hasAnySinkFailed |= sinks.failures().hasAnySince(startNanos - GRACE_NANOS);
+    for (StreamIdentity sink : sinks.failures().since(observedNanos, source)) {
+      hasAnySinkFailed = true;
+      hasSinkInActorFailed |= sink.actor().equals(source.actor());
+    }
+    observedNanos = nowNanos;
   }
 
   /**
@@ -177,7 +180,7 @@ final class FeedHandover {
     return isSettled(stream) || isRepeated() && !hasAnySinkFailed && !sinks.isProducing();
   }
 
-  /** A running stream may share its actor with the sinks of other partitions. */
+  /** A sink that was materialized lazily runs in the same actor, but apart from the source. */
   private boolean hasFailed(StreamOutcome stream) {
     return stream == StreamOutcome.FAILED || stream == StreamOutcome.ENDED && hasSinkInActorFailed;
   }
@@ -198,7 +201,7 @@ final class FeedHandover {
   @SuppressWarnings("deprecation")
   private boolean hasEnded(StreamOutcome stream) {
     return ownSink == null
-        ? stream == StreamOutcome.ENDED && streamActor.isTerminated()
+        ? stream == StreamOutcome.ENDED && source.actor().isTerminated()
         : stream != StreamOutcome.RUNNING && ownSink.isDone();
   }
 

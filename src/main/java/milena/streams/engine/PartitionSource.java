@@ -77,6 +77,8 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
     /** Null before the start, and after the feed was returned. */
     private FeedReader<K, V> reader;
 
+    private StreamIdentity identity;
+
     Logic(Predicate<Throwable> resumes) {
       super(shape);
       this.resumes = resumes;
@@ -88,6 +90,13 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
       if (isSpent) {
         completeStage();
         return;
+      }
+      identity = StreamIdentity.of(this);
+      if (!identity.actor().equals(outer.actor())) {
+        materializer()
+            .system()
+            .getEventStream()
+            .publish(new ConsumerSession.SourceStarted(identity.run()));
       }
       reader =
           new FeedReader<>(
@@ -151,8 +160,7 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
 
     private void checkStream() {
       StreamOutcome now =
-          StreamOutcome.of(
-              this, isChildOfOuter && StreamOutcome.actorOf(this).equals(outer.actor()));
+          StreamOutcome.of(this, isChildOfOuter && identity.actor().equals(outer.actor()));
       if (now == StreamOutcome.RUNNING && !feed.isClosed() && hasUnfinishedRecords()) {
         later(CHECK_INTERVAL, this::checkStream);
       } else {
@@ -172,9 +180,7 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
         reader.close();
         reader = null;
         feed.stop();
-        outer
-            .onCancelled()
-            .accept(new ConsumerSession.HandOver(feed, outcome, StreamOutcome.actorOf(this)));
+        outer.onCancelled().accept(new ConsumerSession.HandOver(feed, outcome, identity));
       }
     }
 

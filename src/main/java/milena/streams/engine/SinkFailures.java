@@ -1,11 +1,15 @@
 package milena.streams.engine;
 
-import akka.actor.ActorRef;
 import akka.stream.stage.GraphStageLogic;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import milena.streams.engine.ConsumerSession.SinkFailed;
+import milena.streams.engine.ConsumerSession.SourceStarted;
 
 /**
  * The recent failures of all sinks in the actor system, since a sink that has no offset yet doesn't
@@ -15,27 +19,52 @@ final class SinkFailures {
   /** Far longer than the time between two checks of a {@link FeedHandover}. */
   private static final long KEPT_NANOS = Duration.ofSeconds(30).toNanos();
 
-  private final Map<ActorRef, Long> nanosByActor = new HashMap<>();
+  private static final int RUNS_KEPT = 10_000;
+
+  private record Failure(StreamIdentity sink, long nanos) {}
+
+  /** The newest comes first. */
+  private final Deque<Failure> failures = new ArrayDeque<>();
+
+  private final Map<String, Boolean> sourceRuns =
+      new LinkedHashMap<>() {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, Boolean> eldest) {
+          return size() > RUNS_KEPT;
+        }
+      };
 
   /** Call it from the sink's stage. */
   static void report(GraphStageLogic sink) {
-    sink.materializer()
-        .system()
-        .getEventStream()
-        .publish(new SinkFailed(StreamOutcome.actorOf(sink)));
+    sink.materializer().system().getEventStream().publish(new SinkFailed(StreamIdentity.of(sink)));
+  }
+
+  void add(SourceStarted source) {
+    sourceRuns.put(source.run(), true);
   }
 
   void add(SinkFailed failure, long nowNanos) {
-    nanosByActor.values().removeIf(failedNanos -> nowNanos - failedNanos > KEPT_NANOS);
-    nanosByActor.put(failure.streamActor(), nowNanos);
+    failures.addFirst(new Failure(failure.sink(), nowNanos));
+    while (nowNanos - failures.getLast().nanos() > KEPT_NANOS) {
+      failures.removeLast();
+    }
   }
 
   boolean hasAnySince(long nanos) {
-    return nanosByActor.values().stream().anyMatch(failedNanos -> failedNanos - nanos >= 0);
+    return !failures.isEmpty() && failures.getFirst().nanos() - nanos >= 0;
   }
 
-  boolean hasSince(long nanos, ActorRef streamActor) {
-    Long failedNanos = nanosByActor.get(streamActor);
-    return failedNanos != null && failedNanos - nanos >= 0;
+  /** The sinks that have failed since this time, and may have had records of this source. */
+  List<StreamIdentity> since(long nanos, StreamIdentity source) {
+    List<StreamIdentity> sinks = new ArrayList<>();
+    for (Failure failure : failures) {
+      if (failure.nanos() - nanos < 0) {
+        break;
+      }
+      if (!failure.sink().isOfAnotherThan(source, sourceRuns.keySet())) {
+        sinks.add(failure.sink());
+      }
+    }
+    return sinks;
   }
 }
