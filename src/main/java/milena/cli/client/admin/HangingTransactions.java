@@ -57,7 +57,10 @@ public final class HangingTransactions {
    * older than any timeout: its coordinator may be offline, or its id hidden from this user.
    */
   public static List<Open> find(Admin admin, Collection<TopicPartition> partitions) {
-    return find(admin, partitions, () -> System.currentTimeMillis() - largestTimeoutMs(admin));
+    return find(
+        admin,
+        blocked(admin, partitions),
+        () -> System.currentTimeMillis() - largestTimeoutMs(admin));
   }
 
   /**
@@ -66,7 +69,7 @@ public final class HangingTransactions {
    */
   static List<Open> find(
       Admin admin, Collection<TopicPartition> partitions, LongSupplier beforeMs) {
-    List<Open> open = open(admin, blocked(admin, partitions));
+    List<Open> open = open(admin, partitions);
     if (open.isEmpty()) {
       return open;
     }

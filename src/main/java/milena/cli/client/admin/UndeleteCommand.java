@@ -14,7 +14,7 @@ import milena.cli.client.Confirmation;
 import milena.cli.client.DirectBrokerClient;
 import milena.cli.client.Topics;
 import milena.kafka.api.admin.cluster.DeletedTopicStatus;
-import milena.metadata.decision.DeletedTopic;
+import milena.metadata.DeletedTopic;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -124,7 +124,7 @@ final class UndeleteCommand extends ClientCommand {
   /** A transaction that ended while the topic was deleted has written no marker to it. */
   private void checkTransactions(Set<TopicPartition> partitions) {
     List<HangingTransactions.Open> hanging =
-        HangingTransactions.find(admin(), partitions, Long.MAX_VALUE);
+        HangingTransactions.find(admin(), partitions, () -> Long.MAX_VALUE);
     for (HangingTransactions.Open each : hanging) {
       printError(
           ("A transaction ended while the topic was deleted, so it blocks read_committed consumers, and would share"
