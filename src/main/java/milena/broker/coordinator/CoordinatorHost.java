@@ -8,12 +8,16 @@ import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import akka.cluster.sharding.typed.ShardingEnvelope;
+import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import milena.broker.partition.PartitionRegistry;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
@@ -27,7 +31,19 @@ import org.apache.kafka.common.utils.Time;
  * HostedPartition} for each partition of the internal topic that this node leads.
  */
 public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<CoordinatorHost.Command> {
+  public static final EntityTypeKey<PartitionMessage> ENTITY_TYPE_KEY =
+      EntityTypeKey.create(PartitionMessage.class, "HostedPartition");
+
+  /** Sharding may drop a message while it learns that this broker has restarted. */
+  private static final Duration START_RETRY = Duration.ofSeconds(1);
+
   public sealed interface Command {}
+
+  private record Started(Hosted hosted, ActorRef<PartitionMessage> actor) implements Command {}
+
+  private enum RepeatStarts implements Command {
+    INSTANCE
+  }
 
   private record ImageChanged(ClusterImage old, ClusterImage now) implements Command {}
 
@@ -38,17 +54,19 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
   /**
    * The dependencies of coordinators.
    *
+   * @param entities the shard region of {@link #ENTITY_TYPE_KEY}
    * @param readBytes read size of loading
    * @param writeTimeout how long a response waits for its write
    * @param time deadlines use its monotonic clock, so that changing the system clock expires no
    *     member
-   * @param dispatcher runs the coordinators
+   * @param dispatcher runs the groups
    * @param mayWait whether a request may wait for a plugin, so that no other may queue behind it
    */
   public record Setup<Q, R, V>(
       int nodeId,
       ImageSource images,
       PartitionRegistry replicas,
+      ActorRef<ShardingEnvelope<PartitionMessage>> entities,
       Coordinators<Q, R, V> coordinators,
       int readBytes,
       Duration writeTimeout,
@@ -56,19 +74,45 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
       DispatcherSelector dispatcher,
       boolean mayWait) {}
 
-  private record Hosted(TopicIdPartition id, ActorRef<PartitionMessage> partition) {}
+  private record Hosted(TopicIdPartition id, String entityId) {}
 
   private final Setup<Q, R, V> setup;
   private final Map<Integer, Hosted> hosted = new HashMap<>();
+
+  /** These are not replaced yet: a late start would displace its successor. */
+  private final Map<Hosted, PartitionMessage.Start> starting = new HashMap<>();
+
+  private final TimerScheduler<Command> timers;
   private final List<Runnable> endings;
   private ClusterImage image = ClusterImage.EMPTY;
+  private long starts;
 
-  public static <Q, R, V> Behavior<Command> create(Setup<Q, R, V> setup) {
-    return Behaviors.setup(context -> new CoordinatorHost<>(context, setup));
+  /** An entity stops unless its first message starts it. */
+  public static Behavior<PartitionMessage> entity() {
+    return Behaviors.receiveMessage(
+        message -> {
+          Behavior<PartitionMessage> started =
+              message instanceof PartitionMessage.Start start
+                  ? start.behavior().getAndSet(null)
+                  : null;
+          return started == null ? Behaviors.stopped() : started;
+        });
   }
 
-  private CoordinatorHost(ActorContext<Command> context, Setup<Q, R, V> setup) {
+  /** Makes sharding allocate a broker's shard before it is needed. */
+  public static ShardingEnvelope<PartitionMessage> startOfShard(int brokerId) {
+    return new ShardingEnvelope<>(brokerId + "/none", PartitionMessage.Signal.CLOSE);
+  }
+
+  public static <Q, R, V> Behavior<Command> create(Setup<Q, R, V> setup) {
+    return Behaviors.withTimers(
+        timers -> Behaviors.setup(context -> new CoordinatorHost<>(context, timers, setup)));
+  }
+
+  private CoordinatorHost(
+      ActorContext<Command> context, TimerScheduler<Command> timers, Setup<Q, R, V> setup) {
     super(context);
+    this.timers = timers;
     this.setup = setup;
     ActorRef<Command> self = context.getSelf();
     String topic = setup.coordinators().topic();
@@ -90,6 +134,8 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
     return newReceiveBuilder()
         .onMessage(ImageChanged.class, this::onImage)
         .onMessage(ReplicaStarted.class, this::onReplicaStarted)
+        .onMessage(Started.class, this::onStarted)
+        .onMessageEquals(RepeatStarts.INSTANCE, this::onRepeatStarts)
         .onMessage(Stopped.class, this::onStopped)
         .onSignal(PostStop.class, this::onPostStop)
         .build();
@@ -99,9 +145,7 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
     image = change.now();
     Set<String> gone = deletedTopics(change.old(), change.now());
     if (!gone.isEmpty()) {
-      hosted
-          .values()
-          .forEach(each -> each.partition().tell(new PartitionMessage.TopicsDeleted(gone)));
+      hosted.values().forEach(each -> send(each, new PartitionMessage.TopicsDeleted(gone)));
     }
     follow();
     return this;
@@ -128,9 +172,9 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
     int count = topic == null ? 0 : topic.partitions().size();
     setup.coordinators().partitionCount(count);
     for (Hosted each : List.copyOf(hosted.values())) {
-      if (topic == null || !isStillLed(each, topic)) {
+      if (!starting.containsKey(each) && (topic == null || !isStillLed(each, topic))) {
         hosted.remove(each.id().partition());
-        getContext().stop(each.partition());
+        send(each, PartitionMessage.Signal.CLOSE);
       }
     }
     for (int k = 0; k < count; k++) {
@@ -147,20 +191,45 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
   }
 
   private void host(TopicIdPartition id, int leaderEpoch) {
-    Hosted fresh =
-        new Hosted(
-            id,
-            getContext()
-                .spawnAnonymous(
-                    HostedPartition.create(id, leaderEpoch, setup), setup.dispatcher()));
+    String entityId =
+        "%d/%s-%d/%d"
+            .formatted(setup.nodeId(), setup.coordinators().topic(), id.partition(), ++starts);
+    Hosted fresh = new Hosted(id, entityId);
+    ActorRef<Command> self = getContext().getSelf();
+    PartitionMessage.Start start =
+        new PartitionMessage.Start(
+            new AtomicReference<>(
+                HostedPartition.create(
+                    id, leaderEpoch, setup, actor -> self.tell(new Started(fresh, actor)))));
     hosted.put(id.partition(), fresh);
-    getContext().watchWith(fresh.partition(), new Stopped(fresh));
+    starting.put(fresh, start);
+    send(fresh, start);
+    timers.startSingleTimer(RepeatStarts.INSTANCE, START_RETRY);
+  }
+
+  private void send(Hosted to, PartitionMessage message) {
+    setup.entities().tell(new ShardingEnvelope<>(to.entityId(), message));
+  }
+
+  private Behavior<Command> onStarted(Started started) {
+    starting.remove(started.hosted());
+    getContext().watchWith(started.actor(), new Stopped(started.hosted()));
+    follow();
+    return this;
+  }
+
+  private Behavior<Command> onRepeatStarts() {
+    if (!starting.isEmpty()) {
+      starting.forEach(this::send);
+      timers.startSingleTimer(RepeatStarts.INSTANCE, START_RETRY);
+    }
+    return this;
   }
 
   private Behavior<Command> onReplicaStarted(ReplicaStarted started) {
     Hosted each = hosted.get(started.id().partition());
     if (each != null && each.id().equals(started.id())) {
-      each.partition().tell(PartitionMessage.Signal.REPLICA_STARTED);
+      send(each, PartitionMessage.Signal.REPLICA_STARTED);
     }
     return this;
   }

@@ -13,6 +13,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.function.Consumer;
 import milena.broker.coordinator.PartitionMessage.Loaded;
 import milena.broker.coordinator.PartitionMessage.Published;
 import milena.broker.coordinator.PartitionMessage.Signal;
@@ -28,8 +29,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The actor of a {@link ServedPartition}: it connects the partition to its replica, and is the
- * parent of its {@link GroupCoordinator}s. {@link CoordinatorHost} stops it when another node
- * leads. It stops by itself when the partition closes; the host then starts another.
+ * parent of its {@link GroupCoordinator}s. It is a sharded entity, pinned to the broker that leads
+ * the partition. {@link CoordinatorHost} closes it when another node leads. It also stops when the
+ * partition closes by itself; the host then starts another.
  */
 final class HostedPartition<Q, R, V> extends AbstractBehavior<PartitionMessage> {
   private static final Logger LOG = LoggerFactory.getLogger(HostedPartition.class);
@@ -47,11 +49,18 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<PartitionMessage> 
   private PartitionHandle replica;
 
   static <Q, R, V> Behavior<PartitionMessage> create(
-      TopicIdPartition id, int leaderEpoch, CoordinatorHost.Setup<Q, R, V> setup) {
+      TopicIdPartition id,
+      int leaderEpoch,
+      CoordinatorHost.Setup<Q, R, V> setup,
+      Consumer<ActorRef<PartitionMessage>> onServing) {
     return Behaviors.withTimers(
         timers ->
             Behaviors.setup(
-                context -> new HostedPartition<>(context, timers, id, leaderEpoch, setup)));
+                context -> {
+                  var partition = new HostedPartition<>(context, timers, id, leaderEpoch, setup);
+                  onServing.accept(context.getSelf());
+                  return partition;
+                }));
   }
 
   private HostedPartition(

@@ -1,11 +1,20 @@
 package milena.broker.coordinator;
 
+import akka.actor.typed.Behavior;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The messages of a {@link HostedPartition}. */
-sealed interface PartitionMessage {
+public sealed interface PartitionMessage {
+  /**
+   * The first message of the sharded entity.
+   *
+   * @param behavior is taken out, so that a repeated message starts nothing
+   */
+  record Start(AtomicReference<Behavior<PartitionMessage>> behavior) implements PartitionMessage {}
+
   /** A request to the coordinator with this id. */
   record Route(String id, CoordinatorMessage.Request<?, ?> request) implements PartitionMessage {}
 
@@ -40,7 +49,7 @@ sealed interface PartitionMessage {
 
   enum Signal implements PartitionMessage {
     REPLICA_STARTED,
-    /** The replica has stopped, or its log can't be read. */
+    /** Another node leads, the replica has stopped, or its log can't be read. */
     CLOSE,
     /** A deadline of a marker, or of a coordinator without an actor, may have passed. */
     TIMEOUT

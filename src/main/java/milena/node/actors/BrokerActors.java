@@ -39,6 +39,7 @@ import milena.encryption.runtime.NodeKeys;
 import milena.metadata.AnnouncedLogDirs;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
+import milena.node.network.NodeSystem;
 import milena.node.settings.NodeConfig;
 import milena.node.storage.Directories;
 import milena.node.storage.DirectoryGauges;
@@ -108,6 +109,7 @@ public final class BrokerActors {
     this.replicas =
         PinnedShards.init(
             context.getSystem(),
+            NodeSystem.BROKER_ROLE,
             Entity.of(
                     PartitionReplica.ENTITY_TYPE_KEY,
                     entity ->

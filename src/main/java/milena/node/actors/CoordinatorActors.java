@@ -1,11 +1,15 @@
 package milena.node.actors;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
+import akka.cluster.sharding.typed.ShardingEnvelope;
+import akka.cluster.sharding.typed.javadsl.Entity;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 import milena.broker.coordinator.CoordinatorHost;
 import milena.broker.coordinator.Coordinators;
+import milena.broker.coordinator.PartitionMessage;
 import milena.broker.group.GroupContext;
 import milena.broker.group.GroupCoordinators;
 import milena.broker.group.GroupCounters;
@@ -26,6 +30,12 @@ public record CoordinatorActors(
     GroupCoordinators groups,
     TransactionCoordinators transactions,
     ShareStateCoordinators shareStates) {
+  /**
+   * The role of the brokers that shard their coordinators. Those of release 0.4 don't, so the shard
+   * coordinator must not be theirs to run.
+   */
+  static final String ROLE = "coordinator";
+
   private static final DispatcherSelector DISPATCHER =
       DispatcherSelector.fromConfig("milena.coordinator-dispatcher");
   private static final DispatcherSelector WAITING =
@@ -68,9 +78,16 @@ public record CoordinatorActors(
    */
   void start(BiConsumer<Behavior<CoordinatorHost.Command>, String> spawn) {
     BrokerConfig config = core.config();
-    spawn.accept(host(groups, config.offsetsTopic()), "groups");
-    spawn.accept(host(transactions, config.transactions().topic()), "transactions");
-    spawn.accept(host(shareStates, config.shareState().topic()), "share-states");
+    ActorRef<ShardingEnvelope<PartitionMessage>> entities =
+        PinnedShards.init(
+            core.system(),
+            ROLE,
+            Entity.of(CoordinatorHost.ENTITY_TYPE_KEY, entity -> CoordinatorHost.entity())
+                .withEntityProps(DISPATCHER));
+    entities.tell(CoordinatorHost.startOfShard(config.nodeId()));
+    spawn.accept(host(entities, groups, config.offsetsTopic()), "groups");
+    spawn.accept(host(entities, transactions, config.transactions().topic()), "transactions");
+    spawn.accept(host(entities, shareStates, config.shareState().topic()), "share-states");
     if (plugins.descriptions().isPresent()) {
       Duration interval =
           Duration.ofMillis(
@@ -80,13 +97,16 @@ public record CoordinatorActors(
   }
 
   private <Q, R, V> Behavior<CoordinatorHost.Command> host(
-      Coordinators<Q, R, V> coordinators, BrokerConfig.InternalTopic topic) {
+      ActorRef<ShardingEnvelope<PartitionMessage>> entities,
+      Coordinators<Q, R, V> coordinators,
+      BrokerConfig.InternalTopic topic) {
     boolean mayWait = coordinators == groups && plugins.hasOwnAssignor();
     return CoordinatorHost.create(
         new CoordinatorHost.Setup<>(
             core.config().nodeId(),
             core.images(),
             replicas,
+            entities,
             coordinators,
             topic.loadBufferBytes(),
             Duration.ofMillis(topic.writeTimeoutMs()),

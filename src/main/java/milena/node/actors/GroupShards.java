@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import milena.metadata.FormatVersion;
 import milena.metadata.ImageSource;
 import milena.metadata.decision.ReadableMetadata;
+import milena.node.network.NodeSystem;
 
 /**
  * Lets brokers of release 0.1 run in the same cluster. They run group coordinators with Cluster
@@ -32,7 +33,11 @@ final class GroupShards {
               && !ReadableMetadata.check(now, FormatVersion.WITH_SECURITY).ok()
               && isServed.compareAndSet(false, true)) {
             blocking.execute(
-                () -> PinnedShards.init(system, Entity.of(GROUP, entity -> Behaviors.stopped())));
+                () ->
+                    PinnedShards.init(
+                        system,
+                        NodeSystem.BROKER_ROLE,
+                        Entity.of(GROUP, entity -> Behaviors.stopped())));
           }
         });
   }

@@ -179,7 +179,10 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     NodeConfig node = setup.config();
     List<String> roles =
         node.broker().isBroker()
-            ? List.of(NodeSystem.BROKER_ROLE, PinnedShards.role(node.broker().nodeId()))
+            ? List.of(
+                NodeSystem.BROKER_ROLE,
+                CoordinatorActors.ROLE,
+                PinnedShards.role(node.broker().nodeId()))
             : List.of();
     Behavior<Command> guardian = Behaviors.setup(context -> new NodeGuardian(context, setup));
     return NodeSystem.start(

@@ -14,7 +14,6 @@ import akka.cluster.sharding.typed.javadsl.Entity;
 import akka.dispatch.Futures;
 import java.util.Map;
 import java.util.Set;
-import milena.node.network.NodeSystem;
 import scala.collection.immutable.IndexedSeq;
 import scala.concurrent.Future;
 
@@ -33,14 +32,14 @@ final class PinnedShards extends AbstractShardAllocationStrategy {
     this.cluster = cluster;
   }
 
-  /** Starts sharding of an entity type on the brokers, with pinned shards. */
+  /** Starts sharding of an entity type on the nodes that have this role, with pinned shards. */
   static <M> akka.actor.typed.ActorRef<ShardingEnvelope<M>> init(
-      ActorSystem<?> system, Entity<M, ShardingEnvelope<M>> entity) {
+      ActorSystem<?> system, String role, Entity<M, ShardingEnvelope<M>> entity) {
     // Each entity type needs its own strategy, since Akka stops it with its shard coordinator.
     return ClusterSharding.get(system)
         .init(
             entity
-                .withRole(NodeSystem.BROKER_ROLE)
+                .withRole(role)
                 .withMessageExtractor(extractor())
                 .withAllocationStrategy(new PinnedShards(Cluster.get(system.classicSystem()))));
   }

@@ -3,9 +3,11 @@ package milena.broker.coordinator;
 import static org.junit.Assert.assertTrue;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.sharding.typed.ShardingEnvelope;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
@@ -101,12 +103,27 @@ public final class CoordinatorWorld implements AutoCloseable {
                 NODE,
                 images,
                 replicas,
+                kit.spawn(region()),
                 groups,
                 1_024,
                 Duration.ofSeconds(5),
                 new VirtualTime(clockMs::get),
                 DispatcherSelector.defaultDispatcher(),
                 false)));
+  }
+
+  /** Stands for sharding, which needs a cluster: a message starts its entity if none runs. */
+  private static Behavior<ShardingEnvelope<PartitionMessage>> region() {
+    return Behaviors.receive(
+        (context, envelope) -> {
+          String name = envelope.entityId().replace('/', ':');
+          context
+              .getChild(name)
+              .map(ActorRef::<PartitionMessage>unsafeUpcast)
+              .orElseGet(() -> context.spawn(CoordinatorHost.entity(), name))
+              .tell(envelope.message());
+          return Behaviors.same();
+        });
   }
 
   private static Config systemConfig() {

@@ -52,6 +52,7 @@ public class PinnedShardsTest extends JUnitSuite {
       ActorRef<ShardingEnvelope<String>> region =
           PinnedShards.init(
               system,
+              NodeSystem.BROKER_ROLE,
               Entity.of(
                   key,
                   context ->
