@@ -24,6 +24,7 @@ import org.pcollections.PMap;
  * @param topicIds the id of every topic by name
  * @param configs dynamic settings by resource: topics by name, brokers by id, the cluster-wide
  *     broker default under the empty name
+ * @param hidden the decoded value of each {@link HiddenConfig} among the configs, by its name
  * @param nextProducerId the first producer id that is not allocated
  * @param membership the members of the actor cluster
  * @param security ACLs, users and quotas
@@ -37,6 +38,7 @@ public record ClusterImage(
     PMap<Uuid, TopicImage> topics,
     PMap<String, Uuid> topicIds,
     PMap<ConfigResource, PMap<String, String>> configs,
+    PMap<String, Object> hidden,
     long nextProducerId,
     MembershipImage membership,
     SecurityImage security,
@@ -47,6 +49,7 @@ public record ClusterImage(
       new ClusterImage(
           0,
           Optional.empty(),
+          HashTreePMap.empty(),
           HashTreePMap.empty(),
           HashTreePMap.empty(),
           HashTreePMap.empty(),
@@ -186,11 +189,19 @@ public record ClusterImage(
 
   ClusterImage withConfig(ConfigResource resource, Map<String, String> settings) {
     return with(
-        next ->
-            next.configs =
+        next -> {
+          next.configs =
+              settings.isEmpty()
+                  ? configs.minus(resource)
+                  : configs.plus(resource, HashTreePMap.from(settings));
+          if (resource.type() == ConfigResource.Type.UNKNOWN) {
+            String name = resource.name();
+            next.hidden =
                 settings.isEmpty()
-                    ? configs.minus(resource)
-                    : configs.plus(resource, HashTreePMap.from(settings)));
+                    ? hidden.minus(name)
+                    : hidden.plus(name, HiddenConfig.named(name).codec().decoder().apply(settings));
+          }
+        });
   }
 
   ClusterImage withNextProducerId(long id) {
@@ -223,6 +234,7 @@ public record ClusterImage(
     private PMap<Uuid, TopicImage> topics;
     private PMap<String, Uuid> topicIds;
     private PMap<ConfigResource, PMap<String, String>> configs;
+    private PMap<String, Object> hidden;
     private long nextProducerId;
     private MembershipImage membership;
     private SecurityImage security;
@@ -236,6 +248,7 @@ public record ClusterImage(
       topics = last.topics;
       topicIds = last.topicIds;
       configs = last.configs;
+      hidden = last.hidden;
       nextProducerId = last.nextProducerId;
       membership = last.membership;
       security = last.security;
@@ -251,6 +264,7 @@ public record ClusterImage(
           topics,
           topicIds,
           configs,
+          hidden,
           nextProducerId,
           membership,
           security,

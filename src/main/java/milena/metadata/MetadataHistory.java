@@ -27,16 +27,28 @@ public record MetadataHistory(
   /** One controller's events, from the number {@code first} on. */
   public record Term(long first, long id) {}
 
+  /** Each term's id is stored by the number of its first event. */
+  static final EntryCodec<List<Term>> TERMS =
+      new EntryCodec<>(
+          entries ->
+              entries.entrySet().stream()
+                  .map(
+                      each ->
+                          new Term(Long.parseLong(each.getKey()), Long.parseLong(each.getValue())))
+                  .sorted(Comparator.comparingLong(Term::first))
+                  .toList(),
+          terms -> {
+            Map<String, String> entries = new HashMap<>();
+            terms.forEach(term -> entries.put(Long.toString(term.first), Long.toString(term.id)));
+            return entries;
+          });
+
   public MetadataHistory {
     terms = List.copyOf(terms);
   }
 
   public static MetadataHistory of(ClusterImage image) {
-    List<Term> terms = new ArrayList<>();
-    HiddenConfig.HISTORY
-        .in(image)
-        .forEach((first, id) -> terms.add(new Term(Long.parseLong(first), Long.parseLong(id))));
-    terms.sort(Comparator.comparingLong(Term::first));
+    List<Term> terms = HiddenConfig.HISTORY.in(image);
     return new MetadataHistory(
         image.clusterId().orElse(""),
         image.lastSequence(),
@@ -53,12 +65,10 @@ public record MetadataHistory(
 
   /** The event that a new controller must add to its first commit. */
   public MetadataEvent nextTerm(long id) {
-    Map<String, String> entries = new HashMap<>();
-    for (Term term : terms.subList(Math.max(0, terms.size() + 1 - TERMS_KEPT), terms.size())) {
-      entries.put(Long.toString(term.first), Long.toString(term.id));
-    }
-    entries.put(Long.toString(sequence + 1), Long.toString(id));
-    return HiddenConfig.HISTORY.replacedBy(entries);
+    List<Term> kept =
+        new ArrayList<>(terms.subList(Math.max(0, terms.size() + 1 - TERMS_KEPT), terms.size()));
+    kept.add(new Term(sequence + 1, id));
+    return HiddenConfig.HISTORY.replacedBy(kept);
   }
 
   /** Whether this history has all events of the other, as far as its terms can show. */

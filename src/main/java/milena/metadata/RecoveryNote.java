@@ -1,6 +1,5 @@
 package milena.metadata;
 
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -10,7 +9,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import milena.common.TopicIdPartition;
 import org.apache.kafka.common.internals.Topic;
@@ -18,12 +16,24 @@ import org.apache.kafka.common.internals.Topic;
 /**
  * Holds the controller's knowledge about records that a partition's replicas may lack. Most
  * partitions have no note. Each note is stored as a {@link HiddenConfig}.
+ *
+ * @param ends the reported log ends, by broker
+ * @param baselineBroker see {@link #baseline}; -1 for none
+ * @param losses the first leader epochs after the latest elections that may have lost committed
+ *     records. Only the partitions of {@code __transaction_state} have them
  */
-public record RecoveryNote(Map<String, String> settings) {
-  private static final String DISPUTE = "dispute";
-  private static final String BASELINE = "baseline";
-  private static final String END = "end.";
-  private static final String LOSSES = "losses";
+public record RecoveryNote(
+    Map<Epoch, Integer> epochs,
+    Map<Brokers, Set<Integer>> brokers,
+    Map<Integer, End> ends,
+    int baselineBroker,
+    Optional<Dispute> dispute,
+    List<Integer> losses) {
+  public static final RecoveryNote NONE =
+      new RecoveryNote(Map.of(), Map.of(), Map.of(), -1, Optional.empty(), List.of());
+
+  static final EntryCodec<RecoveryNote> CODEC =
+      new EntryCodec<>(RecoveryNoteEntries::decode, RecoveryNoteEntries::encode);
 
   /** With this many, a transactional id has skipped all its producer epochs. */
   private static final int LOSSES_KEPT = 4;
@@ -98,49 +108,60 @@ public record RecoveryNote(Map<String, String> settings) {
   }
 
   public RecoveryNote {
-    settings = Map.copyOf(settings);
+    epochs = Map.copyOf(epochs);
+    brokers = Map.copyOf(brokers);
+    ends = Map.copyOf(ends);
+    losses = List.copyOf(losses);
   }
 
   public static RecoveryNote of(ClusterImage image, TopicIdPartition id) {
-    return new RecoveryNote(HiddenConfig.recovery(id).in(image));
+    return HiddenConfig.recovery(id).in(image);
   }
 
   /** The epoch; -1 if there is none. */
   public int get(Epoch which) {
-    return numbers(which.name()).map(numbers -> (int) numbers[0]).orElse(-1);
+    return epochs.getOrDefault(which, -1);
   }
 
   public RecoveryNote with(Epoch which, int epoch) {
-    return with(which.name(), epoch < 0 ? List.of() : List.of(epoch));
+    Map<Epoch, Integer> changed = replace(epochs, which, epoch < 0 ? null : epoch);
+    return new RecoveryNote(changed, brokers, ends, baselineBroker, dispute, losses);
   }
 
+  /** The brokers, in ascending order. */
   public Set<Integer> get(Brokers which) {
-    return numbers(which.name()).stream()
-        .flatMapToLong(Arrays::stream)
-        .mapToObj(broker -> (int) broker)
-        .collect(Collectors.toCollection(TreeSet::new));
+    return new TreeSet<>(brokers.getOrDefault(which, Set.of()));
   }
 
-  public RecoveryNote plus(Brokers which, Collection<Integer> brokers) {
-    return with(
-        which.name(),
-        Stream.concat(get(which).stream(), brokers.stream()).distinct().sorted().toList());
-  }
-
-  public RecoveryNote without(Brokers which) {
-    return with(which.name(), List.of());
+  public RecoveryNote plus(Brokers which, Collection<Integer> added) {
+    Set<Integer> all = get(which);
+    all.addAll(added);
+    return with(which, all);
   }
 
   public RecoveryNote minus(Brokers which, int broker) {
-    return with(which.name(), get(which).stream().filter(each -> each != broker).toList());
+    Set<Integer> rest = get(which);
+    rest.remove(broker);
+    return with(which, rest);
+  }
+
+  public RecoveryNote without(Brokers which) {
+    return with(which, Set.of());
+  }
+
+  private RecoveryNote with(Brokers which, Set<Integer> ids) {
+    Map<Brokers, Set<Integer>> changed =
+        replace(brokers, which, ids.isEmpty() ? null : Set.copyOf(ids));
+    return new RecoveryNote(epochs, changed, ends, baselineBroker, dispute, losses);
   }
 
   public Optional<End> end(int broker) {
-    return numbers(END + broker).map(n -> new End(n[0], (int) n[1], n[2], n[3]));
+    return Optional.ofNullable(ends.get(broker));
   }
 
   public RecoveryNote withEnd(int broker, End end) {
-    return with(END + broker, List.of(end.brokerEpoch, end.epoch, end.offset, end.committedEnd));
+    return new RecoveryNote(
+        epochs, brokers, replace(ends, broker, end), baselineBroker, dispute, losses);
   }
 
   /**
@@ -148,35 +169,20 @@ public record RecoveryNote(Map<String, String> settings) {
    * elects it, so a log that includes its records may lead without waiting for all others.
    */
   public OptionalInt baseline(PartitionImage partition) {
-    return numbers(BASELINE).stream()
-        .mapToInt(n -> (int) n[0])
-        .filter(partition.replicas()::contains)
-        .findAny();
+    return partition.replicas().contains(baselineBroker)
+        ? OptionalInt.of(baselineBroker)
+        : OptionalInt.empty();
   }
 
   /**
    * @param broker -1 for none
    */
   public RecoveryNote withBaseline(int broker) {
-    return with(BASELINE, broker < 0 ? List.of() : List.of(broker));
+    return new RecoveryNote(epochs, brokers, ends, broker, dispute, losses);
   }
 
-  public Optional<Dispute> dispute() {
-    return numbers(DISPUTE).map(n -> new Dispute((int) n[0], n[1] != 0, (int) n[2], n[3]));
-  }
-
-  public RecoveryNote with(Dispute dispute) {
-    return with(
-        DISPUTE,
-        List.of(dispute.claimant, dispute.isCertain ? 1 : 0, dispute.epoch, dispute.offset));
-  }
-
-  /**
-   * The first leader epochs after the latest elections that may have lost committed records. Only
-   * the partitions of {@code __transaction_state} have them.
-   */
-  public List<Integer> losses() {
-    return numbers(LOSSES).stream().flatMapToLong(Arrays::stream).mapToObj(n -> (int) n).toList();
+  public RecoveryNote with(Dispute begun) {
+    return new RecoveryNote(epochs, brokers, ends, baselineBroker, Optional.of(begun), losses);
   }
 
   /** Adds to the {@link #losses}, if the topic keeps them. */
@@ -184,47 +190,36 @@ public record RecoveryNote(Map<String, String> settings) {
     if (!topic.equals(Topic.TRANSACTION_STATE_TOPIC_NAME)) {
       return this;
     }
-    return with(
-        LOSSES,
-        Stream.concat(losses().stream(), Stream.of(leaderEpoch))
+    List<Integer> latest =
+        Stream.concat(losses.stream(), Stream.of(leaderEpoch))
             .distinct()
             .sorted(Comparator.reverseOrder())
             .limit(LOSSES_KEPT)
-            .toList());
+            .toList();
+    return new RecoveryNote(epochs, brokers, ends, baselineBroker, dispute, latest);
   }
 
-  /** Drops the entries that apply only while the partition has no leader. */
+  /** Drops what applies only while the partition has no leader. */
   public RecoveryNote afterElection() {
-    Map<String, String> kept = new HashMap<>(settings);
-    kept.keySet().removeIf(name -> name.startsWith(END));
-    kept.keySet()
-        .removeAll(
-            Set.of(
-                DISPUTE,
-                BASELINE,
-                Brokers.INCOMPLETE.name(),
-                Brokers.WITNESSES.name(),
-                Brokers.KEPT.name(),
-                Brokers.AWAITED.name()));
-    return new RecoveryNote(kept);
+    return new RecoveryNote(epochs, brokers, Map.of(), -1, Optional.empty(), losses)
+        .without(Brokers.INCOMPLETE)
+        .without(Brokers.WITNESSES)
+        .without(Brokers.KEPT)
+        .without(Brokers.AWAITED);
   }
 
   /** When all replicas are in sync. A restored one may still predate the unclean election. */
   public RecoveryNote afterAllAgree() {
-    return new RecoveryNote(Map.of())
-        .with(Epoch.UNCLEAN, get(Epoch.UNCLEAN))
-        .with(LOSSES, losses());
+    return new RecoveryNote(Map.of(), Map.of(), Map.of(), -1, Optional.empty(), losses)
+        .with(Epoch.UNCLEAN, get(Epoch.UNCLEAN));
   }
 
-  private Optional<long[]> numbers(String name) {
-    return Optional.ofNullable(settings.get(name))
-        .map(text -> Arrays.stream(text.split(" ")).mapToLong(Long::parseLong).toArray());
-  }
-
-  private RecoveryNote with(String name, List<? extends Number> numbers) {
-    Map<String, String> changed = new HashMap<>(settings);
-    changed.put(name, numbers.stream().map(String::valueOf).collect(Collectors.joining(" ")));
-    changed.remove(name, "");
-    return new RecoveryNote(changed);
+  /**
+   * @param value null removes the key
+   */
+  private static <K, V> Map<K, V> replace(Map<K, V> map, K key, V value) {
+    Map<K, V> changed = new HashMap<>(map);
+    changed.compute(key, (same, old) -> value);
+    return changed;
   }
 }

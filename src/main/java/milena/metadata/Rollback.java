@@ -19,19 +19,39 @@ import org.apache.kafka.common.config.TopicConfig;
  * @param epoch the leader epoch at which all partitions continued; 0 if there was no rollback.
  *     Producer ids and broker epochs continued at a multiple of it
  * @param cause says how the rollback was detected, as a clause for the operator
+ * @param base the age of the log from which {@code milena recover} has built this one, until the
+ *     rollback is accepted
  */
 public record Rollback(
-    int epoch, long declaredMs, String cause, LostChanges lost, boolean isAccepted) {
+    int epoch,
+    long declaredMs,
+    String cause,
+    LostChanges lost,
+    boolean isAccepted,
+    Optional<Age> base) {
+  /** How far a metadata log has come: its rollback epoch, and the number of its last event. */
+  public record Age(int epoch, long sequence) {
+    /** A recovery has found no log. */
+    public static final Age NONE = new Age(0, 0);
+  }
+
+  private static final String BASE_AGE = "base.age";
+
   /** How many elections of one partition may be lost, in addition to one for each second. */
   public static final int EPOCHS_SKIPPED = 10_000;
 
   private static final long IDS_PER_EPOCH = 10_000_000;
   private static final long START_OF_2026_MS = 1_767_225_600_000L;
   private static final Rollback NONE =
-      new Rollback(0, START_OF_2026_MS, "", LostChanges.NONE, true);
+      new Rollback(0, START_OF_2026_MS, "", LostChanges.NONE, true, Optional.empty());
+
+  static final EntryCodec<Rollback> CODEC = new EntryCodec<>(Rollback::decode, Rollback::encode);
 
   public static Rollback of(ClusterImage image) {
-    Map<String, String> fields = HiddenConfig.ROLLBACK.in(image);
+    return HiddenConfig.ROLLBACK.in(image);
+  }
+
+  private static Rollback decode(Map<String, String> fields) {
     return fields.isEmpty()
         ? NONE
         : new Rollback(
@@ -39,12 +59,15 @@ public record Rollback(
             Long.parseLong(fields.get("declared.ms")),
             fields.get("cause"),
             LostChanges.parse(fields.getOrDefault("lost", "")),
-            Boolean.parseBoolean(fields.get("accepted")));
+            Boolean.parseBoolean(fields.get("accepted")),
+            Optional.ofNullable(fields.get(BASE_AGE))
+                .map(text -> text.split(" "))
+                .map(numbers -> new Age(Integer.parseInt(numbers[0]), Long.parseLong(numbers[1]))));
   }
 
   /** Whether the settings may be outdated, so that nothing may be deleted because of them. */
   public static boolean isPending(ClusterImage image) {
-    return "false".equals(HiddenConfig.ROLLBACK.in(image).get("accepted"));
+    return !of(image).isAccepted;
   }
 
   /** What to add to the number of an event to get a number that no lost event had. */
@@ -78,14 +101,14 @@ public record Rollback(
         events.add(new PartitionChanged(id, topic.partition(i).withLeaderEpoch(epoch)));
         RecoveryNote note = RecoveryNote.of(image, id).withLoss(topic.name(), epoch);
         if (!note.losses().isEmpty()) {
-          events.add(HiddenConfig.recovery(id).replacedBy(note.settings()));
+          events.add(HiddenConfig.recovery(id).replacedBy(note));
         }
       }
       stopRemoteDeletion(image, topic).ifPresent(events::add);
     }
     long skipped = image.nextProducerId() + EPOCHS_SKIPPED * IDS_PER_EPOCH;
     events.add(new ProducerIdsAllocated(Math.max(skipped, epoch * IDS_PER_EPOCH)));
-    events.add(new Rollback(epoch, nowMs, cause, of(image).lost, false).stored());
+    events.add(new Rollback(epoch, nowMs, cause, of(image).lost, false, Optional.empty()).stored());
     return events;
   }
 
@@ -97,16 +120,17 @@ public record Rollback(
       ClusterImage image, MetadataHistory history, String cause) {
     Rollback last = of(image);
     List<MetadataEvent> events = new ArrayList<>();
-    Map<String, String> fields = new HashMap<>(HiddenConfig.ROLLBACK.in(image));
-    fields.put("lost", last.lost.plus(history).format());
     if (last.isAccepted) {
       image
           .topics()
           .values()
           .forEach(each -> stopRemoteDeletion(image, each).ifPresent(events::add));
-      fields.putAll(Map.of("cause", cause, "accepted", "false"));
     }
-    events.add(HiddenConfig.ROLLBACK.replacedBy(fields));
+    String reported = last.isAccepted ? cause : last.cause;
+    events.add(
+        new Rollback(
+                last.epoch, last.declaredMs, reported, last.lost.plus(history), false, last.base)
+            .stored());
     return events;
   }
 
@@ -133,16 +157,26 @@ public record Rollback(
 
   /** The event with which an operator accepts the remaining metadata. */
   public MetadataEvent accepted() {
-    return new Rollback(epoch, declaredMs, cause, lost, true).stored();
+    return new Rollback(epoch, declaredMs, cause, lost, true, Optional.empty()).stored();
+  }
+
+  /** The event that records the age of the log from which this one was recovered. */
+  public MetadataEvent basedOn(Age age) {
+    return new Rollback(epoch, declaredMs, cause, lost, isAccepted, Optional.of(age)).stored();
   }
 
   private MetadataEvent stored() {
-    return HiddenConfig.ROLLBACK.replacedBy(
-        Map.of(
-            "epoch", Integer.toString(epoch),
-            "declared.ms", Long.toString(declaredMs),
-            "cause", cause,
-            "lost", lost.format(),
-            "accepted", Boolean.toString(isAccepted)));
+    return HiddenConfig.ROLLBACK.replacedBy(this);
+  }
+
+  private Map<String, String> encode() {
+    Map<String, String> fields = new HashMap<>();
+    fields.put("epoch", Integer.toString(epoch));
+    fields.put("declared.ms", Long.toString(declaredMs));
+    fields.put("cause", cause);
+    fields.put("lost", lost.format());
+    fields.put("accepted", Boolean.toString(isAccepted));
+    base.ifPresent(age -> fields.put(BASE_AGE, age.epoch + " " + age.sequence));
+    return fields;
   }
 }

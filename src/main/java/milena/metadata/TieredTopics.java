@@ -35,8 +35,7 @@ public final class TieredTopics {
 
   /** How often the topic's tiering was turned off. A replica sees by it that it missed that. */
   public static int tierEpoch(ClusterImage image, Uuid topicId) {
-    Map<String, String> epochs = HiddenConfig.TIER_EPOCHS.in(image);
-    return epochs.isEmpty() ? 0 : Integer.parseInt(epochs.getOrDefault(topicId.toString(), "0"));
+    return HiddenConfig.TIER_EPOCHS.in(image).getOrDefault(topicId, 0);
   }
 
   /** The event that raises a topic's {@link #tierEpoch}, if these settings turn its tiering off. */
@@ -46,9 +45,9 @@ public final class TieredTopics {
       return Optional.empty();
     }
     Uuid topicId = image.topic(resource.name()).id();
-    Map<String, String> epochs = new HashMap<>(HiddenConfig.TIER_EPOCHS.in(image));
-    epochs.keySet().removeIf(id -> image.topic(Uuid.fromString(id)) == null);
-    epochs.put(topicId.toString(), Integer.toString(tierEpoch(image, topicId) + 1));
+    Map<Uuid, Integer> epochs = new HashMap<>(HiddenConfig.TIER_EPOCHS.in(image));
+    epochs.keySet().removeIf(id -> image.topic(id) == null);
+    epochs.merge(topicId, 1, Integer::sum);
     return Optional.of(HiddenConfig.TIER_EPOCHS.replacedBy(epochs));
   }
 

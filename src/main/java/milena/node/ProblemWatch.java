@@ -20,7 +20,6 @@ import milena.common.config.TierConfig;
 import milena.kafka.interbroker.LinkCheck;
 import milena.kafka.server.limits.FailingClients;
 import milena.metadata.ClusterImage;
-import milena.metadata.HiddenConfig;
 import milena.metadata.MemberNode;
 import milena.metadata.TieredTopics;
 import milena.metadata.mirror.MirrorSource;
@@ -191,7 +190,7 @@ final class ProblemWatch {
 
   /** Only the broker that serves {@code milena mirror start} is checked when a source is added. */
   private void checkForMirrorSources(ClusterImage image) {
-    if (HiddenConfig.MIRROR_SOURCES.in(image).isEmpty()) {
+    if (MirrorSource.clusterIds(image).isEmpty()) {
       core.problems().end(NO_SOURCES, null);
     } else {
       int nodeId = core.config().nodeId();

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /** Makes images from their parts, without the checks that events make. */
@@ -19,18 +20,24 @@ public final class ClusterImages {
       PMap<String, Uuid> topicIds,
       PMap<ConfigResource, PMap<String, String>> configs,
       long nextProducerId) {
-    return new ClusterImage(
-        lastSequence,
-        clusterId,
-        brokers,
-        topics,
-        topicIds,
-        configs,
-        nextProducerId,
-        MembershipImage.EMPTY,
-        SecurityImage.EMPTY,
-        Removals.NONE,
-        totalsOf(topics.values()));
+    ClusterImage image =
+        new ClusterImage(
+            lastSequence,
+            clusterId,
+            brokers,
+            topics,
+            topicIds,
+            HashTreePMap.empty(),
+            HashTreePMap.empty(),
+            nextProducerId,
+            MembershipImage.EMPTY,
+            SecurityImage.EMPTY,
+            Removals.NONE,
+            totalsOf(topics.values()));
+    for (var config : configs.entrySet()) {
+      image = image.withConfig(config.getKey(), config.getValue());
+    }
+    return image;
   }
 
   /** The same image, which knows the removals of an earlier one. */

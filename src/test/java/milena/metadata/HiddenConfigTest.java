@@ -6,6 +6,9 @@ import static org.junit.Assert.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
 import milena.metadata.HiddenConfig.Flag;
@@ -52,10 +55,53 @@ public class HiddenConfigTest extends JUnitSuite {
     assertFlag("encryption", "used", 7, Flag.ENCRYPTION);
   }
 
-  private static void assertStored(boolean isOfNodeOrPartition, String name, HiddenConfig config) {
-    MetadataEvent event = config.replacedBy(Map.of("entry", "true"));
-    assertEquals(stored(name, "entry"), event);
-    assertEquals(2, FormatVersion.of(List.of(event)));
+  @Test
+  public void valuesKeepTheirStoredEntries() {
+    TopicIdPartition id = new TopicIdPartition(TOPIC, 3);
+    RecoveryNote note =
+        RecoveryNote.NONE
+            .with(RecoveryNote.Epoch.UNCLEAN, 4)
+            .plus(RecoveryNote.Brokers.WITNESSES, List.of(2, 1))
+            .withEnd(2, new RecoveryNote.End(7, 3, 100, 90))
+            .withBaseline(1)
+            .with(new RecoveryNote.Dispute(2, true, 3, 80))
+            .withLoss("__transaction_state", 5);
+    assertEntries(
+        HiddenConfig.recovery(id),
+        note,
+        "UNCLEAN=4,WITNESSES=1 2,end.2=7 3 100 90,baseline=1,dispute=2 1 3 80,losses=5");
+    assertEntries(
+        HiddenConfig.nodeVersion(3),
+        Optional.of(new NodeVersion(9, -5, Optional.of(6L))),
+        "metadata.version=9,run=-5,unmarked.epoch=6");
+    MirrorOptions options = new MirrorOptions("a", "b", "c", true, 8, Map.of("retention.ms", "1"));
+    assertEntries(
+        HiddenConfig.mirrorSource("dc-1"),
+        Optional.of(new MirrorPolicy(options, Set.of("t"), false)),
+        "topics=a,except=b,groups=c,acls=true,rate=8,creates=false,config.retention.ms=1,promoted.t=");
+    assertEntries(
+        HiddenConfig.ROLLBACK,
+        new Rollback(2, 3, "why", LostChanges.NONE, false, Optional.of(new Rollback.Age(1, 9))),
+        "epoch=2,declared.ms=3,cause=why,lost=,accepted=false,base.age=1 9");
+    assertEntries(HiddenConfig.HISTORY, List.of(new MetadataHistory.Term(4, -7)), "4=-7");
+    assertEntries(HiddenConfig.FORMER_VOTERS, Set.of(1, 2), "1=,2=");
+    assertEntries(HiddenConfig.TIER_EPOCHS, Map.of(TOPIC, 2), TOPIC + "=2");
+    assertEntries(HiddenConfig.FEATURE_LEVELS, Map.of("later", (short) 2), "later=2");
+  }
+
+  private static <T> void assertEntries(HiddenConfig<T> config, T value, String entries) {
+    ConfigsReplaced event = config.replacedBy(value);
+    assertEquals(
+        Set.of(entries.split(",")),
+        event.settings().entrySet().stream().map(String::valueOf).collect(Collectors.toSet()));
+    assertEquals(value, config.in(ClusterImage.EMPTY.apply(event)));
+  }
+
+  private static void assertStored(
+      boolean isOfNodeOrPartition, String name, HiddenConfig<?> config) {
+    assertEquals(new ConfigResource(ConfigResource.Type.UNKNOWN, name), config.resource());
+    assertEquals(config, HiddenConfig.named(name));
+    assertEquals(2, FormatVersion.of(List.of(stored(name, "entry"))));
     assertEquals(isOfNodeOrPartition, config.isOfNodeOrPartition());
   }
 

@@ -275,8 +275,6 @@ public class LayeringTest extends JUnitSuite {
             "MetricsPage",
             "MirrorRequests",
             "SchemaRegistry",
-            // the rounds of a mirror's source
-            "RunningSource",
             // starting and stopping
             "MilenaClient",
             "RunningNode",

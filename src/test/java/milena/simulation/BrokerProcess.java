@@ -27,6 +27,7 @@ import milena.metadata.HiddenConfig;
 import milena.metadata.ImageSource;
 import milena.metadata.PartitionImage;
 import milena.metadata.PreviousStop;
+import milena.metadata.RecoveryNote;
 import milena.node.storage.Directories;
 import milena.node.storage.TestDirectories;
 import milena.record.KeySource;
@@ -122,7 +123,7 @@ final class BrokerProcess implements ImageSource {
 
   private ClusterImage imageForReplicas() {
     return world.bug == Bug.TRUST_OWN_HIGH_WATERMARK
-        ? image.apply(HiddenConfig.recovery(ReplicationWorld.name(0)).replacedBy(Map.of()))
+        ? image.apply(HiddenConfig.recovery(ReplicationWorld.name(0)).replacedBy(RecoveryNote.NONE))
         : image;
   }
 

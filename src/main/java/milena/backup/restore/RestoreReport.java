@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import milena.common.Amounts;
 import milena.common.config.LogConfig;
-import milena.metadata.decision.DeletedTopic;
+import milena.metadata.DeletedTopic;
 import milena.tiering.core.StoredLog;
 import milena.tiering.core.StoredSegment;
 import milena.tiering.core.TieredPartition;

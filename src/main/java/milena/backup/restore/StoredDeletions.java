@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import milena.metadata.ClusterImage;
-import milena.metadata.decision.DeletedTopic;
+import milena.metadata.DeletedTopic;
 import milena.tiering.core.Listing;
 import milena.tiering.core.StartNote;
 import milena.tiering.core.StoredSegment;

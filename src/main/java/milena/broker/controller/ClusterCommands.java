@@ -8,11 +8,12 @@ import milena.broker.raft.QuorumState;
 import milena.common.CborSerializable;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
+import milena.metadata.DeletedTopic;
 import milena.metadata.FormatVersion;
 import milena.metadata.TieredTopics;
 import milena.metadata.decision.ControllerRegistrations;
 import milena.metadata.decision.CordonDecisions;
-import milena.metadata.decision.DeletedTopic;
+import milena.metadata.decision.DeletionGrace;
 import milena.metadata.decision.FeatureLevels;
 import milena.metadata.decision.KeyDecisions;
 import milena.metadata.decision.Proposal;
@@ -156,7 +157,7 @@ public final class ClusterCommands {
 
     @Override
     public Proposal<GracePeriodsEnded> decide(ClusterImage image, ControllerTerm term) {
-      return DeletedTopic.expire(image, deletedUpToMs).map(GracePeriodsEnded::new);
+      return DeletionGrace.expireTiered(image, deletedUpToMs).map(GracePeriodsEnded::new);
     }
   }
 

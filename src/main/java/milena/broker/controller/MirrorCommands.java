@@ -7,11 +7,11 @@ import milena.common.CborSerializable;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
 import milena.metadata.FormatVersion;
+import milena.metadata.MirrorOptions;
 import milena.metadata.decision.MirrorDecisions;
 import milena.metadata.decision.Proposal;
 import milena.metadata.decision.SourceDecisions;
 import milena.metadata.mirror.AclDifference;
-import milena.metadata.mirror.MirrorOptions;
 import milena.metadata.mirror.SourceTopic;
 import milena.metadata.mirror.StoppedPartition;
 

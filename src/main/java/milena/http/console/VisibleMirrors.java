@@ -1,7 +1,7 @@
 package milena.http.console;
 
 import java.util.List;
-import milena.metadata.HiddenConfig;
+import milena.metadata.mirror.MirrorSource;
 import milena.metadata.mirror.MirrorTopic;
 
 /** What the metadata says about mirrors, for the pages that mention them. */
@@ -11,7 +11,7 @@ public final class VisibleMirrors {
   /** The sources that the user may see, which needs DESCRIBE on the cluster. */
   public static List<String> sources(ClusterAccess cluster) {
     List<String> names =
-        HiddenConfig.MIRROR_SOURCES.in(cluster.image()).keySet().stream().sorted().toList();
+        MirrorSource.clusterIds(cluster.image()).keySet().stream().sorted().toList();
     return names.isEmpty() || TopicList.seesDisks(cluster) ? names : List.of();
   }
 

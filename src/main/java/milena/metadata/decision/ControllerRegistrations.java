@@ -1,7 +1,7 @@
 package milena.metadata.decision;
 
-import java.util.HashMap;
-import java.util.Map;
+import java.util.HashSet;
+import java.util.Set;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
 import milena.metadata.HiddenConfig;
@@ -18,8 +18,8 @@ public final class ControllerRegistrations {
 
   /** Notes a controller that was removed from the voters. */
   public static Proposal<Outcome> register(ClusterImage image, int nodeId) {
-    Map<String, String> former = new HashMap<>(HiddenConfig.FORMER_VOTERS.in(image));
-    former.put(Integer.toString(nodeId), "");
+    Set<Integer> former = new HashSet<>(HiddenConfig.FORMER_VOTERS.in(image));
+    former.add(nodeId);
     MetadataDelta delta = new MetadataDelta(image);
     delta.replaceConfig(HiddenConfig.FORMER_VOTERS, former);
     return delta.propose(Outcome.SUCCESS);
@@ -30,8 +30,8 @@ public final class ControllerRegistrations {
    * libraries lack the error for controllers.
    */
   public static Proposal<Outcome> unregister(ClusterImage image, int nodeId) {
-    Map<String, String> former = new HashMap<>(HiddenConfig.FORMER_VOTERS.in(image));
-    boolean hasVoted = former.remove(Integer.toString(nodeId)) != null;
+    Set<Integer> former = new HashSet<>(HiddenConfig.FORMER_VOTERS.in(image));
+    boolean hasVoted = former.remove(nodeId);
     boolean isOnlyController =
         ReadableMetadata.hasAnnounced(image, nodeId) && !image.brokers().containsKey(nodeId);
     if (!hasVoted && !isOnlyController) {

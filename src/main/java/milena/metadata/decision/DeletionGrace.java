@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
+import milena.metadata.DeletedTopic;
 import milena.metadata.FormatVersion;
 import milena.metadata.MetadataEvent;
 import milena.metadata.Rollback;
@@ -71,5 +72,15 @@ public record DeletionGrace(long periodMs, boolean hasRemoteGrace) {
 
   private boolean staysRemote(DeletedTopic topic) {
     return hasRemoteGrace && topic.isTiered();
+  }
+
+  /** Ends the grace period of the tiered topics that were deleted up to this time. */
+  public static Proposal<Outcome> expireTiered(ClusterImage image, long deletedUpToMs) {
+    return new Proposal<>(
+        DeletedTopic.all(image).stream()
+            .filter(topic -> topic.isTiered() && topic.deletedMs() <= deletedUpToMs)
+            .map(DeletedTopic::removed)
+            .toList(),
+        Outcome.SUCCESS);
   }
 }

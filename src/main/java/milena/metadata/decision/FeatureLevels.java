@@ -80,16 +80,14 @@ public final class FeatureLevels {
     Map<String, Short> newest = new HashMap<>(GROUP_PROTOCOLS);
     newest.put(KRAFT_VERSION, (short) 1);
     newest.put(METADATA_VERSION, NEWEST_METADATA_VERSION);
-    Map<String, String> stored = new HashMap<>();
-    newest.forEach(
-        (feature, most) -> stored.put(feature, Short.toString(atMost(levels, feature, most))));
+    newest.replaceAll((feature, most) -> atMost(levels, feature, most));
     List<MetadataEvent> events =
         new ArrayList<>(
             changeTransactionVersion(
                     ClusterImage.EMPTY,
                     atMost(levels, TRANSACTION_VERSION, NEWEST_TRANSACTION_VERSION))
                 .events());
-    events.add(HiddenConfig.FEATURE_LEVELS.replacedBy(stored));
+    events.add(HiddenConfig.FEATURE_LEVELS.replacedBy(newest));
     return events;
   }
 
@@ -98,24 +96,23 @@ public final class FeatureLevels {
   }
 
   public static short transactionVersion(ClusterImage image) {
-    String level = HiddenConfig.TRANSACTION_LEVEL.in(image).get(TRANSACTION_VERSION);
-    return level == null ? NEWEST_TRANSACTION_VERSION : Short.parseShort(level);
+    return HiddenConfig.TRANSACTION_LEVEL
+        .in(image)
+        .getOrDefault(TRANSACTION_VERSION, NEWEST_TRANSACTION_VERSION);
   }
 
   /** Changes the level, which has been checked before. */
   public static Proposal<Outcome> changeTransactionVersion(ClusterImage image, short level) {
     MetadataDelta delta = new MetadataDelta(image);
     if (level != transactionVersion(image)) {
-      delta.replaceConfig(
-          HiddenConfig.TRANSACTION_LEVEL, Map.of(TRANSACTION_VERSION, Short.toString(level)));
+      delta.replaceConfig(HiddenConfig.TRANSACTION_LEVEL, Map.of(TRANSACTION_VERSION, level));
     }
     return delta.propose(Outcome.SUCCESS);
   }
 
   /** The level of a feature other than {@link #TRANSACTION_VERSION}. */
   public static short groupProtocol(ClusterImage image, String feature) {
-    short stored =
-        Short.parseShort(HiddenConfig.FEATURE_LEVELS.in(image).getOrDefault(feature, "0"));
+    short stored = HiddenConfig.FEATURE_LEVELS.in(image).getOrDefault(feature, (short) 0);
     return feature.equals(METADATA_VERSION) ? (short) Math.max(METADATA_OF_4_3, stored) : stored;
   }
 
@@ -155,8 +152,8 @@ public final class FeatureLevels {
     if (!known.ok()) {
       return Proposal.reply(known);
     }
-    Map<String, String> stored = new HashMap<>(HiddenConfig.FEATURE_LEVELS.in(image));
-    levels.forEach((feature, level) -> stored.put(feature, level.toString()));
+    Map<String, Short> stored = new HashMap<>(HiddenConfig.FEATURE_LEVELS.in(image));
+    stored.putAll(levels);
     MetadataDelta delta = new MetadataDelta(image);
     if (needed >= FormatVersion.WITH_KAFKA_4_4) {
       delta.set(Flag.FINAL_LEVELS);
@@ -189,18 +186,15 @@ public final class FeatureLevels {
 
   /** Returns to the levels of Kafka 4.3, for a node that knows no others. */
   static void admitEarlierRelease(MetadataDelta delta) {
-    Map<String, String> stored = new HashMap<>(HiddenConfig.FEATURE_LEVELS.in(delta.image()));
-    stored.replaceAll(
-        (feature, level) ->
-            isOf44(feature, Short.parseShort(level)) ? OF_4_3.get(feature).toString() : level);
+    Map<String, Short> stored = new HashMap<>(HiddenConfig.FEATURE_LEVELS.in(delta.image()));
+    stored.replaceAll((feature, level) -> isOf44(feature, level) ? OF_4_3.get(feature) : level);
     delta.replaceConfig(HiddenConfig.FEATURE_LEVELS, stored);
   }
 
   /** Gives a cluster that begins all group protocols, and the newest {@link #METADATA_VERSION}. */
   public static MetadataEvent withGroupProtocols() {
-    Map<String, String> newest = new HashMap<>();
-    GROUP_PROTOCOLS.forEach((feature, level) -> newest.put(feature, level.toString()));
-    newest.put(METADATA_VERSION, Short.toString(NEWEST_METADATA_VERSION));
+    Map<String, Short> newest = new HashMap<>(GROUP_PROTOCOLS);
+    newest.put(METADATA_VERSION, NEWEST_METADATA_VERSION);
     return HiddenConfig.FEATURE_LEVELS.replacedBy(newest);
   }
 }

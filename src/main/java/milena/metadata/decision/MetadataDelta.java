@@ -59,9 +59,9 @@ final class MetadataDelta {
     return isNew;
   }
 
-  void replaceConfig(HiddenConfig config, Map<String, String> entries) {
-    if (!config.in(image).equals(entries)) {
-      add(config.replacedBy(entries));
+  <T> void replaceConfig(HiddenConfig<T> config, T value) {
+    if (!config.in(image).equals(value)) {
+      add(config.replacedBy(value));
     }
   }
 

@@ -1,9 +1,9 @@
 package milena.metadata.decision;
 
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import milena.common.Outcome;
@@ -14,6 +14,7 @@ import milena.metadata.FormatVersion;
 import milena.metadata.HiddenConfig;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataEvent;
+import milena.metadata.NodeVersion;
 import milena.metadata.format.ImageCodec;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
@@ -26,43 +27,40 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public final class ReadableMetadata {
 
-  private static final String VERSION = "metadata.version";
-  private static final String RUN = "run";
-  private static final String UNMARKED_EPOCH = "unmarked.epoch";
-
   private ReadableMetadata() {}
 
   /** A run of a node has announced what it reads. */
   static void announced(MetadataDelta delta, MemberNode node, int version) {
-    Map<String, String> settings = new HashMap<>();
-    if (version > FormatVersion.OLDEST) {
-      settings.put(VERSION, Integer.toString(version));
-      settings.put(RUN, Long.toString(node.uid()));
-    }
-    BrokerImage broker = delta.image().brokers().get(node.id());
-    if (version >= FormatVersion.WITH_DATA_CHECKS
-        && broker != null
-        && leftNoRunMark(delta.image(), broker)) {
-      settings.put(UNMARKED_EPOCH, Long.toString(broker.epoch()));
-    }
-    delta.replaceConfig(HiddenConfig.nodeVersion(node.id()), settings);
+    Optional<Long> unmarkedEpoch =
+        Optional.ofNullable(delta.image().brokers().get(node.id()))
+            .filter(broker -> version >= FormatVersion.WITH_DATA_CHECKS)
+            .filter(broker -> leftNoRunMark(delta.image(), broker))
+            .map(BrokerImage::epoch);
+    delta.replaceConfig(
+        HiddenConfig.nodeVersion(node.id()),
+        version > FormatVersion.OLDEST
+            ? Optional.of(new NodeVersion(version, node.uid(), unmarkedEpoch))
+            : Optional.empty());
   }
 
   /** Whether this incarnation ran a release that doesn't record itself in its log directories. */
   static boolean leftNoRunMark(ClusterImage image, BrokerImage broker) {
-    Map<String, String> settings = HiddenConfig.nodeVersion(broker.id()).in(image);
-    return Long.toString(broker.epoch()).equals(settings.get(UNMARKED_EPOCH))
-        || !settings.isEmpty()
-            && Integer.parseInt(settings.get(VERSION)) < FormatVersion.WITH_DATA_CHECKS;
+    return HiddenConfig.nodeVersion(broker.id())
+        .in(image)
+        .filter(
+            node ->
+                node.unmarkedEpoch().equals(Optional.of(broker.epoch()))
+                    || node.version() < FormatVersion.WITH_DATA_CHECKS)
+        .isPresent();
   }
 
   static boolean hasAnnounced(ClusterImage image, int nodeId) {
-    return !HiddenConfig.nodeVersion(nodeId).in(image).isEmpty();
+    return HiddenConfig.nodeVersion(nodeId).in(image).isPresent();
   }
 
   /** The node has left the cluster for good. */
   static void forget(MetadataDelta delta, int nodeId) {
-    delta.replaceConfig(HiddenConfig.nodeVersion(nodeId), Map.of());
+    delta.replaceConfig(HiddenConfig.nodeVersion(nodeId), Optional.empty());
   }
 
   /** Rejects settings that a node can't read, so that the rest of their request can succeed. */
@@ -110,12 +108,12 @@ public final class ReadableMetadata {
 
   /** Returns the latest version that a node reads. */
   public static int readBy(ClusterImage image, int nodeId) {
-    Map<String, String> settings = HiddenConfig.nodeVersion(nodeId).in(image);
     MemberNode now = image.membership().nodes().get(nodeId);
-    // Controllers of earlier releases commit new runs without their versions.
-    boolean isOutdated = now != null && !Long.toString(now.uid()).equals(settings.get(RUN));
-    return settings.isEmpty() || isOutdated
-        ? FormatVersion.OLDEST
-        : Integer.parseInt(settings.get(VERSION));
+    return HiddenConfig.nodeVersion(nodeId)
+        .in(image)
+        // Controllers of earlier releases commit new runs without their versions.
+        .filter(announced -> now == null || now.uid() == announced.run())
+        .map(NodeVersion::version)
+        .orElse(FormatVersion.OLDEST);
   }
 }

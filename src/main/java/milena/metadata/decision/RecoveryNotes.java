@@ -62,6 +62,6 @@ final class RecoveryNotes {
   }
 
   static void put(MetadataDelta delta, TopicIdPartition id, RecoveryNote note) {
-    delta.replaceConfig(HiddenConfig.recovery(id), note.settings());
+    delta.replaceConfig(HiddenConfig.recovery(id), note);
   }
 }

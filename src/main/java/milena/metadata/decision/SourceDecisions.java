@@ -13,9 +13,9 @@ import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
 import milena.metadata.FormatVersion;
 import milena.metadata.HiddenConfig;
+import milena.metadata.MirrorOptions;
 import milena.metadata.SecurityEvent;
 import milena.metadata.mirror.AclDifference;
-import milena.metadata.mirror.MirrorOptions;
 import milena.metadata.mirror.MirrorSource;
 import milena.metadata.mirror.MirrorTopic;
 import org.apache.kafka.common.config.ConfigResource;
@@ -142,11 +142,11 @@ public final class SourceDecisions {
           Map<String, String> sources = new HashMap<>(HiddenConfig.MIRROR_SOURCES.in(image));
           sources.remove(name);
           delta.replaceConfig(HiddenConfig.MIRROR_SOURCES, sources);
-          delta.replaceConfig(HiddenConfig.mirrorSource(name), Map.of());
+          delta.replaceConfig(HiddenConfig.mirrorSource(name), Optional.empty());
         });
   }
 
   static void store(MetadataDelta delta, MirrorSource source) {
-    delta.replaceConfig(HiddenConfig.mirrorSource(source.name()), source.fields());
+    delta.replaceConfig(HiddenConfig.mirrorSource(source.name()), Optional.of(source.policy()));
   }
 }

@@ -13,6 +13,7 @@ import milena.common.config.ConfigRules;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
 import milena.metadata.CreatedTopic;
+import milena.metadata.DeletedTopic;
 import milena.metadata.NewPartitions;
 import milena.metadata.NewTopic;
 import milena.metadata.PartitionImage;

@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
 import milena.metadata.ClusterImage;
+import milena.metadata.DeletedTopic;
 import milena.metadata.FormatVersion;
 import milena.metadata.NewTopic;
 import milena.metadata.PartitionImage;
@@ -115,7 +116,7 @@ record Undeletion(DeletedTopic deleted, NewTopic request) {
     for (int index = 0; index < deleted.partitions(); index++) {
       TopicIdPartition id = new TopicIdPartition(deleted.id(), index);
       PartitionImage partition = delta.image().partition(id);
-      RecoveryNote note = new RecoveryNote(Map.of());
+      RecoveryNote note = RecoveryNote.NONE;
       if (deleted.assignment().isEmpty()) {
         RecoveryNotes.put(
             delta, id, note.with(RecoveryNote.Epoch.UNCLEAN, partition.leaderEpoch()));

@@ -4,7 +4,6 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.zip.CRC32C;
 import milena.common.Varints;
 import milena.metadata.BrokerEvent;
@@ -75,7 +74,7 @@ public final class ImageCodec {
    * and without the history of the old log.
    */
   public static List<MetadataEvent> events(ClusterImage image) {
-    return allEvents(image.apply(HiddenConfig.HISTORY.replacedBy(Map.of())));
+    return allEvents(image.apply(HiddenConfig.HISTORY.replacedBy(List.of())));
   }
 
   private static List<MetadataEvent> allEvents(ClusterImage image) {

@@ -1,6 +1,5 @@
 package milena.metadata.mirror;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -8,6 +7,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 import milena.metadata.ClusterImage;
 import milena.metadata.HiddenConfig;
+import milena.metadata.MirrorOptions;
+import milena.metadata.MirrorPolicy;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -30,42 +31,32 @@ public record MirrorSource(
   /** Identifies a mirror's requests at its source. */
   public static final String CLIENT_ID = "milena-mirror";
 
-  private static final String SETTING = "config.";
-  private static final String PROMOTED = "promoted.";
-
   public MirrorSource {
     promoted = Set.copyOf(promoted);
   }
 
   /** All sources, ordered by name. */
   public static List<MirrorSource> all(ClusterImage image) {
-    return HiddenConfig.MIRROR_SOURCES.in(image).keySet().stream()
+    return clusterIds(image).keySet().stream()
         .sorted()
         .flatMap(name -> find(image, name).stream())
         .toList();
   }
 
   public static Optional<MirrorSource> find(ClusterImage image, String name) {
-    String clusterId = HiddenConfig.MIRROR_SOURCES.in(image).get(name);
-    if (clusterId == null) {
-      return Optional.empty();
-    }
-    Map<String, String> fields = HiddenConfig.mirrorSource(name).in(image);
-    MirrorOptions options =
-        new MirrorOptions(
-            fields.get("topics"),
-            fields.get("except"),
-            fields.get("groups"),
-            Boolean.parseBoolean(fields.get("acls")),
-            Long.parseLong(fields.get("rate")),
-            withPrefix(SETTING, fields));
-    return Optional.of(
-        new MirrorSource(
-            name,
-            clusterId,
-            options,
-            withPrefix(PROMOTED, fields).keySet(),
-            Boolean.parseBoolean(fields.get("creates"))));
+    String clusterId = clusterIds(image).get(name);
+    return HiddenConfig.mirrorSource(name)
+        .in(image)
+        .filter(policy -> clusterId != null)
+        .map(
+            policy ->
+                new MirrorSource(
+                    name, clusterId, policy.options(), policy.promoted(), policy.createsTopics()));
+  }
+
+  /** The cluster id of each source, by its name. */
+  public static Map<String, String> clusterIds(ClusterImage image) {
+    return HiddenConfig.MIRROR_SOURCES.in(image);
   }
 
   /** Throws Kafka's exception if there is no such source. */
@@ -121,28 +112,7 @@ public record MirrorSource(
         .filter(each -> !each.config().isPromoted() || promoted.contains(topic));
   }
 
-  /** The entries of {@link HiddenConfig#mirrorSource}. */
-  public Map<String, String> fields() {
-    Map<String, String> fields = new HashMap<>();
-    fields.put("topics", options.topics());
-    fields.put("except", options.except());
-    fields.put("groups", options.groups());
-    fields.put("acls", Boolean.toString(options.acls()));
-    fields.put("rate", Long.toString(options.bytesPerSecond()));
-    fields.put("creates", Boolean.toString(createsTopics));
-    options.topicSettings().forEach((setting, value) -> fields.put(SETTING + setting, value));
-    promoted.forEach(topic -> fields.put(PROMOTED + topic, ""));
-    return fields;
-  }
-
-  private static Map<String, String> withPrefix(String prefix, Map<String, String> fields) {
-    Map<String, String> found = new HashMap<>();
-    fields.forEach(
-        (field, value) -> {
-          if (field.startsWith(prefix)) {
-            found.put(field.substring(prefix.length()), value);
-          }
-        });
-    return found;
+  public MirrorPolicy policy() {
+    return new MirrorPolicy(options, promoted, createsTopics);
   }
 }

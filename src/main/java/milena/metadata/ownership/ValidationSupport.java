@@ -22,7 +22,7 @@ public final class ValidationSupport {
   /** Returns the event that records what a registering broker lacks, if that has changed. */
   public static Optional<MetadataEvent> announce(
       ClusterImage image, int brokerId, Map<String, String> missing) {
-    HiddenConfig config = HiddenConfig.missingLibraries(brokerId);
+    HiddenConfig<Map<String, String>> config = HiddenConfig.missingLibraries(brokerId);
     return config.in(image).equals(missing)
         ? Optional.empty()
         : Optional.of(config.replacedBy(missing));

@@ -1,6 +1,6 @@
 package milena.mirror.api;
 
-import milena.metadata.mirror.MirrorOptions;
+import milena.metadata.MirrorOptions;
 
 /**
  * Requests a change of a source or its mirrors. It needs ALTER on the cluster.

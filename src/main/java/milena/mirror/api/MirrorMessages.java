@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import milena.common.Outcome;
 import milena.common.PatternLimits;
 import milena.common.TaggedField;
-import milena.metadata.mirror.MirrorOptions;
+import milena.metadata.MirrorOptions;
 import milena.metadata.mirror.MirrorSource;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import milena.cli.client.Numbers;
 import milena.cli.client.UsageError;
 import milena.common.Amounts;
-import milena.metadata.mirror.MirrorOptions;
+import milena.metadata.MirrorOptions;
 import milena.mirror.api.MirrorChange;
 import milena.mirror.api.MirrorQuery;
 import milena.mirror.core.MirrorReport;

@@ -1,15 +1,20 @@
 package milena.mirror.node;
 
+import akka.actor.typed.Behavior;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import milena.broker.partition.PartitionRegistry;
+import milena.broker.partition.ReplicaDirectory;
 import milena.client.BrokerClient;
 import milena.common.TaggedField;
 import milena.kafka.api.ApiHandler;
 import milena.metadata.BrokerImage;
-import milena.metadata.ClusterImage;
 import milena.mirror.runtime.MirrorContext;
 import milena.mirror.runtime.MirrorRequests;
 import milena.mirror.runtime.RunningSources;
@@ -26,8 +31,11 @@ import org.apache.kafka.common.protocol.ApiMessage;
 public final class NodeMirrors implements NodeFeature {
   private final SourceFiles files;
   private final CompletionStage<? extends BrokerClient> link;
-  private final CompletableFuture<RunningSources> sources = new CompletableFuture<>();
   private final CompletableFuture<MirrorRequests> requests = new CompletableFuture<>();
+
+  // Both are set before the broker starts.
+  private volatile MirrorContext context;
+  private volatile RunningSources sources;
 
   /**
    * @param link reaches all brokers, once this one serves clients
@@ -41,43 +49,42 @@ public final class NodeMirrors implements NodeFeature {
   public Map<TaggedField, ApiHandler<ApiMessage>> taggedHandlers() {
     return Map.of(
         TaggedField.MIRROR_QUERY,
-            (context, request) -> requests.thenCompose(ready -> ready.query(request)),
+            (caller, request) -> requests.thenCompose(ready -> ready.query(request)),
         TaggedField.MIRROR_CHANGE,
-            (context, request) -> requests.thenCompose(ready -> ready.change(request)));
+            (caller, request) -> requests.thenCompose(ready -> ready.change(request)));
   }
 
   @Override
-  public void startBroker(BrokerParts broker, Map<String, BrokerImage.Endpoint> advertised) {
-    NodeCore core = broker.core();
-
+  public void prepare(
+      NodeCore core,
+      Optional<PartitionRegistry> replicas,
+      List<ReplicaDirectory> directories,
+      BiConsumer<Behavior<?>, String> spawn) {
     BrokerClient brokers =
         (id, request, version, timeout) ->
             link.thenCompose(open -> open.call(id, request, version, timeout));
-    MirrorContext context =
+    context =
         new MirrorContext(
             core.config().nodeId(),
             core.images(),
-            broker.registry(),
+            replicas.orElseThrow(),
             core.controllerClient(),
             brokers.withDefaultTimeout(Duration.ofMillis(MirrorResponses.TIMEOUT_MS)),
             core.problems(),
             core.forRequests());
-    RunningSources running = new RunningSources(files, context);
-    sources.complete(running);
-    core.metrics()
-        .add(samples -> running.current().values().forEach(each -> each.readMetrics(samples)));
-    requests.complete(new MirrorRequests(context, files, running));
-    core.onConfigChange(image -> running.current());
+    sources = new RunningSources(files, context);
+    spawn.accept(sources.supervisor(), "mirror-sources");
   }
 
   @Override
-  public void check(ClusterImage image) {
-    sources.join().checkHealth();
+  public void startBroker(BrokerParts broker, Map<String, BrokerImage.Endpoint> advertised) {
+    broker.core().metrics().add(sources::readMetrics);
+    broker.core().onConfigChange(image -> sources.onImageChanged());
+    requests.complete(new MirrorRequests(context, files, sources));
   }
 
   @Override
   public void stop() {
     requests.thenAccept(MirrorRequests::close);
-    sources.thenAccept(RunningSources::close);
   }
 }

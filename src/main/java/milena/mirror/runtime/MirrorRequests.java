@@ -54,7 +54,9 @@ public final class MirrorRequests {
 
   private CompletableFuture<Object> run(MirrorQuery query) {
     return switch (query.type()) {
-      case SOURCES -> CompletableFuture.completedFuture(new TreeSet<>(sources.current().keySet()));
+      case SOURCES ->
+          CompletableFuture.completedFuture(
+              new TreeSet<>(MirrorSource.clusterIds(context.image()).keySet()));
       case REPORT ->
           on(surveyThreads, () -> new MirrorSurvey(context, query).run(source(query).client()));
       case MOVED_GROUPS -> on(surveyThreads, () -> groups(query).moved());

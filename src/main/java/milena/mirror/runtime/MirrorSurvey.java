@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import milena.metadata.ClusterImage;
-import milena.metadata.mirror.MirrorOptions;
+import milena.metadata.MirrorOptions;
 import milena.metadata.mirror.MirrorSource;
 import milena.metadata.mirror.MirrorTopic;
 import milena.metadata.mirror.SourceTopic;

@@ -1,54 +1,51 @@
 package milena.mirror.runtime;
 
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import milena.metadata.HiddenConfig;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import milena.metadata.mirror.MirrorSource;
-import org.apache.kafka.common.protocol.Errors;
+import milena.metrics.Samples;
+import milena.mirror.runtime.source.MirrorResponses;
 
-/** Keeps a {@link RunningSource} for each source in the metadata. Thread-safe; it never blocks. */
+/** Gives other threads access to a broker's {@link SourceSupervisor} and its sources. */
 public final class RunningSources {
   private final SourceFiles files;
   private final MirrorContext context;
-  private final Map<String, RunningSource> running = new HashMap<>();
-  private boolean isClosed;
+  private final ConcurrentMap<String, RunningSource> published = new ConcurrentHashMap<>();
+  private final CompletableFuture<ActorRef<SourceSupervisor.Command>> supervisor =
+      new CompletableFuture<>();
 
   public RunningSources(SourceFiles files, MirrorContext context) {
     this.files = files;
     this.context = context;
   }
 
-  /** Opens and closes sources to match the newest image, and returns them by name. */
-  public synchronized Map<String, RunningSource> current() {
-    Map<String, String> clusterIds =
-        isClosed ? Map.of() : HiddenConfig.MIRROR_SOURCES.in(context.image());
-    for (String name : List.copyOf(running.keySet())) {
-      if (!running.get(name).clusterId().equals(clusterIds.get(name))) {
-        running.remove(name).close();
-      }
-    }
-    clusterIds.forEach(
-        (name, id) ->
-            running.computeIfAbsent(name, same -> new RunningSource(name, id, files, context)));
-    return Map.copyOf(running);
+  /** The supervisor, which starts no source before {@link #onImageChanged}. */
+  public Behavior<?> supervisor() {
+    return Behaviors.<SourceSupervisor.Command>setup(
+        actor -> {
+          supervisor.complete(actor.getSelf());
+          return new SourceSupervisor(actor, files, context, published);
+        });
   }
 
-  /** Throws Kafka's exception if there is no such source. */
+  public void onImageChanged() {
+    supervisor.thenAccept(actor -> actor.tell(SourceSupervisor.ImageChanged.INSTANCE));
+  }
+
+  /** Blocks until the source runs. Throws Kafka's exception if there is no such source. */
   RunningSource require(String name) {
     MirrorSource.require(context.image(), name);
-    return Optional.ofNullable(current().get(name))
-        .orElseThrow(Errors.BROKER_NOT_AVAILABLE::exception);
+    CompletableFuture<RunningSource> found = new CompletableFuture<>();
+    supervisor.thenAccept(
+        actor -> actor.tell(new SourceSupervisor.Forward(name, new SourceActor.Describe(found))));
+    return MirrorResponses.await(found);
   }
 
-  /** Updates the health report for the partitions that this broker leads. */
-  public void checkHealth() {
-    current().values().forEach(RunningSource::checkHealth);
-  }
-
-  public synchronized void close() {
-    isClosed = true;
-    current();
+  public void readMetrics(Samples samples) {
+    published.values().forEach(source -> source.metrics().accept(samples));
   }
 }

@@ -44,8 +44,8 @@ record RecoveredPartitions(List<Inventory> survivors, RecoveryReport report) {
         // The survivors compare their logs if the leader proves to be a copy, or damaged.
         note = note.plus(RecoveryNote.Brokers.GIVEN_UP, absent(assigned));
       }
-      if (!note.settings().isEmpty()) {
-        events.add(HiddenConfig.recovery(id).replacedBy(note.settings()));
+      if (!note.equals(RecoveryNote.NONE)) {
+        events.add(HiddenConfig.recovery(id).replacedBy(note));
       }
     }
     events.add(0, new TopicEvent.TopicCreated(topic.id(), topic.name(), partitions));

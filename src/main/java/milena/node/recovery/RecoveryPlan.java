@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,15 +20,16 @@ import milena.metadata.BrokerEvent;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
+import milena.metadata.DeletedTopic;
 import milena.metadata.HiddenConfig;
 import milena.metadata.MemberEvent;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataEvent;
 import milena.metadata.MetadataHistory;
 import milena.metadata.Rollback;
+import milena.metadata.Rollback.Age;
 import milena.metadata.SecurityEvent;
 import milena.metadata.TopicEvent;
-import milena.metadata.decision.DeletedTopic;
 import milena.metadata.decision.FeatureLevels;
 import milena.metadata.format.ImageCodec;
 import milena.node.recovery.Inventory.Replica;
@@ -58,9 +58,6 @@ final class RecoveryPlan {
    */
   private static final String PLACEHOLDER = "Recovery:closed";
 
-  /** The field of the rollback's record that holds the age of the recovery's source. */
-  private static final String BASE_AGE = "base.age";
-
   private static final Comparator<Source> BY_AGE =
       Comparator.comparingInt((Source each) -> each.age().epoch())
           .thenComparingLong(each -> each.age().sequence())
@@ -81,9 +78,7 @@ final class RecoveryPlan {
 
     /** The age of the source, if this is the result of a recovery that is not accepted yet. */
     Optional<Age> baseAge() {
-      return Optional.ofNullable(HiddenConfig.ROLLBACK.in(image).get(BASE_AGE))
-          .map(text -> text.split(" "))
-          .map(numbers -> new Age(Integer.parseInt(numbers[0]), Long.parseLong(numbers[1])));
+      return Rollback.of(image).base();
     }
 
     /** Whether this log continues the one from which the other was recovered. */
@@ -91,14 +86,9 @@ final class RecoveryPlan {
       return !HiddenConfig.HISTORY.in(image).isEmpty()
           && recovered
               .baseAge()
-              .filter(base -> base.epoch == age().epoch && base.sequence < age().sequence)
+              .filter(base -> base.epoch() == age().epoch() && base.sequence() < age().sequence())
               .isPresent();
     }
-  }
-
-  private record Age(int epoch, long sequence) {
-    /** A recovery has found no log. */
-    static final Age NONE = new Age(0, 0);
   }
 
   private final NodeConfig config;
@@ -195,11 +185,8 @@ final class RecoveryPlan {
     // The new log has a history of its own, so the history that it was built from counts as lost.
     events.addAll(
         Rollback.addLost(ClusterImage.EMPTY.applyAll(events), MetadataHistory.of(base), cause));
-    Map<String, String> rollback =
-        new HashMap<>(HiddenConfig.ROLLBACK.in(ClusterImage.EMPTY.applyAll(events)));
     Age age = hasUsers ? sources.get(0).age() : Age.NONE;
-    rollback.put(BASE_AGE, age.epoch() + " " + age.sequence());
-    events.add(HiddenConfig.ROLLBACK.replacedBy(rollback));
+    events.add(Rollback.of(ClusterImage.EMPTY.applyAll(events)).basedOn(age));
     return events;
   }
 

@@ -51,8 +51,8 @@ import milena.kafka.transaction.TransactionSweeper;
 import milena.kafka.transaction.TransactionVerifier;
 import milena.lag.ClusterOffsets;
 import milena.metadata.ClusterImage;
-import milena.metadata.HiddenConfig;
 import milena.metadata.NewTopic;
+import milena.metadata.mirror.MirrorSource;
 import milena.node.actors.BrokerParts;
 import milena.node.actors.CoordinatorActors;
 import milena.node.actors.NodeCore;
@@ -216,7 +216,7 @@ public final class BrokerWiring {
   /** Producers that move over from a mirror source may have the ids of this broker's block. */
   private void discardIdsForNewSource(ClusterImage old, ClusterImage now) {
     if (old.configs() != now.configs()
-        && !HiddenConfig.MIRROR_SOURCES.in(old).equals(HiddenConfig.MIRROR_SOURCES.in(now))) {
+        && !MirrorSource.clusterIds(old).equals(MirrorSource.clusterIds(now))) {
       ids.discardBelow(now.nextProducerId());
     }
   }

@@ -75,10 +75,9 @@ public class PartitionReplicaTest extends ReplicaFixture {
     node.directory.note(Checkpoint.RECOVERY_POINT, name, 3);
     node.directory.writeCheckpoint(Checkpoint.RECOVERY_POINT);
     // Only an unclean election lets committed records go.
-    RecoveryNote unclean = new RecoveryNote(Map.of()).with(RecoveryNote.Epoch.UNCLEAN, 1);
+    RecoveryNote unclean = RecoveryNote.NONE.with(RecoveryNote.Epoch.UNCLEAN, 1);
     ClusterImage cluster =
-        ClusterImage.EMPTY.apply(
-            HiddenConfig.recovery(Replicas.id(0)).replacedBy(unclean.settings()));
+        ClusterImage.EMPTY.apply(HiddenConfig.recovery(Replicas.id(0)).replacedBy(unclean));
     node.host.replication().connect(null, null, () -> cluster);
     replica.tell(become(Replicas.image(1, 1, 2, 1, 2), DEFAULT));
     var fetcher = node.kit.<FetcherCommand>createTestProbe();

@@ -11,7 +11,7 @@ import java.util.Optional;
 import milena.it.fixture.Await;
 import milena.it.fixture.StockTool;
 import milena.log.disk.LogFiles;
-import milena.metadata.decision.DeletedTopic;
+import milena.metadata.DeletedTopic;
 import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.NewTopic;

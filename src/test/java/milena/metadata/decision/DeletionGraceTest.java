@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
+import milena.metadata.DeletedTopic;
 import milena.metadata.FormatVersion;
 import milena.metadata.Images;
 import milena.metadata.MemberNode;

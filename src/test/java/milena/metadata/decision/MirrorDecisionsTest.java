@@ -22,16 +22,18 @@ import milena.common.config.TierConfig;
 import milena.metadata.ClusterImage;
 import milena.metadata.ConfigChange;
 import milena.metadata.ConfigVerdict;
+import milena.metadata.DeletedTopic;
 import milena.metadata.FormatVersion;
 import milena.metadata.HiddenConfig;
 import milena.metadata.Images;
 import milena.metadata.MetadataEvent;
+import milena.metadata.MirrorOptions;
 import milena.metadata.NewPartitions;
 import milena.metadata.NewTopic;
+import milena.metadata.NodeVersion;
 import milena.metadata.PartitionImage;
 import milena.metadata.format.ImageCodec;
 import milena.metadata.mirror.AclDifference;
-import milena.metadata.mirror.MirrorOptions;
 import milena.metadata.mirror.MirrorSource;
 import milena.metadata.mirror.MirrorTopic;
 import milena.metadata.mirror.SourceTopic;
@@ -289,7 +291,8 @@ public class MirrorDecisionsTest extends JUnitSuite {
   private void announce(int node, int version) {
     image =
         image.apply(
-            HiddenConfig.nodeVersion(node).replacedBy(Map.of("metadata.version", "" + version)));
+            HiddenConfig.nodeVersion(node)
+                .replacedBy(Optional.of(new NodeVersion(version, 0, Optional.empty()))));
   }
 
   private Errors commit(Proposal<Outcome> proposal) {

@@ -20,6 +20,7 @@ import milena.metadata.Images;
 import milena.metadata.LogReport;
 import milena.metadata.LogReport.Kind;
 import milena.metadata.MemberNode;
+import milena.metadata.NodeVersion;
 import milena.metadata.PartitionImage;
 import milena.metadata.PreviousStop;
 import milena.metadata.RecoveryNote;
@@ -90,7 +91,7 @@ public class RecoveryDecisionsTest extends JUnitSuite {
     assertEquals(Verdict.SET_ASIDE_AS_LOST, evidence(3).judge(new Cut(0, 7, 0, 9, 7)));
     assertEquals(Verdict.SET_ASIDE, evidence(3).judge(new Cut(0, 7, 0, 0, 7)));
     image = image.apply(new TopicEvent.TopicDeleted(ID.topicId()));
-    assertEquals(Map.of(), RecoveryNote.of(image, ID).settings());
+    assertEquals(RecoveryNote.NONE, RecoveryNote.of(image, ID));
   }
 
   @Test
@@ -273,7 +274,7 @@ public class RecoveryDecisionsTest extends JUnitSuite {
     scanned(2, Kind.INTACT);
 
     assertLed(1, 1, 2, 3);
-    assertEquals(Map.of(), RecoveryNote.of(image, ID).settings());
+    assertEquals(RecoveryNote.NONE, RecoveryNote.of(image, ID));
   }
 
   @Test
@@ -343,7 +344,7 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   public void aRestoredSurvivorDoesNotWaitForTheBrokersThatARecoveryGaveUp() {
     stop(3, 2, 1);
     RecoveryNote note = RecoveryNote.of(image, ID).plus(Brokers.GIVEN_UP, List.of(2, 3));
-    image = image.apply(HiddenConfig.recovery(ID).replacedBy(note.settings()));
+    image = image.apply(HiddenConfig.recovery(ID).replacedBy(note));
     restart(1, Images.directory(1), 50);
     ClusterImage waiting = image;
 
@@ -397,7 +398,8 @@ public class RecoveryDecisionsTest extends JUnitSuite {
       image =
           image.apply(
               HiddenConfig.nodeVersion(node)
-                  .replacedBy(Map.of("metadata.version", "" + FormatVersion.LATEST)));
+                  .replacedBy(
+                      Optional.of(new NodeVersion(FormatVersion.LATEST, 0, Optional.empty()))));
     }
     stop(3, 2, 1);
     for (int broker : brokers) {

@@ -18,6 +18,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.ConfigChange;
 import milena.metadata.ConfigChange.Kind;
 import milena.metadata.ConfigChange.Op;
+import milena.metadata.DeletedTopic;
 import milena.metadata.FormatVersion;
 import milena.metadata.Images;
 import milena.metadata.MemberNode;

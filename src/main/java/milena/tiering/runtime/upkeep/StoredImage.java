@@ -72,7 +72,7 @@ public final class StoredImage {
       case BROKER -> name.isEmpty() ? withoutSecrets(event.settings()) : Map.of();
       case TOPIC -> MirrorConfig.removedFrom(event.settings());
       case UNKNOWN -> {
-        HiddenConfig hidden = new HiddenConfig(name);
+        HiddenConfig<?> hidden = HiddenConfig.named(name);
         yield hidden.isOfNodeOrPartition() || hidden.isOfMirrorSource()
             ? Map.of()
             : event.settings();

@@ -25,9 +25,9 @@ import milena.common.Problems;
 import milena.common.TopicIdPartition;
 import milena.common.config.TierConfig;
 import milena.log.LogView;
+import milena.metadata.DeletedTopic;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.MemberNode;
-import milena.metadata.decision.DeletedTopic;
 import milena.tiering.core.TieredPartition;
 import milena.tiering.store.ObjectStore;
 

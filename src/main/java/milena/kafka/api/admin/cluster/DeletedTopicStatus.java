@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
-import milena.metadata.decision.DeletedAssignment;
-import milena.metadata.decision.DeletedTopic;
+import milena.metadata.DeletedAssignment;
+import milena.metadata.DeletedTopic;
 import org.apache.kafka.common.Uuid;
 
 /**

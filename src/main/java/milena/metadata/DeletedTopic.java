@@ -1,19 +1,12 @@
-package milena.metadata.decision;
+package milena.metadata;
 
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import milena.common.Outcome;
 import milena.common.config.LogConfig;
 import milena.common.config.MirrorConfig;
-import milena.metadata.ClusterEvent;
-import milena.metadata.ClusterImage;
-import milena.metadata.HiddenConfig;
-import milena.metadata.MetadataEvent;
-import milena.metadata.TopicEvent;
-import milena.metadata.TopicImage;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -45,6 +38,9 @@ public record DeletedTopic(
   private static final String SETTING = "config.";
   private static final String ASSIGNMENT = "assignment";
 
+  static final EntryCodec<Optional<DeletedTopic>> CODEC =
+      EntryCodec.ofOptional(DeletedTopic::decode, DeletedTopic::encode);
+
   public DeletedTopic {
     settings = Map.copyOf(settings);
   }
@@ -66,7 +62,7 @@ public record DeletedTopic(
         Optional.of(DeletedAssignment.of(image, topic)));
   }
 
-  DeletedTopic withoutAssignment() {
+  public DeletedTopic withoutAssignment() {
     return new DeletedTopic(
         id, name, deletedMs, partitions, replicationFactor, epoch, settings, Optional.empty());
   }
@@ -90,41 +86,21 @@ public record DeletedTopic(
 
   /** Whether this is the id of a deleted topic whose files the brokers should keep. */
   public static boolean keepsFiles(ClusterImage image, Uuid id) {
-    return HiddenConfig.deletedTopic(id).in(image).containsKey(ASSIGNMENT);
+    return find(image, id).flatMap(DeletedTopic::assignment).isPresent();
   }
 
   public static Optional<DeletedTopic> find(ClusterImage image, Uuid id) {
-    return Optional.of(HiddenConfig.deletedTopic(id).in(image))
-        .filter(fields -> !fields.isEmpty())
-        .map(DeletedTopic::parse);
+    return HiddenConfig.deletedTopic(id).in(image);
   }
 
   /** All entries, the oldest first. */
   public static List<DeletedTopic> all(ClusterImage image) {
-    return HiddenConfig.deletedTopics(image).stream()
-        .map(DeletedTopic::parse)
+    return HiddenConfig.deletedTopics(image)
         .sorted(Comparator.comparingLong(DeletedTopic::deletedMs))
         .toList();
   }
 
-  /** Ends the grace period of the tiered topics that were deleted up to this time. */
-  public static Proposal<Outcome> expire(ClusterImage image, long deletedUpToMs) {
-    return new Proposal<>(
-        all(image).stream()
-            .filter(topic -> topic.isTiered() && topic.deletedMs() <= deletedUpToMs)
-            .map(DeletedTopic::removed)
-            .toList(),
-        Outcome.SUCCESS);
-  }
-
-  private static DeletedTopic parse(Map<String, String> fields) {
-    Map<String, String> settings = new HashMap<>();
-    fields.forEach(
-        (field, value) -> {
-          if (field.startsWith(SETTING)) {
-            settings.put(field.substring(SETTING.length()), value);
-          }
-        });
+  private static DeletedTopic decode(Map<String, String> fields) {
     return new DeletedTopic(
         Uuid.fromString(fields.get("id")),
         fields.get("name"),
@@ -132,12 +108,11 @@ public record DeletedTopic(
         Integer.parseInt(fields.get("partitions")),
         Integer.parseInt(fields.get("replication.factor")),
         Integer.parseInt(fields.get("epoch")),
-        settings,
+        EntryCodec.withPrefix(SETTING, fields),
         Optional.ofNullable(fields.get(ASSIGNMENT)).map(DeletedAssignment::parse));
   }
 
-  /** The event that stores this entry. */
-  public MetadataEvent stored() {
+  private Map<String, String> encode() {
     Map<String, String> fields = new HashMap<>();
     fields.put("id", id.toString());
     fields.put("name", name);
@@ -147,11 +122,16 @@ public record DeletedTopic(
     fields.put("epoch", Integer.toString(epoch));
     assignment.ifPresent(each -> fields.put(ASSIGNMENT, each.format()));
     settings.forEach((setting, value) -> fields.put(SETTING + setting, value));
-    return HiddenConfig.deletedTopic(id).replacedBy(fields);
+    return fields;
+  }
+
+  /** The event that stores this entry. */
+  public MetadataEvent stored() {
+    return HiddenConfig.deletedTopic(id).replacedBy(Optional.of(this));
   }
 
   /** The event that removes this entry. */
   public MetadataEvent removed() {
-    return HiddenConfig.deletedTopic(id).replacedBy(Map.of());
+    return HiddenConfig.deletedTopic(id).replacedBy(Optional.empty());
   }
 }

@@ -1,4 +1,4 @@
-package milena.metadata.decision;
+package milena.metadata;
 
 import java.util.Arrays;
 import java.util.Collections;
@@ -9,10 +9,6 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import milena.common.TopicIdPartition;
-import milena.metadata.ClusterImage;
-import milena.metadata.PartitionImage;
-import milena.metadata.RecoveryNote;
-import milena.metadata.TopicImage;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -53,7 +49,7 @@ public record DeletedAssignment(List<Replicas> partitions) {
    * Returns a partition on its old brokers; empty if none of them is registered any more. It has no
    * leader until the controller has compared the logs, because any broker may have lost its files.
    */
-  Optional<PartitionImage> restored(ClusterImage image, int index, int epoch) {
+  public Optional<PartitionImage> restored(ClusterImage image, int index, int epoch) {
     Replicas old = partitions.get(index);
     List<Integer> replicas = old.all.stream().filter(image.brokers()::containsKey).toList();
     return replicas.isEmpty()

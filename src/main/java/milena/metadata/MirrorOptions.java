@@ -1,4 +1,4 @@
-package milena.metadata.mirror;
+package milena.metadata;
 
 import com.google.re2j.Pattern;
 import java.util.Map;
