@@ -50,8 +50,8 @@ import org.apache.kafka.common.protocol.Errors;
  * <p>Membership changes apply at once, so that the next turn builds on them. Offsets apply when
  * they are written, so that no client reads an offset that may still be lost.
  *
- * <p>Groups are not created explicitly. A group without any state answers as Kafka does for a group
- * that does not exist; {@link #exists} tells the difference.
+ * <p>Groups are not created explicitly. A group without any state responds as Kafka does for a
+ * group that does not exist; {@link #exists} tells the difference.
  *
  * @param <A> how the caller addresses a reply
  */
@@ -194,7 +194,7 @@ public final class Group<A> {
     return offsets.fetch(fetch);
   }
 
-  /** Answers a request for a description from the events that are written by now. */
+  /** Responds to a request for a description from the events that are written by now. */
   public void describeWritten(GroupRequest describe, A from, GroupTurn<A> turn) {
     Group<A> written = new Group<>(groupId, config, plugins, offsets);
     journal.values().forEach(written::applyToMembers);
@@ -433,7 +433,7 @@ public final class Group<A> {
 
   /**
    * Rebuilds the members from the events that are written or being written, after a turn has failed
-   * or wasn't stored. Parked requests are forgotten, and the caller answers them.
+   * or wasn't stored. Parked requests are forgotten, and the caller responds to them.
    */
   public void restored(GroupTurn<A> turn) {
     GroupMembers<A> former = members;

@@ -103,7 +103,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     InetSocketAddress own = (InetSocketAddress) ctx.channel().localAddress();
     InetSocketAddress peer = (InetSocketAddress) ctx.channel().remoteAddress();
     Optional<String> foreignHost = names.foreign(request.headers().get(HOST));
-    // Elsewhere, Prometheus and load balancers come by any name, and only the console refuses.
+    // Elsewhere, Prometheus and load balancers come by any name, and only the console checks it.
     if (own.getAddress().isLoopbackAddress() && foreignHost.isPresent()) {
       return reject(421, HostNames.REJECTION);
     }

@@ -9,7 +9,7 @@ import org.apache.kafka.common.protocol.Errors;
 public final class ReplicaCounter {
   private static final ReplicaCount[] COUNTS = ReplicaCount.values();
 
-  /** Refusals that don't count as failures, as in Kafka: clients cause or expect them. */
+  /** Rejections that don't count as failures, as in Kafka: clients cause or expect them. */
   private static final Set<Errors> EXPECTED =
       EnumSet.of(
           Errors.MESSAGE_TOO_LARGE,

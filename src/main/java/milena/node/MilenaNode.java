@@ -135,7 +135,7 @@ public final class MilenaNode implements NodeHandle {
   }
 
   /**
-   * Stops cleanly: hands over leadership, answers pending requests, flushes and closes the logs.
+   * Stops cleanly: hands over leadership, completes pending requests, flushes and closes the logs.
    * Does nothing if the node has ended.
    *
    * @return whether everything closed without errors and in time

@@ -24,7 +24,7 @@ import org.apache.kafka.common.protocol.Errors;
  *              propose                        onDecided: the controller's decision
  *   Committed ---------> PendingExpand/Shrink ---------------------------------> Committed
  *       ^                  |           ^   |
- *       +--- refused ------+           +---+ result unknown: propose the same again, later
+ *       +--- rejected -----+           +---+ result unknown: propose the same again, later
  *       (and no earlier request is pending)
  * </pre>
  *

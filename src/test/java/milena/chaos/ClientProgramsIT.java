@@ -157,7 +157,7 @@ public class ClientProgramsIT extends JUnitSuite {
   }
 
   @Test
-  public void streamsGoOnWhenTheWholeClusterHasBegunAnew() throws Exception {
+  public void streamsContinueAfterTheWholeClusterRestarts() throws Exception {
     topic("again", 2);
     read("again", 2);
     write("again");

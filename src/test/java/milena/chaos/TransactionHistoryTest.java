@@ -21,17 +21,17 @@ public class TransactionHistoryTest extends JUnitSuite {
   }
 
   @Test
-  public void anUnansweredCommitMayHaveFailed() {
+  public void aCommitWithoutAResponseMayHaveFailed() {
     finds(List.of(1L, 2L), List.of(2L, 1L));
   }
 
   @Test
-  public void anUnansweredCommitMayHaveBeenDone() {
+  public void aCommitWithoutAResponseMayHaveSucceeded() {
     finds(List.of(5L, 1L, 2L, 6L), List.of(1L, 2L, 5L, 6L));
   }
 
   @Test
-  public void anUnansweredCommitIsDoneByHalf() {
+  public void aCommitWithoutAResponseIsHalfApplied() {
     finds(List.of(1L, 2L, 5L), List.of(1L, 2L, 5L), Kind.HALF_SEEN);
   }
 

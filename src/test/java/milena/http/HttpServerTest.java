@@ -48,7 +48,7 @@ public class HttpServerTest extends JUnitSuite {
   }
 
   @Test
-  public void theLongestPathAnswers() throws Exception {
+  public void theLongestPathMatches() throws Exception {
     server.serve("/", HttpHandler.text(200, "all"));
     server.serve("/topics", HttpHandler.text(200, "topics"));
     assertEquals("all\n", get("/other").body());
@@ -58,7 +58,7 @@ public class HttpServerTest extends JUnitSuite {
   }
 
   @Test
-  public void unknownPathsAndFailuresAreAnswered() throws Exception {
+  public void unknownPathsAndFailuresAreCompleted() throws Exception {
     server.serve(
         "/broken",
         request -> {
@@ -109,7 +109,7 @@ public class HttpServerTest extends JUnitSuite {
 
   /** A browser that a page has led to 127.0.0.1 by another name sends that name. */
   @Test
-  public void otherNamesOfALoopbackPortAreRefused() throws Exception {
+  public void otherNamesOfALoopbackPortAreRejected() throws Exception {
     server.serve("/", HttpHandler.text(200, "yours"));
     for (String own : List.of("localhost:80", "10.0.0.1", "[::1]:80", "console.EXAMPLE:443")) {
       assertEquals(own, "HTTP/1.1 200", raw("GET / HTTP/1.1\r\nHost: " + own + "\r\n\r\n", 12));
@@ -142,7 +142,7 @@ public class HttpServerTest extends JUnitSuite {
   }
 
   @Test
-  public void longAnswersComeInPiecesToOldClientsToo() throws Exception {
+  public void longResponsesAreStreamedToOldClientsToo() throws Exception {
     byte[] body = "line\n".repeat(1_000_000).getBytes(StandardCharsets.UTF_8);
     CountDownLatch closed = new CountDownLatch(2);
     server.serve(

@@ -64,7 +64,7 @@ public class GroupSurveyTest extends JUnitSuite {
   }
 
   @Test
-  public void aCoordinatorThatFallsSilentHasNotAnswered() {
+  public void aCoordinatorThatFallsSilentHasNotResponded() {
     BrokerClient broker =
         (id, request, version, timeout) ->
             request.apiKey() == DEAD.apiKey()

@@ -108,7 +108,7 @@ public class TieredLogTest extends JUnitSuite {
   }
 
   @Test
-  public void aLateFlushDoesNotMarkALogThatHasBegunAnew() throws IOException {
+  public void aLateFlushDoesNotMarkAFullyTruncatedLog() throws IOException {
     LogCleanup cleanup = threeEpochs().log.cleanup();
     cleanup.prepare(cleanup.planRetention(LATER, 250, 100), LATER);
     LogFlush late = leader.log.startFlush();

@@ -100,7 +100,7 @@ public class TransactionChecksTest extends JUnitSuite {
   }
 
   @Test
-  public void aNewEpochBeginsItsGuardAnew() throws Exception {
+  public void aNewEpochResetsItsGuard() throws Exception {
     VerificationGuard old = guard(2, 0, 0);
     VerificationGuard next = guard(2, 1, 0);
     assertEquals("INVALID_TXN_STATE", append(old, 0, 0));

@@ -95,7 +95,7 @@ public class CredentialsCheckTest extends JUnitSuite {
   }
 
   @Test
-  public void refusesOneAtTheControllerPort() {
+  public void rejectsOneAtTheControllerPort() {
     settings.put("controller.quorum.voters", "1@localhost:9093,2@127.0.0.1:9094");
     assertOne(check().problems(), "other nodes connect to localhost");
   }
@@ -131,7 +131,7 @@ public class CredentialsCheckTest extends JUnitSuite {
   }
 
   @Test
-  public void refusesAnExpiredCertificateAtTheControllerPort() throws Exception {
+  public void rejectsAnExpiredCertificateAtTheControllerPort() throws Exception {
     settings.keySet().removeIf(name -> name.startsWith("ssl."));
     settings.put("listener.security.protocol.map", "CLIENTS:SASL_PLAINTEXT,CONTROLLER:SSL");
     settings.putAll(

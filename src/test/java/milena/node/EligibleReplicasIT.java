@@ -127,7 +127,7 @@ public class EligibleReplicasIT extends JUnitSuite {
   }
 
   @Test
-  public void whoKeptWhatItHadLeadsAgainAndWhoMayHaveLostItDoesNot() throws Exception {
+  public void onlyAReplicaThatKeptItsRecordsLeadsAgain() throws Exception {
     try (MilenaCluster cluster = builder.start()) {
       fill(cluster);
       await(cluster, now -> inSync(now, 2, 3));

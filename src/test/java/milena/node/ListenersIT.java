@@ -60,7 +60,7 @@ public class ListenersIT extends JUnitSuite {
   }
 
   @Test
-  public void aBrokerWithoutItsControllerRefusesClientsSoThatTheyAskAnother() throws Exception {
+  public void aBrokerWithoutAControllerRefusesConnections() throws Exception {
     List<Integer> ports = FreePorts.some(2);
     RunningNode node =
         new RunningNode(

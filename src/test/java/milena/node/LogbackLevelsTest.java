@@ -32,7 +32,7 @@ public class LogbackLevelsTest extends JUnitSuite {
   }
 
   @Test
-  public void whatRatisMendsByItselfIsNoError() {
+  public void whatRatisRepairsItselfIsNoError() {
     LoggerContext loggers = new LoggerContext();
     LogbackSetup.apply(loggers);
     for (String name :

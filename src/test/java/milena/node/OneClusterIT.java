@@ -130,7 +130,7 @@ public class OneClusterIT extends JUnitSuite {
   }
 
   @Test
-  public void whoIsCutOffWhileTheOthersStartAnewJoinsThemAndBeginsNothing() throws Exception {
+  public void anIsolatedNodeJoinsTheRestartedOnesAndFormsNoCluster() throws Exception {
     try (MilenaCluster cluster = start()) {
       makeTopic(cluster);
       final String id = image(cluster, 3).clusterId().orElseThrow();

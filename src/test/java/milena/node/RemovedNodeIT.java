@@ -30,7 +30,7 @@ import scala.Option;
 public class RemovedNodeIT extends JUnitSuite {
 
   @Test
-  public void itBeginsAnew() throws Exception {
+  public void itRestarts() throws Exception {
     try (MilenaCluster cluster = MilenaCluster.builder().nodes(3).start()) {
       NodeCore witness = NodeRuns.runOf(cluster.node(1)).core();
       RunningNode before = NodeRuns.runOf(cluster.node(2));
@@ -52,7 +52,7 @@ public class RemovedNodeIT extends JUnitSuite {
 
   /** Happens when two nodes are disconnected for too long or lose a system message. */
   @Test
-  public void itBeginsAnewWhenAnotherWillNotListenToItAnyMore() throws Exception {
+  public void itRestartsWhenAnotherNodeIgnoresIt() throws Exception {
     try (MilenaCluster cluster = MilenaCluster.builder().nodes(3).start()) {
       NodeCore witness = NodeRuns.runOf(cluster.node(1)).core();
       MemberNode run =

@@ -31,7 +31,7 @@ public class RunStateTest extends JUnitSuite {
   }
 
   @Test
-  public void whoIsTakenForDeadWhileItStartsDoesNotRun() {
+  public void aNodeThatIsDownedDuringStartupDoesNotRun() {
     assertEquals(Removal.WHILE_STARTING, state.removed());
     assertEquals("told once", Removal.IGNORED, state.removed());
     assertTrue(state.isRemoved());
@@ -40,7 +40,7 @@ public class RunStateTest extends JUnitSuite {
   }
 
   @Test
-  public void whoIsTakenForDeadWithdrawsUnlessItEndsAnyway() {
+  public void aDownedNodeWithdrawsUnlessItIsStopping() {
     state.started();
     assertEquals(Removal.WHILE_RUNNING, state.removed());
     RunState other = new RunState();

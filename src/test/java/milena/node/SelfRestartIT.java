@@ -62,7 +62,7 @@ public class SelfRestartIT extends JUnitSuite {
   }
 
   @Test
-  public void whoIsToldToStopBeforeTheNextRunBeginsHasNone() throws Exception {
+  public void aNodeThatIsStoppedBeforeItsRestartStaysStopped() throws Exception {
     Settings given = Settings.of(alone());
     Watched watched = new Watched(given.broker());
     NodeRuns runs =
@@ -99,7 +99,7 @@ public class SelfRestartIT extends JUnitSuite {
   }
 
   @Test
-  public void whoIsStruckOffJustAsItIsUpDoesNotStay() throws Exception {
+  public void aNodeThatIsRemovedAsItStartsDoesNotKeepRunning() throws Exception {
     AtomicBoolean restarted = new AtomicBoolean();
     RunningNode run =
         new RunningNode(

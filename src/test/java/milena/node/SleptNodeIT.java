@@ -20,7 +20,7 @@ import org.scalatestplus.junit.JUnitSuite;
 public class SleptNodeIT extends JUnitSuite {
 
   @Test
-  public void whenItWakesItBeginsAnewAsTheSameBroker() throws Exception {
+  public void aBrokerRestartsWithItsIdAfterAPause() throws Exception {
     try (MilenaCluster cluster =
         MilenaCluster.builder()
             .nodes(3)

@@ -123,7 +123,7 @@ public class PowerLossTest extends JUnitSuite {
 
   @Test
   @Category(Slow.class)
-  public void aNodeAndTheCommandsKeepWhatTheyAnswered() throws Exception {
+  public void aNodeAndTheCommandsKeepWhatTheyAcknowledged() throws Exception {
     check(steps(SERVED, 0), 60 * EFFORT);
     check(steps(IMPORTED, 0), 40 * EFFORT);
   }

@@ -154,7 +154,7 @@ public class FaultsIT extends OnEachSetup {
   }
 
   @Test
-  public void aDroppedAnswerDoublesARecordUnlessItsProducerIsIdempotent() throws Exception {
+  public void aDroppedResponseDoublesARecordUnlessItsProducerIsIdempotent() throws Exception {
     for (boolean idempotent : List.of(true, false)) {
       try (var producer = producer("enable.idempotence", idempotent)) {
         faults.dropAnswers("Produce", 1);
@@ -165,7 +165,7 @@ public class FaultsIT extends OnEachSetup {
   }
 
   @Test
-  public void aDelayedWriteIsStoredAndAnsweredWhenTheFaultEnds() throws Exception {
+  public void aDelayedWriteIsStoredAndCompletedWhenTheFaultEnds() throws Exception {
     try (var producer = producer()) {
       faults.delayAnswers("produce", FOR_EVER);
       Future<?> sent = producer.send(record("other", 0, "late"));

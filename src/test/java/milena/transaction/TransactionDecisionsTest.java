@@ -98,7 +98,7 @@ public class TransactionDecisionsTest extends JUnitSuite {
   }
 
   @Test
-  public void answersARepeatedInitAlike() {
+  public void respondsToARepeatedInitAlike() {
     identified(5);
     assertEquals("100:6", init(100, 5));
     restart();
@@ -227,7 +227,7 @@ public class TransactionDecisionsTest extends JUnitSuite {
   }
 
   @Test
-  public void answersEndOfOldClientsByState() {
+  public void respondsToEndOfOldClientsByState() {
     assertEquals(
         List.of(
             "Empty: INVALID_TXN_STATE, INVALID_TXN_STATE",
@@ -242,7 +242,7 @@ public class TransactionDecisionsTest extends JUnitSuite {
   }
 
   @Test
-  public void answersEndOfNewClientsByStateAndEpoch() {
+  public void respondsToEndOfNewClientsByStateAndEpoch() {
     // A commit and an abort in the present epoch, then both in the one before.
     assertEquals(
         List.of(

@@ -84,7 +84,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
   /** The next commits of a decision that is too large for one. Other commands wait for them. */
   private final Queue<List<MetadataEvent>> rest = new ArrayDeque<>();
 
-  /** Answers when the last commit is done. */
+  /** Responds when the last commit is done. */
   private Runnable response;
 
   private boolean hasRecordedTerm;
@@ -279,7 +279,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
         image, CommitParts.of(proposal.events()), () -> response.accept(proposal.reply()));
   }
 
-  /** Persists all events, in one commit if possible, and answers when they are committed. */
+  /** Persists all events, in one commit if possible, and responds when they are committed. */
   private Effect<MetadataEvent, ClusterImage> persist(
       ClusterImage image, List<List<MetadataEvent>> commits, Runnable whenCommitted) {
     if (commits.get(0).isEmpty()) {

@@ -149,7 +149,7 @@ final class LivenessDecisions {
     nodes.toProbe(image.membership(), clockMs.getAsLong()).forEach(prober);
   }
 
-  /** A slow process gets a whole session, since its machine still answers. */
+  /** A slow process gets a whole session, since its machine still responds. */
   Proposal<Outcome> probed(ClusterImage image, Probed probed) {
     MemberNode node = probed.node();
     nodes.probed(node.uid());

@@ -11,7 +11,7 @@ public interface NodeProbe {
     DEAD,
     /** The machine doesn't respond: it is off or disconnected. */
     UNREACHABLE,
-    /** The machine answers, or the probe failed. */
+    /** The machine responds, or the probe failed. */
     UNDECIDED
   }
 

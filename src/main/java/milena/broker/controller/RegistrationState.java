@@ -21,7 +21,7 @@ public final class RegistrationState {
     return epoch;
   }
 
-  /** Whether the controller has fenced this broker or has not answered for a session. */
+  /** Whether the controller has fenced this broker or has not responded for a session. */
   public boolean fenced() {
     return fenced;
   }

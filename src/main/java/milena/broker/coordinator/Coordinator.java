@@ -57,7 +57,7 @@ final class Coordinator<Q, R, V> {
   /** Decisions whose replies wait for a commit, in order. */
   private final Deque<PendingDecision<R>> waiting = new ArrayDeque<>(2);
 
-  /** Requests that a later decision will answer. */
+  /** Requests that a later decision will complete. */
   private final Set<CompletableFuture<R>> parked = new LinkedHashSet<>();
 
   /** How many of both are binding. */

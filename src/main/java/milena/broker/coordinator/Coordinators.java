@@ -50,7 +50,7 @@ public abstract class Coordinators<Q, R, V> {
 
   /**
    * Sends a request to one coordinator. The response may take minutes when it depends on other
-   * members of a group. It is a refusal when this node can't respond.
+   * members of a group. It is a rejection when this node can't respond.
    */
   public CompletionStage<R> ask(String id, Q request) {
     int count = partitionCount;

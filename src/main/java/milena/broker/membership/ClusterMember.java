@@ -193,7 +193,7 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
       setup.listener.onRemoved();
       return Behaviors.ignore();
     }
-    // The seed answers no join requests before it has started the cluster.
+    // The seed ignores join requests until it has started the cluster.
     if (!self.joined() && (clusterStarted || !timers.isTimerActive(Due.JOIN))) {
       join();
     }

@@ -92,8 +92,8 @@ public final class CommittedDowning extends DowningProvider {
 
     /**
      * Quarantines a downed node, so that remoting tells it when it returns from a pause or a
-     * disconnection; Akka itself wouldn't answer it. The event also tells the members that it won't
-     * speak again, so that they remove it without waiting for the failure detector.
+     * disconnection; Akka itself wouldn't respond to it. The event also tells the members that it
+     * won't speak again, so that they remove it without waiting for the failure detector.
      */
     private void quarantine(Member gone) {
       if (!gone.uniqueAddress().equals(cluster.selfUniqueAddress())

@@ -43,7 +43,7 @@ public final class NodeOutages {
    * Called every second.
    *
    * @param leader the leader of the metadata log; negative if this node knows none
-   * @param silent the nodes that don't answer the actor cluster's heartbeats
+   * @param silent the nodes that don't respond to the actor cluster's heartbeats
    * @param refusing the brokers whose port refuses connections
    */
   public void check(ClusterImage image, int leader, Set<Integer> silent, Set<Integer> refusing) {

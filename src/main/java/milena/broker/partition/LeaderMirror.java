@@ -30,7 +30,7 @@ final class LeaderMirror {
     this.pending = pending;
   }
 
-  /** Stages or answers the append, unless it is an ordinary one. */
+  /** Stages or responds to the append, unless it is an ordinary one. */
   boolean takes(Append append, long nowMs) throws IOException {
     PartitionLog log = role.log.get();
     MirrorConfig config = log.config().mirror().orElseThrow();

@@ -380,7 +380,7 @@ final class LeaderRole extends ReplicaRole {
     publish();
   }
 
-  /** Publishes first and responds then, so that a client can read what it was answered. */
+  /** Publishes first and responds then, so that a client can read what was acknowledged. */
   @Override
   void publish() {
     if (mirror != null) {

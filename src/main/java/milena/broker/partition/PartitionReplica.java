@@ -170,7 +170,7 @@ public final class PartitionReplica {
   }
 
   /**
-   * Raises the log start offset; answered when all live replicas have done the same.
+   * Raises the log start offset; completed when all live replicas have done the same.
    *
    * @param beforeOffset -1 stands for the high watermark
    * @param deadlineNanos by {@code System.nanoTime()}: when it fails with REQUEST_TIMED_OUT (the

@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Tracks the appends of one leader epoch that are in the log but not yet acknowledged. An append is
  * first staged, then written, and then waits as its {@code acks} requires. Appends with the same
- * {@code acks} are answered in offset order. The replica's actor owns this object.
+ * {@code acks} are completed in offset order. The replica's actor owns this object.
  */
 final class PendingAppends {
   private record Pending(Append append, long baseOffset, long endOffset, long appendTimeMs) {}

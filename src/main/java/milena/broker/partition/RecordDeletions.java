@@ -8,7 +8,7 @@ import milena.replication.LeaderState;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Tracks the pending DeleteRecords requests of one leader epoch. A request is answered when all
+ * Tracks the pending DeleteRecords requests of one leader epoch. A request is completed when all
  * live replicas have raised their log start to its offset and this replica has saved its own on
  * disk, or at its deadline.
  *

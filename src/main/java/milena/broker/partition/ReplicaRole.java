@@ -97,7 +97,7 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
 
   // Leader operations.
 
-  /** Validates and stages an append; a rejection is answered at once. */
+  /** Validates and stages an append; a rejection is sent at once. */
   void append(Append append) throws IOException {
     append.reject(whyNotLeading());
   }

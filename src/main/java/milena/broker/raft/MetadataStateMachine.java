@@ -100,7 +100,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     return closed;
   }
 
-  /** The term and vote that Ratis has on disk. Set before this voter answers requests. */
+  /** The term and vote that Ratis has on disk. Set before this voter responds to requests. */
   RaftStorageMetadata persistedVote() throws IOException {
     return votes.getMetadata();
   }

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives the other voters' requests. Each runs on a thread that may block, since Ratis answers an
- * append only when it is on disk. Requests that write to the log run one at a time ({@link
+ * Receives the other voters' requests. Each runs on a thread that may block, since Ratis responds
+ * to an append only when it is on disk. Requests that write to the log run one at a time ({@link
  * LogWriteQueue}): a leader repeats an append that takes too long, and two concurrent appends break
  * Ratis's log until it is reopened.
  */
@@ -55,7 +55,7 @@ public final class RaftEndpoint extends AbstractBehavior<RaftEndpoint.Message> {
       implements Message, CborSerializable {}
 
   private enum Event implements Message {
-    /** The request that wrote to the log has been answered. */
+    /** The request that wrote to the log has been completed. */
     WRITE_DONE,
     CHECK
   }
@@ -63,7 +63,7 @@ public final class RaftEndpoint extends AbstractBehavior<RaftEndpoint.Message> {
   /** The encoded reply, or the reason for its absence. */
   public record Answer(byte[] reply, String failure) implements CborSerializable {}
 
-  /** Answers a request; may block. */
+  /** Responds to a request; may block. */
   @FunctionalInterface
   interface Voter {
     byte[] serve(Call call) throws IOException;

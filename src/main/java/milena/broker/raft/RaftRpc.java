@@ -157,7 +157,7 @@ public final class RaftRpc implements RpcType {
     public void handleException(RaftPeerId peer, Exception e, boolean reconnect) {}
   }
 
-  /** Answers another voter's request; blocks. */
+  /** Responds to another voter's request; blocks. */
   static byte[] serve(RaftServer server, Kind kind, byte[] request) throws IOException {
     return switch (kind) {
       case APPEND_ENTRIES ->

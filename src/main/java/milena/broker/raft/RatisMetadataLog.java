@@ -224,7 +224,7 @@ public final class RatisMetadataLog implements MetadataLog {
     }
   }
 
-  /** Answers another voter's request; blocks. */
+  /** Responds to another voter's request; blocks. */
   byte[] serve(RaftRpc.Kind kind, byte[] request) throws IOException {
     if (closing) {
       throw new IOException("This voter is being closed");

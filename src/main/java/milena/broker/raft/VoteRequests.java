@@ -14,7 +14,7 @@ import milena.common.Backoff;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 
 /**
- * Requests votes until the voters answer. A candidate gives each round of an election about a
+ * Requests votes until the voters respond. A candidate gives each round of an election about a
  * second and then repeats the same request. A voter on a busy machine may need longer, so its
  * response counts in any later round.
  */

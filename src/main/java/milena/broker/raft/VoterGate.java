@@ -125,8 +125,8 @@ final class VoterGate {
   }
 
   /**
-   * Checks whether this voter may answer. Vote requests to a shut voter wait for a while: in a new
-   * cluster it is about to vote, and a refusal would cost the first election.
+   * Checks whether this voter may respond. Vote requests to a shut voter wait for a while: in a new
+   * cluster it is about to vote, and a rejection would cost the first election.
    *
    * @throws IOException when it may not
    */

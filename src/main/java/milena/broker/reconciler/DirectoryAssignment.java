@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Reports the log directory of a replica on this node to the controller, where the image differs
- * (KIP-858). It is repeated until the controller has answered.
+ * (KIP-858). It is repeated until the controller has responded.
  */
 public record DirectoryAssignment(TopicIdPartition id, Uuid directory)
     implements PartitionReports.Report {

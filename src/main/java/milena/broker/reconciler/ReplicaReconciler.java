@@ -44,7 +44,7 @@ public final class ReplicaReconciler {
   public record DirectoryFailed(ReplicaDirectory directory) implements Command {}
 
   /**
-   * Stops all replicas; answered when all are closed.
+   * Stops all replicas; completed when all are closed.
    *
    * @param clean whether to flush the logs and mark a clean shutdown; otherwise they are closed as
    *     in a crash
@@ -55,7 +55,7 @@ public final class ReplicaReconciler {
    * Moves a replica to another log directory of this node. If the node doesn't have the replica
    * yet, it will be created there.
    *
-   * @param replyTo answered at once: NONE when the move has begun, REPLICA_NOT_AVAILABLE without a
+   * @param replyTo completed at once: NONE when the move has begun, REPLICA_NOT_AVAILABLE without a
    *     replica
    */
   public record MoveReplica(

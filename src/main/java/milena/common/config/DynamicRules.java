@@ -45,16 +45,10 @@ final class DynamicRules {
     }
     if (BrokerSettings.needsListener(name)) {
       return invalid(
-          "These security configs can be dynamically updated only per-listener using the listener"
-              + " prefix: ["
-              + name
-              + "]");
+          name + " can only be changed for one listener: use the prefix listener.name.NAME.");
     }
     if (!forOne && BrokerSettings.isPerBroker(name)) {
-      return invalid(
-          "Cannot update these configs at default cluster level, broker id must be specified: ["
-              + name
-              + "]");
+      return invalid(name + " has no cluster-wide default: change it for one broker id.");
     }
     if (forOne && NOT_FOR_ONE.contains(name)) {
       return Outcome.of(

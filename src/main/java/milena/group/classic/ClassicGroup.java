@@ -30,7 +30,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Implements the classic group protocol as a deterministic, single-threaded state machine. Joins
- * and syncs that can't be answered yet are parked with their reply address.
+ * and syncs that can't be completed yet are parked with their reply address.
  *
  * <p>Phase, parked requests and deadlines change as requests are decided, and are lost with the
  * coordinator. Stored state changes only in {@link #apply}. After a turn with events, the caller
@@ -300,7 +300,7 @@ public final class ClassicGroup<A> implements GroupMembers<A> {
     return rebalance.current();
   }
 
-  /** Answers all parked requests, so that the members join the group that takes over. */
+  /** Responds to all parked requests, so that the members join the group that takes over. */
   public void interrupt(GroupTurn<A> turn) {
     members.all().forEach(m -> m.rejectParked(Errors.REBALANCE_IN_PROGRESS, m.id(), turn));
   }

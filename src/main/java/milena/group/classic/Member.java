@@ -78,7 +78,7 @@ final class Member<A> {
         && sessionTimeoutMs == stored.sessionTimeoutMs();
   }
 
-  /** The static member has restarted. The caller has answered its parked requests. */
+  /** The static member has restarted. The caller has responded to its parked requests. */
   void restart(String newId) {
     id = newId;
     joining = null;
@@ -130,7 +130,7 @@ final class Member<A> {
   }
 
   /**
-   * Answers the member's parked requests with an error.
+   * Responds to the member's parked requests with an error.
    *
    * @param shownId the member id in the response to its join
    */

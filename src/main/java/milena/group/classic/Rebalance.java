@@ -88,7 +88,7 @@ final class Rebalance<A> {
     unsynced.remove(id);
   }
 
-  /** Removes a member, if present, and answers its parked requests. */
+  /** Removes a member, if present, and responds to its parked requests. */
   void remove(String id, GroupTurn<A> turn) {
     Member<A> removed = members.remove(id);
     forget(id);
@@ -114,7 +114,7 @@ final class Rebalance<A> {
     pending.remove(member.id());
   }
 
-  /** Parks a join until the generation is complete, and answers the member's earlier join. */
+  /** Parks a join until the generation is complete, and responds to the member's earlier join. */
   void park(Member<A> member, A join, GroupTurn<A> turn) {
     if (member.joining != null) {
       turn.reply(member.joining, Joined.failed(Errors.REBALANCE_IN_PROGRESS, member.id()));

@@ -32,9 +32,10 @@ import org.apache.kafka.common.message.LeaveGroupResponseData.MemberResponse;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Answers members of a consumer group that still use the classic protocol. To them, each rebalance
- * looks as if another member were the leader: a heartbeat tells them to rejoin, a join is their
- * step towards the target, and a sync brings the result. Their generation is their member epoch.
+ * Responds to members of a consumer group that still use the classic protocol. To them, each
+ * rebalance looks as if another member were the leader: a heartbeat tells them to rejoin, a join is
+ * their step towards the target, and a sync brings the result. Their generation is their member
+ * epoch.
  */
 record ClassicMembers(
     ConsumerConfig config,
@@ -42,7 +43,7 @@ record ClassicMembers(
     ConsumerState state,
     Timers timers) {
 
-  /** Answers a request of the classic protocol, and rejects any other. */
+  /** Responds to a request of the classic protocol, and rejects any other. */
   GroupResponse respond(GroupRequest request, GroupDelta<ConsumerMember, TopicIdPartition> delta) {
     if (request instanceof Join join) {
       return join(join, delta);

@@ -52,7 +52,9 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
 
   // Per group type ---------------------------------------------------------------------
 
-  /** Answers a request other than {@link Describe}, with {@link Rejected#by} if it is foreign. */
+  /**
+   * Responds to a request other than {@link Describe}, with {@link Rejected#by} if it is foreign.
+   */
   protected abstract GroupResponse respond(GroupRequest request, GroupDelta<M, P> delta);
 
   /** Computes a target assignment for the members as they are now, by member id. */

@@ -73,7 +73,7 @@ public sealed interface ShareRequest extends GroupRequest {
   }
 
   /**
-   * AlterShareGroupOffsets: prepares an empty or new group for other start offsets. Answered with
+   * AlterShareGroupOffsets: prepares an empty or new group for other start offsets. The response is
    * {@link ShareResponse.Initialization}.
    */
   record ResetOffsets(Set<TopicIdPartition> partitions) implements ShareRequest {
@@ -89,7 +89,7 @@ public sealed interface ShareRequest extends GroupRequest {
 
   /**
    * DeleteShareGroupOffsets and DeleteGroups: notes that the states of these topics will be
-   * deleted, if the group is empty. Answered with {@link ShareResponse.Deletion}.
+   * deleted, if the group is empty. The response is {@link ShareResponse.Deletion}.
    *
    * @param topics null for all
    */

@@ -14,7 +14,7 @@ public sealed interface DescriptionRequest extends GroupRequest {
   record Update(String memberId, int topologyEpoch) implements DescriptionRequest {}
 
   /**
-   * The {@link DescriptionStore} has answered.
+   * The {@link DescriptionStore} has responded.
    *
    * @param topology as in {@link ToStore}
    * @param failure null if it has the description now

@@ -48,6 +48,8 @@ public record StreamsMember(
     return instanceId == null ? this : Arrays.asList(topologyEpoch, rackId, clientTags, processId);
   }
 
-  /** Where an instance answers the user's queries about its state ({@code application.server}). */
+  /**
+   * Where an instance responds to the user's queries about its state ({@code application.server}).
+   */
   public record Endpoint(String host, int port) {}
 }

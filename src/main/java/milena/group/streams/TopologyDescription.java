@@ -100,7 +100,7 @@ final class TopologyDescription {
     write(stored.described(stored.storedDescription() == NONE ? NONE : UNSURE, NONE), delta);
   }
 
-  /** Answers any request but a heartbeat. */
+  /** Responds to any request but a heartbeat. */
   GroupResponse respond(GroupRequest request, GroupDelta<?, ?> delta) {
     boolean isInTheWay = state.members().isEmpty() && mayBeInPlugin();
     if (request instanceof Update update) {

@@ -123,7 +123,7 @@ final class ConsoleApi {
         return node;
       }
     } catch (IOException e) {
-      // answered below
+      // handled below
     }
     throw HttpFailure.invalid("The body must be a JSON object.");
   }

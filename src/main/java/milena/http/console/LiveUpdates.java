@@ -88,7 +88,7 @@ final class LiveUpdates {
     Map<String, Object> summary = read("cluster", cluster);
     if (began - dueNanos >= 0 || !summary.equals(summaryBefore)) {
       publish(read("page", page));
-      // The first answer is slow because it loads classes, and rates need a second one.
+      // The first response is slow because it loads classes, and rates need a second one.
       dueNanos = summaryBefore == null ? began : began + 6 * (System.nanoTime() - began);
       summaryBefore = summary;
     }

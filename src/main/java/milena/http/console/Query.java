@@ -23,7 +23,7 @@ public record Query(Map<String, String> values) {
         return number;
       }
     } catch (NumberFormatException e) {
-      // answered below
+      // handled below
     }
     throw HttpFailure.invalid("%s must be a number from %d to %d.".formatted(name, least, most));
   }

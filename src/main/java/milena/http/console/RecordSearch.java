@@ -234,7 +234,7 @@ final class RecordSearch {
         return BrokerQueries.one(offsets.since(number, ends));
       }
     } catch (NumberFormatException e) {
-      // answered below
+      // handled below
     }
     throw HttpFailure.invalid("from must be newest, offset:NUMBER or time:MILLISECONDS.");
   }

@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 @FunctionalInterface
 public interface ApiHandler<Q extends ApiMessage> {
   /**
-   * Whether the connection's next request may start before this one is answered. Clients expect
+   * Whether the connection's next request may start before this one is completed. Clients expect
    * requests to take effect in order, so this is only for APIs that keep their order anyway.
    */
   default boolean overlaps() {

@@ -21,7 +21,7 @@ public final class ApiRegistry {
   }
 
   /**
-   * Serves clients while a node starts. ApiVersions is answered at once, so clients can connect,
+   * Serves clients while a node starts. ApiVersions is served at once, so clients can connect,
    * unless it names a cluster, whose id may not be known yet. Other requests wait, in order, until
    * the node is up. If that takes long, the node closes their connections.
    *

@@ -2,7 +2,7 @@ package milena.kafka.api;
 
 /**
  * Holds the buffer of a request, which its records and byte buffers still refer to. It stays valid
- * until the request is answered and each {@link #retain} is matched by a {@link #release}.
+ * until the request is completed and each {@link #retain} is matched by a {@link #release}.
  * Thread-safe.
  */
 public interface RequestBody {
@@ -21,7 +21,7 @@ public interface RequestBody {
   void release();
 
   /**
-   * Lets the connection's next request start only after this one is answered, although their API
+   * Lets the connection's next request start only after this one is completed, although their API
    * {@link ApiHandler#overlaps}. Only for a handler that hasn't returned yet.
    */
   default void respondToFirst() {}

@@ -102,9 +102,8 @@ public final class SaslLogin {
   public Step authenticate(byte[] token) {
     if (renewed != null && !renewed.mechanism().equals(mechanism)) {
       return reject(
-          "SASL mechanism '%s' requested by client is not supported for re-authentication of"
-                  .formatted(mechanism)
-              + " mechanism '%s'".formatted(renewed.mechanism()));
+          "The connection authenticated with %s, so it can't re-authenticate with %s"
+              .formatted(renewed.mechanism(), mechanism));
     }
     return new Evaluate(token);
   }

@@ -176,7 +176,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
   /** A request has its response; any thread. */
   void responded() {
-    // Synchronous answers are written by the caller; later ones are batched.
+    // Synchronous responses are written by the caller; later ones are batched.
     if (!advancing || !eventLoop.inEventLoop()) {
       signal();
     }

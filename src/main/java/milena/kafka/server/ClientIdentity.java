@@ -104,7 +104,7 @@ final class ClientIdentity implements Connection {
     return server.unread().unsentBytes();
   }
 
-  /** Requests that one event wakes are all answered before the first response is written. */
+  /** Requests that one event wakes are all completed before the first response is written. */
   @Override
   public void willSend(long bytes, CompletionStage<?> responded) {
     server.unread().addUnwritten(bytes);

@@ -106,8 +106,7 @@ public record BrokerDecisions(ElectionRules rules) {
     // is dead.
     if (earlier != null && earlierIsAlive && !shareADirectory(earlier, candidate)) {
       return Outcome.of(
-          Errors.DUPLICATE_BROKER_REGISTRATION,
-          "Another broker is registered with that broker id.");
+          Errors.DUPLICATE_BROKER_REGISTRATION, "A running broker already has this node.id.");
     }
     return Outcome.SUCCESS;
   }
@@ -130,7 +129,7 @@ public record BrokerDecisions(ElectionRules rules) {
       Outcome outcome, boolean caughtUp, boolean fenced, boolean mayShutDown) {}
 
   /**
-   * Answers a heartbeat.
+   * Responds to a heartbeat.
    *
    * @param appliedByOthers the last event that all other brokers have applied. A stopping broker
    *     waits until they know its partitions' new leaders.

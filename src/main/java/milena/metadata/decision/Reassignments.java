@@ -45,7 +45,7 @@ public record Reassignments(ElectionRules rules) {
     TopicImage topic = image.topic(wanted.topic());
     if (topic == null) {
       throw Errors.UNKNOWN_TOPIC_OR_PARTITION.exception(
-          "Unable to find a topic named " + wanted.topic() + ".");
+          "The topic " + wanted.topic() + " does not exist.");
     }
     PartitionImage partition = topic.partition(wanted.partition());
     if (partition == null) {

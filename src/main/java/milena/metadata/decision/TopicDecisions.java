@@ -180,11 +180,11 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
   private static List<PartitionImage> byHand(PartitionPlans plans, NewTopic topic) {
     if (topic.replicationFactor() != -1) {
       throw Errors.INVALID_REQUEST.exception(
-          "A manual partition assignment was specified, but replication factor was not set to -1.");
+          "With a replica assignment, the replication factor must be -1.");
     }
     if (topic.partitions() != -1) {
       throw Errors.INVALID_REQUEST.exception(
-          "A manual partition assignment was specified, but numPartitions was not set to -1.");
+          "With a replica assignment, the number of partitions must be -1.");
     }
     int replicationFactor = topic.assignments().get(0).brokers().size();
     Map<Integer, PartitionImage> byIndex = new TreeMap<>();
@@ -193,7 +193,7 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
       PartitionImage partition = plans.byHand(index, assignment.brokers(), replicationFactor);
       if (byIndex.put(index, partition) != null) {
         throw Errors.INVALID_REPLICA_ASSIGNMENT.exception(
-            "Found multiple manual partition assignments for partition " + index);
+            "The replica assignment lists partition " + index + " twice.");
       }
     }
     for (int i = 0; i < byIndex.size(); i++) {

@@ -82,7 +82,7 @@ record Undeletion(DeletedTopic deleted, NewTopic request) {
   /**
    * A leader ignores the remote segments of later epochs, so the epochs continue.
    *
-   * @param placement places the whole topic anew, for the partitions without kept files
+   * @param placement places the whole topic again, for the partitions without kept files
    */
   List<PartitionImage> partitions(ClusterImage image, Supplier<List<PartitionImage>> placement) {
     int epoch = Math.max(deleted.epoch(), Rollback.of(image).epoch()) + 1;

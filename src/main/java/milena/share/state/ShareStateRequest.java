@@ -14,21 +14,21 @@ public sealed interface ShareStateRequest {
   long NO_START_OFFSET = -1;
 
   /**
-   * Creates the state, or replaces it. Answered with {@link ShareStateResponse.Done}.
+   * Creates the state, or replaces it. The response is {@link ShareStateResponse.Done}.
    *
    * @param startOffset may be {@link #NO_START_OFFSET}
    */
   record Initialize(int stateEpoch, long startOffset) implements ShareStateRequest {}
 
   /**
-   * Reads the state for a new leader, and fences earlier leaders. Answered with {@link
+   * Reads the state for a new leader, and fences earlier leaders. The response is {@link
    * ShareStateResponse.State}; rejected with INVALID_REQUEST if there is no state.
    */
   record Read(int leaderEpoch) implements ShareStateRequest {}
 
   /**
-   * Stores changes. Answered with {@link ShareStateResponse.Done}; rejected with INVALID_REQUEST if
-   * there is no state. Writes may be repeated, and may take effect in any order: where batches
+   * Stores changes. The response is {@link ShareStateResponse.Done}; rejected with INVALID_REQUEST
+   * if there is no state. Writes may be repeated, and may take effect in any order: where batches
    * overlap, the larger delivery count wins, then the later {@link DeliveryState}.
    *
    * @param startOffset what is before it is forgotten; the largest counts
@@ -42,15 +42,15 @@ public sealed interface ShareStateRequest {
     }
   }
 
-  /** Always answered with {@link ShareStateResponse.Summary}. */
+  /** The response is always {@link ShareStateResponse.Summary}. */
   record ReadSummary() implements ShareStateRequest {}
 
-  /** Forgets the state, if there is any. Answered with {@link ShareStateResponse.Done}. */
+  /** Forgets the state, if there is any. The response is {@link ShareStateResponse.Done}. */
   record Delete() implements ShareStateRequest {}
 
   /**
-   * Stores the whole state again, so that older records can be removed from the log. Answered with
-   * {@link ShareStateResponse.Done}.
+   * Stores the whole state again, so that older records can be removed from the log. The response
+   * is {@link ShareStateResponse.Done}.
    */
   record StoreAgain() implements ShareStateRequest {}
 }

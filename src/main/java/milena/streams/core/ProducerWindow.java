@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * <pre>
  *   FLOWING    --an error--> SETTLING
- *   SETTLING   --all batches in flight are answered--> RESTING: (pause, look up the leader)
+ *   SETTLING   --all batches in flight are completed--> RESTING: (pause, look up the leader)
  *   RESTING    --rested--> FLOWING: unacknowledged batches are sent again, oldest first
  * </pre>
  *

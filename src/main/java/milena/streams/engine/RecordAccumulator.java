@@ -42,7 +42,7 @@ final class RecordAccumulator {
       int attempt,
       WriteResponse response,
       Throwable failure) {
-    /** The exception for an answer with an error. */
+    /** The exception for a response with an error. */
     RuntimeException exception() {
       if (failure != null) {
         return Calls.cause(failure);

@@ -22,7 +22,7 @@ public final class HostProcess {
   private HostProcess() {}
 
   public static void main(String[] arguments) throws IOException {
-    // Standard output carries the answers.
+    // Standard output carries the responses.
     System.setOut(System.err);
     HostDirectory directory = HostDirectory.create(Path.of(System.getProperty("java.io.tmpdir")));
     Logger log = (Logger) LoggerFactory.getLogger("milena");

@@ -20,7 +20,7 @@ import milena.testkit.inside.Wait.NotYet;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.Record;
 
-/** Answers a test's assertions from the logs and coordinators of its brokers. It is thread-safe. */
+/** Checks a test's assertions from the logs and coordinators of its brokers. It is thread-safe. */
 record LocalContents(LiveBrokers brokers, Transactions transactions, ResetStarts starts)
     implements Contents {
   private static final long RECORDS_MAX_BYTES = 64 << 20;

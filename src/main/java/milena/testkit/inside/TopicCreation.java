@@ -25,7 +25,7 @@ final class TopicCreation {
   private TopicCreation() {}
 
   /**
-   * @throws IllegalArgumentException when the node refuses one
+   * @throws IllegalArgumentException when the node rejects one
    */
   static void create(MilenaNode node, List<Topic> topics, int replicas) {
     CreateTopicsRequestData request =

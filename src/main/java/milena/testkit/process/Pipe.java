@@ -29,7 +29,7 @@ final class Pipe {
   private final DataInputStream in;
   private final DataOutputStream out;
 
-  /** A call or its answer. The body is read apart, so that a bad one fails only its call. */
+  /** A call or its response. The body is read apart, so that a bad one fails only its call. */
   record Message(long callId, byte[] bytes) {
     Object body() {
       try (ObjectInputStream objects = new ObjectInputStream(new ByteArrayInputStream(bytes))) {
@@ -46,10 +46,10 @@ final class Pipe {
    */
   record Call(long objectId, String method, Object[] arguments) implements Serializable {}
 
-  /** The answer of a method that returns an object which stays in the child. */
+  /** The response of a method that returns an object which stays in the child. */
   record Reference(long objectId) implements Serializable {}
 
-  /** The answer of a method that throws. */
+  /** The response of a method that throws. */
   record Thrown(Throwable failure) implements Serializable {}
 
   /** Replaces an {@link Optional}, which isn't serializable. */

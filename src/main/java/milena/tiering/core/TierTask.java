@@ -13,7 +13,7 @@ public sealed interface TierTask {
    */
   record ListAll(Function<Listing, TierResult.Listed> digest) implements TierTask {}
 
-  /** Reads the segment's trailer. Answered by {@link TierResult.EpochsRead}. */
+  /** Reads the segment's trailer. The response is {@link TierResult.EpochsRead}. */
   record ReadEpochs(StoredSegment segment) implements TierTask {}
 
   /**
@@ -23,7 +23,7 @@ public sealed interface TierTask {
    */
   record Verify(StoredSegment segment, boolean isFinal) implements TierTask {}
 
-  /** Answered by {@link TierResult.Copied}. */
+  /** The response is {@link TierResult.Copied}. */
   record Copy(LocalLog.Segment segment) implements TierTask {}
 
   record Note(StartNote note) implements TierTask {}

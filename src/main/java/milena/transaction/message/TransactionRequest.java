@@ -19,7 +19,7 @@ public sealed interface TransactionRequest {
   short EPOCH_PER_TRANSACTION = 2;
 
   /**
-   * InitProducerId. Answered with {@link TransactionResponse.Identity}. An open transaction is
+   * InitProducerId. The response is {@link TransactionResponse.Identity}. An open transaction is
    * aborted first: the response is then CONCURRENT_TRANSACTIONS, and the client asks again.
    *
    * @param producer the client's present identity, {@link ProducerIdAndEpoch#NONE} when it has none
@@ -30,15 +30,15 @@ public sealed interface TransactionRequest {
 
   /**
    * AddPartitionsToTxn and AddOffsetsToTxn: adds partitions, and opens the transaction with the
-   * first ones. Answered with {@link TransactionResponse.Done}.
+   * first ones. The response is {@link TransactionResponse.Done}.
    */
   record AddPartitions(
       ProducerIdAndEpoch producer, Set<TopicPartition> partitions, short transactionVersion)
       implements TransactionRequest {}
 
   /**
-   * AddPartitionsToTxn with VerifyOnly: asks which partitions are in the transaction. Answered with
-   * {@link TransactionResponse.Verified}.
+   * AddPartitionsToTxn with VerifyOnly: asks which partitions are in the transaction. The response
+   * is {@link TransactionResponse.Verified}.
    */
   record VerifyPartitions(ProducerIdAndEpoch producer, Set<TopicPartition> partitions)
       implements TransactionRequest {}
@@ -49,18 +49,18 @@ public sealed interface TransactionRequest {
    */
   record AfterMarkers(TransactionRequest request) implements TransactionRequest {}
 
-  /** EndTxn. Answered with {@link TransactionResponse.Identity}, before markers are written. */
+  /** EndTxn. The response is {@link TransactionResponse.Identity}, before markers are written. */
   record End(ProducerIdAndEpoch producer, boolean commit, short transactionVersion)
       implements TransactionRequest {}
 
   /**
-   * Aborts the transaction if it has been open for longer than its timeout. Always answered with
+   * Aborts the transaction if it has been open for longer than its timeout. The response is always
    * {@link TransactionResponse.Done}.
    */
   record AbortTimedOut() implements TransactionRequest {}
 
   /**
-   * Forgets the id if it has been idle for this time. Always answered with {@link
+   * Forgets the id if it has been idle for this time. The response is always {@link
    * TransactionResponse.Done}.
    */
   record Expire(long expirationMs) implements TransactionRequest {}
@@ -68,7 +68,7 @@ public sealed interface TransactionRequest {
   /**
    * Partitions of a prepared transaction need no marker any more: it is written, the partition no
    * longer exists, or it can't have one. With the last partition the transaction is complete; one
-   * without partitions is completed by an empty set. Always answered with {@link
+   * without partitions is completed by an empty set. The response is always {@link
    * TransactionResponse.Done}; any other response means that the request must be sent again.
    *
    * @param preparedMs {@link TransactionMetadata#updatedMs()} of the prepared state whose markers
@@ -77,12 +77,12 @@ public sealed interface TransactionRequest {
   record MarkersWritten(long preparedMs, Set<TopicPartition> partitions)
       implements TransactionRequest {}
 
-  /** DescribeTransactions. Answered with {@link TransactionResponse.Described}. */
+  /** DescribeTransactions. The response is {@link TransactionResponse.Described}. */
   record Describe() implements TransactionRequest {}
 
   /**
-   * A request that was answered with {@link TransactionResponse.NeedsProducerId}, together with an
-   * unused producer id.
+   * A request that got {@link TransactionResponse.NeedsProducerId}, together with an unused
+   * producer id.
    */
   record WithProducerId(TransactionRequest request, long producerId)
       implements TransactionRequest {}

@@ -6,8 +6,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Defines the responses to a {@link TransactionRequest}. Any request may be answered with {@link
- * Rejected} or {@link NeedsProducerId}.
+ * Defines the responses to a {@link TransactionRequest}. Any request may get {@link Rejected} or
+ * {@link NeedsProducerId}.
  */
 public sealed interface TransactionResponse {
 

@@ -179,7 +179,7 @@ public class BrokerLifecycleTest extends JUnitSuite {
   }
 
   @Test
-  public void withoutAnswersItAsksAgainAndTakesItselfForFenced() {
+  public void withoutResponsesItRetriesAndConsidersItselfFenced() {
     letIn();
     time.timePasses(Duration.ofMillis(500));
     expectHeartbeat();
@@ -235,7 +235,7 @@ public class BrokerLifecycleTest extends JUnitSuite {
   }
 
   @Test
-  public void itStopsWhenNobodyAnswersItsGoodbye() {
+  public void itStopsWhenItsShutdownRequestGetsNoResponse() {
     letIn();
     TestProbe<Done> done = kit.createTestProbe(Done.class);
     lifecycle.tell(new BrokerLifecycle.Stop(done.ref()));

@@ -81,7 +81,7 @@ public class ControllerBehaviorTest extends ControllerFixture {
   }
 
   @Test
-  public void asManyAsMayWaitForAControllerAreAnsweredByIt() {
+  public void allCommandsThatMayWaitForAControllerGetItsResponse() {
     TestProbe<Controller.ProducerIdBlock> responses =
         kit.createTestProbe(Controller.ProducerIdBlock.class);
     for (int i = 0; i < CommandQueue.MAX_WAITING; i++) {

@@ -99,7 +99,7 @@ public class ControllerMembershipTest extends ControllerFixture {
   }
 
   @Test
-  public void aMachineThatAnswersNothingIsNotGivenAWholeSession() {
+  public void aSilentMachineIsNotGivenAWholeSession() {
     withBroker();
     announce(1, 10, 1);
     assertEquals(Errors.NONE, create("t", 1, false));

@@ -31,7 +31,7 @@ public class QuorumVotersTest extends JUnitSuite {
   }
 
   @Test
-  public void whoGoesDownStaysAsItWasSeenLast() {
+  public void aStoppedVoterKeepsItsLastReportedState() {
     assertEquals(new Progress(OTHER, 10, 20, 20), update(3, 10, 10, 20, 10_000));
     assertEquals(new Progress(OTHER, 10, 1_020, 1_020), update(3, 15, 10, 1_020, 11_000));
     assertEquals(new Progress(OTHER, 10, 5_020, 5_020), update(3, 20, 10, 5_020, 15_000));
@@ -40,7 +40,7 @@ public class QuorumVotersTest extends JUnitSuite {
 
   /** New entries arrive faster than the voter answers; it has each a moment later. */
   @Test
-  public void whoFollowsAStepBehindHadEverythingAMomentAgo() {
+  public void aFollowerThatIsOneStepBehindWasCaughtUpRecently() {
     update(3, 10, 10, 0, 10_000);
     assertEquals(new Progress(OTHER, 14, 10, 300), update(3, 15, 14, 10, 10_300));
     assertEquals(new Progress(OTHER, 17, 10, 300), update(3, 20, 17, 10, 10_600));
@@ -48,7 +48,7 @@ public class QuorumVotersTest extends JUnitSuite {
   }
 
   @Test
-  public void aNewLeaderKnowsNothingOfWhomItHasNotHeard() {
+  public void aNewLeaderKnowsNothingOfASilentVoter() {
     update(3, 10, 10, 0, 10_000);
     assertEquals(new Progress(OTHER, -1, -1, -1), update(4, 10, -1, 900, 20_000));
     assertEquals(new Progress(OTHER, 5, 10, -1), update(4, 12, 5, 10, 20_100));

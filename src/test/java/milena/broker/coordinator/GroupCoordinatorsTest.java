@@ -286,7 +286,7 @@ public class GroupCoordinatorsTest extends GroupCoordinatorFixture {
   }
 
   @Test
-  public void aParkedJoinIsAnsweredWhenTheLeaderChanges() throws Exception {
+  public void aParkedJoinIsCompletedWhenTheLeaderChanges() throws Exception {
     world.lead(1, 1);
     world.join("g");
     CompletableFuture<GroupResponse> parked =

@@ -51,7 +51,7 @@ public class TransactionKindTest extends JUnitSuite {
   }
 
   @Test
-  public void itIsAnsweredWithTheLastMarkerAndStoredWithIt() {
+  public void itIsCompletedWithTheLastMarkerAndStoredWithIt() {
     CompletableFuture<TransactionResponse> next = ask(addAfterMarkers(SECOND));
     markersWritten(FIRST);
     assertEquals(null, next.getNow(null));

@@ -45,7 +45,7 @@ public class TransactionalOffsetsTest extends JUnitSuite {
   }
 
   @Test
-  public void aMarkerIsAnsweredWhenAllGroupsHaveTheirOffsets() throws Exception {
+  public void aMarkerIsCompletedWhenAllGroupsHaveTheirOffsets() throws Exception {
     for (int i = 0; i < 5; i++) {
       commit("g" + i, 10 + i);
       assertEquals(Errors.UNSTABLE_OFFSET_COMMIT, fetch("g" + i, true).error());

@@ -43,7 +43,7 @@ public class ClusterBootstrapTest extends JUnitSuite {
   }
 
   @Test
-  public void whoIsNoVoterIsNotListenedTo() {
+  public void aNonVoterIsIgnored() {
     bootstrap.add(new Standing(2, true, -1, null, null), NOW);
     bootstrap.add(new Standing(9, true, 9, null, null), NOW);
     assertFalse(bootstrap.isNew(NOW));

@@ -64,7 +64,7 @@ public class FastGossipTest extends JUnitSuite {
   }
 
   @Test
-  public void whoJoinsAndWhoLeavesNeedsNoTickOfAkkas() {
+  public void joiningAndLeavingNeedNoGossipTick() {
     List<Cluster> clusters = List.of(member(), member(), member());
     for (Cluster each : clusters) {
       each.join(clusters.get(0).selfAddress());

@@ -24,7 +24,7 @@ public class FirstElectionTest extends JUnitSuite {
   }
 
   @Test
-  public void whoIsNamedFirstIsElectedWhenAnotherHasComeToVote() throws Exception {
+  public void theFirstListedVoterIsElectedOnceAnotherHasStarted() throws Exception {
     for (int id : TestVoters.IDS) {
       voters.start(id);
     }

@@ -66,7 +66,7 @@ public class FounderChoiceTest extends JUnitSuite {
   }
 
   @Test
-  public void whoComesLateIsToldTheFounder() throws Exception {
+  public void aLateControllerLearnsTheFounder() throws Exception {
     ActorRef<Ask> first = start(claim(1, 8, 500));
     second.receiveMessage().replyTo().tell(new Claim(2, "cluster", 7, 400, 3));
     assertEquals(3, chosen());

@@ -37,7 +37,7 @@ public class PortProbeTest extends JUnitSuite {
 
   /** A full backlog drops connections, as a disconnected network does. */
   @Test
-  public void whoAnswersNothingCantBeReached() throws Exception {
+  public void aSilentNodeIsUnreachable() throws Exception {
     List<Socket> queue = new ArrayList<>();
     try (ServerSocket full = new ServerSocket(0, 1, HERE)) {
       try {

@@ -41,7 +41,7 @@ public class DeletedRecordsTest extends JUnitSuite {
   }
 
   @Test
-  public void answersADeletionOnceTheLogStartIsSaved() throws IOException {
+  public void respondsToADeletionOnceTheLogStartIsSaved() throws IOException {
     ActorRef<Command> leader = leaderOfThree();
     TestProbe<RecordsDeleted> probe = node.kit.createTestProbe();
     CountDownLatch disk = new CountDownLatch(1);
@@ -57,7 +57,7 @@ public class DeletedRecordsTest extends JUnitSuite {
   }
 
   @Test
-  public void answersAtOnceWhenTheRecordsAreDeletedAlready() {
+  public void respondsAtOnceWhenTheRecordsAreDeletedAlready() {
     ActorRef<Command> leader = leaderOfThree();
     TestProbe<RecordsDeleted> probe = node.kit.createTestProbe();
     for (long before : new long[] {2, 1, 2}) {

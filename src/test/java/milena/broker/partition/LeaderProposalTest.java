@@ -85,7 +85,7 @@ public class LeaderProposalTest extends JUnitSuite {
   }
 
   @Test
-  public void reportsAMissingAnswerAsATimeoutAndSendsTheNext() {
+  public void reportsAMissingResponseAsATimeoutAndSendsTheNext() {
     propose(0, 1, Map.of(1, InSyncProposal.UNCHECKED));
     controller.expectMessageClass(AlterInSync.class);
     time.timePasses(Duration.ofSeconds(6));

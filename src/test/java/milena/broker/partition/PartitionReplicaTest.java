@@ -49,7 +49,7 @@ import org.junit.Test;
 /** Tests appends, leadership changes, shutdown and deletion at a replica. */
 public class PartitionReplicaTest extends ReplicaFixture {
   @Test
-  public void appendsAreVisibleWhenAnswered() throws IOException {
+  public void appendsAreVisibleWhenAcknowledged() throws IOException {
     ActorRef<Command> leader = node.leader(0, DEFAULT);
     for (int acks : new int[] {1, -1, 0}) {
       Response response = node.append(leader, acks, node.batch("a" + acks, "b" + acks));

@@ -54,7 +54,7 @@ public class PendingAppendsTest extends JUnitSuite {
   }
 
   @Test
-  public void answersEachAppendAsItsAcksAsk() {
+  public void acknowledgesEachAppendAsItsAcksRequire() {
     stage(0, 10, 100);
     stage(1, 11, 100);
     stage(ALL, 12, 100);
@@ -99,7 +99,7 @@ public class PendingAppendsTest extends JUnitSuite {
   }
 
   @Test
-  public void resigningAnswersAllAppendsAndReturnsStagedBuffers() {
+  public void resigningCompletesAllAppendsAndReturnsStagedBuffers() {
     stage(ALL, 10, 100);
     appends.written();
     appends.acknowledge(10, 10);

@@ -179,7 +179,7 @@ public class MetadataFeedTest extends JUnitSuite {
   }
 
   @Test
-  public void whoComesLateGetsTheImageInParts() throws Exception {
+  public void aLateNodeGetsTheImageInParts() throws Exception {
     Written voter = new Written();
     for (int i = 0; i < 5_000; i++) {
       voter.write(

@@ -42,7 +42,7 @@ public class VoterGateTest extends JUnitSuite {
   }
 
   @Test
-  public void aRequestForAVoteIsAnsweredWhenTheGateOpens() throws Exception {
+  public void aRequestForAVoteIsCompletedWhenTheGateOpens() throws Exception {
     VoterGate gate = gate(Duration.ofHours(1));
     AtomicReference<Exception> rejection = new AtomicReference<>();
     Thread caller = hold(gate, rejection);

@@ -32,7 +32,7 @@ public class VotersTest extends JUnitSuite {
   }
 
   @Test
-  public void aMajorityGoesOnAndWhoeverReturnsCatchesUp() throws Exception {
+  public void aMajorityContinuesAndAReturningVoterCatchesUp() throws Exception {
     voters.startNewCluster();
     Leading first = voters.leader();
     voters.append(first, 1, new ClusterNamed("three"));
@@ -50,7 +50,7 @@ public class VotersTest extends JUnitSuite {
   }
 
   @Test
-  public void whoseTurnItIsStandsInForALeaderThatIsSaidToBeDead() throws Exception {
+  public void theNextVoterReplacesALeaderThatIsReportedDead() throws Exception {
     voters.startNewCluster();
     Leading first = voters.leader();
     voters.append(first, 1, new ClusterNamed("three"));
@@ -181,7 +181,7 @@ public class VotersTest extends JUnitSuite {
   }
 
   @Test
-  public void whoCrashesWhileItLearnsBeginsAgain() throws Exception {
+  public void aVoterThatCrashesWhileCatchingUpStartsOver() throws Exception {
     voters.startNewCluster();
     Leading first = voters.leader();
     voters.append(first, 1, new ClusterNamed("three"));

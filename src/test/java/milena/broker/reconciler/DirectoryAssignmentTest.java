@@ -42,7 +42,7 @@ public class DirectoryAssignmentTest extends JUnitSuite {
   }
 
   @Test
-  public void repeatsAnAssignmentUntilAControllerHasAnswered() {
+  public void repeatsAnAssignmentUntilAControllerHasResponded() {
     sender.tell(new DirectoryAssignment(FIRST, OLD));
     respond(expect(FIRST, OLD), Errors.NOT_CONTROLLER);
     respond(expect(FIRST, OLD), Errors.UNKNOWN_TOPIC_ID);

@@ -59,7 +59,7 @@ public class SettingsRulesTest extends JUnitSuite {
   }
 
   @Test
-  public void refusesSettingsThatBlockAllClients() {
+  public void rejectsSettingsThatBlockAllClients() {
     rejects(
         Errors.INVALID_REQUEST, "no client could connect", CLUSTER, "max.connections.per.ip", "0");
     rejects(Errors.INVALID_REQUEST, "no client could connect", SELF, "max.connections.per.ip", "0");

@@ -177,7 +177,7 @@ public class KeySettingsTest extends JUnitSuite {
   }
 
   @Test
-  public void aWrongKmsRefusesTheStart() {
+  public void aWrongKmsFailsTheStart() {
     for (String wrong :
         List.of(
             "exec: ",

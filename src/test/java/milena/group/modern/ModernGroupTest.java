@@ -117,7 +117,7 @@ public class ModernGroupTest extends JUnitSuite {
   }
 
   @Test
-  public void aNewCoordinatorRemovesWhoHoldsUpARebalanceAndThenWhoIsSilent() {
+  public void aNewCoordinatorRemovesLateMembersAndThenSilentOnes() {
     join("b", "t");
     join("a", "t");
     ask(new Beat("b", 1, null, null));

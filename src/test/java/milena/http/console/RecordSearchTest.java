@@ -96,7 +96,7 @@ public class RecordSearchTest extends JUnitSuite {
   }
 
   @Test(timeout = 20_000)
-  public void aLongSearchAnswersInPartsAndGoesOnWhereItWas() {
+  public void aLongSearchRespondsInPartsAndGoesOnWhereItWas() {
     tickNanos = 300_000_000;
     Found first = search("key", "key-0");
     assertEquals(List.of(), first.records());

@@ -158,7 +158,7 @@ public class QuotasIT extends JUnitSuite {
   }
 
   @Test
-  public void whoCreatesTooManyPartitionsIsRejected() throws Exception {
+  public void aClientThatCreatesTooManyPartitionsIsRejected() throws Exception {
     configure("--client hasty", "--add-config", "controller_mutation_rate=1");
     Map<String, Object> hasty =
         Map.of("bootstrap.servers", KAFKA.bootstrapServers(), "client.id", "hasty");

@@ -302,7 +302,7 @@ public class BadBatchIT extends JUnitSuite {
   }
 
   @Test
-  public void aBatchSentAgainIsAnsweredWithItsFirstOffset() throws Exception {
+  public void aRepeatedBatchGetsItsFirstOffset() throws Exception {
     long producer = newProducer(client);
     long[] offsets = new long[5];
     for (int i = 0; i < 5; i++) {

@@ -66,7 +66,7 @@ public class EveryVersionIT extends JUnitSuite {
   }
 
   @Test
-  public void everyAdvertisedVersionAnswersItsExample() throws Exception {
+  public void everyAdvertisedVersionServesItsExample() throws Exception {
     tryEveryVersion(kafka, examples);
   }
 
@@ -92,7 +92,7 @@ public class EveryVersionIT extends JUnitSuite {
   }
 
   @Test
-  public void requestsOnOneConnectionAreAnsweredInOrder() throws Exception {
+  public void requestsOnOneConnectionAreCompletedInOrder() throws Exception {
     try (WireClient client = new WireClient(kafka.broker().address())) {
       int count = 200;
       for (int i = 1; i <= count; i++) {
@@ -107,7 +107,7 @@ public class EveryVersionIT extends JUnitSuite {
   }
 
   @Test
-  public void aVersionOfApiVersionsFromTheFutureIsAnsweredInTheFirst() throws Exception {
+  public void aVersionOfApiVersionsFromTheFutureIsCompletedInTheFirst() throws Exception {
     try (WireClient client = new WireClient(kafka.broker().address())) {
       // API 18 in version 99, correlation id 7, no client id; the rest is for the future to know.
       client.sendRaw(

@@ -39,7 +39,7 @@ public class OldestKafkaIT extends JUnitSuite {
   }
 
   @Test
-  public void everyAdvertisedVersionAnswersItsExample() throws Exception {
+  public void everyAdvertisedVersionServesItsExample() throws Exception {
     EveryVersionIT.tryEveryVersion(kafka, new WireExamples(kafka));
   }
 

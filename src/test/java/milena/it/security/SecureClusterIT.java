@@ -149,7 +149,7 @@ public class SecureClusterIT extends JUnitSuite {
   }
 
   @Test
-  public void aNewUserLogsInAndMayDoWhatARuleAllows() throws Exception {
+  public void aNewUserAuthenticatesAndMayDoWhatAnAclAllows() throws Exception {
     Properties bob = client("apple");
     bob.put("sasl.mechanism", "SCRAM-SHA-512");
     bob.put(

@@ -119,7 +119,7 @@ public class TieredReplicasIT extends OnEachStore {
   }
 
   @Test
-  public void aFollowerThatEndsBelowTheLeadersDiskBeginsAnewThere() throws Exception {
+  public void aFollowerBelowTheLeadersLocalStartRestartsThere() throws Exception {
     TieredTopic topic = TieredTopic.empty(cluster, List.of(1, 2));
     topic.write(0, 150);
     cluster.kill(2);

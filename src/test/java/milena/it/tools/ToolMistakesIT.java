@@ -107,7 +107,7 @@ public class ToolMistakesIT extends JUnitSuite {
   }
 
   @Test
-  public void thePortForHttpAnswersToTheNameOfItsMachine() throws Exception {
+  public void theHttpPortAcceptsTheNameOfItsMachine() throws Exception {
     Path name = Path.of("/proc/sys/kernel/hostname");
     Assume.assumeTrue(Files.exists(name));
     try (Socket socket = new Socket("127.0.0.1", node.httpAddress().orElseThrow().getPort())) {

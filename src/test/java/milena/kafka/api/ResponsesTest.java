@@ -12,7 +12,7 @@ import org.scalatestplus.junit.JUnitSuite;
 
 public class ResponsesTest extends JUnitSuite {
   @Test
-  public void manyPartsAreAskedInTurnsAndAnsweredInOrder() {
+  public void manyPartsAreRequestedInTurnsAndCompletedInOrder() {
     int parts = 2 * Responses.OPEN_MAX + 1;
     List<CompletableFuture<Integer>> requested = new ArrayList<>();
     CompletableFuture<List<Integer>> all =

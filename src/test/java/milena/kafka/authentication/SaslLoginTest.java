@@ -152,8 +152,7 @@ public class SaslLoginTest extends JUnitSuite {
     SaslLogin other = new SaslLogin(mechanisms, session);
     other.handshake(mechanism("PLAIN"), (short) 1);
     assertEquals(
-        "SASL mechanism 'PLAIN' requested by client is not supported for re-authentication of"
-            + " mechanism 'SCRAM-SHA-256'",
+        "The connection authenticated with SCRAM-SHA-256, so it can't re-authenticate with PLAIN",
         rejection(other.authenticate(TOKEN)));
   }
 }

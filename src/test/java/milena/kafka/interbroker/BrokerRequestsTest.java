@@ -72,7 +72,7 @@ public class BrokerRequestsTest extends JUnitSuite {
   }
 
   @Test
-  public void aBrokerAnswersOneRequestAfterAnother() throws Exception {
+  public void aBrokerServesOneRequestAfterAnother() throws Exception {
     for (Errors error : List.of(Errors.NONE, Errors.CLUSTER_AUTHORIZATION_FAILED)) {
       var response = send(PEER);
       reply(error);

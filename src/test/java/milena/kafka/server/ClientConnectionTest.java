@@ -33,7 +33,7 @@ import org.junit.Test;
 /** Tests the ordering, backpressure and error handling of a connection. */
 public class ClientConnectionTest extends ConnectionFixture {
   @Test
-  public void answersKeepTheOrderOfRequests() {
+  public void responsesKeepTheOrderOfRequests() {
     heartbeat(1);
     heartbeat(2);
     heartbeat(3);
@@ -250,7 +250,7 @@ public class ClientConnectionTest extends ConnectionFixture {
   }
 
   @Test
-  public void answersEarlierRequestsBeforeClosingForMalformedBytes() {
+  public void respondsToEarlierRequestsBeforeClosingForMalformedBytes() {
     heartbeat(1);
     channel.writeInbound(Frames.frame(new byte[3]));
     heartbeat(2);
@@ -262,7 +262,7 @@ public class ClientConnectionTest extends ConnectionFixture {
   }
 
   @Test
-  public void anUnknownVersionOfApiVersionsIsAnsweredInVersionZero() {
+  public void anUnknownVersionOfApiVersionsIsCompletedInVersionZero() {
     byte[] frame = {0, 18, 0, 99, 0, 0, 0, 5, 0, 1, 'x', 0, 42, 42, 42};
     channel.writeInbound(Frames.frame(frame));
     ByteBuf out = channel.readOutbound();

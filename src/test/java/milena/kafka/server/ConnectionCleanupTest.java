@@ -53,7 +53,7 @@ public class ConnectionCleanupTest extends ConnectionFixture {
   }
 
   @Test
-  public void dropsRequestsThatWouldOnlyAnswerAGoneClient() {
+  public void dropsReadOnlyRequestsOfADisconnectedClient() {
     lists.endsWithClient = true;
     list(1);
     list(2);

@@ -109,7 +109,7 @@ public class LoginHandlerTest extends JUnitSuite {
   }
 
   @Test
-  public void whoDoesNotReadTheRejectionIsClosedAllTheSame() throws Exception {
+  public void aClientThatDoesNotReadItsRejectionIsClosed() throws Exception {
     EmbeddedChannel client = connect();
     client
         .pipeline()
@@ -141,7 +141,7 @@ public class LoginHandlerTest extends JUnitSuite {
   }
 
   @Test
-  public void whoGuessesPasswordsWaits() throws Exception {
+  public void aClientThatGuessesPasswordsWaits() throws Exception {
     InetAddress address = InetAddress.getLoopbackAddress();
     long nowMs = server.nowMs();
     for (int i = 0; i < 100; i++) {

@@ -161,7 +161,7 @@ public class RequestLimitsTest extends SmallHeapFixture {
   }
 
   @Test
-  public void anAnswerWithAListThatClientsCannotReadIsRefused() {
+  public void aResponseWithAListThatClientsCannotReadIsRejected() {
     EmbeddedChannel client = send(new ListGroupsRequestData());
     var groups = Collections.nCopies(1_000_001, new ListGroupsResponseData.ListedGroup());
     responses.get(0).complete(new ListGroupsResponseData().setGroups(groups));
@@ -224,7 +224,7 @@ public class RequestLimitsTest extends SmallHeapFixture {
   }
 
   @Test
-  public void aGroupIsDescribedOnlySoOftenInOneAnswer() {
+  public void aGroupIsDescribedOnlySoOftenInOneResponse() {
     List<String> groups = new ArrayList<>(Collections.nCopies(1000, "large"));
     groups.add("other");
     send(new DescribeGroupsRequestData().setGroups(groups));

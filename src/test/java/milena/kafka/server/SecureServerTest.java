@@ -157,7 +157,7 @@ public class SecureServerTest extends SecureServerFixture {
   }
 
   @Test
-  public void onlyWhoHasLoggedInHearsThatThisIsAnotherBroker() throws Exception {
+  public void onlyAnAuthenticatedClientLearnsThatThisIsAnotherBroker() throws Exception {
     start("SASL_PLAINTEXT");
     var request =
         new ApiVersionsRequestData()

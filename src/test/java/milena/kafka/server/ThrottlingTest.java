@@ -115,7 +115,7 @@ public class ThrottlingTest extends JUnitSuite {
   }
 
   @Test
-  public void answersAtOnceAndThenReadsNothingUntilThePauseIsOver() {
+  public void respondsAtOnceAndThenReadsNothingUntilThePauseIsOver() {
     limit("user=ANONYMOUS producer_byte_rate=1");
     int pauseMs = pauseAfterProduce();
     assertTrue(pauseMs > 1);

@@ -254,7 +254,7 @@ public class TlsServerTest extends SecureServerFixture {
   }
 
   @Test
-  public void closesWhoeverSpeaksAnotherProtocol() throws Exception {
+  public void closesAConnectionWithAnotherProtocol() throws Exception {
     start("SSL");
     try (WireClient plain = plain()) {
       plain.send(new ListGroupsRequestData(), 4);

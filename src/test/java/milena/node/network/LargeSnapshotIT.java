@@ -98,7 +98,7 @@ public class LargeSnapshotIT extends JUnitSuite {
   }
 
   @Test
-  public void whoIsBehindInstallsIt() throws Exception {
+  public void aLaggingVoterInstallsTheSnapshot() throws Exception {
     voters.startNewCluster();
     Leading leader = voters.leader();
     int behind = leader.id() == 3 ? 2 : 3;

@@ -117,7 +117,7 @@ public class NodeGroupPluginsTest extends JUnitSuite {
   }
 
   @Test
-  public void whatCannotBeUsedRefusesTheStart() {
+  public void anUnusablePluginFailsTheStart() {
     String own = OfPartitions.class.getName();
     assertRejected("named no.Such", CONSUMER + "no.Such");
     assertRejected("named sticky", CONSUMER + "sticky");

@@ -112,7 +112,7 @@ public class PolicyPluginsTest extends JUnitSuite {
   }
 
   @Test
-  public void aPolicyRefusesTopics() {
+  public void aPolicyRejectsTopics() {
     Policies policies = load(CREATION, FewPartitions.class.getName());
     assertTrue(create(policies, 3, Map.of()).ok());
     assertEquals(

@@ -172,7 +172,7 @@ public class PermissionsTest extends PermissionsFixture {
   }
 
   @Test
-  public void whoMayDoAllOfItIsServed() {
+  public void aUserWithAllPermissionsIsServed() {
     for (Line line : table()) {
       ApiMessage request = example(line);
       Map<Errors, Integer> errors = call(line, line.needs());
@@ -182,7 +182,7 @@ public class PermissionsTest extends PermissionsFixture {
   }
 
   @Test
-  public void whoLacksOnePermissionIsRejected() {
+  public void aUserWhoLacksOnePermissionIsRejected() {
     for (Line line : table()) {
       for (String missing : line.needs()) {
         List<String> others = new ArrayList<>(line.needs());
@@ -199,7 +199,7 @@ public class PermissionsTest extends PermissionsFixture {
 
   /** A field that a version lacks can't be written, and the client would lose its connection. */
   @Test
-  public void refusalsReachClientsOfEveryVersion() {
+  public void rejectionsReachClientsOfEveryVersion() {
     for (Line latest : table()) {
       List<String> needs = latest.needs();
       if (needs.get(0).matches(".* (CLUSTER|USER) .*")) {
@@ -363,7 +363,7 @@ public class PermissionsTest extends PermissionsFixture {
 
   /** The handler may know the topic a moment later, when nobody asks for permission any more. */
   @Test
-  public void unknownTopicIdsAreAnsweredWithoutTheHandler() {
+  public void unknownTopicIdsAreCompletedWithoutTheHandler() {
     images.apply(new TopicEvent.TopicDeleted(TOPIC_ID));
     List<Line> byId =
         table().stream()
@@ -380,7 +380,7 @@ public class PermissionsTest extends PermissionsFixture {
   }
 
   @Test
-  public void eachTopicOfATransactionsOffsetsGetsItsOwnAnswer() {
+  public void eachTopicOfATransactionsOffsetsGetsItsOwnResponse() {
     Uuid unknown = new Uuid(7, 7);
     Uuid forbidden = new Uuid(8, 8);
     images.apply(

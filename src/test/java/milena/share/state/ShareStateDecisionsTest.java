@@ -58,7 +58,7 @@ public class ShareStateDecisionsTest extends JUnitSuite {
   }
 
   @Test
-  public void whoeverKnowsTheStartOffsetBeforeTheLastChangeIsFenced() {
+  public void aLeaderWithAnOutdatedStartOffsetIsFenced() {
     ask(new Initialize(5, 0));
     ask(new Read(2));
     ask(new Write(5, 2, 50, List.of(batch(60, 60, ARCHIVED, 5))));

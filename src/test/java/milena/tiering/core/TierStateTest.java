@@ -50,7 +50,7 @@ public class TierStateTest extends TierStateFixture {
   }
 
   @Test
-  public void theHourlyListFindsALostSegmentAndDeletingPastItMendsTheGap() {
+  public void theHourlyListingFindsALostSegmentAndDeletingPastItClosesTheGap() {
     PaperLeader leader = copiedUpTo(300);
     leader.bounds = new long[] {300, 350};
     store.segments.keySet().removeIf(segment -> segment.baseOffset() == 100);
@@ -218,7 +218,7 @@ public class TierStateTest extends TierStateFixture {
   }
 
   @Test
-  public void aFollowerThatNeverAnswersHoldsUpDeletionsOnlyForAWhile() {
+  public void aFollowerThatNeverRespondsHoldsUpDeletionsOnlyForAWhile() {
     PaperLeader leader = copiedUpTo(200);
     leader.logStart = 100;
     leader.lowWatermark = -1;

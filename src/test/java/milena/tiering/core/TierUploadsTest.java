@@ -35,7 +35,7 @@ public class TierUploadsTest extends TierStateFixture {
   }
 
   @Test
-  public void repeatsACopyWhoseAnswerWasLostUnderTheSameName() {
+  public void repeatsACopyWhoseResponseWasLostUnderTheSameName() {
     PaperLeader leader = leader(1, 0, 100, 150);
     leader.carryOut(leader.runUpTo("copy"));
     leader.end(new TierResult.Failed(false));

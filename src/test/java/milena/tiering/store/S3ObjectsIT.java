@@ -143,7 +143,7 @@ public class S3ObjectsIT extends ObjectStoreContract {
   }
 
   @Test
-  public void aPutWhoseAnswerIsLostIsRepeatedFromItsBeginning() throws IOException {
+  public void aPutWhoseResponseIsLostIsRepeatedFromItsBeginning() throws IOException {
     proxy.spoil(Fault.ANSWER_LOST, request -> proxy.requests().size() == 1);
     proxied.put("a", Content.of(BYTES));
     assertArrayEquals(BYTES, store.get("a", 0, BYTES.length));

@@ -90,7 +90,7 @@ public final class UsersCommand extends ClusterCommandGroup {
             new UserScramCredentialUpsertion(
                 user, new ScramCredentialInfo(mechanism, iterations), password));
       }
-      // Apache Kafka refuses two changes of a user in one request.
+      // Apache Kafka rejects two changes of a user in one request.
       for (UserScramCredentialAlteration change : changes) {
         await(admin().alterUserScramCredentials(List.of(change)).all());
       }

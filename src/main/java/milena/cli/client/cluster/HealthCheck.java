@@ -70,7 +70,7 @@ final class HealthCheck {
   private List<TopicPartition> transactional = List.of();
 
   /**
-   * @throws KafkaException when no broker answers
+   * @throws KafkaException when no broker responds
    */
   HealthCheck(DirectBrokerClient brokers, Findings findings) {
     this.brokers = brokers;

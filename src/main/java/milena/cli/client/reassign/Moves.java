@@ -27,7 +27,7 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /** Looks up replica assignments, and starts and cancels partition reassignments. */
 final class Moves {
-  /** Controllers refuse requests that change more than 10,000 partitions. */
+  /** Controllers reject requests that change more than 10,000 partitions. */
   private static final int PARTITIONS_PER_REQUEST = 2_000;
 
   private Moves() {}

@@ -48,7 +48,7 @@ record FetchClient(
     return isFollower() ? view.stored().lastGap() : null;
   }
 
-  /** Whether a fetch from this offset may be answered from the new view, if not from the old. */
+  /** Whether a fetch from this offset may be completed from the new view, if not from the old. */
   boolean mayProceed(long fetchOffset, PartitionView before, PartitionView view) {
     return end(view) > fetchOffset
         || view.leaderEpoch() != before.leaderEpoch()

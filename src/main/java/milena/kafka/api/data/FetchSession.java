@@ -245,7 +245,7 @@ final class FetchSession {
   /**
    * A partition has published something; called on its thread.
    *
-   * @param wakes whether the waiting call may be answered now
+   * @param wakes whether the waiting call may be completed now
    * @param urgent whether the call is woken even while it is delayed
    */
   void changed(FetchPosition position, boolean wakes, boolean urgent) {

@@ -4,9 +4,9 @@ import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
 
 /**
- * Watches one partition for a fetch session. It closes after a publication that may answer a fetch,
- * so an abandoned session costs each partition one call; the next fetch that waits opens another. A
- * follower's watch stays open until a client awaits the replication of records.
+ * Watches one partition for a fetch session. It closes after a publication that may complete a
+ * fetch, so an abandoned session costs each partition one call; the next fetch that waits opens
+ * another. A follower's watch stays open until a client awaits the replication of records.
  */
 final class SessionWatch implements PartitionHandle.Watcher {
   private final FetchSession session;

@@ -103,7 +103,7 @@ record OffsetFetchHandler(GroupCoordinators groups, ImageSource images)
     for (FetchedOffset offset : fetched.offsets()) {
       Uuid id = ids == null ? Uuid.ZERO_UUID : ids.topicIds().get(offset.topic());
       if (id == null) {
-        // The answer has all topics, but a deleted topic has no id.
+        // The response has all topics, but a deleted topic has no id.
         continue;
       }
       topics

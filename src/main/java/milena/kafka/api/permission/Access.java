@@ -24,7 +24,7 @@ import org.apache.kafka.server.authorizer.Authorizer;
 /** Checks the permissions of a request's principal, with one authorizer call for all names. */
 public record Access(Authorizer authorizer, RequestContext context) {
 
-  /** Whether the sender may do this to a resource. A refusal is logged. */
+  /** Whether the sender may do this to a resource. A rejection is logged. */
   public boolean allows(AclOperation operation, ResourceType type, String name) {
     return !allowed(operation, type, List.of(name)).isEmpty();
   }
@@ -64,7 +64,7 @@ public record Access(Authorizer authorizer, RequestContext context) {
   }
 
   /**
-   * Returns those of the named resources to which the sender may do this. Refusals are logged.
+   * Returns those of the named resources to which the sender may do this. Rejections are logged.
    *
    * @param names with repetitions, which the log counts
    */

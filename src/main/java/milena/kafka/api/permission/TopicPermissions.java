@@ -271,7 +271,7 @@ public final class TopicPermissions {
               rule.apply(AclOperation.DESCRIBE).take(access, topics);
           for (Rejected<DeleteTopicState> each :
               rule.apply(AclOperation.DELETE).take(access, topics)) {
-            // The answer to an id names the topic only if the sender may see it.
+            // The response to an id names the topic only if the sender may see it.
             DeleteTopicState topic = each.item();
             topic.setName(ItemRule.topicName(images.current(), topic.name(), topic.topicId()));
             rejected.add(each);

@@ -81,7 +81,7 @@ final class InternalTopicCreation {
     SortedMap<String, String> failures = new TreeMap<>();
     Set<String> allowed =
         creatable.apply(context, topics.stream().map(InternalTopic::name).toList());
-    // The creation ends before this time, unless its answer gets lost.
+    // The creation ends before this time, unless its response gets lost.
     Attempt underWay = new Attempt(null, now + 2 * TIMEOUT_MS);
     List<InternalTopic> mine = new ArrayList<>();
     for (InternalTopic topic : topics) {

@@ -23,7 +23,7 @@ public record Sweep(
 
   /**
    * @param directories the names in the cluster's directory
-   * @param isNeeded must be answered by metadata that are newer than the list of directories
+   * @param isNeeded must be decided with metadata that are newer than the list of directories
    * @param delayMs how long a directory stays after it was marked
    */
   public static Sweep plan(

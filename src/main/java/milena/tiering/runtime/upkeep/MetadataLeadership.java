@@ -37,7 +37,7 @@ final class MetadataLeadership implements MetadataLog.Observer {
   }
 
   /**
-   * The image, if this node leads and a majority of the voters has just answered it. After a
+   * The image, if this node leads and a majority of the voters has just responded to it. After a
    * rollback, remote storage may have a newer image, which must stay until the operator accepts.
    */
   Optional<ClusterImage> newestImage() {

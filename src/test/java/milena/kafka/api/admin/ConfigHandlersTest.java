@@ -163,7 +163,7 @@ public class ConfigHandlersTest extends JUnitSuite {
   }
 
   @Test
-  public void refusesToDescribeMissingResources() {
+  public void rejectsToDescribeMissingResources() {
     rejected(Type.TOPIC, "never", Errors.UNKNOWN_TOPIC_OR_PARTITION);
     rejected(Type.TOPIC, "a/b", Errors.INVALID_TOPIC_EXCEPTION);
     rejected(Type.BROKER, "2", Errors.INVALID_REQUEST);

@@ -129,7 +129,7 @@ public class TopicHandlersTest extends JUnitSuite {
   }
 
   @Test
-  public void answersWhenTheTopicCanBeUsed() {
+  public void respondsWhenTheTopicCanBeUsed() {
     admin.opens = false;
     CompletableFuture<CreateTopicsResponseData> response =
         admin.start(7, create(topic("slow", 2, 1)).setTimeoutMs(60_000));
@@ -197,7 +197,7 @@ public class TopicHandlersTest extends JUnitSuite {
   }
 
   @Test
-  public void refusesToDeleteWhenDeletionIsDisabled() {
+  public void rejectsToDeleteWhenDeletionIsDisabled() {
     AdminFixture keeping = new AdminFixture(KIT.testKit(), "delete.topic.enable=false");
     keeping.call(7, create(topic("kept", 1, 1)));
     DeleteTopicsRequestData request = new DeleteTopicsRequestData();
@@ -246,7 +246,7 @@ public class TopicHandlersTest extends JUnitSuite {
   }
 
   @Test
-  public void refusesTopicsBeyondTheQuotaForMutations() {
+  public void rejectsTopicsBeyondTheQuotaForMutations() {
     admin.quota = limited();
     CreateTopicsResponseData made =
         admin.call(7, create(topic("a", 6, 1), topic("b", 6, 1), topic("c", 1, 1)));

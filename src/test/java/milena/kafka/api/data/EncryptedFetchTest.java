@@ -131,7 +131,7 @@ public class EncryptedFetchTest extends JUnitSuite {
   }
 
   @Test
-  public void aMissingKeyIsAnsweredAfterTheWaitSinceClientsRetryAtOnce() {
+  public void aMissingKeyIsCompletedAfterTheWaitSinceClientsRetryAtOnce() {
     logs.forEach(log -> log.keys = Keys.NONE);
     var waiting = fetch(request());
     loop.runPendingTasks();

@@ -22,7 +22,7 @@ import org.junit.Test;
 /** Tests the waits, limits, errors and ACLs of consumers' fetches. */
 public class FetchHandlerTest extends FetchFixture {
   @Test
-  public void answersAtOnceWhenThereAreRecords() {
+  public void respondsAtOnceWhenThereAreRecords() {
     first.append("a").append("b");
     FetchResponseData response = now(fetch(12, request(500, at(0, 0))));
     assertEquals(2 * ONE_BATCH, part(response, 0).records().sizeInBytes());
@@ -86,7 +86,7 @@ public class FetchHandlerTest extends FetchFixture {
   }
 
   @Test
-  public void answersAtOnceWithoutAWaitTime() {
+  public void respondsAtOnceWithoutAWaitTime() {
     assertEquals(0, part(now(fetch(12, request(0, at(0, 0)))), 0).records().sizeInBytes());
   }
 
@@ -258,7 +258,7 @@ public class FetchHandlerTest extends FetchFixture {
   }
 
   @Test
-  public void answersAtOnceIfAllTopicsAreUnknown() {
+  public void respondsAtOnceIfAllTopicsAreUnknown() {
     FetchRequestData request = request(500).setTopics(new ArrayList<>());
     request
         .topics()

@@ -203,7 +203,7 @@ public class IncrementalFetchTest extends FetchFixture {
   }
 
   @Test
-  public void answersWithoutASessionWhenAllSlotsAreTaken() {
+  public void respondsWithoutASessionWhenAllSlotsAreTaken() {
     for (int i = 0; i < SESSIONS; i++) {
       assertNotEquals(0, now(fetch(12, request(0, at(0, 0)).setSessionEpoch(0))).sessionId());
     }

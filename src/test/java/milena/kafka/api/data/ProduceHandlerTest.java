@@ -75,7 +75,7 @@ public class ProduceHandlerTest extends JUnitSuite {
   }
 
   @Test
-  public void theLastPartitionToAnswerCompletesTheResponse() throws Exception {
+  public void theLastPartitionToRespondCompletesTheResponse() throws Exception {
     var response = produce(12, (short) -1, topic("t", 0, 1));
     appended(first, 5);
     assertFalse(response.isDone());
@@ -199,7 +199,7 @@ public class ProduceHandlerTest extends JUnitSuite {
   }
 
   @Test
-  public void anEmptyRequestIsAnsweredAtOnce() throws Exception {
+  public void anEmptyRequestIsCompletedAtOnce() throws Exception {
     assertTrue(produce(12, (short) 1).get().responses().isEmpty());
     assertNull(produce(12, (short) 0).get());
   }

@@ -144,7 +144,7 @@ public class TxnOffsetCommitHandlerTest extends JUnitSuite {
   }
 
   @Test
-  public void refusalsAreToldAsTheClientsVersionKnowsThem() {
+  public void errorsAreConvertedToTheClientsVersion() {
     rejected(Errors.TRANSACTION_ABORTABLE, 3, Errors.INVALID_TXN_STATE);
     rejected(Errors.TRANSACTION_ABORTABLE, 4, Errors.TRANSACTION_ABORTABLE);
     rejected(Errors.NETWORK_EXCEPTION, 1, Errors.COORDINATOR_NOT_AVAILABLE);

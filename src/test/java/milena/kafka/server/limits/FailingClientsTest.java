@@ -75,7 +75,7 @@ public class FailingClientsTest extends JUnitSuite {
   }
 
   @Test
-  public void whoGuessesNamesIsOneProblem() {
+  public void aClientThatGuessesNamesIsOneProblem() {
     int news = 0;
     for (int name = 0; name < 10_000; name++) {
       news += clients.add("user" + name, HERE, LOGIN) ? 1 : 0;

@@ -222,7 +222,7 @@ public class UpkeepTest extends JUnitSuite {
   }
 
   @Test
-  public void theDelayBeginsAnewWhenTieringWasOnInBetween() throws IOException {
+  public void theDelayRestartsWhenTieringWasOnInBetween() throws IOException {
     apply(tiering(false));
     round();
     assertEquals(List.of(new UnusedMark(ORDERS.topicId(), nowMs)), marks());

@@ -138,7 +138,7 @@ public class PluginFaultsTest extends PluginFixture {
   }
 
   @Test
-  public void aStartThatFailsOrHangsIsRefused() {
+  public void aStartThatFailsOrHangsIsRejected() {
     calls.fail("broker ready", new AssertionError("not today"));
     failsWith("Metadata fails with AssertionError: not today", () -> start(PATIENT, PATIENT));
     assertTrue(calls.made.contains("close metadata"));
@@ -174,7 +174,7 @@ public class PluginFaultsTest extends PluginFixture {
   }
 
   @Test
-  public void aPlugInThatWouldEndTheProcessIsStartedAnew() throws Exception {
+  public void aPluginThatWouldExitTheProcessIsRestarted() throws Exception {
     calls.faults.put("broker ready", () -> new Thread(() -> Exit.exit(1)).start());
     start(Duration.ofSeconds(3), PATIENT);
     calls.faults.clear();

@@ -132,10 +132,10 @@ record UpdateFeaturesHandler(ImageSource images, ImageWaits waits, ControllerCli
     boolean mayGoDown =
         apiVersion == 0 ? update.allowDowngrade() : update.upgradeType() != UPGRADE_ONLY;
     if (update.upgradeType() < UPGRADE_ONLY || update.upgradeType() > UNSAFE_DOWNGRADE) {
-      return invalid(update, "The controller does not support the given upgrade type.");
+      return invalid(update, "The upgrade type is unknown.");
     }
     if (level < 0) {
-      return invalid(update, "A feature version cannot be less than 0.");
+      return invalid(update, "The feature level is negative.");
     }
     if (feature == null) {
       return level == 0

@@ -12,7 +12,7 @@ final class ConfigResources {
     try {
       id = Integer.parseInt(name);
     } catch (NumberFormatException e) {
-      throw new InvalidRequestException("Broker id must be an integer, but it is: " + name);
+      throw new InvalidRequestException("A broker resource needs a numeric id, not " + name);
     }
     if (id != nodeId) {
       throw new InvalidRequestException(

@@ -120,7 +120,7 @@ final class AutoCreation {
     return config.layers().sources(name).get(0).source() != ConfigSource.DEFAULT_CONFIG;
   }
 
-  /** The error for the client; most refusals only mean that the topic doesn't exist. */
+  /** The error for the client; most rejections only mean that the topic doesn't exist. */
   private static Errors toClient(Errors rejection) {
     return switch (rejection) {
       case INVALID_TOPIC_EXCEPTION, INVALID_REPLICATION_FACTOR, INVALID_PARTITIONS -> rejection;

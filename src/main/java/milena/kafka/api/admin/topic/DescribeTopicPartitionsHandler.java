@@ -44,7 +44,7 @@ record DescribeTopicPartitionsHandler(ImageSource images, EffectiveSettings sett
     TreeSet<String> names = names(request, view.image(), from);
     if (!all && request.cursor() != null && !names.contains(from)) {
       throw new InvalidRequestException(
-          "DescribeTopicPartitionsRequest topic list should contain the cursor topic: " + from);
+          "The request doesn't list the topic of its cursor: " + from);
     }
     int most = settings.broker().network().requests().maxDescribedPartitions();
     Page page = new Page(view, Math.max(1, Math.min(most, request.responsePartitionLimit())));

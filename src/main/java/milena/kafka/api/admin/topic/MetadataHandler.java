@@ -73,11 +73,11 @@ record MetadataHandler(
     for (MetadataRequestTopic topic : request.topics()) {
       if (topic.name() == null) {
         throw new InvalidRequestException(
-            "Topic name can not be null for version " + context.apiVersion());
+            "Each topic needs a name in Metadata version " + context.apiVersion());
       }
       if (!topic.topicId().equals(Uuid.ZERO_UUID)) {
         throw new InvalidRequestException(
-            "Topic IDs are not supported in requests for version " + context.apiVersion());
+            "Topics can't be requested by id in Metadata version " + context.apiVersion());
       }
     }
   }

@@ -189,7 +189,7 @@ final class ShareStateMessages {
   // Shared by both --------------------------------------------------------------------------
 
   /**
-   * @param content fills in the partition's entry for the question with this index
+   * @param content fills in the partition's entry for the query with this index
    */
   private static void setTopics(
       Struct message, String field, List<Request> requests, ObjIntConsumer<Struct> content) {

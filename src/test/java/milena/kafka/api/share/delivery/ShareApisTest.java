@@ -35,7 +35,7 @@ import org.junit.Test;
 /** Tests delivery, acknowledgement and sessions in ShareFetch and ShareAcknowledge. */
 public class ShareApisTest extends ShareFixture {
   @Test
-  public void aStorageErrorIsAnsweredAfterTheWaitSinceClientsRetryAtOnce() throws Exception {
+  public void aStorageErrorIsCompletedAfterTheWaitSinceClientsRetryAtOnce() throws Exception {
     append(1);
     Consumer a = new Consumer("a");
     a.fetch();
@@ -145,7 +145,7 @@ public class ShareApisTest extends ShareFixture {
   }
 
   @Test
-  public void theNextLeaderDeliversWhatWasNeverAnswered() throws Exception {
+  public void theNextLeaderDeliversWhatWasNeverAcknowledged() throws Exception {
     append(10);
     Consumer a = new Consumer("a");
     a.fetch();

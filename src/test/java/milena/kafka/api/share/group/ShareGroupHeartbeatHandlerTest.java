@@ -53,13 +53,13 @@ public class ShareGroupHeartbeatHandlerTest extends JUnitSuite {
   }
 
   @Test(timeout = 60_000)
-  public void theFirstAnswerHasThePartitions() {
+  public void theFirstResponseHasThePartitions() {
     created.complete(new ShareStateResponse.Done());
     assertEquals(1, beat(0).assignment().topicPartitions().size());
   }
 
   @Test(timeout = 60_000)
-  public void aMemberJoinsThoughTheShareCoordinatorDoesntAnswer() {
+  public void aMemberJoinsThoughTheShareCoordinatorDoesntRespond() {
     ShareGroupHeartbeatResponseData joined = beat(0);
     assertEquals(Errors.NONE.code(), joined.errorCode());
     assertEquals(List.of(), joined.assignment().topicPartitions());
