@@ -1,13 +1,12 @@
 package milena.cli;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigValueFactory;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import milena.cli.client.UsageError;
+import milena.common.config.LocalConfig;
 import milena.node.settings.HttpPort;
 import milena.node.settings.HttpSettings;
 import milena.node.settings.RestSettings;
@@ -36,8 +35,8 @@ record DevPorts(Service service, Optional<HttpPort> first, boolean takesAnyPort)
       this.defaultPort = defaultPort;
     }
 
-    private Optional<HttpPort> port(Config own) {
-      return HttpPort.of(own, setting, anyPortSetting);
+    private Optional<HttpPort> port(LocalConfig local) {
+      return HttpPort.of(local, setting, anyPortSetting);
     }
   }
 
@@ -47,8 +46,8 @@ record DevPorts(Service service, Optional<HttpPort> first, boolean takesAnyPort)
    */
   static DevPorts of(
       Service service, Map<String, String> given, int nodes, IntPredicate isKafkaPort) {
-    Config own = Settings.of(given).config();
-    Optional<HttpPort> named = service.port(own);
+    LocalConfig local = Settings.of(given).local();
+    Optional<HttpPort> named = service.port(local);
     if (named.isPresent() && named.get().address().getPort() + nodes - 1 > DevCommand.PORT_MAX) {
       throw new UsageError(service.setting + ": the other nodes need the ports above it.");
     }
@@ -61,10 +60,7 @@ record DevPorts(Service service, Optional<HttpPort> first, boolean takesAnyPort)
     boolean isNeeded =
         IntStream.range(service.defaultPort, service.defaultPort + nodes).anyMatch(isKafkaPort);
     String address = "127.0.0.1:" + (isNeeded ? 0 : service.defaultPort);
-    return new DevPorts(
-        service,
-        service.port(own.withValue(service.setting, ConfigValueFactory.fromAnyRef(address))),
-        true);
+    return new DevPorts(service, service.port(local.with(service.setting, address)), true);
   }
 
   boolean isOn() {

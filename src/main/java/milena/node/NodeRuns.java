@@ -43,7 +43,7 @@ final class NodeRuns implements NodeHandle {
     this.settings = settings;
     this.filter = filter;
     this.onEnd = onEnd;
-    this.http = HttpSettings.of(settings.config()).map(NodeHttp::open);
+    this.http = HttpSettings.of(settings.local()).map(NodeHttp::open);
   }
 
   /**

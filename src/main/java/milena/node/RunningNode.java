@@ -165,9 +165,10 @@ final class RunningNode implements NodeGuardian.EndListener {
     long began = System.nanoTime();
     BrokerConfig settings = config.broker();
     NativeLibraries.chooseDirectory(settings.directories().logs());
-    EncryptedDisks disks = EncryptedDisks.check(settings, config.own());
+    EncryptedDisks disks = EncryptedDisks.check(settings, config.local());
     if (settings.isBroker()) {
-      network = Optional.of(new BrokerNetwork(settings, HttpSettings.of(config.own()).isPresent()));
+      network =
+          Optional.of(new BrokerNetwork(settings, HttpSettings.of(config.local()).isPresent()));
     }
     directories = Directories.of(settings);
     Recovery.requireFinished(settings.directories().metadata());

@@ -53,12 +53,12 @@ final class SettingsCheck {
   static SettingsReport of(Settings settings) {
     try {
       BrokerConfig.Parsed parsed = settings.parse();
-      NodeConfig config = NodeConfig.of(parsed.config(), settings.config());
+      NodeConfig config = NodeConfig.of(parsed.config(), settings);
       requireSecure(parsed.config());
-      EncryptedDisks.check(config.broker(), config.own());
+      EncryptedDisks.check(config.broker(), config.local());
       AclSettings.of(parsed.config());
       TierPlugins.find(parsed.config());
-      NodeSystem.check(config.own(), config.remoting());
+      NodeSystem.check(config.actors(), config.remoting());
       SettingsCheck check = new SettingsCheck(config);
       check.controller();
       if (config.broker().isBroker()) {

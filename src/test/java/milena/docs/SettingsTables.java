@@ -5,7 +5,6 @@ import static org.junit.Assert.assertFalse;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigValue;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -14,6 +13,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import milena.common.config.BrokerSettings;
 import milena.common.config.GroupDefaults;
+import milena.common.config.LocalSettings;
 import milena.common.config.Setting;
 import milena.common.config.TopicSettings;
 import org.apache.kafka.common.config.ConfigDef;
@@ -23,17 +23,13 @@ final class SettingsTables {
   private static final Config DEFAULTS =
       ConfigFactory.parseResources("milena-defaults.conf").resolve();
 
-  /** Matches the sections that configure Akka, whose settings Akka documents. */
-  private static final String AKKA_SECTIONS =
-      "milena\\.(akka|metadata-journal|metadata-snapshots|[a-z-]+-dispatcher)\\..*";
-
   private SettingsTables() {}
 
   /** Returns the tables by the names of their markers in the page. */
   static Map<String, String> all() {
     Function<String, String> topicParent = name -> TopicSettings.brokerName(name).orElse(null);
     return Map.of(
-        "milena", milena(),
+        "milena", table(milena(), "Dynamic", SettingsTables::updateMode),
         "dispatchers", dispatchers(),
         "broker", table(broker(), "Dynamic", SettingsTables::updateMode),
         "topic", table(topic(), "Broker default", name -> code(topicParent.apply(name))),
@@ -106,29 +102,10 @@ final class SettingsTables {
         : setting.scope().name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  private static String milena() {
-    return Markdown.table(
-        List.of("Name", "Type", "Default", "Dynamic", "Description"),
-        DEFAULTS.entrySet().stream()
-            .map(Map.Entry::getKey)
-            .filter(name -> !name.matches(AKKA_SECTIONS))
-            .sorted()
-            .map(SettingsTables::milenaRow));
-  }
-
-  private static List<String> milenaRow(String name) {
-    Setting setting = BrokerSettings.find(name);
-    String type = setting == null ? type(DEFAULTS.getValue(name)) : type(setting);
-    String defaultValue = defaultCell(DEFAULTS.getString(name));
-    return List.of(code(name), type, defaultValue, updateMode(name), comment(name));
-  }
-
-  private static String type(ConfigValue value) {
-    return switch (value.valueType()) {
-      case BOOLEAN -> "boolean";
-      case NUMBER -> value.unwrapped() instanceof Integer ? "int" : "long";
-      default -> value.unwrapped().toString().matches("\\d+(ms|s|m|h)") ? "duration" : "string";
-    };
+  private static Stream<Setting> milena() {
+    return Stream.concat(BrokerSettings.all().stream(), LocalSettings.all().stream())
+        .filter(each -> each.name().startsWith("milena."))
+        .sorted(Comparator.comparing(Setting::name));
   }
 
   private static String dispatchers() {

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import milena.common.StartFailure;
 import milena.common.config.BrokerSettings;
 import milena.node.settings.Settings;
@@ -42,7 +43,7 @@ public class ApplicationConfTest extends JUnitSuite {
     Settings without = Settings.read(properties, Map.of());
     for (Path file : List.of(properties, conf)) {
       Settings with = Settings.read(file, installed);
-      assertEquals(without.kafkas(), with.kafkas());
+      assertEquals(without.brokerSettings(), with.brokerSettings());
       assertEquals(own(without), own(with));
       assertEquals(List.of(), with.warnings());
     }
@@ -54,7 +55,7 @@ public class ApplicationConfTest extends JUnitSuite {
     Settings settings = Settings.read(properties, installed);
     assertEquals(List.of(), settings.warnings());
     assertEquals(own(Settings.of(Map.of())), own(settings));
-    Map<String, String> kafkas = Settings.of(installed).kafkas();
+    Map<String, String> kafkas = Settings.of(installed).brokerSettings();
     assertFalse(kafkas.isEmpty());
     kafkas.forEach((name, value) -> assertEquals(BrokerSettings.find(name).defaultText(), value));
   }
@@ -72,7 +73,8 @@ public class ApplicationConfTest extends JUnitSuite {
     Settings settings =
         Settings.read(properties, Map.of(PATH, conf.toString(), "milena.http.names", "set"));
     assertEquals(
-        Map.of("node.id", "1", "num.partitions", "2", "broker.rack", "conf"), settings.kafkas());
+        Map.of("node.id", "1", "num.partitions", "2", "broker.rack", "conf"),
+        settings.brokerSettings());
     assertEquals(2, settings.config().getInt("milena.remote.port"));
     assertEquals("set", settings.config().getString("milena.http.names"));
     assertEquals("1s", settings.config().getString("milena.stop-timeout"));
@@ -86,11 +88,11 @@ public class ApplicationConfTest extends JUnitSuite {
     Files.writeString(conf, "milena.broker { process.roles = broker, broker.rack = conf }");
     assertEquals(
         Map.of("process.roles", "broker", "broker.rack", "conf"),
-        Settings.read(conf, installed).kafkas());
+        Settings.read(conf, installed).brokerSettings());
     Settings other = Settings.read(properties, installed);
-    assertEquals(Settings.read(properties, Map.of()).kafkas(), other.kafkas());
+    assertEquals(Settings.read(properties, Map.of()).brokerSettings(), other.brokerSettings());
     assertEquals(List.of(), other.warnings());
-    assertEquals(Map.of(), Settings.of(installed).kafkas());
+    assertEquals(Map.of(), Settings.of(installed).brokerSettings());
   }
 
   @Test
@@ -101,7 +103,8 @@ public class ApplicationConfTest extends JUnitSuite {
         Assert.assertThrows(StartFailure.class, () -> Settings.read(conf, installed)).getMessage());
     assertEquals(
         Map.of("process.roles", "broker"),
-        Settings.read(conf, Map.of(PATH, conf.toString(), "process.roles", "broker")).kafkas());
+        Settings.read(conf, Map.of(PATH, conf.toString(), "process.roles", "broker"))
+            .brokerSettings());
   }
 
   @Test
@@ -146,7 +149,12 @@ public class ApplicationConfTest extends JUnitSuite {
         Settings.read(conf, installed).warnings());
   }
 
-  private static Map<String, Object> own(Settings settings) {
-    return settings.config().withoutPath(PATH).getObject("milena").unwrapped();
+  /** The effective values, so that a default that is spelled out makes no difference. */
+  private static List<Object> own(Settings settings) {
+    return List.of(
+        settings.local().with(PATH, ""),
+        settings.config().getObject("milena").entrySet().stream()
+            .filter(each -> each.getKey().matches("akka|metadata-.*|.*-dispatcher"))
+            .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().unwrapped())));
   }
 }

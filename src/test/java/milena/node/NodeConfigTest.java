@@ -126,9 +126,9 @@ public class NodeConfigTest extends JUnitSuite {
   /** What it shows names topics and groups. */
   @Test
   public void theHttpPortIsClosedUntilItsAddressIsGiven() {
-    assertEquals(Optional.empty(), HttpSettings.of(Settings.of(Map.of()).config()));
+    assertEquals(Optional.empty(), HttpSettings.of(Settings.of(Map.of()).local()));
     Settings withoutHost = Settings.of(Map.of(HttpSettings.LISTENER, ":9404"));
-    Assert.assertThrows(StartFailure.class, () -> HttpSettings.of(withoutHost.config()));
+    Assert.assertThrows(StartFailure.class, () -> HttpSettings.of(withoutHost.local()));
   }
 
   @Test

@@ -72,7 +72,7 @@ public final class Restore {
     LogbackLevels.quietRatis();
     this.settings = StartFailures.around(() -> Settings.read(configFile, overrides));
     this.config = StartFailures.around(() -> settings.parse().config());
-    StartFailures.around(() -> EncryptedDisks.check(config, settings.config()));
+    StartFailures.around(() -> EncryptedDisks.check(config, settings.local()));
     this.brokers = given.isEmpty() ? List.of(config.nodeId()) : given.stream().distinct().toList();
     if (!config.isBroker() || !config.isController() || !brokers.contains(config.nodeId())) {
       throw new CannotStart(
@@ -160,7 +160,7 @@ public final class Restore {
 
   private ClusterImage rebuild(StoredCluster found) throws IOException {
     try (Directories directories = Directories.of(config)) {
-      List<ScramKeysSet> users = NodeConfig.of(config, settings.config()).initialUsers();
+      List<ScramKeysSet> users = NodeConfig.of(config, settings).initialUsers();
       requireEmpty(directories);
       confirmIfAlive(found);
       // A running cluster may have replaced its metadata copy while the operator decided.

@@ -28,7 +28,10 @@ final class LogSettings {
         flag("delete.topic.enable", true).doc("Whether topics may be deleted."),
         wide("milena.deleted.topics.ms", 3_600_000L)
             .atLeast(0)
-            .doc("How long brokers keep the files of a deleted topic.")
+            .doc(
+                "How long brokers keep the files of a deleted topic, so that `milena"
+                    + " topics undelete` can restore it. The active controller's value applies."
+                    + " 0 deletes the files immediately.")
             .internal(),
         type("create.topic.policy.class.name", null)
             .doc("The plugin that validates the creation of topics."),
@@ -62,7 +65,9 @@ final class LogSettings {
             .valid(LogSettings::requireKeyName)
             .clusterWide()
             .internal()
-            .doc("The name of the key that encrypts new batches on disk; empty for none."),
+            .doc(
+                "The name of the key that encrypts new batches on disk; empty for none. A"
+                    + " broker's value is the default for all but internal topics."),
         integer("log.segment.bytes", 1 << 30)
             .atLeast(1024 * 1024)
             .clusterWide()

@@ -136,7 +136,10 @@ final class NewGroupSettings {
             .doc("Whether a missing dead-letter topic is created."),
         flag("milena.deadletterqueue.block", false)
             .internal()
-            .doc("Whether a dead-letter record that can't be written is retried indefinitely."),
+            .doc(
+                "Whether a dead-letter record that can't be written is retried"
+                    + " indefinitely, which stalls its share partition, instead of being"
+                    + " dropped."),
         text("errors.deadletterqueue.topic.name.prefix", "dlq.")
             .clusterWide()
             .doc("The required prefix of dead-letter topic names; empty allows all."),

@@ -29,34 +29,46 @@ final class TieringSettings {
         .toList();
   }
 
-  /**
-   * Defines Milena's own settings. They are also in {@code milena-defaults.conf}, and are described
-   * to clients only if set.
-   */
+  /** Defines Milena's own settings, which are described to clients only if set. */
   private static List<Setting> own() {
     return Stream.of(
             text(TierConfig.STORE, "")
-                .doc("The remote storage location: a directory or s3://BUCKET/PREFIX."),
-            text(OWN + "s3.endpoint", "").doc("The URL of the S3 endpoint; empty for Amazon S3."),
+                .doc(
+                    "The remote storage for topics with remote.storage.enable=true: a"
+                        + " directory that all nodes share, or \"s3://BUCKET/PREFIX\". Set the same"
+                        + " value on all nodes, including controllers."),
+            text(OWN + "s3.endpoint", "")
+                .doc(
+                    "The endpoint of an S3-compatible object store, such as"
+                        + " \"https://s3.example.com:9000\". Empty means Amazon S3."),
             text(OWN + "s3.region", "")
-                .doc("The bucket's region; empty takes it from the environment."),
+                .doc(
+                    "The bucket's region. If empty, the AWS SDK's default provider chain"
+                        + " supplies it, as it does the credentials."),
             text(OWN + "s3.path.style", "")
                 .oneOf("", "true", "false")
-                .doc("Whether to use path-style S3 URLs; empty means yes if an endpoint is set."),
+                .doc(
+                    "Whether S3 requests use path-style addressing: true or false. If empty,"
+                        + " they do when an endpoint is set."),
             wide(OWN + "cache.bytes", 4L << 30)
                 .atLeast(1 << 20)
-                .doc("The disk space for caching chunks downloaded from remote storage."),
+                .doc(
+                    "The maximum size of the cache of downloaded remote data, which is kept in"
+                        + " the first log directory."),
             wide(OWN + "settle.ms", -1L)
                 .atLeast(-1)
                 .doc(
-                    "How long an uploaded segment stays on disk at least; -1: 10 minutes"
-                        + " with a bucket."),
+                    "The minimum time that a segment stays on the local disk after its upload,"
+                        + " because object listings may be eventually consistent. -1 means 10"
+                        + " minutes for a bucket and 0 otherwise."),
             wide(OWN + "upkeep.interval.ms", 600_000L)
                 .atLeast(1)
-                .doc("How often the metadata and the internal topics are uploaded."),
+                .doc(
+                    "How often the cluster metadata and the internal topics are backed up to"
+                        + " remote storage."),
             wide(OWN + "deleted.topics.ms", 86_400_000L)
                 .atLeast(0)
-                .doc("How long remote storage keeps the records of a deleted topic."))
+                .doc("How long remote storage retains the records of a deleted topic."))
         .map(Setting::internal)
         .toList();
   }

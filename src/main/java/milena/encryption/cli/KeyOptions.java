@@ -69,7 +69,7 @@ public final class KeyOptions {
   }
 
   private static KeySettings settingsOf(Settings node) {
-    return new KeySettings(node.config(), node.kafkas());
+    return new KeySettings(node.local(), node.brokerSettings());
   }
 
   private Settings nodeSettings(Map<String, String> overrides) {
@@ -108,7 +108,7 @@ public final class KeyOptions {
     if (settingsFile().isEmpty()) {
       return List.of();
     }
-    ConfigLayers layers = ConfigLayers.of(nodeSettings(Map.of()).kafkas());
+    ConfigLayers layers = ConfigLayers.of(nodeSettings(Map.of()).brokerSettings());
     List<String> named = layers.list("log.dirs");
     return (named.isEmpty() ? layers.list("log.dir") : named).stream().map(Path::of).toList();
   }
@@ -124,7 +124,7 @@ public final class KeyOptions {
     Map<String, String> overrides =
         address.map(own -> Map.of(TierConfig.STORE, own)).orElse(Map.of());
     try {
-      return TierStore.of(nodeSettings(overrides).kafkas());
+      return TierStore.of(nodeSettings(overrides).brokerSettings());
     } catch (StartFailure | SettingsException e) {
       throw new CommandFailure(e.getMessage());
     }

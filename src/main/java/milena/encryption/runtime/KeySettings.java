@@ -1,6 +1,5 @@
 package milena.encryption.runtime;
 
-import com.typesafe.config.Config;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +15,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import milena.common.StartFailure;
 import milena.common.config.ConfigProviders;
+import milena.common.config.LocalConfig;
 import milena.common.config.SettingsException;
 import milena.common.threads.GuardedCalls;
 import milena.common.threads.GuardedCalls.Option;
@@ -45,24 +45,25 @@ public final class KeySettings {
   private final GuardedCalls calls = guard(Kms.TIMEOUT_MS);
 
   /**
-   * @param own the settings under {@code milena}
    * @param kafkas Kafka's settings, with {@code config.providers}
    * @throws StartFailure when a setting is wrong. No file is read and no KMS is asked
    */
-  public KeySettings(Config own, Map<String, String> kafkas) {
-    this.file = path(own, KEY_FILE);
+  public KeySettings(LocalConfig local, Map<String, String> kafkas) {
+    this.file = path(local, KEY_FILE);
     this.providers = withEnv(kafkas);
-    String unwrap = own.getString(UNWRAP).strip();
+    String unwrap = local.text(UNWRAP).strip();
     try {
       this.kms =
-          unwrap.isEmpty() ? Optional.empty() : Optional.of(Kms.of(unwrap, path(own, TOKEN_FILE)));
+          unwrap.isEmpty()
+              ? Optional.empty()
+              : Optional.of(Kms.of(unwrap, path(local, TOKEN_FILE)));
     } catch (KeyFailure e) {
       throw new StartFailure(UNWRAP + ": " + e.getMessage() + ".");
     }
   }
 
-  private static Optional<Path> path(Config own, String setting) {
-    String text = own.getString(setting).strip();
+  private static Optional<Path> path(LocalConfig local, String setting) {
+    String text = local.text(setting).strip();
     try {
       return text.isEmpty() ? Optional.empty() : Optional.of(Path.of(text).toAbsolutePath());
     } catch (InvalidPathException e) {

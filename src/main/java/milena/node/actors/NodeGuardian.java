@@ -186,7 +186,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             : List.of();
     Behavior<Command> guardian = Behaviors.setup(context -> new NodeGuardian(context, setup));
     return NodeSystem.start(
-        guardian, node.own(), node.remoting(), roles, port, setup.peers().names());
+        guardian, node.actors(), node.remoting(), roles, port, setup.peers().names());
   }
 
   private NodeGuardian(ActorContext<Command> context, Setup setup) {

@@ -69,7 +69,7 @@ public final class Recovery {
     this.log = unfinished.resolveSibling(RaftSettings.DIRECTORY);
     this.output = output;
     this.mayProceed = mayProceed;
-    EncryptedDisks.check(node, config.own());
+    EncryptedDisks.check(node, config.local());
   }
 
   /** Fails the start of a controller on which a recovery was interrupted. */

@@ -1,7 +1,5 @@
 package milena.node.settings;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -10,8 +8,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import milena.common.StartFailure;
+import milena.common.config.LocalConfig;
 import milena.http.HostNames;
 import milena.http.HttpProfile;
 import milena.http.HttpServer;
@@ -30,20 +28,16 @@ public record HttpPort(
    *
    * @throws StartFailure when a setting is invalid
    */
-  public static Optional<HttpPort> of(Config own, String setting, String anyPortSetting) {
-    try {
-      String listener = own.getString(setting);
-      return listener.isEmpty()
-          ? Optional.empty()
-          : Optional.of(
-              new HttpPort(
-                  address(setting, listener),
-                  list(own, HostNames.SETTING),
-                  proxies(own),
-                  own.getBoolean(anyPortSetting)));
-    } catch (ConfigException e) {
-      throw new StartFailure(e.getMessage(), e);
-    }
+  public static Optional<HttpPort> of(LocalConfig local, String setting, String anyPortSetting) {
+    String listener = local.text(setting);
+    return listener.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new HttpPort(
+                address(setting, listener),
+                local.list(HostNames.SETTING),
+                proxies(local),
+                local.flag(anyPortSetting)));
   }
 
   public HttpServer bind(HttpProfile profile) throws IOException {
@@ -98,17 +92,11 @@ public record HttpPort(
     }
   }
 
-  private static Proxies proxies(Config own) {
+  private static Proxies proxies(LocalConfig local) {
     try {
-      return new Proxies(list(own, Proxies.SETTING));
+      return new Proxies(local.list(Proxies.SETTING));
     } catch (IllegalArgumentException e) {
       throw new StartFailure(Proxies.SETTING + ": " + e.getMessage() + ".", e);
     }
-  }
-
-  static List<String> list(Config own, String setting) {
-    return Stream.of(own.getString(setting).split("[,\\s]+"))
-        .filter(each -> !each.isEmpty())
-        .toList();
   }
 }

@@ -1,9 +1,8 @@
 package milena.node.settings;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
 import java.util.Optional;
 import milena.common.StartFailure;
+import milena.common.config.LocalConfig;
 
 /**
  * Holds the settings of a node's HTTP port.
@@ -19,12 +18,8 @@ public record HttpSettings(HttpPort port, boolean mayWrite) {
    *
    * @throws StartFailure when one of them is wrong
    */
-  public static Optional<HttpSettings> of(Config own) {
-    try {
-      return HttpPort.of(own, LISTENER, ANY_PORT_IF_TAKEN)
-          .map(port -> new HttpSettings(port, own.getBoolean("milena.http.write")));
-    } catch (ConfigException e) {
-      throw new StartFailure(e.getMessage(), e);
-    }
+  public static Optional<HttpSettings> of(LocalConfig local) {
+    return HttpPort.of(local, LISTENER, ANY_PORT_IF_TAKEN)
+        .map(port -> new HttpSettings(port, local.flag("milena.http.write")));
   }
 }

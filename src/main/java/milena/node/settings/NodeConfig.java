@@ -2,15 +2,19 @@ package milena.node.settings;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import milena.common.Problems;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
+import milena.common.config.LocalConfig;
 import milena.common.config.QuorumConfig.Voter;
 import milena.encryption.runtime.KeySettings;
 import milena.metadata.SecurityEvent.ScramKeysSet;
@@ -22,31 +26,36 @@ import org.slf4j.LoggerFactory;
  * Holds a node's parsed and validated settings.
  *
  * @param broker Kafka's settings
- * @param own the settings under {@code milena}, with defaults
+ * @param local the settings of this process
+ * @param actors the settings of its actor system, under {@code milena}
  * @param initialUsers the SCRAM users of a new cluster
  * @param voters see {@link InitialVoters#of}
  * @param remoting the addresses of Akka's remoting
  * @param keys where the keys of encrypted topics come from
  * @param rest empty unless the node serves the schema registry
  * @param stopTimeout the timeout of a clean stop
+ * @param schemaMaxBytes the limit of the schema registry's size
  * @param remarks logs warnings about the settings
  * @param problems the health report of the run with these settings
  */
 public record NodeConfig(
     BrokerConfig broker,
-    Config own,
+    LocalConfig local,
+    Config actors,
     List<ScramKeysSet> initialUsers,
     List<Voter> voters,
     Remoting remoting,
     KeySettings keys,
     Optional<RestSettings> rest,
     Duration stopTimeout,
+    long schemaMaxBytes,
     SettingsWarnings remarks,
     Problems problems) {
   public static final String REQUIRE_ENCRYPTED_DISKS = "milena.require-encrypted-disks";
   private static final String JMX = "milena.jmx";
   private static final String SCHEMA_MAX_BYTES = "milena.schema.max-bytes";
   private static final String REMOTE_PORT = "milena.remote.port";
+  private static final String STOP_TIMEOUT = "milena.stop-timeout";
   private static final Logger LOG = LoggerFactory.getLogger(NodeConfig.class);
 
   /**
@@ -55,7 +64,7 @@ public record NodeConfig(
   public static NodeConfig of(Settings settings) {
     BrokerConfig.Parsed parsed = settings.parse();
     try {
-      NodeConfig config = of(parsed.config(), settings.config());
+      NodeConfig config = of(parsed.config(), settings);
       config.remarks().tell(parsed);
       settings.warnings().forEach(LOG::warn);
       return config;
@@ -69,30 +78,33 @@ public record NodeConfig(
    *
    * @throws StartFailure when Milena's own settings are wrong, or nothing says who votes
    */
-  public static NodeConfig of(BrokerConfig broker, Config own) {
+  public static NodeConfig of(BrokerConfig broker, Settings settings) {
     List<Voter> voters = InitialVoters.of(broker);
-    HttpSettings.of(own);
+    LocalConfig local = settings.local();
+    HttpSettings.of(local);
+    boolean servesRest = broker.isBroker() && !local.text(RestSettings.LISTENER).isEmpty();
+    long schemaBytes = withUnit(local, SCHEMA_MAX_BYTES, Config::getBytes);
+    return new NodeConfig(
+        broker,
+        local,
+        settings.config(),
+        InitialUsers.parse(local.text(InitialUsers.SETTING)),
+        voters,
+        Remoting.of(broker, voters, local.integer(REMOTE_PORT)),
+        new KeySettings(local, broker.layers().given()),
+        servesRest ? Optional.of(RestSettings.of(broker, local)) : Optional.empty(),
+        withUnit(local, STOP_TIMEOUT, Config::getDuration),
+        schemaBytes == 0 ? Runtime.getRuntime().maxMemory() / 10 : schemaBytes,
+        new SettingsWarnings(),
+        new Problems(broker.nodeId()));
+  }
+
+  /** Parses a value that may have one of HOCON's units, such as {@code 30s} or {@code 64MiB}. */
+  private static <T> T withUnit(
+      LocalConfig local, String name, BiFunction<Config, String, T> read) {
     try {
-      own.getBoolean(JMX);
-      own.getMemorySize(SCHEMA_MAX_BYTES);
-      own.getString(MirrorSource.DIRECTORY_SETTING);
-      own.getBoolean(REQUIRE_ENCRYPTED_DISKS);
-      int remotePort = own.getInt(REMOTE_PORT);
-      if (remotePort < 0 || remotePort > 65535) {
-        throw new StartFailure(REMOTE_PORT + ": there is no port " + remotePort + ".");
-      }
-      boolean servesRest = broker.isBroker() && !own.getString(RestSettings.LISTENER).isEmpty();
-      return new NodeConfig(
-          broker,
-          own,
-          InitialUsers.parse(own.getString(InitialUsers.SETTING)),
-          voters,
-          Remoting.of(broker, voters, remotePort),
-          new KeySettings(own, broker.layers().given()),
-          servesRest ? Optional.of(RestSettings.of(broker, own)) : Optional.empty(),
-          own.getDuration("milena.stop-timeout"),
-          new SettingsWarnings(),
-          new Problems(broker.nodeId()));
+      return read.apply(
+          ConfigFactory.parseMap(Map.of(name, local.text(name)), "The settings"), name);
     } catch (ConfigException e) {
       throw new StartFailure(e.getMessage(), e);
     }
@@ -100,20 +112,14 @@ public record NodeConfig(
 
   /** The directory of the mirror sources' files; empty if mirroring is disabled. */
   public Optional<Path> mirrorSources() {
-    return Optional.of(own.getString(MirrorSource.DIRECTORY_SETTING))
+    return Optional.of(local.text(MirrorSource.DIRECTORY_SETTING))
         .filter(text -> !text.isBlank())
         .map(Path::of);
   }
 
   /** Whether JMX shows the node's metrics. */
   public boolean showsJmx() {
-    return own.getBoolean(JMX);
-  }
-
-  /** The limit of the schema registry's size. */
-  public long schemaMaxBytes() {
-    long bytes = own.getBytes(SCHEMA_MAX_BYTES);
-    return bytes == 0 ? Runtime.getRuntime().maxMemory() / 10 : bytes;
+    return local.flag(JMX);
   }
 
   /** This machine's host name. */

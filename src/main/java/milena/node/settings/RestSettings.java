@@ -1,11 +1,11 @@
 package milena.node.settings;
 
-import com.typesafe.config.Config;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
+import milena.common.config.LocalConfig;
 import milena.schemas.http.AllowedOrigins;
 
 /**
@@ -24,8 +24,8 @@ public record RestSettings(HttpPort port, Optional<String> securedAs, List<Strin
    *
    * @throws StartFailure when a setting is invalid
    */
-  static RestSettings of(BrokerConfig broker, Config own) {
-    String securedAs = own.getString(SECURED_AS).toUpperCase(Locale.ROOT);
+  static RestSettings of(BrokerConfig broker, LocalConfig local) {
+    String securedAs = local.text(SECURED_AS).toUpperCase(Locale.ROOT);
     List<String> listeners =
         broker.listeners().forClients().stream().map(each -> each.name()).toList();
     if (!securedAs.isEmpty() && !listeners.contains(securedAs)) {
@@ -34,8 +34,8 @@ public record RestSettings(HttpPort port, Optional<String> securedAs, List<Strin
               .formatted(SECURED_AS, securedAs, listeners));
     }
     return new RestSettings(
-        HttpPort.of(own, LISTENER, ANY_PORT_IF_TAKEN).orElseThrow(),
+        HttpPort.of(local, LISTENER, ANY_PORT_IF_TAKEN).orElseThrow(),
         Optional.of(securedAs).filter(name -> !name.isEmpty()),
-        HttpPort.list(own, AllowedOrigins.SETTING));
+        local.list(AllowedOrigins.SETTING));
   }
 }

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,16 +19,18 @@ import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.common.config.BrokerSettings;
 import milena.common.config.ConfigProviders;
+import milena.common.config.LocalConfig;
+import milena.common.config.LocalSettings;
 import milena.common.config.Setting;
 import milena.common.config.SettingsException;
 import milena.common.config.SimilarNames;
+import org.apache.kafka.common.config.ConfigDef;
 
 /**
- * Holds the raw settings: Kafka's as in a {@code server.properties}, and Milena's as HOCON.
+ * Holds the raw settings, from whichever files and formats they came.
  *
  * @param broker Kafka's settings by name, and {@code milena.*} settings among them
- * @param config the settings under {@code milena}, with the defaults of {@code
- *     milena-defaults.conf}
+ * @param config all settings under {@code milena}, with the actor system's defaults
  * @param references the values that were given as {@code ${file:...}} or the like, by name
  * @param warnings about mistyped settings of Milena's own, and those that a file overrides
  */
@@ -64,26 +67,48 @@ public record Settings(
   }
 
   /**
-   * Kafka's settings, and those of Milena's that work together with them: the default key, and
-   * tiered storage. These count as given only if they differ from their defaults.
+   * The values for the {@link BrokerSettings} and for plugins. Milena's own count as given only if
+   * they differ from their defaults.
    */
-  public Map<String, String> kafkas() {
+  public Map<String, String> brokerSettings() {
     Map<String, String> names = new TreeMap<>(broker);
     names.keySet().removeIf(name -> name.startsWith(OWN));
-    for (Setting setting : BrokerSettings.all()) {
-      if (setting.name().startsWith(OWN) && !text(setting).equals(setting.defaultText())) {
-        names.put(setting.name(), text(setting));
-      }
-    }
+    names.putAll(given(BrokerSettings.all()));
     return names;
   }
 
-  private String text(Setting setting) {
+  /**
+   * @throws StartFailure if one of the {@link LocalSettings} is invalid
+   */
+  public LocalConfig local() {
     try {
-      return config.getString(setting.name());
+      return new LocalConfig(given(LocalSettings.all()));
+    } catch (SettingsException e) {
+      throw failure(e);
+    }
+  }
+
+  private Map<String, String> given(Collection<Setting> table) {
+    Map<String, String> given = new TreeMap<>();
+    try {
+      for (Setting setting : table) {
+        if (setting.name().startsWith(OWN) && config.hasPath(setting.name())) {
+          given.put(setting.name(), text(setting));
+          given.remove(setting.name(), setting.defaultText());
+        }
+      }
     } catch (ConfigException e) {
       throw new StartFailure(e.getMessage(), e);
     }
+    return given;
+  }
+
+  /** HOCON has further words for booleans. */
+  private String text(Setting setting) {
+    String text = config.getString(setting.name());
+    return setting.type() == ConfigDef.Type.BOOLEAN && text.matches("on|off|yes|no")
+        ? Boolean.toString(config.getBoolean(setting.name()))
+        : text;
   }
 
   /**
@@ -93,28 +118,38 @@ public record Settings(
    */
   public BrokerConfig.Parsed parse() {
     try {
-      return BrokerConfig.parse(kafkas());
+      return BrokerConfig.parse(brokerSettings());
     } catch (SettingsException e) {
-      List<String> problems = e.problems().stream().map(this::withoutSecrets).toList();
-      throw new StartFailure(String.join("; ", problems), new SettingsException(problems));
+      throw failure(e);
     }
+  }
+
+  private StartFailure failure(SettingsException invalid) {
+    List<String> problems = invalid.problems().stream().map(this::withoutSecrets).toList();
+    return new StartFailure(String.join("; ", problems), new SettingsException(problems));
   }
 
   /** A warning for each of these names that is no setting of Milena's. Akka's aren't checked. */
   static List<String> unknown(Stream<String> names) {
-    List<String> own = names.filter(name -> !name.startsWith(AKKAS)).sorted().toList();
-    if (own.isEmpty()) {
+    List<String> known =
+        Stream.concat(BrokerSettings.all().stream(), LocalSettings.all().stream())
+            .map(Setting::name)
+            .filter(name -> name.startsWith(OWN))
+            .toList();
+    List<String> others =
+        names.filter(name -> !name.startsWith(AKKAS) && !known.contains(name)).sorted().toList();
+    if (others.isEmpty()) {
       return List.of(); // without reading the defaults again, which would slow down the start
     }
     Config defaults = defaults();
-    List<String> known =
-        defaults.entrySet().stream()
-            .map(Map.Entry::getKey)
-            .filter(name -> !name.startsWith(AKKAS))
-            .toList();
-    return own.stream()
+    List<String> all = new ArrayList<>(known);
+    defaults.entrySet().stream()
+        .map(Map.Entry::getKey)
+        .filter(name -> !name.startsWith(AKKAS))
+        .forEach(all::add);
+    return others.stream()
         .filter(name -> !defaults.hasPath(name))
-        .map(name -> SimilarNames.unknown(name, known))
+        .map(name -> SimilarNames.unknown(name, all))
         .toList();
   }
 

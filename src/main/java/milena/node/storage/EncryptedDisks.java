@@ -1,12 +1,12 @@
 package milena.node.storage;
 
-import com.typesafe.config.Config;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
+import milena.common.config.LocalConfig;
 import milena.log.disk.DiskEncryption;
 import milena.metrics.Family;
 import milena.metrics.Family.Kind;
@@ -31,10 +31,9 @@ public final class EncryptedDisks implements Metrics.Source {
    * Looks at the disks. Call it before anything is written there: the mount point of a volume that
    * wasn't opened looks like a new disk, and would get all replicas in plaintext.
    *
-   * @param own the settings under {@code milena}
    * @throws StartFailure when the settings require encrypted disks, and one isn't
    */
-  public static EncryptedDisks check(BrokerConfig config, Config own) {
+  public static EncryptedDisks check(BrokerConfig config, LocalConfig local) {
     EncryptedDisks disks = new EncryptedDisks();
     if (config.isBroker()) {
       config.directories().logs().forEach(disks::look);
@@ -42,7 +41,7 @@ public final class EncryptedDisks implements Metrics.Source {
     if (config.isController()) {
       disks.look(config.directories().metadata());
     }
-    if (own.getBoolean(NodeConfig.REQUIRE_ENCRYPTED_DISKS)) {
+    if (local.flag(NodeConfig.REQUIRE_ENCRYPTED_DISKS)) {
       disks.directories.forEach(EncryptedDisks::require);
     }
     return disks;

@@ -50,7 +50,7 @@ public class KeySettingsTest extends JUnitSuite {
 
   private static KeySettings settings(Map<String, String> given) {
     Settings settings = Settings.of(given);
-    return new KeySettings(settings.config(), settings.kafkas());
+    return new KeySettings(settings.local(), settings.brokerSettings());
   }
 
   private static CompletableFuture<EncryptionKey> open(Map<String, String> given, String line) {
@@ -76,7 +76,7 @@ public class KeySettingsTest extends JUnitSuite {
             file("b.conf", "milena.encryption { key = shop }"),
             file("c.conf", "milena.broker { \"milena.encryption.key\" = shop }"))) {
       Settings settings = Settings.read(file, Map.of());
-      assertEquals(Map.of(ENCRYPTION_KEY, "shop"), settings.kafkas());
+      assertEquals(Map.of(ENCRYPTION_KEY, "shop"), settings.brokerSettings());
       assertEquals(List.of(), settings.warnings());
     }
   }

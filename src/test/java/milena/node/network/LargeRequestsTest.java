@@ -116,7 +116,7 @@ public class LargeRequestsTest extends JUnitSuite {
     NodeConfig config = config(id, voters);
     return NodeSystem.start(
         SpawnProtocol.create(),
-        config.own(),
+        config.actors(),
         config.remoting(),
         List.of(),
         Optional.empty(),

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import milena.common.StartFailure;
+import milena.common.config.LocalConfig;
 import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;
@@ -60,7 +61,7 @@ public class SettingsTest extends JUnitSuite {
                 + "broker.rack=${files:"
                 + secrets
                 + ":rack}");
-    assertEquals("r7", Settings.read(file, Map.of()).kafkas().get("broker.rack"));
+    assertEquals("r7", Settings.read(file, Map.of()).brokerSettings().get("broker.rack"));
     assertEquals(
         "r7",
         Settings.read(file, Map.of("milena.some", "${files:" + secrets + ":rack}"))
@@ -102,18 +103,30 @@ public class SettingsTest extends JUnitSuite {
     assertEquals(5, settings.config().getInt("milena.remote.port"));
   }
 
-  /** A default of milena-defaults.conf that differs from the table's would show here, too. */
+  @Test
+  public void localSettingsTakeHoconsWordsAndAreChecked() {
+    LocalConfig local =
+        Settings.of(Map.of("milena.jmx", "on", "milena.http.names", "a, b")).local();
+    assertTrue(local.flag("milena.jmx"));
+    assertEquals(List.of("a", "b"), local.list("milena.http.names"));
+    assertEquals("30s", local.text("milena.stop-timeout"));
+    StartFailure invalid =
+        Assert.assertThrows(
+            StartFailure.class, () -> Settings.of(Map.of("milena.remote.port", "70000")).local());
+    assertTrue(invalid.getMessage(), invalid.getMessage().contains("milena.remote.port"));
+  }
+
   @Test
   public void theTiersSettingsJoinKafkasWhereverTheyAreGiven() throws Exception {
     Map<String, String> expected =
         Map.of("milena.tier.store", "s3://logs", "milena.tier.s3.path.style", "true");
-    assertEquals(expected, Settings.of(expected).kafkas());
+    assertEquals(expected, Settings.of(expected).brokerSettings());
     for (Path file :
         List.of(
             write("a.conf", "milena.tier { store = \"s3://logs\", s3.path.style = true }"),
             write("a.properties", "milena.tier.store=s3://logs\nmilena.tier.s3.path.style=true"))) {
       Settings settings = Settings.read(file, Map.of());
-      assertEquals(expected, settings.kafkas());
+      assertEquals(expected, settings.brokerSettings());
       assertEquals(List.of(), settings.warnings());
     }
   }
