@@ -408,6 +408,43 @@ public class UnfinishedRecordsIT extends JUnitSuite {
   }
 
   @Test
+  public void aFailureInTheActorOfAnotherPartitionsSubstreamSkipsNothing() throws Exception {
+    String other = STREAMS.topic(1);
+    AtomicInteger failures = new AtomicInteger();
+    var committer = Committer.<ConsumerMessage.CommittableOffset>flow(AT_THE_END.withMaxBatch(1));
+    Control control =
+        Consumer.committablePartitionedSource(
+                member.withStopTimeout(Duration.ofSeconds(1)), Subscriptions.topics(topic, other))
+            .async()
+            .flatMapMerge(
+                4,
+                pair ->
+                    (pair.first().equals(partition)
+                            ? pair.second().take(10).async()
+                            : pair.second())
+                        .mapAsync(
+                            1,
+                            message ->
+                                new CompletableFuture<CommittableMessage<String, String>>()
+                                    .completeOnTimeout(message, 100, TimeUnit.MILLISECONDS))
+                        .map(
+                            message -> {
+                              if (message.record().offset() == 0
+                                  && failures.incrementAndGet() < 3) {
+                                throw new IllegalStateException("out of stock");
+                              }
+                              return process(message);
+                            })
+                        .via(committer)
+                        .recoverWithRetries(1, Throwable.class, Source::empty))
+            .to(Sink.ignore())
+            .run(STREAMS.system());
+    until("a record is processed", () -> !seen.isEmpty());
+    await(control.shutdown());
+    assertEquals("old0", seen.get(0));
+  }
+
+  @Test
   public void recordsThatAMergedWindowDropsBeforeItsOwnCommitterAreRepeated() throws Exception {
     Control control =
         Consumer.committablePartitionedSource(member, Subscriptions.topics(topic))
@@ -659,6 +696,53 @@ public class UnfinishedRecordsIT extends JUnitSuite {
       assertEquals(values("new", count), seen);
       assertEquals(Map.of(partition, (long) count), STREAMS.committed(topic));
       seen.clear();
+    }
+  }
+
+  @Test
+  public void offsetsStoredElsewhereDoNotApplyToARecreatedTopic() throws Exception {
+    Control control =
+        Consumer.plainPartitionedManualOffsetSource(
+                member.withProperty("group.protocol", "consumer"),
+                Subscriptions.topics(topic),
+                assigned ->
+                    CompletableFuture.completedFuture(Map.of(partition, seen.isEmpty() ? 90L : 1L)))
+            .flatMapMerge(4, pair -> pair.second())
+            .to(Sink.foreach(record -> seen.add(record.value())))
+            .run(STREAMS.system());
+    until("the old topic is read", () -> seen.contains("old99"));
+    recreate();
+    await(STREAMS.write(topic, values("new", 3)));
+    until("the new topic is read", () -> seen.contains("new2"));
+    await(control.shutdown());
+    assertEquals(values("new", 3), seen.subList(10, seen.size()));
+  }
+
+  @Test
+  public void aJobFailsIfItsTopicIsRecreatedBeforeTheEnd() throws Exception {
+    String padding = "x".repeat(1_000);
+    for (String protocol : List.of("classic", "consumer")) {
+      for (int i = 0; i < 20; i++) {
+        await(STREAMS.write(topic, List.of(padding)));
+      }
+      CompletableFuture<Done> recreated = new CompletableFuture<>();
+      seen.clear();
+      CompletionStage<Done> job =
+          Consumer.plainSource(
+                  member
+                      .withGroupId(topic + protocol)
+                      .withProperty("group.protocol", protocol)
+                      .withProperty("max.partition.fetch.bytes", "1")
+                      .withCompleteAtEndOffsets(true),
+                  Subscriptions.topics(topic))
+              .map(record -> seen.add(record.value()))
+              .mapAsync(1, added -> recreated)
+              .runWith(Sink.ignore(), STREAMS.system());
+      until("the job has started", () -> !seen.isEmpty());
+      recreate();
+      recreated.complete(Done.done());
+      String failure = Assert.assertThrows(ExecutionException.class, () -> await(job)).toString();
+      assertTrue(failure, failure.contains("was deleted before"));
     }
   }
 

@@ -65,9 +65,16 @@ public final class FeedState {
     rule = rule.isReplacedBy(topicId) ? rule : rule.inTopic(topicId);
   }
 
-  /** Continues with the topic that has replaced this one. */
+  /**
+   * Continues with the topic that has replaced this one.
+   *
+   * @throws org.apache.kafka.common.KafkaException if the source can't reach its end offset any
+   *     more
+   */
   public void onRecreated(Uuid topicId) {
-    excludeFromJob();
+    if (endOffset != NO_END && endOffset > 0) {
+      throw ReadTopics.deletedBeforeEnd(partition.topic());
+    }
     lowestOffset = Long.MAX_VALUE;
     start(rule.inTopic(topicId), cursor.fetching().inRecreatedTopic());
   }

@@ -87,7 +87,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
 
   record SinkFailed(StreamIdentity sink) implements StreamEvent {}
 
-  /** A partition's source has started outside the actor of its outer source. */
+  /** A partition's source has started in a run of its own, not as a substream of another. */
   record SourceStarted(String run) implements StreamEvent {}
 
   /** The stage has ended. */
@@ -235,13 +235,17 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
     if (membership == null) {
       complete();
     } else {
-      membership.whenStable(
-          () -> {
-            if (feeds.areAtEnd()) {
-              complete();
-            }
-          });
+      feeds.unlessTopicsAreDeleted(this::completeIfStable);
     }
+  }
+
+  private void completeIfStable() {
+    membership.whenStable(
+        () -> {
+          if (feeds.areAtEnd()) {
+            complete();
+          }
+        });
   }
 
   private void complete() {

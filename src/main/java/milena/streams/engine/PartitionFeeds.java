@@ -30,6 +30,7 @@ import milena.streams.core.FeedState;
 import milena.streams.core.OffsetReset;
 import milena.streams.core.Position;
 import milena.streams.core.ReadPosition;
+import milena.streams.core.ReadTopics;
 import milena.streams.link.BrokerLink;
 import milena.streams.source.ExternalOffsets;
 import milena.streams.source.SourceMetrics;
@@ -87,6 +88,7 @@ final class PartitionFeeds {
   /** The topics that the end offsets belong to. */
   private final Map<String, Uuid> jobTopics = new HashMap<>();
 
+  private final ReadTopics readTopics = new ReadTopics();
   private long readings;
   private boolean isPaused;
   private boolean isOver;
@@ -239,10 +241,33 @@ final class PartitionFeeds {
                 .thenCompose(leaders -> queries.topicIds(names, BrokerLink.ANY, limit)),
         ids -> {
           opened.forEach(feed -> identify(feed, ids));
+          dropOffsetsOfDeletedTopics(opened, given.keySet());
           lookUp(
               limit -> queries.committed(unknown, limit),
               committed -> startAt(opened, committed, lowest));
         });
+  }
+
+  /** Stored offsets have no topic id, and are the deleted topic's until they are stored again. */
+  private void dropOffsetsOfDeletedTopics(List<PartitionFeed> opened, Set<TopicPartition> stored) {
+    Set<PartitionFeed> fresh = Set.copyOf(opened);
+    assigned.all().stream().filter(feed -> !fresh.contains(feed)).forEach(this::remember);
+    for (PartitionFeed feed : opened) {
+      TopicPartition partition = feed.partition();
+      if (stored.contains(partition) && readTopics.isSuccessor(partition.topic(), topicId(feed))) {
+        LOG.warn("Resetting {} to its start: the topic was deleted and recreated", partition);
+        feed.seek(ReadPosition.at(partition, reset, feed.position()).inRecreatedTopic());
+      }
+    }
+    opened.forEach(this::remember);
+  }
+
+  private void remember(PartitionFeed feed) {
+    readTopics.add(feed.partition().topic(), topicId(feed));
+  }
+
+  private static Uuid topicId(PartitionFeed feed) {
+    return feed.query(FeedState::rule).topicId();
   }
 
   private void identify(PartitionFeed feed, Map<String, Uuid> ids) {
@@ -263,7 +288,8 @@ final class PartitionFeeds {
       return List.of();
     }
     metrics.revoked(feed.partition());
-    return List.of(open(feed.partition(), feed.query(FeedState::rule).topicId()));
+    remember(feed);
+    return List.of(open(feed.partition(), topicId(feed)));
   }
 
   private void startAt(
@@ -331,6 +357,21 @@ final class PartitionFeeds {
     return assigned.all().stream().allMatch(PartitionFeed::isAtEnd);
   }
 
+  /** Fails the source instead if it has lost partitions because their topic was deleted. */
+  void unlessTopicsAreDeleted(Runnable next) {
+    Set<String> names = readTopics.unfinished();
+    if (names.isEmpty()) {
+      next.run();
+      return;
+    }
+    lookUp(
+        limit -> queries.topicIds(names, BrokerLink.ANY, limit),
+        ids -> {
+          readTopics.requireUnfinishedIn(names, ids);
+          next.run();
+        });
+  }
+
   /** Whether all emitted records are committed. */
   boolean areCommitted() {
     return assigned.all().stream().allMatch(feed -> feed.query(FeedState::isAllCommitted));
@@ -350,7 +391,12 @@ final class PartitionFeeds {
   /** Closes the feeds of revoked partitions, whose records can't be committed any more. */
   void remove(Set<TopicPartition> partitions) {
     for (TopicPartition each : partitions) {
-      assigned.feeds.remove(each).close();
+      PartitionFeed feed = assigned.feeds.remove(each);
+      remember(feed);
+      if (settings.completesAtEndOffsets() && !feed.isAtEnd()) {
+        readTopics.onUnfinished(each.topic(), topicId(feed));
+      }
+      feed.close();
       metrics.revoked(each);
     }
     listener.gone(partitions);

@@ -72,6 +72,9 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
     private final Predicate<Throwable> resumes;
     private final CompletableFuture<StreamOutcome> outcome = new CompletableFuture<>();
 
+    /** The actor of the stream that has materialized this one; null if there is none. */
+    private final ActorRef parent = StreamOutcome.materializingActor();
+
     private final boolean isChildOfOuter = StreamOutcome.isMaterializing(outer.stream());
 
     /** Null before the start, and after the feed was returned. */
@@ -92,7 +95,7 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
         return;
       }
       identity = StreamIdentity.of(this);
-      if (!identity.actor().equals(outer.actor())) {
+      if (!identity.actor().equals(parent) && !identity.actor().equals(outer.actor())) {
         materializer()
             .system()
             .getEventStream()

@@ -46,6 +46,12 @@ enum StreamOutcome {
     return GraphInterpreter$.MODULE$.currentInterpreterOrNull() == stream;
   }
 
+  /** The actor of the stream that runs on the present thread; null if there is none. */
+  static ActorRef materializingActor() {
+    GraphInterpreter current = GraphInterpreter$.MODULE$.currentInterpreterOrNull();
+    return current == null ? null : current.context();
+  }
+
   /** Identifies the stages that were materialized with this one. Call it from the stage. */
   static Object streamOf(GraphStageLogic stage) {
     return stage.interpreter();
