@@ -70,8 +70,6 @@ public final class TransactionDecisions {
   /**
    * Decides on a state whose successors the log may have lost. Partitions may know their epochs,
    * and would fence a new producer or drop its records as duplicates, so the next epoch skips them.
-   * Partitions may also have records of a transaction that the state doesn't name, so the present
-   * epoch can only abort.
    *
    * @param losses how often the log may have lost records since it stored the state
    */
@@ -181,13 +179,6 @@ public final class TransactionDecisions {
     if (fenced != Errors.NONE) {
       return reject(fenced);
     }
-    if (losses > 0) {
-      // Either error makes the client abort, and continue with a new epoch.
-      return reject(
-          request.transactionVersion() >= EPOCH_PER_TRANSACTION
-              ? Errors.TRANSACTION_ABORTABLE
-              : Errors.UNKNOWN_PRODUCER_ID);
-    }
     boolean open = state.state() == TransactionState.ONGOING;
     if (open && state.partitions().containsAll(request.partitions())) {
       return respond(new Done());
@@ -230,13 +221,13 @@ public final class TransactionDecisions {
     if (state.state().isPrepared()) {
       return reject(Errors.CONCURRENT_TRANSACTIONS);
     }
-    if (losses > 0 && request.commit()) {
-      return reject(Errors.INVALID_TXN_STATE); // not abortable: it may have been committed
-    }
     if (state.state() == TransactionState.ONGOING) {
       return close(request);
     }
-    return losses > 0 ? respond(new Identity(state.producer())) : respondToRepeated(request);
+    // After a loss, this may be the commit of a later transaction whose start was lost.
+    return losses > 0 && request.commit()
+        ? reject(Errors.INVALID_TXN_STATE)
+        : respondToRepeated(request);
   }
 
   /** EndTxn from v5 on: a repeated request has the epoch before. */
@@ -254,7 +245,7 @@ public final class TransactionDecisions {
       return reject(fenced);
     }
     // The client may not know whether its records opened a transaction: then it aborts.
-    return state.state() == TransactionState.ONGOING && losses == 0 || !request.commit()
+    return state.state() == TransactionState.ONGOING || !request.commit()
         ? close(request)
         : reject(Errors.INVALID_TXN_STATE);
   }

@@ -25,12 +25,10 @@ import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.After;
-import org.junit.Assert;
 import org.junit.Before;
 import org.junit.Rule;
 import org.junit.Test;
@@ -99,28 +97,25 @@ public class LostTransactionStatesIT extends JUnitSuite {
   }
 
   @Test
-  public void anIdleProducerAbortsOnceAndContinues() throws Exception {
+  public void aRunningProducerContinuesItsTransaction() throws Exception {
     try (KafkaProducer<String, String> producer = producer()) {
-      commit(producer);
-      losePower(0);
       producer.beginTransaction();
-      producer.send(record(FIRST, "aborted"));
-      Assert.assertThrows(KafkaException.class, producer::commitTransaction);
-      producer.abortTransaction();
+      producer.send(record(FIRST, "" + ++committed)).get();
+      losePower(0);
+      producer.commitTransaction();
       commit(producer);
     }
     assertAllCommittedAreRead();
   }
 
   @Test
-  public void aTransactionWithAForgottenPartitionFailsAndIsReported() throws Exception {
-    try (KafkaProducer<String, String> producer = producer()) {
-      producer.beginTransaction();
-      producer.send(record(FIRST, "known")).get();
-      producer.send(record(SECOND, "forgotten")).get();
-      losePower(1);
-      Assert.assertThrows(KafkaException.class, producer::commitTransaction);
-    }
+  public void aTransactionOfAForgottenIdIsReported() throws Exception {
+    producer("other").close();
+    KafkaProducer<String, String> producer = producer();
+    producer.beginTransaction();
+    producer.send(record(SECOND, "forgotten")).get();
+    losePower(2);
+    producer.close(Duration.ZERO);
     StockTool health = milena("cluster", "health");
     assertEquals(health.output(), 1, health.exitCode());
     assertTrue(health.output(), health.output().matches("(?s).*hanging transaction +t-1: .*"));
@@ -136,9 +131,13 @@ public class LostTransactionStatesIT extends JUnitSuite {
   }
 
   private KafkaProducer<String, String> producer() {
+    return producer("id");
+  }
+
+  private KafkaProducer<String, String> producer(String id) {
     KafkaProducer<String, String> producer =
         new KafkaProducer<>(
-            Map.of("bootstrap.servers", cluster.bootstrapServers(), "transactional.id", "id"),
+            Map.of("bootstrap.servers", cluster.bootstrapServers(), "transactional.id", id),
             new StringSerializer(),
             new StringSerializer());
     producer.initTransactions();

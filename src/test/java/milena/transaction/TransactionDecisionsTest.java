@@ -76,14 +76,11 @@ public class TransactionDecisionsTest extends JUnitSuite {
   }
 
   @Test
-  public void afterALossAnOpenTransactionCanOnlyAbort() {
+  public void afterALossARunningProducerContinues() {
     ongoing(5, NEW, A);
     losses = 1;
-    assertEquals("TRANSACTION_ABORTABLE", add(100, 5, NEW, B));
-    assertEquals("UNKNOWN_PRODUCER_ID", add(100, 5, OLD, B));
-    assertEquals("INVALID_TXN_STATE", end(100, 5, NEW, true));
-    assertEquals("INVALID_TXN_STATE", end(100, 5, OLD, true));
-    assertEquals("100:10005", end(100, 5, NEW, false));
+    assertEquals("NONE", add(100, 5, NEW, B));
+    assertEquals("100:10005", end(100, 5, NEW, true));
   }
 
   @Test
@@ -93,7 +90,6 @@ public class TransactionDecisionsTest extends JUnitSuite {
     markersWritten(A);
     losses = 1;
     assertEquals("INVALID_TXN_STATE", end(100, 5, OLD, true));
-    assertEquals("100:5", end(100, 5, OLD, false));
     assertEquals("100:10005", init(100, 5));
   }
 

@@ -9,8 +9,8 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 
 /**
- * A stored producer whose later states {@code __transaction_state} may have lost. It stays doubtful
- * until it gets a new epoch, so a record that keeps it carries a {@link #header}.
+ * A stored producer whose later states {@code __transaction_state} may have lost. Completing its
+ * last transaction doesn't end the doubt, so that record carries a {@link #header}.
  *
  * @param leaderEpoch the last epoch of that topic's partition in which it was not in doubt
  * @param losses how often the partition may have lost records since

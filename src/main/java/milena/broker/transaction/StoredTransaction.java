@@ -1,5 +1,7 @@
 package milena.broker.transaction;
 
+import static milena.transaction.message.TransactionState.ONGOING;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +44,7 @@ final class StoredTransaction
   private TransactionView view;
 
   /** Null unless states after the loaded one may have been lost. */
-  private final DoubtfulProducer doubtful;
+  private DoubtfulProducer doubtful;
 
   /** The identity whose commit was put off, since its records may come after it. */
   private ProducerIdAndEpoch earlyCommit = ProducerIdAndEpoch.NONE;
@@ -100,6 +102,9 @@ final class StoredTransaction
     TransactionMetadata before = metadata;
     if (!isStored && state == before) {
       return Decision.respond(replies);
+    }
+    if (isStored && state != null && (state.state() == ONGOING || awaitsMarkers(state))) {
+      doubtful = null; // the producer is still running, or was fenced
     }
     List<StoredRecord> records = isStored ? List.of(recordOf(state)) : List.of();
     metadata = state;

@@ -248,7 +248,11 @@ public record RecoveryDecisions(ElectionRules rules) {
       elect(delta, id, witnesses, note.plus(Brokers.OVERRULED, List.of(claimant)));
     } else if (diverges && terms.unclean()) {
       int next = delta.image().partition(id).leaderEpoch() + 1;
-      elect(delta, id, witnesses, note.with(Epoch.UNCLEAN, next));
+      elect(
+          delta,
+          id,
+          witnesses,
+          RecoveryNotes.withLoss(delta, id, note.with(Epoch.UNCLEAN, next), next));
     } else if (!diverges && own != null && terms.canLead().test(claimant)) {
       elect(delta, id, List.of(claimant), note.plus(Brokers.OVERRULED, witnesses));
     } else if (!dispute.isCertain() && !terms.canLead().test(claimant)) {
@@ -313,6 +317,7 @@ public record RecoveryDecisions(ElectionRules rules) {
       compared = compared.with(Epoch.UNVERIFIED, epoch);
     }
     if (mayHaveLost || baseline != NO_LEADER) {
+      compared = RecoveryNotes.withLoss(delta, id, compared, epoch);
       resume(
           delta,
           id,
@@ -409,11 +414,7 @@ public record RecoveryDecisions(ElectionRules rules) {
 
   private void resume(
       MetadataDelta delta, TopicIdPartition id, PartitionImage stopped, RecoveryNote note) {
-    String topic = delta.image().topic(id.topicId()).name();
-    RecoveryNotes.put(
-        delta,
-        id,
-        note.afterElection().with(Epoch.AUTHORED, -1).withLoss(topic, stopped.leaderEpoch() + 1));
+    RecoveryNotes.put(delta, id, note.afterElection().with(Epoch.AUTHORED, -1));
     delta.add(new PartitionChanged(id, stopped));
     Election.elect(stopped, terms(delta, id).withUnclean(false))
         .ifPresent(elected -> delta.add(new PartitionChanged(id, elected)));

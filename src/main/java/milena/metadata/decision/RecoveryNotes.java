@@ -24,9 +24,8 @@ final class RecoveryNotes {
     PartitionImage before = delta.image().partition(id);
     if (RiskyElection.isFromOutsideIsr(before, now)) {
       RecoveryNote note = elected(RecoveryNote.of(delta.image(), id), before, now, mayBeUnclean);
-      String topic = delta.image().topic(id.topicId()).name();
       boolean isComplete = before.elr().contains(now.leader());
-      put(delta, id, isComplete ? note : note.withLoss(topic, now.leaderEpoch()));
+      put(delta, id, isComplete ? note : withLoss(delta, id, note, now.leaderEpoch()));
     } else if (now.isr().size() > before.isr().size() && now.isr().containsAll(now.replicas())) {
       put(delta, id, RecoveryNote.of(delta.image(), id).afterAllAgree());
     }
@@ -55,6 +54,11 @@ final class RecoveryNotes {
     }
     // This leader may lack other records.
     return next.without(Brokers.OVERRULED).with(Epoch.UNVERIFIED, epoch);
+  }
+
+  static RecoveryNote withLoss(
+      MetadataDelta delta, TopicIdPartition id, RecoveryNote note, int leaderEpoch) {
+    return note.withLoss(delta.image().topic(id.topicId()).name(), leaderEpoch);
   }
 
   static void add(MetadataDelta delta, TopicIdPartition id, Brokers which, int broker) {

@@ -12,9 +12,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterCommandGroup;
 import milena.cli.client.CommandFailure;
+import milena.cli.client.Configs;
 import milena.cli.client.Confirmation;
 import milena.cli.client.Json;
 import milena.cli.client.ResultTable;
@@ -27,6 +29,7 @@ import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -133,8 +136,7 @@ public final class TransactionsCommand extends ClusterCommandGroup {
       description = {
         "Finds transactions that block read_committed consumers and that no coordinator"
             + " will complete. Exit code 1 if there are any.",
-        "Searches all partitions that have a leader. A transaction whose producer no coordinator"
-            + " lists is shown once it is older than the brokers' transaction.max.timeout.ms."
+        "Searches all partitions that have a leader."
       })
   static final class FindHanging extends ClientCommand {
     @Parameters(
@@ -150,7 +152,8 @@ public final class TransactionsCommand extends ClusterCommandGroup {
       ResultTable rows =
           new ResultTable("topic", "partition", "start_offset", "last_written", "producer_id");
       Set<TopicPartition> led = Topics.leaders(admin, names).keySet();
-      HangingTransactions.find(admin, led).stream()
+      hanging(admin, HangingTransactions.find(admin, HangingTransactions.blocked(admin, led)))
+          .stream()
           .sorted(Comparator.comparing(HangingTransactions.Open::partition, PartitionOrder.BY_NAME))
           .forEach(
               open ->
@@ -164,6 +167,31 @@ public final class TransactionsCommand extends ClusterCommandGroup {
                       open.producer().producerId()));
       show(rows, "No hanging transactions.");
       exitWithProblemIf(!rows.isEmpty());
+    }
+
+    private List<HangingTransactions.Open> hanging(Admin admin, HangingTransactions.Found found) {
+      if (found.unverified().isEmpty()) {
+        return found.hanging();
+      }
+      printError(
+          "A coordinator is offline, or you may not describe all transactional ids. So a transaction"
+              + " without a known id is listed only if it is older than transaction.max.timeout.ms.");
+      long oldMs = System.currentTimeMillis() - largestTimeoutMs(admin);
+      return Stream.concat(
+              found.hanging().stream(),
+              found.unverified().stream().filter(open -> open.producer().lastTimestamp() < oldMs))
+          .toList();
+    }
+
+    private static long largestTimeoutMs(Admin admin) {
+      List<ConfigResource> brokers =
+          await(admin.describeCluster().nodes()).stream()
+              .map(node -> Configs.broker(node.id()))
+              .toList();
+      return await(admin.describeConfigs(brokers).all()).values().stream()
+          .mapToLong(config -> Long.parseLong(config.get("transaction.max.timeout.ms").value()))
+          .max()
+          .orElse(0);
     }
   }
 
@@ -199,7 +227,7 @@ public final class TransactionsCommand extends ClusterCommandGroup {
       TopicPartition at =
           Topics.requirePartition(topic, partition, Topics.partitionCount(admin, topic));
       HangingTransactions.Open hanging =
-          HangingTransactions.find(admin, List.of(at), () -> Long.MAX_VALUE).stream()
+          HangingTransactions.find(admin, List.of(at)).all().stream()
               .filter(open -> open.startOffset() == startOffset)
               .findFirst()
               .orElseThrow(

@@ -123,8 +123,7 @@ final class UndeleteCommand extends ClientCommand {
 
   /** A transaction that ended while the topic was deleted has written no marker to it. */
   private void checkTransactions(Set<TopicPartition> partitions) {
-    List<HangingTransactions.Open> hanging =
-        HangingTransactions.find(admin(), partitions, () -> Long.MAX_VALUE);
+    List<HangingTransactions.Open> hanging = HangingTransactions.find(admin(), partitions).all();
     for (HangingTransactions.Open each : hanging) {
       printError(
           ("A transaction ended while the topic was deleted, so it blocks read_committed consumers, and would share"

@@ -50,12 +50,20 @@ final class HealthCommand extends ClientCommand {
 
   private void findHangingTransactions(List<TopicPartition> partitions, Findings findings) {
     try {
-      for (HangingTransactions.Open open : HangingTransactions.find(admin(), partitions)) {
+      HangingTransactions.Found found =
+          HangingTransactions.find(admin(), HangingTransactions.blocked(admin(), partitions));
+      String advice =
+          ": read_committed consumers are blocked. See `milena transactions find-hanging`.";
+      found.hanging().stream()
+          .map(HangingTransactions.Open::partition)
+          .distinct()
+          .forEach(each -> findings.add(Findings.ERROR, "hanging transaction", each, advice));
+      if (!found.unverified().isEmpty()) {
         findings.add(
-            Findings.ERROR,
-            "hanging transaction",
-            open.partition(),
-            ": read_committed consumers are blocked. See `milena transactions find-hanging`.");
+            Findings.NOTICE,
+            "not seen",
+            "This check can't tell whether some open transactions hang: a coordinator is offline,"
+                + " or you may not describe all transactional ids.");
       }
     } catch (KafkaException e) {
       boolean isExcused =
