@@ -183,6 +183,7 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
         host(new TopicIdPartition(topic.id(), k), partition.leaderEpoch());
       }
     }
+    setup.coordinators().startingPartitions(!starting.isEmpty());
   }
 
   private boolean isStillLed(Hosted each, TopicImage topic) {

@@ -31,6 +31,7 @@ public abstract class Coordinators<Q, R, V> {
   private final Map<Integer, PartitionEndpoint<Q, R, V>> partitions = new ConcurrentHashMap<>();
   private final List<Consumer<V>> listeners = new CopyOnWriteArrayList<>();
   private volatile int partitionCount;
+  private volatile boolean isStartingPartitions;
 
   /** The partition of the internal topic that an id belongs to, by Kafka's rule. */
   public static int partitionFor(String id, int count) {
@@ -76,7 +77,8 @@ public abstract class Coordinators<Q, R, V> {
 
   /** Whether this node is still loading a partition. */
   public boolean isLoading() {
-    return partitions.values().stream().anyMatch(endpoint -> !endpoint.isServing());
+    return isStartingPartitions
+        || partitions.values().stream().anyMatch(endpoint -> !endpoint.isServing());
   }
 
   /**
@@ -152,6 +154,11 @@ public abstract class Coordinators<Q, R, V> {
 
   void partitionCount(int count) {
     partitionCount = count;
+  }
+
+  /** Whether this node leads a partition that has no endpoint yet. */
+  void startingPartitions(boolean isStarting) {
+    isStartingPartitions = isStarting;
   }
 
   void serve(int partition, PartitionEndpoint<Q, R, V> endpoint) {

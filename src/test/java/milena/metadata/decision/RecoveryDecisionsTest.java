@@ -31,19 +31,22 @@ import milena.metadata.decision.ReplicaEvidence.Cut;
 import milena.metadata.decision.ReplicaEvidence.Verdict;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Who leads, and what followers keep, after replicas have lost records. */
 public class RecoveryDecisionsTest extends JUnitSuite {
-  private static final TopicIdPartition ID = new TopicIdPartition(Images.topicId("t"), 0);
+  private static final String TOPIC = Topic.TRANSACTION_STATE_TOPIC_NAME;
+  private static final TopicIdPartition ID = new TopicIdPartition(Images.topicId(TOPIC), 0);
 
   private static final long SESSION_MS = 3_000;
 
   private long nowMs;
   private LogEndWaits waits = new LogEndWaits(SESSION_MS, () -> nowMs);
   private ElectionRules rules = new ElectionRules(1, false);
-  private ClusterImage image = Images.withTopic(Images.brokers(3), "t", Images.partition(1, 2, 3));
+  private ClusterImage image =
+      Images.withTopic(Images.brokers(3), TOPIC, Images.partition(1, 2, 3));
 
   @Test
   public void aRestoredLastLeaderWaitsForAllLogEndsAndTheLongestLeads() {
@@ -109,7 +112,7 @@ public class RecoveryDecisionsTest extends JUnitSuite {
 
   @Test
   public void aDiskThatReturnsInPlaceOfItsSubstituteReportsTheLoss() {
-    image = Images.withTopic(Images.brokers(3), "t", Images.partition(1));
+    image = Images.withTopic(Images.brokers(3), TOPIC, Images.partition(1));
     stop(1);
     Uuid returned = new Uuid(8, 8);
     restart(1, returned, 50);
@@ -166,12 +169,14 @@ public class RecoveryDecisionsTest extends JUnitSuite {
 
     report(1, Kind.END, 0, 5, 5);
     assertEquals(2, partition().leader());
+    assertEquals(List.of(), RecoveryNote.of(image, ID).losses());
 
     image = disputed;
     report(1, Kind.END, 2, 6, 6);
     assertFalse(partition().hasLeader());
     electUncleanly();
     assertEquals(1, partition().leader());
+    assertEquals(List.of(partition().leaderEpoch()), RecoveryNote.of(image, ID).losses());
   }
 
   @Test
@@ -322,7 +327,7 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   @Test
   public void aControllerThatSurvivesALongPowerLossAwaitsOnlyBrokersThatFailedWithTheLeader() {
     for (long failedEarlierMs : List.of(SESSION_MS, 2 * SESSION_MS)) {
-      image = Images.withTopic(Images.brokers(3), "t", Images.partition(1, 2, 3));
+      image = Images.withTopic(Images.brokers(3), TOPIC, Images.partition(1, 2, 3));
       waits = new LogEndWaits(SESSION_MS, () -> nowMs);
       stopBesideController(3);
       nowMs += failedEarlierMs;
@@ -369,6 +374,8 @@ public class RecoveryDecisionsTest extends JUnitSuite {
     nowMs += LogEndWaits.SESSIONS_FOR_STOPPED_BROKER * SESSION_MS;
     report(2, Kind.END, 0, 5, 9);
     assertEquals(1, partition().leader());
+    assertEquals(
+        List.of(partition().leaderEpoch()), RecoveryNote.of(image, ID).afterAllAgree().losses());
   }
 
   @Test
