@@ -700,22 +700,25 @@ public class UnfinishedRecordsIT extends JUnitSuite {
   }
 
   @Test
-  public void offsetsStoredElsewhereDoNotApplyToARecreatedTopic() throws Exception {
-    Control control =
+  public void aJobFailsIfItsTopicIsRecreatedBeforeItsFirstRecord() throws Exception {
+    CompletableFuture<Done> isAssigned = new CompletableFuture<>();
+    CompletableFuture<Map<TopicPartition, Long>> stored = new CompletableFuture<>();
+    CompletionStage<Done> job =
         Consumer.plainPartitionedManualOffsetSource(
-                member.withProperty("group.protocol", "consumer"),
+                member.withCompleteAtEndOffsets(true),
                 Subscriptions.topics(topic),
-                assigned ->
-                    CompletableFuture.completedFuture(Map.of(partition, seen.isEmpty() ? 90L : 1L)))
+                assigned -> {
+                  isAssigned.complete(Done.done());
+                  return stored;
+                })
             .flatMapMerge(4, pair -> pair.second())
-            .to(Sink.foreach(record -> seen.add(record.value())))
-            .run(STREAMS.system());
-    until("the old topic is read", () -> seen.contains("old99"));
+            .runWith(Sink.ignore(), STREAMS.system());
+    await(isAssigned);
     recreate();
-    await(STREAMS.write(topic, values("new", 3)));
-    until("the new topic is read", () -> seen.contains("new2"));
-    await(control.shutdown());
-    assertEquals(values("new", 3), seen.subList(10, seen.size()));
+    await(STREAMS.write(topic, values("new", 100)));
+    stored.complete(Map.of());
+    String failure = Assert.assertThrows(ExecutionException.class, () -> await(job)).toString();
+    assertTrue(failure, failure.contains("was deleted before"));
   }
 
   @Test

@@ -73,7 +73,7 @@ public final class FeedState {
    */
   public void onRecreated(Uuid topicId) {
     if (endOffset != NO_END && endOffset > 0) {
-      throw ReadTopics.deletedBeforeEnd(partition.topic());
+      throw JobTopics.deletedBeforeEnd(partition.topic());
     }
     lowestOffset = Long.MAX_VALUE;
     start(rule.inTopic(topicId), cursor.fetching().inRecreatedTopic());
@@ -82,6 +82,10 @@ public final class FeedState {
   /** To a source with end offsets, a topic that was created after its start counts as empty. */
   public void excludeFromJob() {
     endOffset = endOffset == NO_END ? NO_END : 0;
+  }
+
+  public boolean isExcludedFromJob() {
+    return endOffset == 0;
   }
 
   public void onDeleted(Uuid topicId) {

@@ -232,11 +232,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
     if (end != null || !feeds.areAtEnd()) {
       return;
     }
-    if (membership == null) {
-      complete();
-    } else {
-      feeds.unlessTopicsAreDeleted(this::completeIfStable);
-    }
+    feeds.unlessTopicsAreDeleted(membership == null ? this::complete : this::completeIfStable);
   }
 
   private void completeIfStable() {

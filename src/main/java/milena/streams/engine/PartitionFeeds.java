@@ -2,7 +2,6 @@ package milena.streams.engine;
 
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,10 +26,10 @@ import milena.streams.Subscription.Topics;
 import milena.streams.core.CommittingMember;
 import milena.streams.core.ConsumerGroupMember;
 import milena.streams.core.FeedState;
+import milena.streams.core.JobTopics;
 import milena.streams.core.OffsetReset;
 import milena.streams.core.Position;
 import milena.streams.core.ReadPosition;
-import milena.streams.core.ReadTopics;
 import milena.streams.link.BrokerLink;
 import milena.streams.source.ExternalOffsets;
 import milena.streams.source.SourceMetrics;
@@ -85,10 +84,7 @@ final class PartitionFeeds {
   private final CommittingMember member;
   private final ExternalOffsets external;
 
-  /** The topics that the end offsets belong to. */
-  private final Map<String, Uuid> jobTopics = new HashMap<>();
-
-  private final ReadTopics readTopics = new ReadTopics();
+  private final JobTopics job = new JobTopics();
   private long readings;
   private boolean isPaused;
   private boolean isOver;
@@ -133,6 +129,13 @@ final class PartitionFeeds {
             partitionsOf(subscription, limit).thenCompose(all -> queries.endOffsets(all, limit)),
         ends -> {
           endOffsets = partition -> ends.getOrDefault(partition, 0L);
+          ends.forEach(
+              (partition, end) -> {
+                Topic topic = queries.topics().cached(partition.topic());
+                if (end > 0 && topic != null) {
+                  job.add(partition, topic.id());
+                }
+              });
           next.run();
         });
   }
@@ -185,7 +188,9 @@ final class PartitionFeeds {
   /** Creates feeds, which the stream gets with {@link #start}. */
   List<PartitionFeed> open(Set<TopicPartition> partitions) {
     List<PartitionFeed> opened =
-        partitions.stream().map(each -> open(each, Uuid.ZERO_UUID)).toList();
+        partitions.stream()
+            .map(each -> open(each, member == null ? job.idOf(each.topic()) : Uuid.ZERO_UUID))
+            .toList();
     if (member instanceof ConsumerGroupMember byId) {
       Map<String, Uuid> ids = byId.topicIds();
       opened.forEach(feed -> identify(feed, ids));
@@ -241,33 +246,10 @@ final class PartitionFeeds {
                 .thenCompose(leaders -> queries.topicIds(names, BrokerLink.ANY, limit)),
         ids -> {
           opened.forEach(feed -> identify(feed, ids));
-          dropOffsetsOfDeletedTopics(opened, given.keySet());
           lookUp(
               limit -> queries.committed(unknown, limit),
               committed -> startAt(opened, committed, lowest));
         });
-  }
-
-  /** Stored offsets have no topic id, and are the deleted topic's until they are stored again. */
-  private void dropOffsetsOfDeletedTopics(List<PartitionFeed> opened, Set<TopicPartition> stored) {
-    Set<PartitionFeed> fresh = Set.copyOf(opened);
-    assigned.all().stream().filter(feed -> !fresh.contains(feed)).forEach(this::remember);
-    for (PartitionFeed feed : opened) {
-      TopicPartition partition = feed.partition();
-      if (stored.contains(partition) && readTopics.isSuccessor(partition.topic(), topicId(feed))) {
-        LOG.warn("Resetting {} to its start: the topic was deleted and recreated", partition);
-        feed.seek(ReadPosition.at(partition, reset, feed.position()).inRecreatedTopic());
-      }
-    }
-    opened.forEach(this::remember);
-  }
-
-  private void remember(PartitionFeed feed) {
-    readTopics.add(feed.partition().topic(), topicId(feed));
-  }
-
-  private static Uuid topicId(PartitionFeed feed) {
-    return feed.query(FeedState::rule).topicId();
   }
 
   private void identify(PartitionFeed feed, Map<String, Uuid> ids) {
@@ -275,10 +257,15 @@ final class PartitionFeeds {
     Uuid id = ids.get(name);
     if (id != null) {
       feed.update(state -> state.identify(id));
-      if (settings.completesAtEndOffsets()
-          && !jobTopics.computeIfAbsent(name, first -> id).equals(id)) {
+      if (!job.idOf(name).equals(Uuid.ZERO_UUID) && !job.idOf(name).equals(id)) {
         feed.update(FeedState::excludeFromJob);
       }
+    }
+  }
+
+  private void noteIfFinished(PartitionFeed feed) {
+    if (feed.isAtEnd() && !feed.query(FeedState::isExcludedFromJob)) {
+      job.onFinished(feed.partition());
     }
   }
 
@@ -288,8 +275,7 @@ final class PartitionFeeds {
       return List.of();
     }
     metrics.revoked(feed.partition());
-    remember(feed);
-    return List.of(open(feed.partition(), topicId(feed)));
+    return List.of(open(feed.partition(), feed.query(FeedState::rule).topicId()));
   }
 
   private void startAt(
@@ -357,9 +343,10 @@ final class PartitionFeeds {
     return assigned.all().stream().allMatch(PartitionFeed::isAtEnd);
   }
 
-  /** Fails the source instead if it has lost partitions because their topic was deleted. */
+  /** Fails the source instead if a topic was deleted that it has not read to the end. */
   void unlessTopicsAreDeleted(Runnable next) {
-    Set<String> names = readTopics.unfinished();
+    assigned.all().forEach(this::noteIfFinished);
+    Set<String> names = job.unfinished();
     if (names.isEmpty()) {
       next.run();
       return;
@@ -367,7 +354,7 @@ final class PartitionFeeds {
     lookUp(
         limit -> queries.topicIds(names, BrokerLink.ANY, limit),
         ids -> {
-          readTopics.requireUnfinishedIn(names, ids);
+          job.require(names, ids);
           next.run();
         });
   }
@@ -392,10 +379,7 @@ final class PartitionFeeds {
   void remove(Set<TopicPartition> partitions) {
     for (TopicPartition each : partitions) {
       PartitionFeed feed = assigned.feeds.remove(each);
-      remember(feed);
-      if (settings.completesAtEndOffsets() && !feed.isAtEnd()) {
-        readTopics.onUnfinished(each.topic(), topicId(feed));
-      }
+      noteIfFinished(feed);
       feed.close();
       metrics.revoked(each);
     }
