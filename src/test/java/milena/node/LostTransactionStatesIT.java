@@ -97,6 +97,23 @@ public class LostTransactionStatesIT extends JUnitSuite {
   }
 
   @Test
+  public void aReplacedProducerDoesNotCancelTheSkip() throws Exception {
+    KafkaProducer<String, String> replaced = producer();
+    commit(replaced);
+    for (int i = 0; i < 3; i++) {
+      commitWithNewProducer();
+    }
+    losePower(3 * STATES);
+    replaced.beginTransaction();
+    replaced.send(record(SECOND, "stale")).get();
+    replaced.close(Duration.ZERO);
+    cluster.stopNode(BROKER);
+    cluster.startNode(BROKER);
+    commitWithNewProducer();
+    assertAllCommittedAreRead();
+  }
+
+  @Test
   public void aRunningProducerContinuesItsTransaction() throws Exception {
     try (KafkaProducer<String, String> producer = producer()) {
       producer.beginTransaction();

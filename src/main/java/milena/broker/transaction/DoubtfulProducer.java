@@ -1,22 +1,29 @@
 package milena.broker.transaction;
 
+import static milena.transaction.message.TransactionRequest.EPOCH_PER_TRANSACTION;
+
 import java.nio.ByteBuffer;
 import java.util.List;
 import milena.common.ProducerIdAndEpoch;
 import milena.record.RecordBatch;
 import milena.record.RecordCursor;
+import milena.transaction.message.TransactionRequest;
+import milena.transaction.message.TransactionRequest.End;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 
 /**
- * A stored producer whose later states {@code __transaction_state} may have lost. Completing its
- * last transaction doesn't end the doubt, so that record carries a {@link #header}.
+ * A stored producer whose later states {@code __transaction_state} may have lost. Its requests
+ * don't end the doubt, since a lost producer may have replaced it. So each record carries a {@link
+ * #header} until the epoch has skipped.
  *
  * @param leaderEpoch the last epoch of that topic's partition in which it was not in doubt
  * @param losses how often the partition may have lost records since
+ * @param mayLackTransaction false once the producer has stored a transaction after the last loss
  */
-record DoubtfulProducer(ProducerIdAndEpoch producer, int leaderEpoch, int losses) {
-  private static final String HEADER = "milena.leader.epoch";
+record DoubtfulProducer(
+    ProducerIdAndEpoch producer, int leaderEpoch, int losses, boolean mayLackTransaction) {
+  private static final String HEADER = "milena.doubt";
 
   /**
    * Returns null if nothing may have been lost after the record.
@@ -28,21 +35,39 @@ record DoubtfulProducer(ProducerIdAndEpoch producer, int leaderEpoch, int losses
     if (losses.isEmpty()) {
       return null;
     }
-    int leaderEpoch = leaderEpochOf(batch, record);
-    int since = (int) losses.stream().filter(loss -> loss > leaderEpoch).count();
-    return since == 0 ? null : new DoubtfulProducer(producer, leaderEpoch, since);
-  }
-
-  private static int leaderEpochOf(RecordBatch batch, RecordCursor record) {
+    int leaderEpoch = batch.partitionLeaderEpoch();
+    boolean mayLackTransaction = since(leaderEpoch, losses) > 0;
     for (Header header : record.headers()) {
       if (header.key().equals(HEADER)) {
-        return ByteBuffer.wrap(header.value()).getInt();
+        ByteBuffer value = ByteBuffer.wrap(header.value());
+        leaderEpoch = value.getInt();
+        mayLackTransaction |= value.get() != 0;
       }
     }
-    return batch.partitionLeaderEpoch();
+    int count = since(leaderEpoch, losses);
+    return count == 0
+        ? null
+        : new DoubtfulProducer(producer, leaderEpoch, count, mayLackTransaction);
+  }
+
+  private static int since(int leaderEpoch, List<Integer> losses) {
+    return (int) losses.stream().filter(loss -> loss > leaderEpoch).count();
+  }
+
+  DoubtfulProducer withStoredTransaction() {
+    return new DoubtfulProducer(producer, leaderEpoch, losses, false);
+  }
+
+  /** The losses that concern a request. Only an end in the same epoch depends on the last start. */
+  int lossesFor(TransactionRequest request) {
+    boolean keepsEpoch =
+        request instanceof End end && end.transactionVersion() < EPOCH_PER_TRANSACTION;
+    return keepsEpoch && !mayLackTransaction ? 0 : losses;
   }
 
   Header header() {
-    return new RecordHeader(HEADER, ByteBuffer.allocate(Integer.BYTES).putInt(leaderEpoch).array());
+    ByteBuffer value = ByteBuffer.allocate(Integer.BYTES + 1);
+    value.putInt(leaderEpoch).put((byte) (mayLackTransaction ? 1 : 0));
+    return new RecordHeader(HEADER, value.array());
   }
 }

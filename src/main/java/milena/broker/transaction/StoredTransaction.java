@@ -103,8 +103,8 @@ final class StoredTransaction
     if (!isStored && state == before) {
       return Decision.respond(replies);
     }
-    if (isStored && state != null && (state.state() == ONGOING || awaitsMarkers(state))) {
-      doubtful = null; // the producer is still running, or was fenced
+    if (isStored && isDoubtful(state) && (state.state() == ONGOING || awaitsMarkers(state))) {
+      doubtful = doubtful.withStoredTransaction();
     }
     List<StoredRecord> records = isStored ? List.of(recordOf(state)) : List.of();
     metadata = state;
@@ -148,7 +148,7 @@ final class StoredTransaction
   }
 
   private TransactionDecision decide(TransactionMetadata state, TransactionRequest request) {
-    int losses = isDoubtful(state) ? doubtful.losses() : 0;
+    int losses = isDoubtful(state) ? doubtful.lossesFor(request) : 0;
     return TransactionDecisions.decide(state, request, losses, kind.time.milliseconds());
   }
 

@@ -2,6 +2,7 @@ package milena.cli.client.cluster;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 import milena.cli.client.BrokerChecks;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.DirectBrokerClient;
@@ -65,7 +66,7 @@ final class HealthCommand extends ClientCommand {
             "This check can't tell whether some open transactions hang: a coordinator is offline,"
                 + " or you may not describe all transactional ids.");
       }
-    } catch (KafkaException e) {
+    } catch (KafkaException | CompletionException e) {
       boolean isExcused =
           e instanceof AuthorizationException || e instanceof UnsupportedVersionException;
       findings.add(
