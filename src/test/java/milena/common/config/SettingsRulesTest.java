@@ -148,11 +148,11 @@ public class SettingsRulesTest extends JUnitSuite {
   @Test
   public void settingsHaveScopes() {
     rejects(Errors.INVALID_REQUEST, "dynamically: [node.id]", SELF, "node.id", "2");
-    rejects(Errors.INVALID_REQUEST, "broker id must be", CLUSTER, "listeners", "PLAINTEXT://:1");
-    rejects(Errors.INVALID_REQUEST, "listener prefix", CLUSTER, "ssl.protocol", "TLS");
+    rejects(Errors.INVALID_REQUEST, "for one broker id", CLUSTER, "listeners", "PLAINTEXT://:1");
+    rejects(Errors.INVALID_REQUEST, "for one listener", CLUSTER, "ssl.protocol", "TLS");
     rejects(
         Errors.INVALID_REQUEST,
-        "broker id must be",
+        "for one broker id",
         CLUSTER,
         "listener.name.plaintext.ssl.protocol",
         "TLS");
