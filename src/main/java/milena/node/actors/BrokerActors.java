@@ -15,6 +15,7 @@ import java.util.concurrent.Executor;
 import milena.broker.controller.BrokerLifecycle;
 import milena.broker.controller.LogDirsAnnouncer;
 import milena.broker.controller.RegistrationState;
+import milena.broker.coordinator.PartitionMessage;
 import milena.broker.dispatch.DirectoryMailbox;
 import milena.broker.fetcher.FetcherConnection;
 import milena.broker.fetcher.ReplicaFetchers;
@@ -73,6 +74,7 @@ public final class BrokerActors {
   private final ReplicationThrottles throttles;
   private final ReplicaHost host;
   private final ActorRef<ShardingEnvelope<PartitionReplica.Command>> replicas;
+  private final ActorRef<ShardingEnvelope<PartitionMessage>> coordinatorEntities;
   private final RegistrationState registration = new RegistrationState();
   private final NodeKeys keys = new NodeKeys();
   private NodeCore core;
@@ -115,6 +117,7 @@ public final class BrokerActors {
                     entity ->
                         PartitionReplica.create(PartitionReplica.idOf(entity.getEntityId()), host))
                 .withEntityProps(replicaProps(broker)));
+    this.coordinatorEntities = CoordinatorActors.joinSharding(context.getSystem());
   }
 
   /** A single log directory has no other to be isolated from, so it saves the thread handoff. */
@@ -201,7 +204,7 @@ public final class BrokerActors {
                     (id, directory) -> assignments.tell(new DirectoryAssignment(id, directory)),
                     () -> self.tell(NodeGuardian.NoDirectoryLeft.INSTANCE))),
             "replicas");
-    coordinators.start(this::spawn);
+    coordinators.start(coordinatorEntities, this::spawn);
     GroupShards.serveEarlierReleases(context.getSystem(), core.images(), core.blocking());
   }
 

@@ -1,6 +1,7 @@
 package milena.node.actors;
 
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.cluster.sharding.typed.ShardingEnvelope;
@@ -72,18 +73,27 @@ public record CoordinatorActors(
   }
 
   /**
+   * Joins the sharding of coordinators. Call it before the node joins the cluster: the shard
+   * coordinator needs a majority of the members, including those that are still starting.
+   */
+  static ActorRef<ShardingEnvelope<PartitionMessage>> joinSharding(ActorSystem<?> system) {
+    return PinnedShards.init(
+        system,
+        ROLE,
+        Entity.of(CoordinatorHost.ENTITY_TYPE_KEY, entity -> CoordinatorHost.entity())
+            .withEntityProps(DISPATCHER));
+  }
+
+  /**
    * Starts the actors.
    *
+   * @param entities from {@link #joinSharding}
    * @param spawn starts an actor under a name
    */
-  void start(BiConsumer<Behavior<CoordinatorHost.Command>, String> spawn) {
+  void start(
+      ActorRef<ShardingEnvelope<PartitionMessage>> entities,
+      BiConsumer<Behavior<CoordinatorHost.Command>, String> spawn) {
     BrokerConfig config = core.config();
-    ActorRef<ShardingEnvelope<PartitionMessage>> entities =
-        PinnedShards.init(
-            core.system(),
-            ROLE,
-            Entity.of(CoordinatorHost.ENTITY_TYPE_KEY, entity -> CoordinatorHost.entity())
-                .withEntityProps(DISPATCHER));
     entities.tell(CoordinatorHost.startOfShard(config.nodeId()));
     spawn.accept(host(entities, groups, config.offsetsTopic()), "groups");
     spawn.accept(host(entities, transactions, config.transactions().topic()), "transactions");
