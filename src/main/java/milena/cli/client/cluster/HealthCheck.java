@@ -109,11 +109,11 @@ final class HealthCheck {
     }
     partitions(metadata.topics());
     RackCheck.run(metadata, usable, findings);
-    boolean haveAllAnswered = held.size() == metadata.brokers().size();
-    if (haveAllAnswered && seen.contains(Topic.TRANSACTION_STATE_TOPIC_NAME)) {
+    boolean haveAllResponded = held.size() == metadata.brokers().size();
+    if (haveAllResponded && seen.contains(Topic.TRANSACTION_STATE_TOPIC_NAME)) {
       transactional = led(metadata.topics());
     }
-    return haveAllAnswered && !seen.contains(Topic.GROUP_METADATA_TOPIC_NAME);
+    return haveAllResponded && !seen.contains(Topic.GROUP_METADATA_TOPIC_NAME);
   }
 
   /** After {@link #run}: the partitions to search for hanging transactions. */
