@@ -12,11 +12,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterCommandGroup;
 import milena.cli.client.CommandFailure;
-import milena.cli.client.Configs;
 import milena.cli.client.Confirmation;
 import milena.cli.client.Json;
 import milena.cli.client.ResultTable;
@@ -29,7 +27,6 @@ import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -55,6 +52,9 @@ import picocli.CommandLine.Parameters;
       TransactionsCommand.Abort.class
     })
 public final class TransactionsCommand extends ClusterCommandGroup {
+  private static final String UNVERIFIED =
+      "A coordinator is offline, or you may not describe all transactional ids. So a transaction"
+          + " without a known id is %s only if it is older than transaction.max.timeout.ms.";
   private static final Set<TransactionState> UNDER_WAY =
       EnumSet.of(
           TransactionState.ONGOING,
@@ -170,28 +170,10 @@ public final class TransactionsCommand extends ClusterCommandGroup {
     }
 
     private List<HangingTransactions.Open> hanging(Admin admin, HangingTransactions.Found found) {
-      if (found.unverified().isEmpty()) {
-        return found.hanging();
+      if (!found.unverified().isEmpty()) {
+        printError(UNVERIFIED.formatted("listed"));
       }
-      printError(
-          "A coordinator is offline, or you may not describe all transactional ids. So a transaction"
-              + " without a known id is listed only if it is older than transaction.max.timeout.ms.");
-      long oldMs = System.currentTimeMillis() - largestTimeoutMs(admin);
-      return Stream.concat(
-              found.hanging().stream(),
-              found.unverified().stream().filter(open -> open.producer().lastTimestamp() < oldMs))
-          .toList();
-    }
-
-    private static long largestTimeoutMs(Admin admin) {
-      List<ConfigResource> brokers =
-          await(admin.describeCluster().nodes()).stream()
-              .map(node -> Configs.broker(node.id()))
-              .toList();
-      return await(admin.describeConfigs(brokers).all()).values().stream()
-          .mapToLong(config -> Long.parseLong(config.get("transaction.max.timeout.ms").value()))
-          .max()
-          .orElse(0);
+      return found.certain(admin);
     }
   }
 
@@ -199,7 +181,7 @@ public final class TransactionsCommand extends ClusterCommandGroup {
       name = "abort",
       description = {
         "Aborts a hanging transaction in one partition, to unblock read_committed consumers.",
-        "Fails if a coordinator knows the transaction, because the coordinator will complete it."
+        "Fails if a coordinator knows or may know the transaction, because the coordinator will complete it."
       })
   static final class Abort extends ClientCommand {
     @Parameters(paramLabel = "TOPIC", description = "The topic name.")
@@ -226,8 +208,9 @@ public final class TransactionsCommand extends ClusterCommandGroup {
       Admin admin = admin();
       TopicPartition at =
           Topics.requirePartition(topic, partition, Topics.partitionCount(admin, topic));
+      HangingTransactions.Found found = HangingTransactions.find(admin, List.of(at));
       HangingTransactions.Open hanging =
-          HangingTransactions.find(admin, List.of(at)).all().stream()
+          found.all().stream()
               .filter(open -> open.startOffset() == startOffset)
               .findFirst()
               .orElseThrow(
@@ -235,6 +218,9 @@ public final class TransactionsCommand extends ClusterCommandGroup {
                       new CommandFailure(
                           "No hanging transaction begins at offset %d of %s."
                               .formatted(startOffset, at)));
+      if (!found.certain(admin).contains(hanging)) {
+        throw new CommandFailure(UNVERIFIED.formatted("aborted"));
+      }
       ProducerState producer = hanging.producer();
       AbortTransactionSpec abort =
           new AbortTransactionSpec(
