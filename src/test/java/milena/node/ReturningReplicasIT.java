@@ -167,6 +167,22 @@ public class ReturningReplicasIT extends JUnitSuite {
     Await.until("the leader is sure", () -> fetchError(9) == Errors.OFFSET_OUT_OF_RANGE);
   }
 
+  @Test
+  public void aLeaderWithAnUnnoticedLossResetsNoConsumerWhileItsFollowerIsDown() throws Exception {
+    start(MilenaCluster.builder().controllers(1).brokers(2), 2, 2, 3);
+    write(1, 10);
+    kill(3);
+    loseTail(2, 8, 8);
+
+    cluster.startNode(2);
+    Await.until("the leader serves", () -> fetchError(4) == Errors.NONE);
+    assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, epochEndError(0));
+    Await.until("consumers with records to read go on", () -> epochEndError(0) == Errors.NONE);
+    assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, fetchError(10));
+    cluster.startNode(3);
+    assertNothingLost(10, 2, 3);
+  }
+
   private Errors epochEndError(int leaderEpoch) throws IOException {
     OffsetForLeaderEpochRequestData request = new OffsetForLeaderEpochRequestData();
     OffsetForLeaderPartition partition = new OffsetForLeaderPartition().setLeaderEpoch(leaderEpoch);
@@ -354,8 +370,14 @@ public class ReturningReplicasIT extends JUnitSuite {
     assertEquals(numbers(10, 10), setAside(2));
   }
 
-  /** Kills the broker, and leaves its files as after a reboot. Each record is a batch. */
+  /** Kills the broker, and leaves its files as after a reboot. */
   private void losePower(int node, int keptRecords, int checkpoint) throws Exception {
+    loseTail(node, keptRecords, checkpoint);
+    Files.writeString(data(node).resolve("milena.boot"), "another\n");
+  }
+
+  /** Kills the broker, and truncates its log. Each record is a batch. */
+  private void loseTail(int node, int keptRecords, int checkpoint) throws Exception {
     kill(node);
     byte[] bytes = Files.readAllBytes(data(node).resolve(SEGMENT));
     int size = 0;
@@ -365,7 +387,6 @@ public class ReturningReplicasIT extends JUnitSuite {
     Files.write(data(node).resolve(SEGMENT), Arrays.copyOf(bytes, size));
     Files.writeString(
         data(node).resolve("replication-offset-checkpoint"), "0\n1\nt 0 " + checkpoint + "\n");
-    Files.writeString(data(node).resolve("milena.boot"), "another\n");
   }
 
   @Test

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /** Publishes a replica's state. Only the replica's actor writes it, and any thread reads it. */
 final class ReplicaHandle implements PartitionHandle {
   private static final long READ_ERROR_LOG_NANOS = 60_000_000_000L;
-  private static final long VERIFICATION_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long EPOCH_CHECK_DELAY_MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final AtomicLong nextReadErrorNanos;
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaHandle.class);
@@ -181,8 +181,12 @@ final class ReplicaHandle implements PartitionHandle {
     // After a clean shutdown, the checkpoints would have revealed a lost tail.
     return !hasCommitted
         && directory.cleanStopEpoch().isEmpty()
-        && replica.nanoTime() - electedNanos < VERIFICATION_TIMEOUT_NANOS
         && LeaderVerification.isPending(host.replication().cluster(), id(), now.leaderEpoch());
+  }
+
+  @Override
+  public boolean delaysEpochChecks() {
+    return replica.nanoTime() - electedNanos < EPOCH_CHECK_DELAY_MAX_NANOS && awaitsVerification();
   }
 
   @Override
