@@ -48,6 +48,8 @@
     <kafka.oldest>4.3.1</kafka.oldest>
     <!-- Connect has its own version, which must be one that includes MirrorMaker and the file connectors. -->
     <connect.version>4.3.1</connect.version>
+    <!-- Kafka's tools and Connect use Milena's versions of these. -->
+    <shared.libraries>HdrHistogram,jackson-annotations,jackson-core,jackson-databind,jackson-datatype-jdk8,jose4j,lz4-java,pcollections,re2j,scala-library,scala-reflect,slf4j-api,snappy-java,zstd-jni</shared.libraries>
     <aws.version>2.59.7</aws.version>
     <protobuf.version>4.36.2</protobuf.version>
     <jupiter.version>5.13.4</jupiter.version>
@@ -570,48 +572,28 @@
             </configuration>
           </execution>
           <execution>
-            <!-- These jars are copied, because one class path can't hold several versions of Kafka. -->
+            <id>shared-libraries</id>
+            <phase>prepare-package</phase>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration>
+              <includeArtifactIds>${shared.libraries}</includeArtifactIds>
+              <includeScope>runtime</includeScope>
+              <prefix>.</prefix>
+              <outputFile>${project.build.directory}/lib/shared.classpath</outputFile>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Tests load these jars without their dependencies, and apart from our class path. -->
             <phase>generate-test-resources</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
-              <outputDirectory>target/lib/connect</outputDirectory>
               <artifactItems>
-                <jar><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${connect.version}</version></jar>
-                <jar><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><version>${connect.version}</version></jar>
-                <jar><groupId>org.apache.kafka</groupId><artifactId>connect-api</artifactId><version>${connect.version}</version></jar>
-                <jar><groupId>org.apache.kafka</groupId><artifactId>connect-basic-auth-extension</artifactId><version>${connect.version}</version></jar>
-                <jar><groupId>org.apache.kafka</groupId><artifactId>connect-json</artifactId><version>${connect.version}</version></jar>
-                <jar><groupId>org.apache.kafka</groupId><artifactId>connect-mirror</artifactId><version>${connect.version}</version></jar>
-                <jar><groupId>org.apache.kafka</groupId><artifactId>connect-mirror-client</artifactId><version>${connect.version}</version></jar>
-                <jar><groupId>org.apache.kafka</groupId><artifactId>connect-runtime</artifactId><version>${connect.version}</version></jar>
-                <jar><groupId>org.apache.kafka</groupId><artifactId>connect-transforms</artifactId><version>${connect.version}</version></jar>
-                <jar><groupId>org.apache.kafka</groupId><artifactId>connect-file</artifactId><version>${connect.version}</version>
-                  <outputDirectory>target/libs</outputDirectory></jar>
                 <jar><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.oldest}</version>
                   <outputDirectory>target/oldest-kafka</outputDirectory></jar>
                 <jar><groupId>org.apache.kafka</groupId><artifactId>kafka-group-coordinator-api</artifactId><version>${kafka.oldest}</version>
                   <outputDirectory>target/oldest-kafka</outputDirectory></jar>
                 <jar><groupId>org.apache.kafka</groupId><artifactId>kafka-storage-api</artifactId><version>${kafka.oldest}</version>
                   <outputDirectory>target/oldest-kafka</outputDirectory></jar>
-                <!-- Kafka 2.4 is the oldest source of a mirror. Its other libraries are those of Kafka's tools. -->
-                <jar><groupId>org.apache.kafka</groupId><artifactId>kafka_2.12</artifactId><version>2.4.1</version>
-                  <outputDirectory>target/kafka-2.4</outputDirectory></jar>
-                <jar><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>2.4.1</version>
-                  <outputDirectory>target/kafka-2.4</outputDirectory></jar>
-                <jar><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><version>3.5.7</version>
-                  <outputDirectory>target/kafka-2.4</outputDirectory></jar>
-                <jar><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper-jute</artifactId><version>3.5.7</version>
-                  <outputDirectory>target/kafka-2.4</outputDirectory></jar>
-                <jar><groupId>org.scala-lang</groupId><artifactId>scala-library</artifactId><version>2.12.10</version>
-                  <outputDirectory>target/kafka-2.4</outputDirectory></jar>
-                <jar><groupId>org.scala-lang</groupId><artifactId>scala-reflect</artifactId><version>2.12.10</version>
-                  <outputDirectory>target/kafka-2.4</outputDirectory></jar>
-                <jar><groupId>org.scala-lang.modules</groupId><artifactId>scala-collection-compat_2.12</artifactId><version>2.1.2</version>
-                  <outputDirectory>target/kafka-2.4</outputDirectory></jar>
-                <jar><groupId>org.scala-lang.modules</groupId><artifactId>scala-java8-compat_2.12</artifactId><version>0.9.0</version>
-                  <outputDirectory>target/kafka-2.4</outputDirectory></jar>
-                <jar><groupId>com.typesafe.scala-logging</groupId><artifactId>scala-logging_2.12</artifactId><version>3.9.2</version>
-                  <outputDirectory>target/kafka-2.4</outputDirectory></jar>
                 <!-- This holds Confluent's schema registry client. -->
                 <jar><groupId>org.apache.flink</groupId><artifactId>flink-sql-avro-confluent-registry</artifactId><version>2.2.0</version>
                   <outputDirectory>target/schema-clients</outputDirectory></jar>
@@ -718,30 +700,6 @@
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.1.0</version>
-        <!-- Kafka's tools and broker are declared here to keep them off our class path:
-             they bring a Scala, a Jackson and a PCollections of their own. -->
-        <dependencies>
-          <dependency>
-            <groupId>org.apache.kafka</groupId>
-            <artifactId>kafka_2.13</artifactId>
-            <version>${kafka.version}</version>
-          </dependency>
-          <dependency>
-            <groupId>org.apache.kafka</groupId>
-            <artifactId>kafka-tools</artifactId>
-            <version>${kafka.version}</version>
-          </dependency>
-          <dependency>
-            <groupId>org.slf4j</groupId>
-            <artifactId>slf4j-simple</artifactId>
-            <version>${slf4j.version}</version>
-          </dependency>
-          <dependency>
-            <groupId>org.apache.logging.log4j</groupId>
-            <artifactId>log4j-slf4j2-impl</artifactId>
-            <version>${log4j.version}</version>
-          </dependency>
-        </dependencies>
         <executions>
           <execution>
             <phase>package</phase>
@@ -750,6 +708,7 @@
               <target>
                 <property name="maven.home" value="${maven.home}"/>
                 <property name="maven.settings" value="${session.request.userSettingsFile.path}"/>
+                <property name="maven.global.settings" value="${session.request.globalSettingsFile.path}"/>
                 <property name="maven.offline" value="${session.request.offline}"/>
                 <ant dir="deploy" antfile="layout.xml" inheritRefs="true"/>
               </target>

@@ -30,6 +30,7 @@
         <exclude>deploy/*.java</exclude>
         <exclude>deploy/debian/**</exclude>
         <exclude>deploy/image/**</exclude>
+        <exclude>deploy/libraries/**</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

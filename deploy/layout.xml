@@ -2,7 +2,32 @@
 <project default="layout">
   <property name="out" value="${project.build.directory}"/>
 
-  <target name="layout" depends="node, milena-test, milena-streams, tools, debian, tests, s3proxy"/>
+  <target name="layout" depends="tools, node, milena-test, milena-streams, debian, tests, servers"/>
+
+  <!-- Runs a second Maven with this one's settings, on a pom whose jars must never meet ours. -->
+  <macrodef name="resolve">
+    <attribute name="pom"/>
+    <element name="arguments" implicit="true"/>
+    <sequential>
+      <condition property="settings" value="--settings=${maven.settings}" else="--batch-mode">
+        <available file="${maven.settings}"/>
+      </condition>
+      <condition property="global" value="--global-settings=${maven.global.settings}" else="--batch-mode">
+        <available file="${maven.global.settings}"/>
+      </condition>
+      <condition property="offline" value="--offline" else="--batch-mode">
+        <istrue value="${maven.offline}"/>
+      </condition>
+      <exec executable="${maven.home}/bin/mvn" dir="@{pom}" failonerror="true">
+        <env key="JAVA_HOME" value="${java.home}"/>
+        <arg line="--batch-mode --quiet ${offline} -DincludeScope=runtime -Dlog4j.version=${log4j.version}"/>
+        <arg value="${settings}"/>
+        <arg value="${global}"/>
+        <arg value="-Dmaven.repo.local=${settings.localRepository}"/>
+        <arguments/>
+      </exec>
+    </sequential>
+  </macrodef>
 
   <!-- milena.jar runs, with lib/ beside it. The jar that other projects depend on has no Class-Path,
        since compilers and servers would warn of it. -->
@@ -16,7 +41,7 @@
         <resources refid="libraries"/>
         <flattenmapper/>
       </mappedresources>
-      <preserveintarget includes="tools/** connect/**"/>
+      <preserveintarget includes="tools/** connect/** *.classpath"/>
     </sync>
     <pathconvert property="class.path" refid="libraries" pathsep=" ">
       <regexpmapper from="([^/]*)$" to="lib/\1" handledirsep="true"/>
@@ -102,20 +127,16 @@
     <attachartifact file="${out}/artifacts/milena-javadoc.jar" type="jar" classifier="javadoc"/>
   </target>
 
-  <!-- Kafka's tools, for bin/. They share the libraries that Milena has, too. Connect has its own jars
-       of Kafka, which the pom puts into lib/connect, and finds the rest here. -->
+  <!-- Kafka's tools and Connect, for bin/. They come first, since bin/milena takes milena.jar for a
+       complete build. -->
   <target name="tools">
-    <sync todir="${out}/lib/tools">
-      <mappedresources>
-        <restrict>
-          <path refid="maven.plugin.classpath"/>
-          <not>
-            <name regex="(^|/)(ant|ant-launcher|maven-antrun-plugin|HdrHistogram|jackson-(annotations|core|databind|datatype-jdk8)|jose4j|kafka-clients|kafka-group-coordinator-api|kafka-storage-api|lz4-java|pcollections|re2j|scala-(library|reflect)|slf4j-api|snappy-java|zstd-jni)-\d[^/]*$"/>
-          </not>
-        </restrict>
-        <flattenmapper/>
-      </mappedresources>
-    </sync>
+    <property name="skipTests" value="false"/>
+    <delete><fileset dir="${out}" includes="lib/tools/* lib/connect/* kafka-tools/*"/></delete>
+    <resolve pom="libraries">
+      <arg line="-Dkafka.version=${kafka.version} -Dconnect.version=${connect.version} -Dslf4j.version=${slf4j.version}"/>
+      <arg line="-Dshared.libraries=${shared.libraries} -DskipTests=${skipTests}"/>
+      <arg value="-Dout=${out}"/>
+    </resolve>
   </target>
 
   <!-- The Debian package adds these files to the archive. -->
@@ -125,43 +146,22 @@
     <copy file="systemd/sysusers.conf" tofile="${out}/debian/usr/lib/sysusers.d/milena.conf"/>
   </target>
 
-  <!-- Tests run Apache Kafka's broker and tools with their own libraries, and load third-party plugins. -->
+  <!-- Tests load third-party plugins. -->
   <target name="tests" unless="${skipTests}">
-    <sync todir="${out}/kafka-tools">
-      <mappedresources>
-        <resources>
-          <restrict>
-            <path refid="maven.plugin.classpath"/>
-            <not><name regex="(^|/)(slf4j-api|slf4j-simple)-\d[^/]*$"/></not>
-          </restrict>
-          <file file="${org.slf4j:slf4j-api:jar}"/>
-        </resources>
-        <flattenmapper/>
-      </mappedresources>
-    </sync>
     <copy todir="${out}/test-plugins" flatten="true">
       <file file="${io.strimzi:kafka-quotas-plugin:jar}"/>
       <file file="${io.prometheus.jmx:jmx_prometheus_javaagent:jar}"/>
     </copy>
   </target>
 
-  <!-- Some slow tests run S3Proxy. A second Maven resolves its libraries separately from ours. -->
-  <condition property="skipS3Proxy">
+  <!-- Some slow tests run S3Proxy or an old Kafka. -->
+  <condition property="skipServers">
     <or><istrue value="${skipTests}"/><istrue value="${fastOnly}"/></or>
   </condition>
-  <target name="s3proxy" unless="skipS3Proxy">
-    <condition property="settings" value="--settings=${maven.settings}" else="--batch-mode">
-      <available file="${maven.settings}"/>
-    </condition>
-    <condition property="offline" value="--offline" else="--batch-mode">
-      <istrue value="${maven.offline}"/>
-    </condition>
+  <target name="servers" unless="skipServers">
     <delete dir="${out}/s3proxy"/>
-    <exec executable="${maven.home}/bin/mvn" dir="../src/test/s3proxy" failonerror="true">
-      <arg line="--batch-mode --quiet ${offline} -DincludeScope=runtime"/>
-      <arg value="${settings}"/>
-      <arg value="-Dmaven.repo.local=${settings.localRepository}"/>
-      <arg value="-DoutputDirectory=${out}/s3proxy"/>
-    </exec>
+    <resolve pom="../src/test/s3proxy"><arg value="-DoutputDirectory=${out}/s3proxy"/></resolve>
+    <delete dir="${out}/kafka-2.4"/>
+    <resolve pom="../src/test/kafka-2.4"><arg value="-DoutputDirectory=${out}/kafka-2.4"/></resolve>
   </target>
 </project>

@@ -163,6 +163,9 @@ public class ArchiveIT extends JUnitSuite {
   public void whatNeedsNoNodeWorks() throws Exception {
     assertTheStartScriptExplainsItself();
     assertEveryScriptFindsItsClass();
+    assertListedJarsExist("connect", "kafka|connect");
+    assertListedJarsExist("shared", "kafka|netty|akka");
+    assertListedJarsExist("plugins", "connect|jetty|jersey");
     assertOnlyTheJarThatRunsNamesItsLibraries();
   }
 
@@ -185,6 +188,13 @@ public class ArchiveIT extends JUnitSuite {
               .getMethod("main", String[].class);
         }
       }
+    }
+  }
+
+  private void assertListedJarsExist(String list, String foreignNames) throws Exception {
+    for (String name : Files.readString(home.resolve("lib/" + list + ".classpath")).split(":")) {
+      assertTrue(name, Files.isRegularFile(home.resolve("lib").resolve(name)));
+      assertFalse(name, name.matches(".*/(" + foreignNames + ").*"));
     }
   }
 

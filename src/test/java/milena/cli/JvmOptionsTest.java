@@ -144,10 +144,8 @@ public class JvmOptionsTest extends JUnitSuite {
   @Test
   public void plugInsGetTheLibrariesOfKafkasBroker() throws Exception {
     Files.createDirectory(home.resolve("libs"));
-    for (String jar :
-        List.of("libs/connect-file-1", "lib/tools/metrics-core-1", "lib/tools/connect-api-1")) {
-      Files.createFile(home.resolve(jar + ".jar"));
-    }
+    Files.createFile(home.resolve("libs/connect-file-1.jar"));
+    Files.writeString(home.resolve("lib/plugins.classpath"), "tools/metrics-core-1.jar");
     Shell.script(home.resolve("jdk/bin/java"), "echo \"$@\"");
     Map<String, String> echo = Map.of("JAVA_HOME", home.resolve("jdk").toString());
     String alone = node(echo).replace(home + "/", "");
@@ -158,18 +156,9 @@ public class JvmOptionsTest extends JUnitSuite {
   }
 
   @Test
-  public void connectMeetsNoJarOfTheOtherKafka() throws Exception {
-    for (String jar :
-        List.of(
-            "kafka-clients",
-            "jose4j",
-            "avro",
-            "protobuf-java",
-            "tools/connect-api",
-            "tools/kafka-tools",
-            "tools/jetty")) {
-      Files.createFile(home.resolve("lib/" + jar + "-1.jar"));
-    }
+  public void connectGetsTheListedLibraries() throws Exception {
+    Files.writeString(home.resolve("lib/connect.classpath"), "tools/jetty-1.jar");
+    Files.writeString(home.resolve("lib/shared.classpath"), "./jose4j-1.jar");
     Shell.script(home.resolve("jdk/bin/java"), "echo \"$@\"");
     Map<String, String> echo = Map.of("JAVA_HOME", home.resolve("jdk").toString());
     for (String script : List.of("bin/connect-mirror-maker.sh", "bin/connect-plugin-path.sh")) {
