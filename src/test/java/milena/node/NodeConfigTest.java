@@ -4,6 +4,7 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -201,6 +202,36 @@ public class NodeConfigTest extends JUnitSuite {
                 Settings.of(
                     with("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,PLAINTEXT:SSL")))
             .problems());
+  }
+
+  /** Such a value would hide the section's settings in application.conf, such as the key. */
+  @Test
+  public void aValueInPlaceOfASectionIsRejected() {
+    for (String section : List.of("encryption", "tier", "http", "rest", "mirror", "remote")) {
+      rejects("milena." + section, "true", "milena." + section + " has type STRING");
+    }
+  }
+
+  @Test
+  public void aNullIsRejectedAndAnErrorNamesItsLine() throws IOException {
+    for (String line :
+        List.of("require-encrypted-disks = null", "tier.store = null", "stop-timeout = soon")) {
+      Path file = Files.writeString(folder.getRoot().toPath().resolve("a.conf"), "milena." + line);
+      StartFailure failure =
+          Assert.assertThrows(
+              line, StartFailure.class, () -> NodeConfig.of(Settings.read(file, SHIPPED)));
+      assertTrue(failure.getMessage(), failure.getMessage().contains("a.conf: 1"));
+    }
+  }
+
+  @Test
+  public void valuesThatEarlierReleasesAcceptedStayValid() {
+    for (String unused : List.of("milena.http.write", "milena.rest.any-port-if-taken")) {
+      NodeConfig config = NodeConfig.of(Settings.of(with(unused, "")));
+      assertEquals(false, config.local().flag(unused));
+    }
+    NodeConfig config = NodeConfig.of(Settings.of(with("milena.remote.port", "2555.0")));
+    assertEquals(2555, config.local().integer("milena.remote.port"));
   }
 
   private static void rejects(String name, String value, String because) {

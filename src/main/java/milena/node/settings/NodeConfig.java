@@ -83,7 +83,7 @@ public record NodeConfig(
     LocalConfig local = settings.local();
     HttpSettings.of(local);
     boolean servesRest = broker.isBroker() && !local.text(RestSettings.LISTENER).isEmpty();
-    long schemaBytes = withUnit(local, SCHEMA_MAX_BYTES, Config::getBytes);
+    long schemaBytes = withUnit(settings, SCHEMA_MAX_BYTES, Config::getBytes);
     return new NodeConfig(
         broker,
         local,
@@ -93,7 +93,7 @@ public record NodeConfig(
         Remoting.of(broker, voters, local.integer(REMOTE_PORT)),
         new KeySettings(local, broker.layers().given()),
         servesRest ? Optional.of(RestSettings.of(broker, local)) : Optional.empty(),
-        withUnit(local, STOP_TIMEOUT, Config::getDuration),
+        withUnit(settings, STOP_TIMEOUT, Config::getDuration),
         schemaBytes == 0 ? Runtime.getRuntime().maxMemory() / 10 : schemaBytes,
         new SettingsWarnings(),
         new Problems(broker.nodeId()));
@@ -101,10 +101,11 @@ public record NodeConfig(
 
   /** Parses a value that may have one of HOCON's units, such as {@code 30s} or {@code 64MiB}. */
   private static <T> T withUnit(
-      LocalConfig local, String name, BiFunction<Config, String, T> read) {
+      Settings settings, String name, BiFunction<Config, String, T> read) {
     try {
-      return read.apply(
-          ConfigFactory.parseMap(Map.of(name, local.text(name)), "The settings"), name);
+      // The given value comes first, since it knows its file and line.
+      Config defaults = ConfigFactory.parseMap(Map.of(name, settings.local().text(name)));
+      return read.apply(settings.config().hasPath(name) ? settings.config() : defaults, name);
     } catch (ConfigException e) {
       throw new StartFailure(e.getMessage(), e);
     }

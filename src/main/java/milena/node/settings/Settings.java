@@ -24,6 +24,8 @@ import milena.common.config.LocalSettings;
 import milena.common.config.Setting;
 import milena.common.config.SettingsException;
 import milena.common.config.SimilarNames;
+import milena.http.HostNames;
+import milena.http.Proxies;
 import org.apache.kafka.common.config.ConfigDef;
 
 /**
@@ -92,7 +94,7 @@ public record Settings(
     Map<String, String> given = new TreeMap<>();
     try {
       for (Setting setting : table) {
-        if (setting.name().startsWith(OWN) && config.hasPath(setting.name())) {
+        if (setting.name().startsWith(OWN) && isSet(setting.name()) && isUsed(setting.name())) {
           given.put(setting.name(), text(setting));
           given.remove(setting.name(), setting.defaultText());
         }
@@ -103,11 +105,43 @@ public record Settings(
     return given;
   }
 
-  /** HOCON has further words for booleans. */
+  /**
+   * @throws ConfigException if a value such as {@code milena.encryption=true} has replaced the
+   *     setting's section, which would silently reset the setting
+   */
+  private boolean isSet(String name) {
+    for (int dot = name.indexOf('.'); dot >= 0; dot = name.indexOf('.', dot + 1)) {
+      String section = name.substring(0, dot);
+      if (config.hasPathOrNull(section)) {
+        config.getObject(section);
+      }
+    }
+    return config.hasPathOrNull(name);
+  }
+
+  /** The settings of a disabled HTTP port aren't checked, since templates leave them empty. */
+  private boolean isUsed(String name) {
+    boolean hasConsole = isEnabled(HttpSettings.LISTENER);
+    boolean hasRegistry = isEnabled(RestSettings.LISTENER);
+    if (name.equals(HostNames.SETTING) || name.equals(Proxies.SETTING)) {
+      return hasConsole || hasRegistry;
+    }
+    return (hasConsole || !name.startsWith("milena.http."))
+        && (hasRegistry || !name.startsWith("milena.rest."));
+  }
+
+  private boolean isEnabled(String listener) {
+    return isSet(listener) && !config.getString(listener).isEmpty();
+  }
+
+  /** HOCON has further notations for booleans and numbers. */
   private String text(Setting setting) {
     String text = config.getString(setting.name());
-    return setting.type() == ConfigDef.Type.BOOLEAN && text.matches("on|off|yes|no")
-        ? Boolean.toString(config.getBoolean(setting.name()))
+    if (setting.type() == ConfigDef.Type.BOOLEAN && text.matches("on|off|yes|no")) {
+      return Boolean.toString(config.getBoolean(setting.name()));
+    }
+    return setting.type() == ConfigDef.Type.INT && text.matches("\\d+\\.0+")
+        ? Integer.toString(config.getInt(setting.name()))
         : text;
   }
 

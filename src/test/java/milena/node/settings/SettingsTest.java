@@ -106,7 +106,10 @@ public class SettingsTest extends JUnitSuite {
   @Test
   public void localSettingsTakeHoconsWordsAndAreChecked() {
     LocalConfig local =
-        Settings.of(Map.of("milena.jmx", "on", "milena.http.names", "a, b")).local();
+        Settings.of(
+                Map.of(
+                    "milena.jmx", "on", "milena.http.listener", "h:1", "milena.http.names", "a, b"))
+            .local();
     assertTrue(local.flag("milena.jmx"));
     assertEquals(List.of("a", "b"), local.list("milena.http.names"));
     assertEquals("30s", local.text("milena.stop-timeout"));
