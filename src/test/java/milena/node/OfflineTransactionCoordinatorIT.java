@@ -21,6 +21,9 @@ import org.scalatestplus.junit.JUnitSuite;
 /** The transactions of an offline coordinator look like hanging ones. */
 @Category(Slow.class)
 public class OfflineTransactionCoordinatorIT extends JUnitSuite {
+  /** A job that works through a backlog keeps its input's timestamps. */
+  private static final long OLD_TIMESTAMP_MS = System.currentTimeMillis() - 3_600_000;
+
   @Test
   public void aTransactionThatMayStillCommitIsNotAborted() throws Exception {
     try (MilenaCluster cluster =
@@ -46,7 +49,7 @@ public class OfflineTransactionCoordinatorIT extends JUnitSuite {
       int other = coordinator == 2 ? 3 : 2;
       admin.createTopics(List.of(new NewTopic("t", Map.of(0, List.of(other))))).all().get();
       producer.beginTransaction();
-      producer.send(new ProducerRecord<>("t", "open")).get();
+      producer.send(new ProducerRecord<>("t", 0, OLD_TIMESTAMP_MS, "key", "open")).get();
       cluster.stopNode(coordinator);
 
       String servers = cluster.node(other).bootstrapServers();

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import milena.cli.client.Configs;
 import milena.cli.client.Topics;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
@@ -27,7 +26,6 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.internals.Topic;
@@ -69,29 +67,6 @@ public final class HangingTransactions {
     List<Open> all() {
       return Stream.concat(hanging.stream(), unverified.stream()).toList();
     }
-
-    /** Includes the unverified transactions that have exceeded every possible timeout. */
-    List<Open> certain(Admin admin) {
-      if (unverified.isEmpty()) {
-        return hanging;
-      }
-      long oldMs = System.currentTimeMillis() - largestTimeoutMs(admin);
-      return Stream.concat(
-              hanging.stream(),
-              unverified.stream().filter(open -> open.producer().lastTimestamp() < oldMs))
-          .toList();
-    }
-  }
-
-  private static long largestTimeoutMs(Admin admin) {
-    List<ConfigResource> brokers =
-        await(admin.describeCluster().nodes()).stream()
-            .map(node -> Configs.broker(node.id()))
-            .toList();
-    return await(admin.describeConfigs(brokers).all()).values().stream()
-        .mapToLong(config -> Long.parseLong(config.get("transaction.max.timeout.ms").value()))
-        .max()
-        .orElse(0);
   }
 
   /** Searches partitions that have a leader, and skips those that are deleted meanwhile. */

@@ -12,9 +12,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterCommandGroup;
 import milena.cli.client.CommandFailure;
+import milena.cli.client.Configs;
 import milena.cli.client.Confirmation;
 import milena.cli.client.Json;
 import milena.cli.client.ResultTable;
@@ -27,6 +29,7 @@ import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -53,8 +56,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class TransactionsCommand extends ClusterCommandGroup {
   private static final String UNVERIFIED =
-      "A coordinator is offline, or you may not describe all transactional ids. So a transaction"
-          + " without a known id is %s only if it is older than transaction.max.timeout.ms.";
+      "A coordinator is offline, or you may not describe all transactional ids.";
   private static final Set<TransactionState> UNDER_WAY =
       EnumSet.of(
           TransactionState.ONGOING,
@@ -170,10 +172,29 @@ public final class TransactionsCommand extends ClusterCommandGroup {
     }
 
     private List<HangingTransactions.Open> hanging(Admin admin, HangingTransactions.Found found) {
-      if (!found.unverified().isEmpty()) {
-        printError(UNVERIFIED.formatted("listed"));
+      if (found.unverified().isEmpty()) {
+        return found.hanging();
       }
-      return found.certain(admin);
+      printError(
+          UNVERIFIED
+              + " So a transaction without a known id is listed, as possibly hanging, only if its"
+              + " last record's timestamp is older than transaction.max.timeout.ms.");
+      long oldMs = System.currentTimeMillis() - largestTimeoutMs(admin);
+      return Stream.concat(
+              found.hanging().stream(),
+              found.unverified().stream().filter(open -> open.producer().lastTimestamp() < oldMs))
+          .toList();
+    }
+
+    private static long largestTimeoutMs(Admin admin) {
+      List<ConfigResource> brokers =
+          await(admin.describeCluster().nodes()).stream()
+              .map(node -> Configs.broker(node.id()))
+              .toList();
+      return await(admin.describeConfigs(brokers).all()).values().stream()
+          .mapToLong(config -> Long.parseLong(config.get("transaction.max.timeout.ms").value()))
+          .max()
+          .orElse(0);
     }
   }
 
@@ -209,8 +230,15 @@ public final class TransactionsCommand extends ClusterCommandGroup {
       TopicPartition at =
           Topics.requirePartition(topic, partition, Topics.partitionCount(admin, topic));
       HangingTransactions.Found found = HangingTransactions.find(admin, List.of(at));
+      // Its age would prove nothing: producers set the timestamps, and it may be decided already.
+      if (found.unverified().stream().anyMatch(open -> open.startOffset() == startOffset)) {
+        throw new CommandFailure(
+            UNVERIFIED
+                + " So this transaction may still commit. To abort it regardless, use"
+                + " kafka-transactions.sh abort.");
+      }
       HangingTransactions.Open hanging =
-          found.all().stream()
+          found.hanging().stream()
               .filter(open -> open.startOffset() == startOffset)
               .findFirst()
               .orElseThrow(
@@ -218,9 +246,6 @@ public final class TransactionsCommand extends ClusterCommandGroup {
                       new CommandFailure(
                           "No hanging transaction begins at offset %d of %s."
                               .formatted(startOffset, at)));
-      if (!found.certain(admin).contains(hanging)) {
-        throw new CommandFailure(UNVERIFIED.formatted("aborted"));
-      }
       ProducerState producer = hanging.producer();
       AbortTransactionSpec abort =
           new AbortTransactionSpec(
