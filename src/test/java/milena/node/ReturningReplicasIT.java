@@ -168,7 +168,7 @@ public class ReturningReplicasIT extends JUnitSuite {
   }
 
   @Test
-  public void aLeaderWithAnUnnoticedLossResetsNoConsumerWhileItsFollowerIsDown() throws Exception {
+  public void aLeaderWithAnUnnoticedLossLetsConsumersWaitBrieflyForItsFollower() throws Exception {
     start(MilenaCluster.builder().controllers(1).brokers(2), 2, 2, 3);
     write(1, 10);
     kill(3);
@@ -177,8 +177,9 @@ public class ReturningReplicasIT extends JUnitSuite {
     cluster.startNode(2);
     Await.until("the leader serves", () -> fetchError(4) == Errors.NONE);
     assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, epochEndError(0));
-    Await.until("consumers with records to read go on", () -> epochEndError(0) == Errors.NONE);
     assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, fetchError(10));
+    Await.until("the wait ends", () -> epochEndError(0) == Errors.NONE);
+    assertEquals(Errors.OFFSET_OUT_OF_RANGE, fetchError(10));
     cluster.startNode(3);
     assertNothingLost(10, 2, 3);
   }

@@ -40,19 +40,8 @@ public interface PartitionHandle {
     return false;
   }
 
-  /**
-   * Whether another replica may yet restore offsets past this leader's log end. That ends with the
-   * first commit, so a consumer that waits there misses no record.
-   */
+  /** Whether another replica may yet restore offsets past this leader's log end. */
   default boolean awaitsVerification() {
-    return false;
-  }
-
-  /**
-   * Whether a consumer's check for truncation must wait for the verification. That check doesn't
-   * name an offset, so its wait also stops consumers that have records to read, and has a limit.
-   */
-  default boolean delaysEpochChecks() {
     return false;
   }
 

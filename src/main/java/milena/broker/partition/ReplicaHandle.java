@@ -28,7 +28,12 @@ import org.slf4j.LoggerFactory;
 /** Publishes a replica's state. Only the replica's actor writes it, and any thread reads it. */
 final class ReplicaHandle implements PartitionHandle {
   private static final long READ_ERROR_LOG_NANOS = 60_000_000_000L;
-  private static final long EPOCH_CHECK_DELAY_MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /**
+   * Once new records pass a waiting consumer's position, only an epoch check can keep it from
+   * skipping them. A reset merely repeats records, so the wait is short.
+   */
+  private static final long VERIFICATION_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final AtomicLong nextReadErrorNanos;
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaHandle.class);
@@ -181,12 +186,8 @@ final class ReplicaHandle implements PartitionHandle {
     // After a clean shutdown, the checkpoints would have revealed a lost tail.
     return !hasCommitted
         && directory.cleanStopEpoch().isEmpty()
+        && replica.nanoTime() - electedNanos < VERIFICATION_TIMEOUT_NANOS
         && LeaderVerification.isPending(host.replication().cluster(), id(), now.leaderEpoch());
-  }
-
-  @Override
-  public boolean delaysEpochChecks() {
-    return replica.nanoTime() - electedNanos < EPOCH_CHECK_DELAY_MAX_NANOS && awaitsVerification();
   }
 
   @Override
