@@ -213,6 +213,17 @@ public class NodeConfigTest extends JUnitSuite {
   }
 
   @Test
+  public void aValueBetweenTheSettingsOfItsSectionIsRejected() throws IOException {
+    Path file =
+        Files.writeString(
+            folder.getRoot().toPath().resolve("a.conf"),
+            "milena.encryption.key=k1\nmilena.encryption=true\nmilena.encryption.key-file=keys");
+    StartFailure failure =
+        Assert.assertThrows(StartFailure.class, () -> NodeConfig.of(Settings.read(file, SHIPPED)));
+    assertTrue(failure.getMessage(), failure.getMessage().contains("milena.encryption"));
+  }
+
+  @Test
   public void aNullIsRejectedAndAnErrorNamesItsLine() throws IOException {
     for (String line :
         List.of("require-encrypted-disks = null", "tier.store = null", "stop-timeout = soon")) {

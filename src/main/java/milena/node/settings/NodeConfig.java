@@ -2,13 +2,11 @@ package milena.node.settings;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import com.typesafe.config.ConfigFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import milena.common.Problems;
@@ -103,9 +101,7 @@ public record NodeConfig(
   private static <T> T withUnit(
       Settings settings, String name, BiFunction<Config, String, T> read) {
     try {
-      // The given value comes first, since it knows its file and line.
-      Config defaults = ConfigFactory.parseMap(Map.of(name, settings.local().text(name)));
-      return read.apply(settings.config().hasPath(name) ? settings.config() : defaults, name);
+      return read.apply(settings.config(), name);
     } catch (ConfigException e) {
       throw new StartFailure(e.getMessage(), e);
     }

@@ -32,7 +32,7 @@ import org.apache.kafka.common.config.ConfigDef;
  * Holds the raw settings, from whichever files and formats they came.
  *
  * @param broker Kafka's settings by name, and {@code milena.*} settings among them
- * @param config all settings under {@code milena}, with the actor system's defaults
+ * @param config all settings under {@code milena}, with their defaults
  * @param references the values that were given as {@code ${file:...}} or the like, by name
  * @param warnings about mistyped settings of Milena's own, and those that a file overrides
  */
@@ -94,7 +94,7 @@ public record Settings(
     Map<String, String> given = new TreeMap<>();
     try {
       for (Setting setting : table) {
-        if (setting.name().startsWith(OWN) && isSet(setting.name()) && isUsed(setting.name())) {
+        if (setting.name().startsWith(OWN) && isUsed(setting.name())) {
           given.put(setting.name(), text(setting));
           given.remove(setting.name(), setting.defaultText());
         }
@@ -105,33 +105,15 @@ public record Settings(
     return given;
   }
 
-  /**
-   * @throws ConfigException if a value such as {@code milena.encryption=true} has replaced the
-   *     setting's section, which would silently reset the setting
-   */
-  private boolean isSet(String name) {
-    for (int dot = name.indexOf('.'); dot >= 0; dot = name.indexOf('.', dot + 1)) {
-      String section = name.substring(0, dot);
-      if (config.hasPathOrNull(section)) {
-        config.getObject(section);
-      }
-    }
-    return config.hasPathOrNull(name);
-  }
-
   /** The settings of a disabled HTTP port aren't checked, since templates leave them empty. */
   private boolean isUsed(String name) {
-    boolean hasConsole = isEnabled(HttpSettings.LISTENER);
-    boolean hasRegistry = isEnabled(RestSettings.LISTENER);
+    boolean hasConsole = !config.getString(HttpSettings.LISTENER).isEmpty();
+    boolean hasRegistry = !config.getString(RestSettings.LISTENER).isEmpty();
     if (name.equals(HostNames.SETTING) || name.equals(Proxies.SETTING)) {
       return hasConsole || hasRegistry;
     }
     return (hasConsole || !name.startsWith("milena.http."))
         && (hasRegistry || !name.startsWith("milena.rest."));
-  }
-
-  private boolean isEnabled(String listener) {
-    return isSet(listener) && !config.getString(listener).isEmpty();
   }
 
   /** HOCON has further notations for booleans and numbers. */
@@ -165,11 +147,7 @@ public record Settings(
 
   /** A warning for each of these names that is no setting of Milena's. Akka's aren't checked. */
   static List<String> unknown(Stream<String> names) {
-    List<String> known =
-        Stream.concat(BrokerSettings.all().stream(), LocalSettings.all().stream())
-            .map(Setting::name)
-            .filter(name -> name.startsWith(OWN))
-            .toList();
+    List<String> known = own().map(Setting::name).toList();
     List<String> others =
         names.filter(name -> !name.startsWith(AKKAS) && !known.contains(name)).sorted().toList();
     if (others.isEmpty()) {
@@ -227,6 +205,7 @@ public record Settings(
               .withFallback(file.hocon())
               .withFallback(ConfigFactory.systemProperties())
               .withFallback(defaults())
+              .withFallback(tableDefaults())
               .resolve();
       Map<String, String> references = new TreeMap<>(given);
       references.keySet().removeIf(name -> broker.getOrDefault(name, "").isBlank());
@@ -237,6 +216,20 @@ public record Settings(
     } catch (ConfigException e) {
       throw new StartFailure("The configuration can't be parsed: " + e.getMessage(), e);
     }
+  }
+
+  private static Stream<Setting> own() {
+    return Stream.concat(BrokerSettings.all().stream(), LocalSettings.all().stream())
+        .filter(setting -> setting.name().startsWith(OWN));
+  }
+
+  /**
+   * A value such as {@code milena.encryption=true} hides its section in all lower layers. It hides
+   * these defaults too, so reading them fails, and no setting is silently reset.
+   */
+  private static Config tableDefaults() {
+    return ConfigFactory.parseMap(
+        own().collect(Collectors.toMap(Setting::name, Setting::defaultText)), "the defaults");
   }
 
   /** Loads the defaults by URL; searching for the name would open every jar. */
