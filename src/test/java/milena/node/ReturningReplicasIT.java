@@ -184,6 +184,21 @@ public class ReturningReplicasIT extends JUnitSuite {
     assertNothingLost(10, 2, 3);
   }
 
+  /** A client without leader epochs may take this replica for the leader, and would reset. */
+  @Test
+  public void aReplicaOutsideTheIsrSendsAConsumerThatIsAheadToTheLeader() throws Exception {
+    start(MilenaCluster.builder().controllers(1).brokers(2), 1, 3, 2);
+    write(1, 5);
+    assertEquals(Errors.OFFSET_OUT_OF_RANGE, fetchError(9));
+    kill(2);
+    write(6, 10);
+    kill(3);
+
+    cluster.startNode(2);
+    Await.until("the replica serves", () -> fetchError(0) == Errors.NONE);
+    assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, fetchError(9));
+  }
+
   private Errors epochEndError(int leaderEpoch) throws IOException {
     OffsetForLeaderEpochRequestData request = new OffsetForLeaderEpochRequestData();
     OffsetForLeaderPartition partition = new OffsetForLeaderPartition().setLeaderEpoch(leaderEpoch);

@@ -40,8 +40,11 @@ public interface PartitionHandle {
     return false;
   }
 
-  /** Whether another replica may yet restore offsets past this leader's log end. */
-  default boolean awaitsVerification() {
+  /**
+   * Whether another replica may have committed offsets past this log's end: this one is out of
+   * sync, or leads without having been compared with a follower.
+   */
+  default boolean mayLackCommitted() {
     return false;
   }
 

@@ -31,7 +31,7 @@ final class ReplicaHandle implements PartitionHandle {
 
   /**
    * Once new records pass a waiting consumer's position, only an epoch check can keep it from
-   * skipping them. A reset merely repeats records, so the wait is short.
+   * skipping them. So it resets after a short wait, as it does at once with Kafka.
    */
   private static final long VERIFICATION_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -180,7 +180,11 @@ final class ReplicaHandle implements PartitionHandle {
   }
 
   @Override
-  public boolean awaitsVerification() {
+  public boolean mayLackCommitted() {
+    PartitionImage partition = host.replication().cluster().partition(id());
+    if (partition != null && !partition.isr().contains(host.brokerId())) {
+      return true;
+    }
     PartitionView now = view;
     boolean hasCommitted = now.log().epochOfOffset(now.highWatermark() - 1) == now.leaderEpoch();
     // After a clean shutdown, the checkpoints would have revealed a lost tail.

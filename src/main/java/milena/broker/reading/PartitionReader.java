@@ -111,7 +111,7 @@ public record PartitionReader(
     boolean isAhead = offset > view.log().logEndOffset();
     return isAhead
             && isolation != FetchIsolation.FOLLOWER
-            && (replica.mayHaveSuccessor() || replica.awaitsVerification())
+            && (replica.mayHaveSuccessor() || replica.mayLackCommitted())
         ? Errors.NOT_LEADER_OR_FOLLOWER
         : Errors.OFFSET_OUT_OF_RANGE;
   }

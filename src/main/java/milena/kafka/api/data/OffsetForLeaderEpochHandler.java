@@ -54,7 +54,7 @@ public record OffsetForLeaderEpochHandler(LocalPartitions partitions)
         && handle.mayHaveSuccessor()) {
       error = Errors.NOT_LEADER_OR_FOLLOWER; // an undefined end would make the consumer reset
     }
-    if (error == Errors.NONE && !isFollower && handle.awaitsVerification()) {
+    if (error == Errors.NONE && !isFollower && handle.mayLackCommitted()) {
       error = Errors.NOT_LEADER_OR_FOLLOWER; // a lost tail would look like a truncation
     }
     if (error != Errors.NONE) {
