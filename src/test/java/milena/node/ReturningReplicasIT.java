@@ -19,9 +19,11 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -184,9 +186,31 @@ public class ReturningReplicasIT extends JUnitSuite {
     assertNothingLost(10, 2, 3);
   }
 
-  /** A client without leader epochs may take this replica for the leader, and would reset. */
+  /** A client without leader epochs takes it for the leader a little longer, and would reset. */
   @Test
-  public void aReplicaOutsideTheIsrSendsAConsumerThatIsAheadToTheLeader() throws Exception {
+  public void aLeaderThatIsReplacedForAnUnnoticedLossResetsNoConsumer() throws Exception {
+    start(MilenaCluster.builder().controllers(1).brokers(2), 2, 2, 3);
+    write(1, 10);
+    kill(3);
+    loseTail(2, 8, 8);
+    cluster.startNode(2);
+    Await.until("the leader serves", () -> fetchError(4) == Errors.NONE);
+
+    CompletableFuture<Void> started = CompletableFuture.runAsync(() -> cluster.startNode(3));
+    Set<Errors> errors = new HashSet<>();
+    Await.until(
+        "the records are back",
+        () -> {
+          errors.add(fetchError(10));
+          return errors.contains(Errors.NONE);
+        });
+    started.join();
+    assertEquals(Set.of(Errors.NOT_LEADER_OR_FOLLOWER, Errors.NONE), errors);
+  }
+
+  /** Only this error makes librdkafka leave its preferred replica for the leader. */
+  @Test
+  public void aFollowerOutsideTheIsrReportsAnOffsetPastItsEndAsOutOfRange() throws Exception {
     start(MilenaCluster.builder().controllers(1).brokers(2), 1, 3, 2);
     write(1, 5);
     assertEquals(Errors.OFFSET_OUT_OF_RANGE, fetchError(9));
@@ -196,7 +220,7 @@ public class ReturningReplicasIT extends JUnitSuite {
 
     cluster.startNode(2);
     Await.until("the replica serves", () -> fetchError(0) == Errors.NONE);
-    assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, fetchError(9));
+    assertEquals(Errors.OFFSET_OUT_OF_RANGE, fetchError(9));
   }
 
   private Errors epochEndError(int leaderEpoch) throws IOException {

@@ -40,10 +40,7 @@ public interface PartitionHandle {
     return false;
   }
 
-  /**
-   * Whether another replica may have committed offsets past this log's end: this one is out of
-   * sync, or leads without having been compared with a follower.
-   */
+  /** Whether this recently elected replica may have lost a tail that another replica has. */
   default boolean mayLackCommitted() {
     return false;
   }

@@ -11,6 +11,7 @@ import milena.broker.partition.PartitionReplica.BecomeReplica;
 import milena.common.TopicIdPartition;
 import milena.log.LogView;
 import milena.log.PartitionLog;
+import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import milena.metadata.decision.LeaderVerification;
 import milena.metrics.ReplicaCounter;
@@ -181,17 +182,19 @@ final class ReplicaHandle implements PartitionHandle {
 
   @Override
   public boolean mayLackCommitted() {
-    PartitionImage partition = host.replication().cluster().partition(id());
+    // After a clean shutdown, the checkpoints would have revealed a lost tail.
+    if (directory.cleanStopEpoch().isPresent()
+        || replica.nanoTime() - electedNanos >= VERIFICATION_TIMEOUT_NANOS) {
+      return false;
+    }
+    ClusterImage cluster = host.replication().cluster();
+    PartitionImage partition = cluster.partition(id());
     if (partition != null && !partition.isr().contains(host.brokerId())) {
-      return true;
+      return true; // a follower has taken over, and clients may not know that yet
     }
     PartitionView now = view;
     boolean hasCommitted = now.log().epochOfOffset(now.highWatermark() - 1) == now.leaderEpoch();
-    // After a clean shutdown, the checkpoints would have revealed a lost tail.
-    return !hasCommitted
-        && directory.cleanStopEpoch().isEmpty()
-        && replica.nanoTime() - electedNanos < VERIFICATION_TIMEOUT_NANOS
-        && LeaderVerification.isPending(host.replication().cluster(), id(), now.leaderEpoch());
+    return !hasCommitted && LeaderVerification.isPending(cluster, id(), now.leaderEpoch());
   }
 
   @Override
