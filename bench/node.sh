@@ -35,7 +35,8 @@ prepare() {
     cat "$sources"/load/*.java >"$work/classes/sources"
   fi
   [ -z "${PROFILE:-}" ] || [ -f "$profiler" ] || fetch_profiler
-  make_archive
+  make_archive milena "$home"
+  [ -z "${EARLIER:-}" ] || make_archive earlier "$EARLIER"
 }
 
 fetch_profiler() {
@@ -47,18 +48,18 @@ fetch_profiler() {
 }
 
 # The first node of a build makes the class-data archive. No measured node should do that, or lack it.
-make_archive() {
+make_archive() { # SYSTEM CHECKOUT
   local nodes=1 REPLICAS=1 sum
-  sum=$(cksum <"$home/target/milena.jar")
+  sum=$(cksum <"$2/target/milena.jar")
   for _ in $(seq 300); do
-    if compgen -G "$home/target/milena-*-${sum%% *}.jsa" >/dev/null; then
-      drop milena
+    if compgen -G "$2/target/milena-*-${sum%% *}.jsa" >/dev/null; then
+      drop "$1"
       return
     fi
-    up milena
+    up "$1"
     sleep 0.5
   done
-  fail "Milena has made no class-data archive, see $work/milena-1.log"
+  fail "$2 has made no class-data archive, see $work/$1-1.log"
 }
 
 fail() { echo "$1" >&2 && exit 1; }
