@@ -103,6 +103,33 @@ public class EndOffsetsIT extends JUnitSuite {
         List.of(), read(bounded(emptied), Subscriptions.assignmentWithOffset(partition, 2)));
   }
 
+  /** Behind groupBy, a failure reaches the source as a cancellation, and the job is restarted. */
+  @Test
+  public void aCancelledJobKeepsNoPartitionFromItsSuccessor() throws Exception {
+    for (String protocol : List.of("classic", "consumer")) {
+      String topic = STREAMS.topic(1);
+      await(STREAMS.write(topic, numbers(0, 100)));
+      ConsumerSettings<String, String> settings =
+          STREAMS
+              .consuming()
+              .withGroupId(topic + "-group")
+              .withProperties(
+                  protocol.equals("classic")
+                      ? Map.of("heartbeat.interval.ms", "50")
+                      : Map.of("group.protocol", protocol))
+              .withStopTimeout(Duration.ofSeconds(2))
+              .withCompleteAtEndOffsets(true);
+      // The range assignor prefers the first member id.
+      await(
+          Consumer.committableSource(settings.withClientId("a"), Subscriptions.topics(topic))
+              .take(1)
+              .run(STREAMS.system()));
+
+      assertEquals(
+          protocol, numbers(0, 100), read(settings.withClientId("b"), Subscriptions.topics(topic)));
+    }
+  }
+
   @Test
   public void laterRecordsAreLeftToTheNextRun() throws Exception {
     String topic = STREAMS.topic(3);

@@ -364,7 +364,8 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
     endNanos = System.nanoTime();
 
     feeds.close();
-    if (membership != null && how.isLeaving()) {
+    // If an ended job kept its partitions, the next one would complete without reading them.
+    if (membership != null && (how.isLeaving() || settings.completesAtEndOffsets())) {
       membership.retire();
     }
     limitCommitTime();
