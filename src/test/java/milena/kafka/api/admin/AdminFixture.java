@@ -88,6 +88,9 @@ final class AdminFixture {
   /** The broker whose port refuses connections. */
   volatile int crashedBroker = -1;
 
+  /** The controller decides no deletion, and so nothing after one, until this completes. */
+  volatile CompletableFuture<Void> deletionGate = CompletableFuture.completedFuture(null);
+
   /** What the sender of the next request may do. */
   RequestQuota quota = RequestQuota.NONE;
 
@@ -247,6 +250,7 @@ final class AdminFixture {
         .onMessage(
             Controller.DeleteTopics.class,
             ask -> {
+              deletionGate.join();
               List<Outcome> gone =
                   commit(
                       new TopicDecisions(defaults, rules, Policies.NONE)

@@ -167,6 +167,22 @@ public class TopicHandlersTest extends JUnitSuite {
   }
 
   @Test
+  public void aDeletionByNameIsRetriedIfTheBrokerKnewOnlyAnEarlierTopic() {
+    admin.call(7, create(topic("again", 1, 1)));
+    var request = new DeleteTopicsRequestData().setTimeoutMs(1000).setTopicNames(List.of("again"));
+    admin.deletionGate = new CompletableFuture<>();
+    admin.start(5, request);
+    admin.start(7, create(topic("again", 1, 1)));
+    CompletableFuture<DeleteTopicsResponseData> outdated = admin.start(5, request);
+    admin.deletionGate.complete(null);
+
+    assertEquals(
+        Errors.NOT_CONTROLLER.code(), outdated.join().responses().find("again").errorCode());
+    admin.call(5, request);
+    assertNull(admin.images.current().topic("again"));
+  }
+
+  @Test
   public void deletesByIdAndReturnsTheName() {
     CreateTopicsResponseData made = admin.call(7, create(topic("gone", 1, 1)));
     Uuid id = made.topics().find("gone").topicId();

@@ -53,6 +53,7 @@ record DeleteTopicsHandler(
       return purge(new Uuid(id[0], id[1]), wanted, request.timeoutMs(), response);
     }
     List<DeleteTopicState> missing = new ArrayList<>();
+    Map<Uuid, DeleteTopicState> requested = new HashMap<>();
     Set<Object> repeated = Duplicates.in(wanted, DeleteTopicsHandler::key);
     for (DeleteTopicState topic : wanted) {
       Outcome outcome = check(context.apiVersion(), topic, repeated);
@@ -69,6 +70,8 @@ record DeleteTopicsHandler(
                 image.name(),
                 image.id(),
                 Outcome.of(Errors.INVALID_REQUEST, "The topic is named twice.")));
+      } else {
+        requested.put(image.id(), topic);
       }
     }
     return admission
@@ -81,10 +84,13 @@ record DeleteTopicsHandler(
             id ->
                 Keyed.add(
                     response.responses(), result(doomed.get(id), id, MutationAdmission.REJECTED)))
+        .thenCompose(admitted -> delete(admitted, doomed, request.timeoutMs(), response))
         .thenCompose(
-            admitted ->
-                confirmMissing(missing, request.timeoutMs(), response).thenApply(done -> admitted))
-        .thenCompose(admitted -> delete(admitted, doomed, request.timeoutMs(), response));
+            replaced -> {
+              replaced.forEach(id -> missing.add(requested.get(id)));
+              return confirmMissing(missing, request.timeoutMs(), response);
+            })
+        .thenApply(done -> response);
   }
 
   /**
@@ -139,10 +145,11 @@ record DeleteTopicsHandler(
     return topic == null ? 0 : topic.partitions().size();
   }
 
-  private CompletionStage<DeleteTopicsResponseData> delete(
+  /** Returns the ids that the controller no longer knows; their names may have new topics. */
+  private CompletionStage<List<Uuid>> delete(
       List<Uuid> ids, Map<Uuid, String> names, int timeoutMs, DeleteTopicsResponseData response) {
     if (ids.isEmpty()) {
-      return CompletableFuture.completedFuture(response);
+      return CompletableFuture.completedFuture(List.of());
     }
     return controller
         .<Controller.TopicsDeleted>ask(
@@ -150,17 +157,22 @@ record DeleteTopicsHandler(
         .thenCompose(
             reply -> {
               List<Uuid> gone = new ArrayList<>();
+              List<Uuid> unknown = new ArrayList<>();
               for (int i = 0; i < ids.size(); i++) {
                 Uuid id = ids.get(i);
                 Outcome outcome = reply.outcomes().get(i);
-                Keyed.add(response.responses(), result(names.get(id), id, outcome));
+                if (outcome.toError() == Errors.UNKNOWN_TOPIC_ID) {
+                  unknown.add(id);
+                } else {
+                  Keyed.add(response.responses(), result(names.get(id), id, outcome));
+                }
                 if (outcome.ok()) {
                   gone.add(id);
                 }
               }
               return waits
                   .until(image -> gone.stream().allMatch(id -> image.topic(id) == null), timeoutMs)
-                  .thenApply(image -> response);
+                  .thenApply(image -> unknown);
             });
   }
 
