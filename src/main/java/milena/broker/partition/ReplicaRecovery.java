@@ -45,6 +45,9 @@ final class ReplicaRecovery {
   /** Where the batches of an incomplete log ended when it was opened, with those after damage. */
   private long batchesEnd;
 
+  /** The high watermark that an incomplete log had, until the replica leads; else 0. */
+  private long lostEnd;
+
   /** Whether the incomplete replica has been outside the ISR. */
   private boolean wasOutOfSync;
 
@@ -90,6 +93,7 @@ final class ReplicaRecovery {
   void onOpened() throws IOException {
     incomplete = log.get().verdict().incomplete().orElse(null);
     missing = incomplete == null ? List.of() : log.get().verdict().missing();
+    lostEnd = incomplete == null ? 0 : incomplete.committedEnd();
     vanishedUpTo = -1;
     scannedDamage = -1;
     wasOutOfSync = false;
@@ -180,6 +184,7 @@ final class ReplicaRecovery {
           "Acknowledged records of %s from offset %d on may be lost: broker %d leads it %s."
               .formatted(handle, log.get().logEndOffset(), host.brokerId(), how));
     }
+    lostEnd = 0;
     return true;
   }
 
@@ -343,7 +348,7 @@ final class ReplicaRecovery {
    */
   boolean mayTruncate(PartitionImage image, Cut cut, long keptFrom) throws IOException {
     ReplicaEvidence evidence = evidence(image);
-    Verdict verdict = evidence.judge(cut);
+    Verdict verdict = evidence.judge(cut, lostEnd);
     long last = log.get().logEndOffset() - 1;
     if (verdict.keeps()) {
       host.replication().report(evidence.claim(cut, verdict));
