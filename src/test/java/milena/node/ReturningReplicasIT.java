@@ -55,7 +55,6 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.apache.kafka.common.utils.Utils;
 import org.junit.After;
 import org.junit.Rule;
 import org.junit.Test;
@@ -207,31 +206,6 @@ public class ReturningReplicasIT extends JUnitSuite {
         });
     started.join();
     assertEquals(Set.of(Errors.NOT_LEADER_OR_FOLLOWER, Errors.NONE), errors);
-  }
-
-  /** The log directory's high watermark is a later log's, and makes the record look committed. */
-  @Test
-  public void anUncommittedRecordInARestoredPartitionIsSetAside() throws Exception {
-    start(MilenaCluster.builder().controllers(1).brokers(2), 1, 2, 3);
-    write(1, 5);
-    cluster.stopNode(2);
-    Path older = snapshot(data(2).resolve("t-0"));
-    byte[] bytes = Files.readAllBytes(data(2).resolve(SEGMENT));
-    byte[] batch = Arrays.copyOf(bytes, RecordBatch.at(ByteBuffer.wrap(bytes), 0).sizeInBytes());
-    ByteBuffer.wrap(batch).putLong(0, 5);
-    Files.write(older.resolve(Path.of(SEGMENT).getFileName()), batch, StandardOpenOption.APPEND);
-    write(6, 10);
-    cluster.startNode(2);
-    awaitInSync(2, 3);
-    Await.until("all is committed", () -> replica(2).view().highWatermark() == 10);
-
-    cluster.stopNode(2);
-    Utils.delete(data(2).resolve("t-0").toFile());
-    Files.move(older, data(2).resolve("t-0"));
-    cluster.startNode(2);
-
-    assertNothingLost(10, 2, 3);
-    assertEquals(numbers(1, 1), setAside(2));
   }
 
   /** Only this error makes librdkafka leave its preferred replica for the leader. */

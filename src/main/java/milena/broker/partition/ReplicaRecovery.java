@@ -45,9 +45,6 @@ final class ReplicaRecovery {
   /** Where the batches of an incomplete log ended when it was opened, with those after damage. */
   private long batchesEnd;
 
-  /** The high watermark that an incomplete log had, until the replica leads; else 0. */
-  private long lostEnd;
-
   /** Whether the incomplete replica has been outside the ISR. */
   private boolean wasOutOfSync;
 
@@ -93,7 +90,6 @@ final class ReplicaRecovery {
   void onOpened() throws IOException {
     incomplete = log.get().verdict().incomplete().orElse(null);
     missing = incomplete == null ? List.of() : log.get().verdict().missing();
-    lostEnd = incomplete == null ? 0 : incomplete.committedEnd();
     vanishedUpTo = -1;
     scannedDamage = -1;
     wasOutOfSync = false;
@@ -184,7 +180,6 @@ final class ReplicaRecovery {
           "Acknowledged records of %s from offset %d on may be lost: broker %d leads it %s."
               .formatted(handle, log.get().logEndOffset(), host.brokerId(), how));
     }
-    lostEnd = 0;
     return true;
   }
 
@@ -348,7 +343,7 @@ final class ReplicaRecovery {
    */
   boolean mayTruncate(PartitionImage image, Cut cut, long keptFrom) throws IOException {
     ReplicaEvidence evidence = evidence(image);
-    Verdict verdict = evidence.judge(cut, lostEnd);
+    Verdict verdict = evidence.judge(cut);
     long last = log.get().logEndOffset() - 1;
     if (verdict.keeps()) {
       host.replication().report(evidence.claim(cut, verdict));

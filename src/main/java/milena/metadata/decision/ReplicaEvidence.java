@@ -93,22 +93,6 @@ public record ReplicaEvidence(
     return canTakeOver ? Verdict.KEEP_IN_DOUBT : Verdict.SET_ASIDE;
   }
 
-  /**
-   * The same for a log that was opened with less than its checkpointed high watermark. It may be an
-   * older copy whose last records were never committed, so the checkpoint says nothing about them.
-   * A leader that has committed as much is not taken offline for them.
-   *
-   * @param lostEnd that high watermark; 0 for a complete log
-   */
-  public Verdict judge(Cut cut, long lostEnd) {
-    Verdict verdict = judge(cut);
-    boolean mayBeOlderCopy =
-        cut.highWatermark < lostEnd
-            && lostEnd <= cut.leadersHighWatermark
-            && cut.lastEpoch != note().get(Epoch.AUTHORED);
-    return verdict == Verdict.KEEP && mayBeOlderCopy ? Verdict.SET_ASIDE : verdict;
-  }
-
   /** Whether the partition has since continued with what was left after a power loss. */
   public boolean predatesPowerLoss(Cut cut) {
     return cut.lastEpoch < note().get(Epoch.POWER_LOSS);
