@@ -32,6 +32,9 @@ final class JsonPatterns {
           + "\\x{200b}-\\x{2027}\\x{202a}-\\x{202e}\\x{2030}-\\x{205e}\\x{2060}-\\x{2fff}"
           + "\\x{3001}-\\x{fefe}\\x{ff00}-\\x{10ffff}\\w";
 
+  /** The JDK's own boundary counts all letters as word characters, not only those of ASCII. */
+  private static final String WORD_BOUNDARY = "(?:(?<=\\w)(?!\\w)|(?<!\\w)(?=\\w))";
+
   private static final java.util.regex.Pattern FLAGS =
       java.util.regex.Pattern.compile("\\(\\?[a-z]+[:)]");
 
@@ -59,7 +62,7 @@ final class JsonPatterns {
     if (compiled.containsKey(pattern)) {
       return;
     }
-    String re2 = inCommonSyntax(pattern);
+    String re2 = inCommonSyntax(pattern, false);
     if (instructions <= MAX_INSTRUCTIONS && PatternLimits.fault(re2) == null) {
       Pattern linear = Pattern.compile(re2);
       instructions += linear.programSize();
@@ -75,7 +78,7 @@ final class JsonPatterns {
   }
 
   /** Spells out the parts of an ECMAScript pattern that mean something else to RE2 or the JDK. */
-  private static String inCommonSyntax(String pattern) {
+  private static String inCommonSyntax(String pattern, boolean isForJdk) {
     // ECMAScript has no flags, so a pattern with one was written for Java.
     String dot = FLAGS.matcher(pattern).find() ? "." : "[^\\n\\r\\x{2028}\\x{2029}]";
     StringBuilder result = new StringBuilder();
@@ -90,7 +93,8 @@ final class JsonPatterns {
             case "-" -> isInClass && isClassEscapeAt(pattern, i) ? "\\-" : token;
             case "." -> isInClass ? token : dot;
             case "&" -> isInClass ? "\\&" : token;
-            case "\\b" -> isInClass ? "\\x08" : token;
+            case "\\b" -> isInClass ? "\\x08" : isForJdk ? WORD_BOUNDARY : token;
+            case "\\B" -> isForJdk && !isInClass ? "(?!" + WORD_BOUNDARY + ")" : token;
             case "\\v" -> "\\x0b";
             case "\\0" ->
                 i < pattern.length() && Character.isDigit(pattern.charAt(i)) ? token : "\\x00";
@@ -135,7 +139,7 @@ final class JsonPatterns {
       var backtracking =
           java.util.regex.Pattern.compile(
               RegularExpressions.replaceLongformCharacterProperties(
-                  RegularExpressions.replaceDollarAnchors(inCommonSyntax(pattern))));
+                  RegularExpressions.replaceDollarAnchors(inCommonSyntax(pattern, true))));
       compiled.put(
           pattern,
           (text, deadline) ->

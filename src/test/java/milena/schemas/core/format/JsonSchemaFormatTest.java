@@ -379,6 +379,8 @@ public class JsonSchemaFormatTest extends JUnitSuite {
     {'enum':['1',[10],null]} | '1' [1e1] null | 1 'null'
     {'contentEncoding':'base64','type':'string'} | '!' | 1
     {'pattern':'^a\\\\sb$'} | 'a\\u00a0b' | 'axb'
+    {'pattern':'^(?!x)a\\\\b'} | 'a\\u00e9' 'a' | 'ab'
+    {'pattern':'^(?!x)a\\\\B'} | 'ab' | 'a\\u00e9' 'a'
     {'pattern':'^(?!x)[^[\\\\]]+[^]$'} | 'a\\n' | '[a'
     """
         .lines()
