@@ -2,9 +2,11 @@ package milena.mirror.cli;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import milena.cli.client.CommandFailure;
@@ -17,6 +19,7 @@ import milena.mirror.api.MirrorChange;
 import milena.mirror.api.MirrorChange.Action;
 import milena.mirror.api.MirrorQuery;
 import milena.mirror.core.Difference;
+import milena.mirror.core.Difference.Kind;
 import milena.mirror.core.MirrorReport;
 import milena.mirror.core.MirrorReport.Partition;
 import milena.mirror.core.MirrorReport.State;
@@ -41,6 +44,15 @@ import picocli.CommandLine.Parameters;
             + " until the source has been idle for 5 s and everything is copied. After --timeout (here 60 s"
             + " by default), it changes nothing and exits with 1. It is safe to repeat.")
 final class PromoteCommand extends MirrorSubcommand {
+  private static final Set<Kind> MAY_LACK_RECORDS =
+      EnumSet.of(Kind.UNKNOWN, Kind.TOPIC, Kind.TOMBSTONES);
+  private static final Set<Kind> REMARKS =
+      EnumSet.of(
+          Kind.OFFSETS,
+          Kind.RETENTION,
+          Kind.GROUP_STATE,
+          Kind.SKIPPED_OFFSETS,
+          Kind.PROMOTED_RETENTION);
 
   @Parameters(paramLabel = "SOURCE", description = "The source's name.")
   private String source;
@@ -100,8 +112,7 @@ final class PromoteCommand extends MirrorSubcommand {
     print(
         report,
         Stream.concat(
-                ahead.stream(),
-                differences.stream().filter(each -> each.kind() != Difference.Kind.RECORDS))
+                ahead.stream(), differences.stream().filter(each -> each.kind() != Kind.RECORDS))
             .toList());
     List<TopicPartition> late = readiness.lateWrites(report);
     if (!dryRun && !late.isEmpty()) {
@@ -126,7 +137,7 @@ final class PromoteCommand extends MirrorSubcommand {
             compare(source, topics, SOURCE_TIMEOUT_MS, false),
             each ->
                 each.effect() == Difference.Effect.HARMFUL
-                    && (hasMirrors || each.kind() != Difference.Kind.UNKNOWN));
+                    && (hasMirrors || each.kind() != Kind.UNKNOWN));
     // The comparison takes time, in which a producer may have written again.
     return obstacles.isEmpty()
         ? readiness.obstacles(report(source, topics, SOURCE_TIMEOUT_MS), Time.SYSTEM.hiResClockMs())
@@ -162,14 +173,13 @@ final class PromoteCommand extends MirrorSubcommand {
                       }
                     }));
       }
-      return Difference.Kind.OFFSETS.of(
+      return Kind.OFFSETS.of(
           ahead,
           "groups have committed beyond the promotion offset, and would skip new records: %s. Reset them before you start the producers.");
     } catch (KafkaException | CommandFailure e) {
       // Nothing may prevent a forced promotion.
       return List.of(
-          new Difference(
-              Difference.Kind.UNKNOWN, "cannot check the groups' offsets: " + e.getMessage()));
+          new Difference(Kind.UNKNOWN, "cannot check the groups' offsets: " + e.getMessage()));
     }
   }
 
@@ -214,14 +224,8 @@ final class PromoteCommand extends MirrorSubcommand {
             "topic", "partition", "promotion_offset", "last_record", "missing", "missing_offsets");
     boolean isComplete =
         report.sourceError().isEmpty()
-            && differences.stream().noneMatch(each -> each.effect() == Difference.Effect.HARMFUL);
-    boolean hasRemarks =
-        differences.stream()
-            .anyMatch(
-                each ->
-                    each.kind() == Difference.Kind.GROUP_STATE
-                        || each.kind() == Difference.Kind.SKIPPED_OFFSETS
-                        || each.kind() == Difference.Kind.PROMOTED_RETENTION);
+            && differences.stream().noneMatch(each -> MAY_LACK_RECORDS.contains(each.kind()));
+    boolean hasRemarks = differences.stream().anyMatch(each -> REMARKS.contains(each.kind()));
     for (Partition each : report.partitions()) {
       // Offsets say nothing about records if the source was truncated or has diverged.
       long missing =
@@ -240,9 +244,7 @@ final class PromoteCommand extends MirrorSubcommand {
                 ? "Dry run: nothing was promoted."
                 : "Promoted the mirrors of the source '" + source + "'.")
             + (isComplete
-                ? (hasRemarks
-                    ? " It has no records that are missing here, but see below."
-                    : " Nothing is missing.")
+                ? (hasRemarks ? " Its records are copied, but see below." : " Nothing is missing.")
                 : " The source may have records that are missing here.")
             + (report.sourceError().isEmpty() ? "" : " It is unavailable: " + report.sourceError());
     show(

@@ -68,6 +68,7 @@ record MirroredGroups(MirrorContext context, MirrorSource source, SourceClient c
                     overrides.get(group).keySet().stream()
                         .map(own.getOrDefault(group, Map.of())::get)
                         .anyMatch(value -> value != null && !value.isOverride()))
+            .filter(group -> !copier.readsOnlyOtherTopics(group, isRequested))
             .toList();
     differences.addAll(
         Difference.Kind.GROUP_STATE.of(

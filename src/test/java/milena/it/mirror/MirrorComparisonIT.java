@@ -311,13 +311,22 @@ public class MirrorComparisonIT extends JUnitSuite {
 
   @Test
   public void aShareGroupMovesWithItsStartOffsetAndConfigs() throws Exception {
-    TopicPartition at = mirrored("jobs", Map.of(), "--groups", "workers");
+    TopicPartition at = mirrored("jobs", Map.of(), "--groups", "workers|others");
     from.admin().alterShareGroupOffsets("workers", Map.of(at, 10L)).all().get();
     MirrorCommandsIT.run(
             from, "configs", "set", "group", "workers", "share.auto.offset.reset=earliest")
         .succeeded();
     Await.until("the start offset is copied", () -> shareStart("workers", at) == 10);
     awaitDifference("jobs", "configs only at the source: workers");
+    // A group of other topics is no part of this move.
+    TopicPartition other = from.createTopic("other-jobs", 1, Map.of());
+    from.admin()
+        .alterConsumerGroupOffsets("others", Map.of(other, new OffsetAndMetadata(0)))
+        .all()
+        .get();
+    MirrorCommandsIT.run(
+            from, "configs", "set", "group", "others", "consumer.session.timeout.ms=50000")
+        .succeeded();
     to.mirror("wait", "jobs", "--group", "workers").printed("are copied");
     Await.until("all is verified", () -> to.mirror("verify", "jobs").exitCode() == 0);
     from.admin().alterShareGroupOffsets("workers", Map.of(at, 5L)).all().get();
@@ -449,6 +458,8 @@ public class MirrorComparisonIT extends JUnitSuite {
     awaitDifference("keep", "would delete records");
     assertFails(
         1, "would delete records", to.mirror("promote", "keep", "--all", "--timeout", "8s"));
+    to.mirror("promote", "keep", "--all", "--force", "--dry-run")
+        .printed("are copied, but see below", "would delete records");
     to.mirror("promote", "keep", "--all", "--force").printed("but see below", "change it now");
   }
 

@@ -100,6 +100,17 @@ public final class OffsetCopier {
     return listed;
   }
 
+  /** Whether a listed group has offsets at the source, but none in a requested, selected topic. */
+  public boolean readsOnlyOtherTopics(String id, Predicate<String> isRequested) {
+    SourceGroup group =
+        listed.stream().filter(each -> each.id().equals(id)).findAny().orElseThrow();
+    Set<TopicPartition> read = sourceGroups.partitionsOf(group);
+    return !read.isEmpty()
+        && read.stream()
+            .map(TopicPartition::topic)
+            .noneMatch(isRequested.and(source.options().topicFilter()));
+  }
+
   /** Copies the offsets of one group, and says whether they are its last. */
   public GroupProgress copyGroup(String group) {
     destination.createOffsetsTopic();

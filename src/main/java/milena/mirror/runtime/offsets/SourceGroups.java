@@ -5,7 +5,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import milena.client.CoordinatorLink;
 import milena.metadata.mirror.MirrorTopic;
@@ -66,6 +68,14 @@ record SourceGroups(SourceClient client, CopyFailures failures) {
         .await(client.<DescribeShareGroupOffsetsResponse>send(group.coordinator(), request))
         .map(response -> ShareStarts.in(response.data(), failures))
         .orElse(Map.of());
+  }
+
+  Set<TopicPartition> partitionsOf(SourceGroup group) {
+    return group.isShare()
+        ? shareStarts(group).keySet()
+        : offsets(group.coordinator(), group.id()).stream()
+            .flatMap(found -> DestinationGroups.offsetsOf(found).keySet().stream())
+            .collect(Collectors.toSet());
   }
 
   Node coordinator(String group) {
