@@ -5,20 +5,16 @@ import static milena.schemas.cli.RegistryClient.path;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import milena.cli.client.Json;
 import milena.schemas.core.Contexts;
 import milena.schemas.core.Formats;
-import milena.schemas.core.SchemaCache;
 import milena.schemas.core.SchemaDefinition;
 import milena.schemas.core.SchemaReference;
 import milena.schemas.core.format.Framing;
-import milena.schemas.core.format.InvalidSchema;
 import milena.schemas.core.format.ParsedSchema;
-import milena.schemas.core.format.SchemaSource;
 import milena.schemas.core.view.RecordEncoder;
 
 /** Fetches schemas and their references from a registry's REST API. */
@@ -36,7 +32,16 @@ record RestLookup(RegistryClient registry) implements SchemaLookup {
                 framing.guid() == null ? framing.id() : framing.guid(),
                 subject))
         .filter(found -> !found.path("ambiguous").asBoolean())
-        .map(found -> parse(found, found.path("subject").asText()));
+        .map(found -> parse(found, spelledOut(found.path("subject").asText(), framing)));
+  }
+
+  /** A GUID is found in any context, so the URL's must not stand in for the default one. */
+  private String spelledOut(String subject, Framing framing) {
+    boolean isDefault =
+        framing.guid() != null
+            && !subject.isEmpty()
+            && Contexts.of(subject).equals(Contexts.DEFAULT);
+    return isDefault && registry.namesContext() ? ":.:" + subject : subject;
   }
 
   /** Follows {@link milena.schemas.core.SchemaImage#namedBy}, unless the URL names a context. */
@@ -84,28 +89,14 @@ record RestLookup(RegistryClient registry) implements SchemaLookup {
   /** Parses the schema of a request or a response. */
   ParsedSchema parse(JsonNode body, String subject) {
     SchemaDefinition schema = definitionOf(body);
-    Map<String, String> texts = new LinkedHashMap<>();
-    fetchReferences(schema, Contexts.of(subject), new HashSet<>(), texts);
-    return Formats.parseStored(new SchemaSource(schema.type(), schema.text(), texts));
+    return Formats.parseStored(schema.resolve(Contexts.of(subject), this::fetch));
   }
 
-  private void fetchReferences(
-      SchemaDefinition schema, String context, Set<String> seen, Map<String, String> texts) {
-    if (seen.size() > SchemaCache.MAX_REFERENCES) {
-      throw new InvalidSchema("it refers to more than " + SchemaCache.MAX_REFERENCES + " schemas");
-    }
-    for (SchemaReference reference : schema.references()) {
-      if (seen.add(reference.name())) {
-        // In a URL with a context, only its prefix tells the default context from that one.
-        String subject =
-            reference.subject().startsWith(":.")
-                ? reference.subject()
-                : context + reference.subject();
-        SchemaDefinition target = definitionOf(registry.version(subject, reference.version()));
-        fetchReferences(
-            target, subject.startsWith(":.:") ? ":.:" : Contexts.of(subject), seen, texts);
-        texts.put(reference.name(), target.text());
-      }
-    }
+  private Map.Entry<String, SchemaDefinition> fetch(String context, SchemaReference reference) {
+    // In a URL with a context, only its prefix tells the default context from that one.
+    String subject =
+        reference.subject().startsWith(":.") ? reference.subject() : context + reference.subject();
+    return Map.entry(
+        Contexts.of(subject), definitionOf(registry.version(subject, reference.version())));
   }
 }

@@ -20,8 +20,6 @@ import milena.schemas.core.format.SchemaType;
  */
 public final class SchemaCache {
 
-  public static final int MAX_REFERENCES = 1000;
-
   /** A parsed schema takes about this many bytes of heap per character of its text. */
   private static final int BYTES_PER_CHAR = 16;
 
@@ -51,9 +49,12 @@ public final class SchemaCache {
   }
 
   static SchemaSource sourceOf(SchemaImage image, String context, SchemaDefinition definition) {
-    Map<String, String> texts = new LinkedHashMap<>();
-    collect(image, context, definition, new HashSet<>(), texts);
-    return new SchemaSource(definition.type(), definition.text(), texts);
+    return definition.resolve(
+        context,
+        (from, reference) -> {
+          SchemaVersion target = resolve(image, from, definition.type(), reference, Visibility.ALL);
+          return Map.entry(target.context(), target.definition());
+        });
   }
 
   /** Rejects a new schema in which one name stands for different schemas of two subjects. */
@@ -81,26 +82,6 @@ public final class SchemaCache {
               "the reference name '%s' stands for both subject '%s' and subject '%s'"
                   .formatted(reference.name(), other.subject(), target.subject()));
         }
-      }
-    }
-  }
-
-  /** Visits each name once, which also ends the cycles that an import can create. */
-  private static void collect(
-      SchemaImage image,
-      String context,
-      SchemaDefinition from,
-      Set<String> visited,
-      Map<String, String> texts) {
-    for (SchemaReference reference : from.references()) {
-      if (visited.add(reference.name())) {
-        if (visited.size() > MAX_REFERENCES) {
-          throw new InvalidSchema(
-              "its direct and indirect references exceed the limit of 1,000 schemas");
-        }
-        SchemaVersion target = resolve(image, context, from.type(), reference, Visibility.ALL);
-        collect(image, target.context(), target.definition(), visited, texts);
-        texts.put(reference.name(), target.definition().text());
       }
     }
   }

@@ -8,9 +8,13 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import milena.schemas.core.format.InvalidSchema;
+import milena.schemas.core.format.SchemaSource;
 import milena.schemas.core.format.SchemaType;
 
 /** Everything that a schema id stands for. */
@@ -20,6 +24,7 @@ public record SchemaDefinition(
     List<SchemaReference> references,
     SchemaMetadata metadata,
     RuleSet ruleSet) {
+  static final int MAX_REFERENCES = 1000;
 
   /**
    * Reads the fields that requests, responses and stored records share. It does not parse the text.
@@ -109,5 +114,38 @@ public record SchemaDefinition(
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("Schema GUIDs need MD5, which this JVM lacks", e);
     }
+  }
+
+  /** Finds the context and the schema of a reference that is made in a context. */
+  public interface Resolver {
+    Map.Entry<String, SchemaDefinition> find(String context, SchemaReference reference);
+  }
+
+  /** Returns this schema of a context, with all that it refers to. */
+  public SchemaSource resolve(String context, Resolver resolver) {
+    SchemaSource source = new SchemaSource(type, text, new LinkedHashMap<>(), new HashMap<>());
+    collect(context, resolver, source);
+    source.direct().put("", referenceNames());
+    return source;
+  }
+
+  /** Visits each name once, which also ends the cycles that an import can create. */
+  private void collect(String context, Resolver resolver, SchemaSource into) {
+    for (SchemaReference reference : references) {
+      if (!into.direct().containsKey(reference.name())) {
+        if (into.direct().size() == MAX_REFERENCES) {
+          throw new InvalidSchema(
+              "its direct and indirect references exceed the limit of 1,000 schemas");
+        }
+        Map.Entry<String, SchemaDefinition> target = resolver.find(context, reference);
+        into.direct().put(reference.name(), target.getValue().referenceNames());
+        target.getValue().collect(target.getKey(), resolver, into);
+        into.references().put(reference.name(), target.getValue().text);
+      }
+    }
+  }
+
+  private List<String> referenceNames() {
+    return references.stream().map(SchemaReference::name).toList();
   }
 }

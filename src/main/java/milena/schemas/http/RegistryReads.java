@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -121,16 +122,17 @@ record RegistryReads(SchemaRegistry registry) {
     return readById(
         request,
         image -> {
-          ObjectNode entity = entity(image, preferredUse(image, request), request);
+          SchemaVersion use = preferredUse(image, request);
+          ObjectNode entity = entity(image, use, request);
           // A user who can't see all contexts can't find this out.
-          if (request.flag("fetchAmbiguous") && request.context().isEmpty()) {
-            String guid = request.variables().get("{guid}");
-            String subject = request.subjectOfId();
-            List<SchemaVersion> meant =
-                guid == null
-                    ? image.namedBy(id(request), subject)
-                    : image.namedBy(image.byGuid(guid).guid(), subject);
-            entity.put("ambiguous", meant.isEmpty());
+          if (request.flag("fetchAmbiguous")
+              && !request.context().equals(Optional.of(use.context()))) {
+            String subject = Contexts.unqualified(request.subjectOfId());
+            boolean isAmbiguous =
+                request.variables().containsKey("{guid}")
+                    ? !image.namedBy(use.guid(), subject).contains(use)
+                    : image.namedBy(id(request), request.subjectOfId()).isEmpty();
+            entity.put("ambiguous", isAmbiguous);
           }
           return json(request.flag("fetchMaxId") ? entity.put("maxId", image.maxId()) : entity);
         });

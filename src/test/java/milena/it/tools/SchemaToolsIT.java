@@ -5,15 +5,21 @@ import static org.junit.Assert.assertTrue;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
+import java.util.UUID;
 import milena.it.fixture.StockTool;
 import milena.it.fixture.ToolProcess;
 import milena.testing.Slow;
 import milena.testkit.DisposableBroker;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.AfterClass;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
@@ -231,6 +237,26 @@ public class SchemaToolsIT extends JUnitSuite {
       milena("{\"m\":{\"cents\":7}}", "produce fee --encode" + context).succeeded();
 
       milena("", "consume fee" + context).printed("cents");
+
+      // This GUID is known only in the default context, and so is its reference.
+      milena(
+              record.formatted("Tip", "m", "Money"),
+              register + "fee-value - --reference Money=money:1")
+          .succeeded();
+      String guid = milena("", "schemas" + registryOf(own) + " show fee-value --json").succeeded();
+      UUID tip = UUID.fromString(guid.replaceAll("(?s).*\"guid\" *: *\"([^\"]+).*", "$1"));
+      ByteBuffer header = ByteBuffer.allocate(17).put((byte) 1);
+      header.putLong(tip.getMostSignificantBits()).putLong(tip.getLeastSignificantBits());
+      var tipped = new ProducerRecord<byte[], byte[]>("fee", new byte[] {4});
+      tipped.headers().add("__value_schema_id", header.array());
+      try (var producer =
+          new KafkaProducer<>(
+              Map.<String, Object>of("bootstrap.servers", own.bootstrapServers()),
+              new ByteArraySerializer(),
+              new ByteArraySerializer())) {
+        producer.send(tipped);
+      }
+      milena("", "consume fee" + context).printed("{\"cents\":2}");
     }
   }
 

@@ -70,7 +70,7 @@ public class SchemaDecisionsTest extends JUnitSuite {
   @Test
   public void aChainOfReferencesIsLimited() {
     String reference = "'references':[{'name':'r%1$d','subject':'chain','version':%1$d}]";
-    for (int i = 1; i <= SchemaCache.MAX_REFERENCES + 1; i++) {
+    for (int i = 1; i <= SchemaDefinition.MAX_REFERENCES + 1; i++) {
       registry.append(
           "{'keytype':'SCHEMA','subject':'chain','version':%d}".formatted(i),
           "{'id':%d,'schema':'',%s}".formatted(i, reference.formatted(i + 1)));

@@ -16,7 +16,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import milena.schemas.core.format.InvalidPayload;
 import milena.schemas.core.format.InvalidSchema;
+import milena.schemas.core.format.ParsedSchema;
 import milena.testing.SeedRule;
 import org.junit.Assert;
 import org.junit.Rule;
@@ -229,5 +231,68 @@ public class SchemaMeaningTest extends JUnitSuite {
 
   private SchemaVersion lookUp(String subject, ObjectNode body) {
     return registry.comparisons(subject).lookUp(body, false, Visibility.LIVE);
+  }
+
+  @Test
+  public void aJsonSchemaMeansTheSameWhereverItIsReferenced() {
+    String text = "{'type':'string'}";
+    String number = "{'type':'integer'}";
+    String money =
+        "{'$id':'https://x.example/m.json','definitions':{'amount':{'$id':'#amount','type':'%s'}},"
+            + "'properties':{'x':{'$ref':'%s'}}}";
+    String usesB = "{%s'properties':{'x':{'$ref':'b.json'}}}";
+    registerJson("text", text);
+    registerJson("number", number);
+    registerJson("other", money.formatted("integer", "#amount"));
+    List<String> parts =
+        List.of(
+            registerJson("anchor", money.formatted("string", "#amount")),
+            registerJson("ownId", money.formatted("string", "m.json#/definitions/amount")),
+            registerJson("noId", usesB.formatted(""), "b.json=text"),
+            registerJson(
+                "id", usesB.formatted("'$id':'https://x.example/a.json',"), "b.json=text"));
+    int roots = 0;
+    for (String part : parts) {
+      for (String id : List.of("", "'$id':'b.json',", "'$id':'https://x.example/m.json',")) {
+        for (String sibling :
+            List.of("v2=other", "https://x.example/b.json=number", "in/b.json=number")) {
+          String name = "https://y.example/in/a.json";
+          String root = "{%s'$ref':'%s'}".formatted(id, name);
+          for (String subject :
+              List.of(
+                  registerJson("root" + roots++, root, name + "=" + part, sibling),
+                  registerJson("root" + roots++, root, sibling, name + "=" + part))) {
+            ParsedSchema schema =
+                new SchemaCache()
+                    .parse(registry.image(), registry.image().latest(subject).orElseThrow());
+            schema.fromJson("{\"x\":\"a\"}");
+            Assert.assertThrows(InvalidPayload.class, () -> schema.fromJson("{\"x\":1}"));
+          }
+        }
+      }
+    }
+    InvalidSchema failure =
+        Assert.assertThrows(
+            InvalidSchema.class,
+            () ->
+                registerJson(
+                    "both", "{'$ref':'https://x.example/m.json'}", "v1=anchor", "v2=other"));
+    assertTrue(
+        failure.getMessage(), failure.getMessage().contains("several references have that $id"));
+  }
+
+  /** Takes references as NAME=SUBJECT, and returns the subject. */
+  private String registerJson(String subject, String schema, String... references) {
+    ObjectNode body = json("{'schemaType':'JSON'}").put("schema", json(schema).toString());
+    for (String reference : references) {
+      String[] parts = reference.split("=");
+      body.withArray("references")
+          .addObject()
+          .put("name", parts[0])
+          .put("subject", parts[1])
+          .put("version", 1);
+    }
+    registry.register(subject, body);
+    return subject;
   }
 }

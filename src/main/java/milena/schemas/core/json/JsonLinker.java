@@ -11,9 +11,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -60,15 +62,26 @@ final class JsonLinker {
 
   /** The resource is the closest enclosing schema with a URI. A fragment is relative to it. */
   private record Scope(
-      String uri, JsonNode resource, SpecificationVersion draft, String unknownDialect) {}
+      String document,
+      String uri,
+      JsonNode resource,
+      SpecificationVersion draft,
+      String unknownDialect) {}
 
   private record Ref(ObjectNode holder, String keyword, String text, Scope scope) {}
 
-  private final Map<String, Scope> resources = new HashMap<>();
-  private final Map<String, JsonNode> anchors = new HashMap<>();
+  /** The documents by their reference names; the root's is empty. */
+  private final Map<String, Scope> documents = new LinkedHashMap<>();
 
-  /** The reference names of the documents that have no id. */
-  private final Set<String> names = new HashSet<>();
+  /** Each document's resources by their ids. Two documents may use the same id. */
+  private final Map<String, Map<String, Scope>> ids = new HashMap<>();
+
+  /** Each resource's anchors. */
+  private final Map<JsonNode, Map<String, JsonNode>> anchors = new IdentityHashMap<>();
+
+  private final Map<List<String>, Scope> resolved = new HashMap<>();
+  private final Map<String, List<String>> direct;
+  private final boolean isNew;
 
   /** The schemas with a dynamic anchor, by its name, which is empty for a recursive anchor. */
   private final Map<String, List<JsonNode>> dynamicAnchors = new HashMap<>();
@@ -84,23 +97,32 @@ final class JsonLinker {
   private final List<Ref> refs = new ArrayList<>();
   private final JsonPatterns patterns = new JsonPatterns();
 
-  private JsonLinker() {}
+  private JsonLinker(Map<String, List<String>> direct, boolean isNew) {
+    this.direct = direct;
+    this.isNew = isNew;
+  }
 
-  static LinkedJson link(JsonNode root, Map<String, JsonNode> references) {
-    JsonLinker linker = new JsonLinker();
+  /**
+   * @param direct the names of each document's own references
+   */
+  static LinkedJson link(
+      JsonNode root,
+      Map<String, JsonNode> references,
+      Map<String, List<String>> direct,
+      boolean isNew) {
+    JsonLinker linker = new JsonLinker(direct, isNew);
     references.forEach(linker::addDocument);
     linker.addDocument("", root);
     return linker.rewrite(root);
   }
 
   private Scope addDocument(String name, JsonNode document) {
-    Scope scope = new Scope(name, document, Drafts.of(document), Drafts.unknownDialect(document));
+    Scope scope =
+        new Scope(name, name, document, Drafts.of(document), Drafts.unknownDialect(document));
+    ids.put(name, new HashMap<>());
     scan(document, scope, 0);
-    resources.put(name, scopes.getOrDefault(document, scope));
-    if (resources.get(name) == scope) {
-      names.add(name);
-    }
-    return resources.get(name);
+    documents.put(name, scopes.getOrDefault(document, scope));
+    return documents.get(name);
   }
 
   private void scan(JsonNode node, Scope outer, int depth) {
@@ -163,11 +185,12 @@ final class JsonLinker {
     if (!addressOf(id).isEmpty()) {
       scope =
           new Scope(
+              outer.document,
               absolute(outer, addressOf(id)),
               schema,
               schema.has("$schema") ? Drafts.of(schema) : outer.draft,
               schema.has("$schema") ? Drafts.unknownDialect(schema) : outer.unknownDialect);
-      resources.put(scope.uri, scope);
+      ids.get(scope.document).put(scope.uri, scope);
     }
     if (scope.uri.length() > MAX_URI_CHARS) {
       throw new InvalidSchema("an $id is longer than " + MAX_URI_CHARS + " characters");
@@ -183,7 +206,7 @@ final class JsonLinker {
             schema.path("$anchor").asText(),
             schema.path("$dynamicAnchor").asText())) {
       if (!anchor.isEmpty()) {
-        anchors.put(scope.uri + "#" + anchor, schema);
+        anchors.computeIfAbsent(scope.resource, any -> new HashMap<>()).put(anchor, schema);
       }
     }
     return scope;
@@ -251,7 +274,7 @@ final class JsonLinker {
         fragment.isEmpty() || fragment.startsWith("/")
             ? scope.resource.at(
                 URLDecoder.decode(fragment.replace("+", "%2B"), StandardCharsets.UTF_8))
-            : anchors.get(scope.uri + "#" + fragment);
+            : anchors.getOrDefault(scope.resource, Map.of()).get(fragment);
     if (target == null || target == ref.holder || !(target.isObject() || target.isBoolean())) {
       throw new InvalidSchema("the $ref '" + ref.text + "' does not point to another schema");
     }
@@ -264,16 +287,34 @@ final class JsonLinker {
     if (address.isEmpty()) {
       return ref.scope;
     }
+    return resolved.computeIfAbsent(
+        List.of(ref.scope.document, ref.scope.uri, address), any -> search(ref, address));
+  }
+
+  /**
+   * Looks in the document itself, then in its own references, and so on, so that no referrer can
+   * change its meaning.
+   */
+  private Scope search(Ref ref, String address) {
     String uri = absolute(ref.scope, address);
-    String plain = address.replaceFirst("^\\./", "");
-    // Without an id, a document was registered with no base, so the name that a referrer gives it
-    // must not redirect its own references.
-    return (names.contains(ref.scope.uri)
-            ? Stream.of(address, plain, uri)
-            : Stream.of(uri, address, plain))
-        .map(resources::get)
-        .filter(Objects::nonNull)
-        .findFirst()
+    List<String> spellings = List.of(uri, address, address.replaceFirst("^\\./", ""));
+    Map<String, Scope> ownIds = ids.get(ref.scope.document);
+    Optional<Scope> found = Optional.ofNullable(ownIds.get(uri));
+    // Without an id, a document was registered with no base, so its name there says nothing.
+    List<String> names =
+        ownIds.containsKey(ref.scope.uri) ? spellings : List.of(address, spellings.get(2), uri);
+    Set<String> seen = new HashSet<>();
+    List<String> level = List.of(ref.scope.document);
+    while (found.isEmpty() && !level.isEmpty()) {
+      level =
+          level.stream()
+              .flatMap(each -> direct.getOrDefault(each, List.of()).stream())
+              .filter(seen::add)
+              .toList();
+      found = findIn(level, names, ref);
+    }
+    return found
+        .or(() -> findIn(List.copyOf(documents.keySet()), names, ref))
         .or(() -> Drafts.metaSchema(uri).map(document -> addDocument(uri, document)))
         .orElseThrow(
             () ->
@@ -282,6 +323,23 @@ final class JsonLinker {
                         + ref.text
                         + "' is not in the schema or its references, and is never fetched;"
                         + " register it and add a reference with that name"));
+  }
+
+  /** A reference's name counts before an id. */
+  private Optional<Scope> findIn(List<String> candidates, List<String> names, Ref ref) {
+    Optional<Scope> named =
+        names.stream().filter(candidates::contains).findFirst().map(documents::get);
+    for (int i = 0; named.isEmpty() && i < names.size(); i++) {
+      String id = names.get(i);
+      List<Scope> withId =
+          candidates.stream().map(each -> ids.get(each).get(id)).filter(Objects::nonNull).toList();
+      if (isNew && withId.stream().map(Scope::resource).distinct().count() > 1) {
+        throw new InvalidSchema(
+            "the $ref '" + ref.text + "' is ambiguous: several references have that $id");
+      }
+      named = withId.stream().reduce((earlier, later) -> later);
+    }
+    return named;
   }
 
   private static String absolute(Scope base, String address) {

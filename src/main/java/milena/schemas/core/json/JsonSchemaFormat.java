@@ -18,7 +18,7 @@ public final class JsonSchemaFormat implements Format {
     JsonNode document = read(source.text());
     Map<String, JsonNode> references = new LinkedHashMap<>();
     source.references().forEach((name, text) -> references.put(name, read(text)));
-    LinkedJson linked = JsonLinker.link(document.deepCopy(), references);
+    LinkedJson linked = JsonLinker.link(document.deepCopy(), references, source.direct(), isNew);
     if (isNew) {
       Drafts.check(document);
       linked.patterns().checkSyntax();

@@ -39,7 +39,7 @@ record FormatChecks(SchemaType type) {
     for (int i = 0; i < namesAndTexts.length; i += 2) {
       references.put(namesAndTexts[i], quoted(namesAndTexts[i + 1]));
     }
-    return Formats.parseNew(new SchemaSource(type, quoted(text), references));
+    return Formats.parseNew(new SchemaSource(type, quoted(text), references, Map.of()));
   }
 
   void assertInvalid(String text, String reason) {
