@@ -64,16 +64,20 @@ public final class SourceDecisions {
               name,
               known
                   .map(source -> source.policy().selecting(options, source.promoted(), true))
-                  .orElseGet(() -> new MirrorPolicy(options, promotedEarlier(image, name), true)));
+                  .orElseGet(
+                      () ->
+                          new MirrorPolicy(options, promotedEarlier(image, name, options), true)));
         });
   }
 
   /**
-   * The topics that an ended source of this name has promoted. Their groups may not have moved yet.
-   * Only a topic id can show that the new source has the same topic.
+   * The selected topics that an ended source of this name has promoted. Their groups may not have
+   * moved yet. Only a topic id can show that the new source has the same topic.
    */
-  private static Set<String> promotedEarlier(ClusterImage image, String name) {
+  private static Set<String> promotedEarlier(
+      ClusterImage image, String name, MirrorOptions options) {
     return image.topicIds().keySet().stream()
+        .filter(options.topicFilter())
         .flatMap(topic -> MirrorTopic.find(image, topic).stream())
         .filter(topic -> topic.config().source().equals(name) && topic.config().isPromoted())
         .filter(topic -> !topic.config().sourceTopicId().equals(Uuid.ZERO_UUID))

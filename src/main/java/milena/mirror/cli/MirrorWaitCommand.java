@@ -44,7 +44,7 @@ final class MirrorWaitCommand extends MirrorSubcommand {
     String message =
         progress.hasOffsets()
             ? "The last commits of the group %s are copied. Start its consumers in this cluster."
-            : "The group %s has no members and no offsets of mirrored topics at the source. Check its name: here, it would start at auto.offset.reset.";
+            : "The group %s has no members and no offsets of mirrored topics at the source. Check its name: without offsets here, it would start at auto.offset.reset.";
     tell(
         message.formatted(group),
         Map.of("source", source, "group", group, "has_offsets", progress.hasOffsets()));

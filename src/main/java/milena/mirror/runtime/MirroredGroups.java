@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import milena.metadata.mirror.MirrorSource;
 import milena.mirror.api.MirrorQuery;
 import milena.mirror.core.Difference;
@@ -17,7 +18,11 @@ import milena.mirror.runtime.source.MirrorResponses;
 import milena.mirror.runtime.source.SourceClient;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ListConfigResourcesRequest;
+import org.apache.kafka.common.requests.ListConfigResourcesResponse;
 import org.apache.kafka.common.utils.Utils;
 
 /**
@@ -34,9 +39,9 @@ record MirroredGroups(MirrorContext context, MirrorSource source, SourceClient c
           "The offsets of this group are not copied. Repeat 'milena mirror start' with --groups that match it.");
     }
     try {
-      OffsetCopier copier = copier();
-      GroupProgress progress = copier.copyGroup(group);
-      return progress.withConfigs(overridesAtSource(copier.listed()).getOrDefault(group, Map.of()));
+      return copier()
+          .copyGroup(group)
+          .withConfigs(overridesAtSource(Stream.of(group)).getOrDefault(group, Map.of()));
     } catch (KafkaException e) {
       return new GroupProgress(false, false, List.of(SourceClient.reason(e)));
     }
@@ -58,7 +63,11 @@ record MirroredGroups(MirrorContext context, MirrorSource source, SourceClient c
     OffsetCopier copier = copier();
     List<Difference> differences = new ArrayList<>(copier.copyAll(isRequested));
 
-    Map<String, Map<String, String>> overrides = overridesAtSource(copier.listed());
+    Map<String, Map<String, String>> overrides =
+        overridesAtSource(
+            Stream.concat(
+                copier.listed().stream().filter(SourceGroup::mayHaveConfigs).map(SourceGroup::id),
+                configuredAtSource()));
     var own =
         DescribedConfigs.here(context).of(ConfigResource.Type.GROUP, overrides.keySet(), null);
     List<String> lacking =
@@ -77,14 +86,28 @@ record MirroredGroups(MirrorContext context, MirrorSource source, SourceClient c
     return differences;
   }
 
+  /** A group can have configs before it exists. Kafka lists such groups from 4.1 on. */
+  private Stream<String> configuredAtSource() {
+    var request =
+        new ListConfigResourcesRequestData()
+            .setResourceTypes(List.of(ConfigResource.Type.GROUP.id()));
+    try {
+      return MirrorResponses.await(
+              client.<ListConfigResourcesResponse>sendToAny(
+                  new ListConfigResourcesRequest.Builder(request)))
+          .data()
+          .configResources()
+          .stream()
+          .map(each -> each.resourceName())
+          .filter(source.options().groupFilter());
+    } catch (UnsupportedVersionException e) {
+      return Stream.empty();
+    }
+  }
+
   /** Returns only the groups that have any. */
-  private Map<String, Map<String, String>> overridesAtSource(List<SourceGroup> groups) {
-    List<String> ids =
-        groups.stream()
-            .filter(SourceGroup::mayHaveConfigs)
-            .map(SourceGroup::id)
-            .filter(id -> !id.isEmpty())
-            .toList();
+  private Map<String, Map<String, String>> overridesAtSource(Stream<String> groups) {
+    List<String> ids = groups.filter(id -> !id.isEmpty()).distinct().toList();
     Map<String, Map<String, String>> overrides = new TreeMap<>();
     DescribedConfigs.atSource(client)
         .of(ConfigResource.Type.GROUP, ids, null)

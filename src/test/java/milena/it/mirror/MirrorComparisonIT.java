@@ -151,9 +151,18 @@ public class MirrorComparisonIT extends JUnitSuite {
     to.commit("behind", at, 10);
     assertFails(1, "behind in both-0", to.mirror("end", "both"));
     from.admin().deleteConsumerGroups(List.of("behind")).all().get();
+    assertFails(
+        1,
+        "the mirror starts at 50",
+        to.mirror("wait", "both", "--group", "behind", "--timeout", "1s"));
     assertFails(1, "behind in both-0", to.mirror("end", "both"));
     to.commit("behind", at, 60);
     to.mirror("verify", "both").printed("deleted here: both-0 (offsets 0-49)");
+    to.mirror("end", "both").succeeded();
+
+    // A later source of that name is not held up by a topic that it doesn't select.
+    from.produce(at, 100, 101);
+    to.mirror("start", "both", "--topics", "nothing").succeeded();
     to.mirror("end", "both").succeeded();
   }
 
@@ -311,7 +320,7 @@ public class MirrorComparisonIT extends JUnitSuite {
 
   @Test
   public void aShareGroupMovesWithItsStartOffsetAndConfigs() throws Exception {
-    TopicPartition at = mirrored("jobs", Map.of(), "--groups", "workers|others");
+    TopicPartition at = mirrored("jobs", Map.of(), "--groups", "workers|others|unborn");
     from.admin().alterShareGroupOffsets("workers", Map.of(at, 10L)).all().get();
     MirrorCommandsIT.run(
             from, "configs", "set", "group", "workers", "share.auto.offset.reset=earliest")
@@ -327,6 +336,11 @@ public class MirrorComparisonIT extends JUnitSuite {
     MirrorCommandsIT.run(
             from, "configs", "set", "group", "others", "consumer.session.timeout.ms=50000")
         .succeeded();
+    MirrorCommandsIT.run(
+            from, "configs", "set", "group", "unborn", "share.auto.offset.reset=earliest")
+        .succeeded();
+    awaitDifference("jobs", "configs only at the source: unborn, workers");
+    to.mirror("wait", "jobs", "--group", "unborn").succeeded();
     to.mirror("wait", "jobs", "--group", "workers").printed("are copied");
     Await.until("all is verified", () -> to.mirror("verify", "jobs").exitCode() == 0);
     from.admin().alterShareGroupOffsets("workers", Map.of(at, 5L)).all().get();

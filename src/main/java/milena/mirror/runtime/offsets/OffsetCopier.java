@@ -83,7 +83,7 @@ public final class OffsetCopier {
       read.addAll(sourceGroups.offsets(broker, groups));
     }
     List<GroupCopy> copies = copy(read, readMs);
-    destination.all(failures).forEach(group -> ownGroups.put(group.id(), group));
+    readOwnGroups();
     Set<String> atSource = listed.stream().map(SourceGroup::id).collect(Collectors.toSet());
     ownGroups.keySet().stream()
         .filter(isSelected)
@@ -95,16 +95,19 @@ public final class OffsetCopier {
     return differences;
   }
 
-  /** The selected groups that {@link #copyAll} or {@link #copyGroup} has found at the source. */
+  /** The selected groups that {@link #copyAll} has found at the source. */
   public List<SourceGroup> listed() {
     return listed;
   }
 
-  /** Whether a listed group has offsets at the source, but none in a requested, selected topic. */
+  /** Whether a group has offsets at the source, but none in a requested, selected topic. */
   public boolean readsOnlyOtherTopics(String id, Predicate<String> isRequested) {
-    SourceGroup group =
-        listed.stream().filter(each -> each.id().equals(id)).findAny().orElseThrow();
-    Set<TopicPartition> read = sourceGroups.partitionsOf(group);
+    Set<TopicPartition> read =
+        listed.stream()
+            .filter(each -> each.id().equals(id))
+            .findAny()
+            .map(sourceGroups::partitionsOf)
+            .orElse(Set.of());
     return !read.isEmpty()
         && read.stream()
             .map(TopicPartition::topic)
@@ -119,7 +122,7 @@ public final class OffsetCopier {
         sourceGroups.listedBy(coordinator).stream()
             .filter(each -> each.id().equals(group))
             .findAny();
-    found.ifPresent(listed::add);
+
     // Offsets are final only if they are read after the members and transactions have ended.
     boolean hasMembers = sourceGroups.hasMembers(coordinator, group, found);
     GroupProgress progress =
@@ -127,8 +130,14 @@ public final class OffsetCopier {
             ? shares.progress(found.get(), hasMembers)
             : copyGroup(coordinator, group, hasMembers);
     if (found.isEmpty()) {
-      destination.all(failures).forEach(own -> ownGroups.put(own.id(), own));
+      readOwnGroups();
       removeCopies(group);
+    }
+    if (progress.pending().isEmpty()) {
+      // It may also have offsets here that the source lacks.
+      readOwnGroups();
+      progress =
+          new GroupProgress(hasMembers, progress.hasOffsets(), skips(group::equals, any -> true));
     }
     failures.throwFirst();
     return progress;
@@ -143,7 +152,7 @@ public final class OffsetCopier {
     boolean hasOffsets = false;
     for (GroupCopy copy : copy(sourceGroups.offsets(coordinator, group), readMs)) {
       if (!copy.moved.isEmpty()) {
-        destination.all(failures).forEach(own -> ownGroups.put(own.id(), own));
+        readOwnGroups();
       }
       copy.moved.forEach(
           (at, offset) -> {
@@ -204,20 +213,20 @@ public final class OffsetCopier {
     return Stream.of(
             Difference.Kind.OFFSETS.of(conflicts, GroupConflicts.USED_IN_BOTH),
             Difference.Kind.OFFSETS.of(rejections, "offsets can't be copied: %s."),
-            Difference.Kind.OFFSETS.of(skips(isRequested), GroupConflicts.SKIPPING),
+            Difference.Kind.OFFSETS.of(skips(any -> true, isRequested), GroupConflicts.SKIPPING),
             Difference.Kind.ACTIVE_GROUP.of(consuming, GroupConflicts.CONSUMING))
         .flatMap(List::stream)
         .toList();
   }
 
-  private List<String> skips(Predicate<String> isRequested) {
+  private List<String> skips(Predicate<String> isGroup, Predicate<String> isRequested) {
     List<String> skips = new ArrayList<>();
     for (DestinationGroups.Group group : ownGroups.values()) {
       group
           .offsets()
           .forEach(
               (at, own) -> {
-                if (isRequested.test(at.topic())) {
+                if (isGroup.test(group.id()) && isRequested.test(at.topic())) {
                   copyable
                       .skipped(at, own.offset())
                       .ifPresent(
@@ -226,6 +235,11 @@ public final class OffsetCopier {
               });
     }
     return skips;
+  }
+
+  private void readOwnGroups() {
+    ownGroups.clear();
+    destination.all(failures).forEach(group -> ownGroups.put(group.id(), group));
   }
 
   private long ownOffset(String group, TopicPartition at) {
