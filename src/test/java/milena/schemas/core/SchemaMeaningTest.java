@@ -249,14 +249,23 @@ public class SchemaMeaningTest extends JUnitSuite {
             registerJson("anchor", money.formatted("string", "#amount")),
             registerJson("ownId", money.formatted("string", "m.json#/definitions/amount")),
             registerJson("noId", usesB.formatted(""), "b.json=text"),
+            registerJson("id", usesB.formatted("'$id':'https://x.example/a.json',"), "b.json=text"),
+            registerJson("rooted", usesB.formatted("'$id':'/in/a.json',"), "/in/b.json=text"),
+            registerJson("relative", usesB.formatted("'$id':'in/a.json',"), "in/b.json=text"),
             registerJson(
-                "id", usesB.formatted("'$id':'https://x.example/a.json',"), "b.json=text"));
+                "plain", usesB.formatted("'$id':'a.json',"), "b.json=text", "in/b.json=number"),
+            registerJson("dotted", usesB.formatted(""), "./b.json=text"));
     int roots = 0;
     for (String part : parts) {
       for (String id : List.of("", "'$id':'b.json',", "'$id':'https://x.example/m.json',")) {
-        for (String sibling :
-            List.of("v2=other", "https://x.example/b.json=number", "in/b.json=number")) {
-          String name = "https://y.example/in/a.json";
+        for (String names :
+            List.of(
+                "https://y.example/in/a.json v2=other",
+                "https://y.example/in/a.json https://x.example/b.json=number",
+                "https://y.example/in/a.json https://y.example/in/b.json=number",
+                "in/a.json in/in/b.json=number")) {
+          String name = names.split(" ")[0];
+          String sibling = names.split(" ")[1];
           String root = "{%s'$ref':'%s'}".formatted(id, name);
           for (String subject :
               List.of(

@@ -116,9 +116,10 @@ final class JsonLinker {
     return linker.rewrite(root);
   }
 
+  /** A document has no base URI, as when it was registered, whatever name a referrer gives it. */
   private Scope addDocument(String name, JsonNode document) {
     Scope scope =
-        new Scope(name, name, document, Drafts.of(document), Drafts.unknownDialect(document));
+        new Scope(name, "", document, Drafts.of(document), Drafts.unknownDialect(document));
     ids.put(name, new HashMap<>());
     scan(document, scope, 0);
     documents.put(name, scopes.getOrDefault(document, scope));
@@ -186,7 +187,7 @@ final class JsonLinker {
       scope =
           new Scope(
               outer.document,
-              absolute(outer, addressOf(id)),
+              absolute(outer.uri, addressOf(id)),
               schema,
               schema.has("$schema") ? Drafts.of(schema) : outer.draft,
               schema.has("$schema") ? Drafts.unknownDialect(schema) : outer.unknownDialect);
@@ -296,13 +297,9 @@ final class JsonLinker {
    * change its meaning.
    */
   private Scope search(Ref ref, String address) {
-    String uri = absolute(ref.scope, address);
-    List<String> spellings = List.of(uri, address, address.replaceFirst("^\\./", ""));
-    Map<String, Scope> ownIds = ids.get(ref.scope.document);
-    Optional<Scope> found = Optional.ofNullable(ownIds.get(uri));
-    // Without an id, a document was registered with no base, so its name there says nothing.
-    List<String> names =
-        ownIds.containsKey(ref.scope.uri) ? spellings : List.of(address, spellings.get(2), uri);
+    String uri = absolute(ref.scope.uri, address);
+    Optional<Scope> found = Optional.ofNullable(ids.get(ref.scope.document).get(uri));
+    List<String> names = List.of(uri, address, address.replaceFirst("^\\./", ""), "./" + address);
     Set<String> seen = new HashSet<>();
     List<String> level = List.of(ref.scope.document);
     while (found.isEmpty() && !level.isEmpty()) {
@@ -315,6 +312,7 @@ final class JsonLinker {
     }
     return found
         .or(() -> findIn(List.copyOf(documents.keySet()), names, ref))
+        .or(() -> locate(absolute(ref.scope.document, uri)))
         .or(() -> Drafts.metaSchema(uri).map(document -> addDocument(uri, document)))
         .orElseThrow(
             () ->
@@ -323,6 +321,17 @@ final class JsonLinker {
                         + ref.text
                         + "' is not in the schema or its references, and is never fetched;"
                         + " register it and add a reference with that name"));
+  }
+
+  /** Takes the references' names for their locations, as a stored or imported schema may. */
+  private Optional<Scope> locate(String location) {
+    return Optional.ofNullable(documents.get(location))
+        .or(
+            () ->
+                documents.keySet().stream()
+                    .flatMap(name -> ids.get(name).values().stream())
+                    .filter(each -> absolute(each.document, each.uri).equals(location))
+                    .findFirst());
   }
 
   /** A reference's name counts before an id. */
@@ -342,9 +351,9 @@ final class JsonLinker {
     return named;
   }
 
-  private static String absolute(Scope base, String address) {
+  private static String absolute(String base, String address) {
     try {
-      return new URI(base.uri).resolve(new URI(address)).toString();
+      return new URI(base).resolve(new URI(address)).toString();
     } catch (URISyntaxException e) {
       // A reference's name can be any text.
       return address;
