@@ -46,7 +46,8 @@ final class MirrorWaitCommand extends MirrorSubcommand {
             ? "The last commits of the group %s are copied. Start its consumers in this cluster."
             : "The group %s has no members and no offsets of mirrored topics at the source. Check its name: without offsets here, it would start at auto.offset.reset.";
     tell(
-        message.formatted(group),
+        message.formatted(group)
+            + (progress.configs().isEmpty() ? "" : " Its configs are set here."),
         Map.of("source", source, "group", group, "has_offsets", progress.hasOffsets()));
   }
 

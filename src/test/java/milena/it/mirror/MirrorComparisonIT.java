@@ -340,7 +340,7 @@ public class MirrorComparisonIT extends JUnitSuite {
             from, "configs", "set", "group", "unborn", "share.auto.offset.reset=earliest")
         .succeeded();
     awaitDifference("jobs", "configs only at the source: unborn, workers");
-    to.mirror("wait", "jobs", "--group", "unborn").succeeded();
+    to.mirror("wait", "jobs", "--group", "unborn").printed("configs are set here");
     to.mirror("wait", "jobs", "--group", "workers").printed("are copied");
     Await.until("all is verified", () -> to.mirror("verify", "jobs").exitCode() == 0);
     from.admin().alterShareGroupOffsets("workers", Map.of(at, 5L)).all().get();
