@@ -254,6 +254,9 @@ public class SchemaMeaningTest extends JUnitSuite {
             registerJson("relative", usesB.formatted("'$id':'in/a.json',"), "in/b.json=text"),
             registerJson(
                 "plain", usesB.formatted("'$id':'a.json',"), "b.json=text", "in/b.json=number"),
+            registerJson(
+                "recursive",
+                "{'$id':'in/in/b.json','definitions':{'x':{'type':'string'}},'properties':{'x':{'$ref':'in/in/b.json#/definitions/x'}}}"),
             registerJson("dotted", usesB.formatted(""), "./b.json=text"));
     int roots = 0;
     for (String part : parts) {

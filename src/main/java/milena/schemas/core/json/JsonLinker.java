@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -300,7 +301,7 @@ final class JsonLinker {
     String uri = absolute(ref.scope.uri, address);
     Optional<Scope> found = Optional.ofNullable(ids.get(ref.scope.document).get(uri));
     List<String> names = List.of(uri, address, address.replaceFirst("^\\./", ""), "./" + address);
-    Set<String> seen = new HashSet<>();
+    Set<String> seen = new LinkedHashSet<>();
     List<String> level = List.of(ref.scope.document);
     while (found.isEmpty() && !level.isEmpty()) {
       level =
@@ -311,9 +312,24 @@ final class JsonLinker {
       found = findIn(level, names, ref);
     }
     return found
+        .or(
+            () ->
+                names.stream()
+                    .map(ids.get(ref.scope.document)::get)
+                    .filter(Objects::nonNull)
+                    .findFirst())
+        .or(() -> locate(seen, uri))
+        .or(
+            () ->
+                Drafts.metaSchema(uri)
+                    .map(
+                        document ->
+                            documents.containsKey(uri)
+                                ? documents.get(uri)
+                                : addDocument(uri, document)))
+        // Only an imported document can need more than its own references.
         .or(() -> findIn(List.copyOf(documents.keySet()), names, ref))
-        .or(() -> locate(absolute(ref.scope.document, uri)))
-        .or(() -> Drafts.metaSchema(uri).map(document -> addDocument(uri, document)))
+        .or(() -> locate(documents.keySet(), absolute(ref.scope.document, uri)))
         .orElseThrow(
             () ->
                 new InvalidSchema(
@@ -323,15 +339,14 @@ final class JsonLinker {
                         + " register it and add a reference with that name"));
   }
 
-  /** Takes the references' names for their locations, as a stored or imported schema may. */
-  private Optional<Scope> locate(String location) {
-    return Optional.ofNullable(documents.get(location))
-        .or(
-            () ->
-                documents.keySet().stream()
-                    .flatMap(name -> ids.get(name).values().stream())
-                    .filter(each -> absolute(each.document, each.uri).equals(location))
-                    .findFirst());
+  /** Takes the documents' names for their locations, against which their ids are resolved. */
+  private Optional<Scope> locate(Set<String> candidates, String location) {
+    return candidates.contains(location)
+        ? Optional.of(documents.get(location))
+        : candidates.stream()
+            .flatMap(name -> ids.get(name).values().stream())
+            .filter(each -> absolute(each.document, each.uri).equals(location))
+            .findFirst();
   }
 
   /** A reference's name counts before an id. */
