@@ -14,8 +14,13 @@ templates read those with parentheses and defaults.
 {{- end }}
 
 {{/* Empty if no release is installed. */}}
+{{- define "milena.installedVoters" -}}
+{{- $set := and .Release.IsUpgrade (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "milena.name" .)) | default dict }}
+{{- dig "metadata" "annotations" "milena/voters" (include "milena.installedSetting" (list "controller.quorum.voters" .)) $set }}
+{{- end }}
+
 {{- define "milena.installedControllers" -}}
-{{- with include "milena.installedSetting" (list "controller.quorum.voters" .) }}{{ len (splitList "," .) }}{{ end }}
+{{- with include "milena.installedVoters" . }}{{ len (splitList "," .) }}{{ end }}
 {{- end }}
 
 {{/* The number of brokers that may have replicas, also while the release is stopped. */}}
@@ -35,7 +40,7 @@ templates read those with parentheses and defaults.
 
 {{/* "true" in a new installation, and from then on. An older release keeps Kafka's default. */}}
 {{- define "milena.balances" -}}
-{{- with include "milena.installed" . }}{{ contains "milena.balancer.enable=true" . }}{{ else }}{{ $.Release.IsInstall }}{{ end }}
+{{- with include "milena.installed" . }}{{ contains "# A default of new installations." . }}{{ else }}{{ $.Release.IsInstall }}{{ end }}
 {{- end }}
 
 {{/* Dedicated controllers have the ids from 1000 on. */}}

@@ -6,7 +6,7 @@
 {{- fail (printf "replicaCount must be at least %d, the number of controllers; or 0 to stop all nodes" $controllers) }}
 {{- end }}
 
-{{- with include "milena.installedSetting" (list "controller.quorum.voters" .) }}
+{{- with include "milena.installedVoters" . }}
 {{- if ne (hasPrefix "1000@" .) $isDedicated }}
 {{- fail "dedicatedControllers.enabled can't change after the installation" }}
 {{- end }}

@@ -24,6 +24,7 @@ data:
     milena.remote.port={{ .Values.listeners.controller.port }}
     milena.readiness.timeout.seconds=2147483647
     {{- if eq (include "milena.balances" .) "true" }}
+    # A default of new installations.
     milena.balancer.enable=true
     {{- end }}
     {{- if (.Values.schemaRegistry).enabled }}

@@ -1,8 +1,9 @@
-{{- /* What was generated outlives upgrades that switch it off by mistake. The CA has its own Secret, which no pod mounts. */}}
+{{- /* What was generated outlives upgrades that switch it off by mistake, and uninstalls, like the volumes.
+The CA has its own Secret, which no pod mounts. Only a real cluster lists kinds among its APIs. */}}
 {{- $name := include "milena.name" . }}
 {{- $kept := dict }}
 {{- range $kind := list "ca" "tls" "users" }}
-{{- $secret := and $.Release.IsUpgrade (lookup "v1" "Secret" $.Release.Namespace (print $name "-" $kind)) }}
+{{- $secret := and ($.Capabilities.APIVersions.Has "v1/Secret") (lookup "v1" "Secret" $.Release.Namespace (print $name "-" $kind)) }}
 {{- $_ := set $kept $kind ($secret | default (dict "data" dict "metadata" dict)) }}
 {{- end }}
 

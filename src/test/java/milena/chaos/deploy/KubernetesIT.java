@@ -108,6 +108,9 @@ public class KubernetesIT extends JUnitSuite {
     milena.run("produce", "single", "first");
     milena.run("consume", "single", "--group", "early");
 
+    // Kubernetes rejects this StatefulSet, after Helm has written the ConfigMap.
+    assertRejected("a-milena", "replicaCount=3", "podLabels.tier=no label");
+    upgrade();
     try (SteadyProducer producer = produce("single", 120)) {
       upgrade("replicaCount=3");
       awaitReplicas("__consumer_offsets", 3);
@@ -233,6 +236,18 @@ public class KubernetesIT extends JUnitSuite {
     assertRejected("the secret a-milena-tls", "tls.secretName=other");
     assertRejected("a-milena-drain", "replicaCount=2");
     assertEquals(3, json("cluster", "nodes").get("nodes").size());
+    awaitHealth();
+
+    Path values =
+        Files.writeString(
+            home.resolve("values.yaml"), helm().run("get", "values", "a", "-o", "yaml"));
+    List<String> generated = List.of(secret("tls", "ca.crt"), secret("users", "ann"));
+    kubectl.run("delete", "job/a-milena-drain");
+helm().run("uninstall", "a");
+    Await.until("all pods have stopped", () -> api.list("pods").isEmpty());
+    helm("replicaCount=3").run("install", "a", CHART, "--values", values);
+    assertEquals(generated, List.of(secret("tls", "ca.crt"), secret("users", "ann")));
+    awaitRollout();
     awaitHealth();
   }
 
