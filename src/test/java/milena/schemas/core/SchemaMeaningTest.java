@@ -257,6 +257,12 @@ public class SchemaMeaningTest extends JUnitSuite {
             registerJson(
                 "recursive",
                 "{'$id':'in/in/b.json','definitions':{'x':{'type':'string'}},'properties':{'x':{'$ref':'in/in/b.json#/definitions/x'}}}"),
+            registerJson(
+                "here",
+                "{'definitions':{'x':{'type':'string'}},'properties':{'x':{'$ref':'.#/definitions/x'}}}"),
+            registerJson(
+                "meta",
+                "{'properties':{'x':{'$ref':'http://json-schema.org/draft-07/schema#/properties/title'}}}"),
             registerJson("dotted", usesB.formatted(""), "./b.json=text"));
     int roots = 0;
     for (String part : parts) {
@@ -266,6 +272,7 @@ public class SchemaMeaningTest extends JUnitSuite {
                 "https://y.example/in/a.json v2=other",
                 "https://y.example/in/a.json https://x.example/b.json=number",
                 "https://y.example/in/a.json https://y.example/in/b.json=number",
+                "in/a.json http://json-schema.org/draft-07/schema=number",
                 "in/a.json in/in/b.json=number")) {
           String name = names.split(" ")[0];
           String sibling = names.split(" ")[1];

@@ -197,7 +197,8 @@ final class JsonLinker {
     if (scope.uri.length() > MAX_URI_CHARS) {
       throw new InvalidSchema("an $id is longer than " + MAX_URI_CHARS + " characters");
     }
-    if (schema.has("$dynamicAnchor") || schema.path("$recursiveAnchor").asBoolean()) {
+    if (scope.draft.getOrder() > SpecificationVersion.DRAFT_7.getOrder()
+        && (schema.has("$dynamicAnchor") || schema.path("$recursiveAnchor").asBoolean())) {
       dynamicAnchors
           .computeIfAbsent(schema.path("$dynamicAnchor").asText(), any -> new ArrayList<>())
           .add(schema);
@@ -299,7 +300,11 @@ final class JsonLinker {
    */
   private Scope search(Ref ref, String address) {
     String uri = absolute(ref.scope.uri, address);
-    Optional<Scope> found = Optional.ofNullable(ids.get(ref.scope.document).get(uri));
+    Optional<Scope> found =
+        Optional.ofNullable(
+            uri.isEmpty()
+                ? documents.get(ref.scope.document)
+                : ids.get(ref.scope.document).get(uri));
     List<String> names = List.of(uri, address, address.replaceFirst("^\\./", ""), "./" + address);
     Set<String> seen = new LinkedHashSet<>();
     List<String> level = List.of(ref.scope.document);
@@ -319,14 +324,7 @@ final class JsonLinker {
                     .filter(Objects::nonNull)
                     .findFirst())
         .or(() -> locate(seen, uri))
-        .or(
-            () ->
-                Drafts.metaSchema(uri)
-                    .map(
-                        document ->
-                            documents.containsKey(uri)
-                                ? documents.get(uri)
-                                : addDocument(uri, document)))
+        .or(() -> Drafts.metaSchema(uri).map(document -> builtIn(uri, document)))
         // Only an imported document can need more than its own references.
         .or(() -> findIn(List.copyOf(documents.keySet()), names, ref))
         .or(() -> locate(documents.keySet(), absolute(ref.scope.document, uri)))
@@ -337,6 +335,13 @@ final class JsonLinker {
                         + ref.text
                         + "' is not in the schema or its references, and is never fetched;"
                         + " register it and add a reference with that name"));
+  }
+
+  /** Its name starts with a character that no address has, so no reference can replace it. */
+  private Scope builtIn(String uri, JsonNode document) {
+    return documents.containsKey("#" + uri)
+        ? documents.get("#" + uri)
+        : addDocument("#" + uri, document);
   }
 
   /** Takes the documents' names for their locations, against which their ids are resolved. */
