@@ -27,11 +27,13 @@
 {{- $ports := list (int .Values.http.port) }}
 {{- if (.Values.schemaRegistry).enabled }}{{ $ports = append $ports (int .Values.schemaRegistry.port) }}{{ end }}
 {{- $config := include "milena.settings" (dict "prefix" "" "values" .Values.config) }}
-{{- $hasOwn := or .Values.existingSecret (regexMatch "(?m)^[^=]*(ssl|sasl)\\." $config) .Values.extraEnvVars .Values.extraEnvVarsSecret }}
+{{- $hasOwn := or .Values.existingSecret (regexMatch "(?m)^[^=]*(ssl|sasl)\\." $config) }}
+{{- /* JVM options can name a JAAS file, but a release that has the chart's users relies on those. */}}
+{{- $hasJaas := or (contains "auth.login.config" (toYaml .Values.extraEnvVars)) (and .Values.extraEnvVarsSecret (not (contains "User:broker" (include "milena.installed" .)))) }}
 {{- range $name, $listener := $listeners }}
 {{- $ports = append $ports (int $listener.port) }}
 {{- range $part, $value := dict "SSL" "tls" "SASL" "sasl" }}
-{{- if and (contains $part (toString $listener.protocol)) (not (get ($.Values.AsMap) $value | default dict).enabled) (not $hasOwn) }}
+{{- if and (contains $part (toString $listener.protocol)) (not (get ($.Values.AsMap) $value | default dict).enabled) (not $hasOwn) (not (and $hasJaas (eq $part "SASL"))) }}
 {{- fail (printf "The listener %s has the protocol %s, so it needs %s.enabled or existingSecret" $name $listener.protocol $value) }}
 {{- end }}
 {{- end }}
@@ -53,6 +55,14 @@
 {{- if gt (include "milena.bytes" .requests.memory | int64) (include "milena.bytes" .limits.memory | int64) }}
 {{- fail (printf "The memory limit %v is below the request %v" .limits.memory .requests.memory) }}
 {{- end }}
+{{- end }}
+{{- end }}
+
+{{- range ternary (list .Values .Values.dedicatedControllers) (list .Values) $isDedicated }}
+{{- $heap := include "milena.text" .heap }}
+{{- $bytes := include "milena.bytes" (regexReplaceAll "([KMGT])$" (upper $heap) "${1}i") | int64 }}
+{{- if and $heap (lt $bytes 33554432) }}
+{{- fail (printf "heap is %s, but a node needs at least 32m" $heap) }}
 {{- end }}
 {{- end }}
 

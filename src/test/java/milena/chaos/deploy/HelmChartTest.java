@@ -233,6 +233,8 @@ public class HelmChartTest extends JUnitSuite {
             "listeners: {external: {enabled: true, hosts: ['a:1']}}",
             "replicas: 5",
             "heap: 3gb",
+            "heap: 300",
+            "{listeners: {client: {protocol: SSL}}, extraEnvVars: [{name: TZ, value: UTC}]}",
             "listeners: {client: {protocol: SSL}}",
             "listeners: {client: {port: 9093}}",
             "config: {log.dirs: /tmp/data}",
