@@ -13,5 +13,5 @@ public record BalancerQuery(boolean isDryRun, boolean isForwarded) {
       new TaggedJson(
           TaggedField.BALANCER_QUERY,
           TaggedField.BALANCER_CHANGE,
-          "The balancer needs Milena 0.5 or later on every broker.");
+          "The balancer needs Milena 0.5 or later on every broker. Otherwise, move replicas with 'milena reassign start'.");
 }

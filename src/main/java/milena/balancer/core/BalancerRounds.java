@@ -119,6 +119,7 @@ public final class BalancerRounds {
                         .anyMatch(
                             broker -> gone.contains(broker) || usage.of(broker).isNearlyFull()))
             .toList();
+
     boolean isIdle =
         starts.isEmpty() && cancels.isEmpty() && state.equals(state.unfinishedIn(image));
     return isIdle || Rollback.isPending(image)

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import milena.common.Amounts;
 import milena.common.Outcome;
 import milena.common.TopicIdPartition;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.Uuid;
  * Says what the balancer may do now. While it stays the same, a plan remains valid.
  *
  * @param receivers the brokers that may get replicas
+ * @param nearlyFull those of them whose moves would be cancelled
  * @param leaving the brokers whose replicas must move: drained ones, and lost ones
  * @param mayBalance whether other replicas may move too
  * @param hold why it does less than it would; empty if nothing holds it back
@@ -29,6 +31,7 @@ record Situation(
     BalancerConfig config,
     Set<Integer> active,
     Set<Integer> receivers,
+    Set<Integer> nearlyFull,
     Set<Integer> leaving,
     Set<Integer> draining,
     Map<Uuid, Integer> factors,
@@ -57,13 +60,15 @@ record Situation(
         id ->
             usage.of(id).capacityBytes() == 0
                 || AnnouncedLogDirs.isCordoned(image, image.brokers().get(id)));
+    Set<Integer> nearlyFull =
+        receivers.stream().filter(id -> usage.of(id).isNearlyFull()).collect(Collectors.toSet());
     if (Rollback.isPending(image) || (state.isPaused() && !isDryRun)) {
       String hold =
           Rollback.isPending(image)
               ? "The metadata may have been rolled back; see 'milena cluster health'."
               : "It is paused; run 'milena balancer resume'.";
       return new Situation(
-          config, watch.active(), receivers, Set.of(), Set.of(), Map.of(), false, hold);
+          config, watch.active(), receivers, nearlyFull, Set.of(), Set.of(), Map.of(), false, hold);
     }
     Set<Integer> leaving = new TreeSet<>(state.draining());
     Set<Integer> down = watch.downSince(nowMs);
@@ -84,7 +89,15 @@ record Situation(
       raisedFactors(image, config, receivers.size()).forEach(factors::putIfAbsent);
     }
     return new Situation(
-        config, watch.active(), receivers, leaving, state.draining(), factors, mayBalance, hold);
+        config,
+        watch.active(),
+        receivers,
+        nearlyFull,
+        leaving,
+        state.draining(),
+        factors,
+        mayBalance,
+        hold);
   }
 
   /** The internal topics that were created for a smaller cluster. */

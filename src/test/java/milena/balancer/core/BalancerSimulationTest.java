@@ -113,6 +113,22 @@ public class BalancerSimulationTest extends JUnitSuite {
   }
 
   @Test
+  public void aDiskThatFillsDuringARebuildChangesThePlan() {
+    BalancedCluster cluster = cluster(5);
+    cluster.addTopic("many", 100, 3, 5, () -> GIB);
+    cluster.stop(5);
+    cluster.run(15 * MINUTE_MS + 20_000);
+    cluster.otherBytes.put(2, CAPACITY_BYTES - cluster.reports().get(2).usedBytes() - GIB);
+    cluster.run(20_000);
+    assertTrue(cluster.status().planned() > 0);
+    assertEquals(
+        List.of(),
+        cluster.status().moves().stream()
+            .filter(move -> move.to().contains(2) && !move.from().contains(2))
+            .toList());
+  }
+
+  @Test
   public void withoutASpareBrokerALostOneKeepsItsReplicas() {
     BalancedCluster cluster = cluster(3);
     cluster.stop(2);

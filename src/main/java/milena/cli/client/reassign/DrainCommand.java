@@ -78,6 +78,7 @@ final class DrainCommand extends ClientCommand {
             err());
       } else {
         isCordoned = drain.run(err());
+        MoveThrottles.leftover(admin).ifPresent(this::printError);
       }
     }
     long stoppedVoters = voters.stream().filter(each -> brokers.contains(each.replicaId())).count();

@@ -6,12 +6,14 @@ import static milena.cli.client.Results.ifAllowed;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import milena.cli.client.Configs;
 import milena.cli.client.Topics;
+import milena.common.Amounts;
 import milena.common.config.ThrottleConfig;
 import milena.common.config.ThrottledReplicas;
 import org.apache.kafka.clients.admin.Admin;
@@ -77,7 +79,7 @@ final class MoveThrottles {
   }
 
   /** The throttled topics, as far as the user may see their settings. */
-  static Collection<String> topics(Admin admin) {
+  private static Collection<String> topics(Admin admin) {
     Set<String> throttled = new TreeSet<>();
     ifAllowed(admin.describeConfigs(Topics.all(admin).stream().map(Configs::topic).toList()).all())
         .forEach(
@@ -101,6 +103,16 @@ final class MoveThrottles {
     for (String topic : topics) {
       clear(admin, Configs.topic(topic), TOPIC_SETTINGS);
     }
+  }
+
+  /** A warning if topics are throttled. */
+  static Optional<String> leftover(Admin admin) {
+    return Optional.of(topics(admin))
+        .filter(throttled -> !throttled.isEmpty())
+        .map(
+            throttled ->
+                "The replication of %s is still throttled. Remove that with 'milena reassign status --clear-throttle'."
+                    .formatted(Amounts.firstOf(throttled)));
   }
 
   private static void clear(Admin admin, ConfigResource resource, List<String> names) {

@@ -241,12 +241,8 @@ public final class ReassignCommand extends ClusterCommandGroup {
         MoveThrottles.clear(admin, Topics.all(admin));
       }
       show(rows, "No reassignments in progress.");
-      Collection<String> throttled =
-          moving.isEmpty() && !clear ? MoveThrottles.topics(admin) : List.of();
-      if (!throttled.isEmpty()) {
-        printError(
-            "The replication of %s is still throttled. Remove that with --clear-throttle."
-                .formatted(Amounts.firstOf(throttled)));
+      if (moving.isEmpty() && !clear) {
+        MoveThrottles.leftover(admin).ifPresent(this::printError);
       }
     }
   }
