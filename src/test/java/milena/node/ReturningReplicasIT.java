@@ -34,6 +34,7 @@ import milena.it.fixture.Await;
 import milena.it.fixture.ToolProcess;
 import milena.metadata.PartitionImage;
 import milena.record.RecordBatch;
+import milena.testing.SideBySide;
 import milena.testing.Slow;
 import milena.testing.WireClient;
 import milena.testkit.MilenaCluster;
@@ -62,9 +63,11 @@ import org.junit.Rule;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
+import org.junit.runner.RunWith;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Brokers return with less than they had. Node 1 is the controller. */
+@RunWith(SideBySide.class)
 @Category(Slow.class)
 public class ReturningReplicasIT extends JUnitSuite {
   private static final TopicPartition PARTITION = new TopicPartition("t", 0);

@@ -43,7 +43,7 @@ public final class TestLimits extends RunListener {
     limit(test);
   }
 
-  private void limit(Description test) {
+  private synchronized void limit(Description test) {
     fastTestRunning = !isSlow(test);
     if (deadline != null) {
       deadline.cancel();

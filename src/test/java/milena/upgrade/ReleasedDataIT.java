@@ -23,6 +23,7 @@ import milena.it.fixture.RegistryNode;
 import milena.kafka.api.admin.cluster.LogDirsQueries;
 import milena.metadata.keys.KeyStatus;
 import milena.node.MilenaNode;
+import milena.testing.SideBySide;
 import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
@@ -34,6 +35,7 @@ import org.junit.Rule;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
+import org.junit.runner.RunWith;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
@@ -41,6 +43,7 @@ import org.scalatestplus.junit.JUnitSuite;
  * on one node and on three. On the three, node 1 had given up a topic whose records were deleted up
  * to the middle of a batch; it must take part again.
  */
+@RunWith(SideBySide.class)
 @Category(Slow.class)
 public class ReleasedDataIT extends JUnitSuite {
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
