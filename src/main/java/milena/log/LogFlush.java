@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import milena.log.disk.DurableFiles;
+import milena.log.disk.JournalMark;
 import milena.log.disk.LogFiles;
 import milena.log.segment.LeaderEpochs;
 import milena.log.segment.Segment;
@@ -18,6 +19,8 @@ import milena.log.segment.Segment;
  * @param truncations number of truncations before the flush
  * @param newMark the version of the tier mark to write; null for none
  * @param endOffset all earlier offsets are on disk after {@link #force}
+ * @param active the segment that ends there, with this many bytes
+ * @param journalMark that segment's mark; null for none
  */
 public record LogFlush(
     Path directory,
@@ -29,6 +32,9 @@ public record LogFlush(
     boolean newFiles,
     boolean isFirst,
     long endOffset,
+    Segment active,
+    int activeBytes,
+    JournalMark journalMark,
     int truncations) {
 
   /** Whether it covers a segment before the active one. */

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import milena.common.OffsetRange;
 import milena.common.config.LogConfig;
 import milena.log.disk.IncompleteMark;
+import milena.log.disk.JournalMark;
 import milena.log.disk.LogFiles;
 import milena.log.producer.ProducerReplay;
 import milena.log.producer.ProducerSnapshots;
@@ -80,6 +81,9 @@ final class LogRecovery {
 
   void run(Uuid topicId) throws IOException {
     PartitionFiles files = PartitionFiles.find(directory);
+    for (JournalMark earlier : files.journalMarks()) {
+      earlier.revoke();
+    }
     if (replica.isPresent() && replica.get().wasMissing()) {
       // This comes first, because a directory with a topic id no longer counts as missing.
       new IncompleteMark(0, replica.get().highWatermark(), 0, replica.get().leaderEpoch())

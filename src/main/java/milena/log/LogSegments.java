@@ -125,6 +125,7 @@ final class LogSegments {
       DurableFiles.forceDirectory(directory);
     }
     Segment before = active();
+    before.leaveJournal();
     Segment cut = before.reopen(directory);
     before.file().releaseByLog();
     segments.set(segments.size() - 1, cut);
@@ -144,6 +145,7 @@ final class LogSegments {
   /** Shortens a sealed segment. The segments after it stay. */
   void shorten(int index, int size) throws IOException {
     Segment before = segments.get(index);
+    before.leaveJournal();
     try (SegmentFile used = before.file().retain()) {
       used.channel().truncate(size);
     }
@@ -213,6 +215,9 @@ final class LogSegments {
   }
 
   private void replace(Compaction.Group group) throws IOException {
+    for (Segment source : group.sources()) {
+      source.leaveJournal();
+    }
     Segment compacted = group.compacted();
     compacted.rename(directory, LogFiles.SWAP);
     DurableFiles.forceDirectory(directory);

@@ -40,7 +40,7 @@ record LogTruncation(
     snapshots.deleteAbove(offset);
     long end =
         segments.cutAt(
-            offset, epochs.current(), indexIntervalBytes, offset < recoveryPoint.offset());
+            offset, epochs.current(), indexIntervalBytes, offset < recoveryPoint.durableEnd());
     recoveryPoint.truncatedTo(end);
     status.endsAt(end);
     if (end < mark.logStart()) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import milena.log.disk.DurableFiles;
+import milena.log.disk.JournalMark;
 import milena.log.disk.LogFiles;
 import milena.log.segment.BatchHeaders;
 import milena.log.segment.DamagedLogException;
@@ -112,6 +113,10 @@ final class PartitionFiles {
   /** Offsets of the producer snapshots. */
   List<Long> snapshots() {
     return snapshots;
+  }
+
+  List<JournalMark> journalMarks() {
+    return JournalMark.among(names, directory);
   }
 
   boolean has(String name) {

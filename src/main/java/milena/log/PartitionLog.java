@@ -7,10 +7,12 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import milena.common.OffsetAndEpoch;
 import milena.common.config.LogConfig;
 import milena.log.disk.DurableFiles;
 import milena.log.disk.LogFiles;
+import milena.log.journal.JournalWrite;
 import milena.log.producer.AppendCheck;
 import milena.log.producer.AppendOutcome;
 import milena.log.producer.ProducerSnapshots;
@@ -380,6 +382,27 @@ public final class PartitionLog implements Closeable {
     return recoveryPoint.offset();
   }
 
+  /** Records below this offset are on disk, in their segments or in the journal. */
+  public long durableEnd() {
+    return recoveryPoint.durableEnd();
+  }
+
+  /** Lets the active segment use the journal after the next flush. */
+  public void joinJournal(LongSupplier tokens) throws IOException {
+    if (segments.active().journalMark() == null) {
+      segments.active().markJournaled(tokens.getAsLong());
+    }
+  }
+
+  /** Empty if only a flush can make the written batches durable. Then call {@link #journaled}. */
+  public Optional<JournalWrite> startJournalWrite() {
+    return recoveryPoint.startJournalWrite(tail.writtenEnd());
+  }
+
+  public void journaled(JournalWrite write) {
+    recoveryPoint.journaled(write);
+  }
+
   /** As {@link LogView#hasUnflushedTruncation}, also after an error. */
   public boolean hasUnflushedTruncation() {
     return !segments.all().isEmpty() && segments.active().isCutUnforced();
@@ -519,6 +542,7 @@ public final class PartitionLog implements Closeable {
     if (status.hasChanged()) {
       segments.active().indexes().finish();
       startFlush().force();
+      segments.active().deleteJournalMark();
       if (segments.active().indexes().hasEntries()) { // else a start reads it all
         segments.active().indexes().force();
       }

@@ -3,13 +3,16 @@ package milena.log;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import milena.common.config.LogConfig;
+import milena.log.journal.JournalWrite;
 import milena.log.segment.Segment;
 import milena.log.segment.TransactionIndex;
 
 /**
  * Tracks an open log's recovery point, below which all records are flushed to disk. It moves up
- * after a flush and back when the log is truncated. The log's writer owns this object.
+ * after a flush and back when the log is truncated. Later records may be durable in the journal.
+ * The log's writer owns this object.
  */
 final class RecoveryPoint {
   /**
@@ -25,6 +28,12 @@ final class RecoveryPoint {
   private long offset;
   private long lastFlushMs;
   private int truncations;
+  private long durableEnd;
+
+  /** The segment whose mark is on disk, and the end of its durable bytes; null for none. */
+  private Segment journaled;
+
+  private int durableBytes;
 
   RecoveryPoint(
       Path directory,
@@ -38,11 +47,17 @@ final class RecoveryPoint {
     this.epochs = epochs;
     this.mark = mark;
     this.offset = offset;
+    this.durableEnd = offset;
     this.lastFlushMs = openedMs;
   }
 
   long offset() {
     return offset;
+  }
+
+  /** Records below this offset survive a power loss. */
+  long durableEnd() {
+    return durableEnd;
   }
 
   /**
@@ -52,7 +67,7 @@ final class RecoveryPoint {
   boolean isFlushDue(LogConfig config, long endOffset, long nowMs) {
     long unflushed = endOffset - offset;
     return unflushed > 0
-        && (unflushed >= config.flush().messages()
+        && (endOffset - durableEnd >= config.flush().messages()
             || nowMs - lastFlushMs >= config.flush().ms()
             || offset < segments.active().baseOffset()
             || segments.active().isCutUnforced() && segments.active().size() >= LARGE_BYTES);
@@ -66,6 +81,7 @@ final class RecoveryPoint {
     List<TransactionIndex.Entry> aborted = active.aborted().entries();
     boolean newFiles =
         active.baseOffset() >= offset
+            || active.journalMark() != null && active != journaled
             || !aborted.isEmpty() && aborted.get(0).lastOffset() >= offset;
     return new LogFlush(
         directory,
@@ -77,7 +93,29 @@ final class RecoveryPoint {
         newFiles,
         endOffset > 0 && offset <= segments.first().baseOffset(),
         endOffset,
+        active,
+        active.size(),
+        active.journalMark(),
         truncations);
+  }
+
+  /** Empty if only a flush can make the written batches durable. */
+  Optional<JournalWrite> startJournalWrite(long endOffset) {
+    Segment active = segments.active();
+    int sizeBytes = active.size() - durableBytes;
+    return active == journaled && sizeBytes > 0 && sizeBytes <= JournalWrite.MAX_BYTES
+        ? Optional.of(
+            new JournalWrite(
+                active.journalMark(), active.file(), durableBytes, sizeBytes, endOffset))
+        : Optional.empty();
+  }
+
+  /** Does nothing if the write's mark was revoked meanwhile. */
+  void journaled(JournalWrite write) {
+    if (journaled != null && write.mark() == journaled.journalMark()) {
+      durableEnd = Math.max(durableEnd, write.endOffset());
+      durableBytes = Math.max(durableBytes, write.position() + write.sizeBytes());
+    }
   }
 
   /** Moves to the flush's end, unless the log was truncated since the flush began. */
@@ -86,6 +124,9 @@ final class RecoveryPoint {
       return;
     }
     offset = Math.max(offset, flush.endOffset());
+    durableEnd = Math.max(durableEnd, offset);
+    durableBytes = Math.max(flush.active() == journaled ? durableBytes : 0, flush.activeBytes());
+    journaled = flush.journalMark() == null ? null : flush.active();
     lastFlushMs = nowMs;
     if (flush.newEpochs() != null) {
       epochs.forced(flush.newEpochs());
@@ -96,11 +137,13 @@ final class RecoveryPoint {
   void truncatedTo(long endOffset) {
     truncations++;
     offset = Math.min(offset, endOffset);
+    durableEnd = Math.min(durableEnd, endOffset);
   }
 
   /** The log is empty and starts at {@code startOffset}, possibly above its old end. */
   void restartedAt(long startOffset) {
     truncations++;
     offset = startOffset;
+    durableEnd = startOffset;
   }
 }

@@ -113,6 +113,8 @@ final class SettingsTables {
         List.of("Dispatcher", "Size setting", "Default", "Description"),
         DEFAULTS.getObject("milena").keySet().stream()
             .filter(name -> name.endsWith("-dispatcher"))
+            .filter(
+                name -> !DEFAULTS.getString("milena." + name + ".type").equals("PinnedDispatcher"))
             .sorted()
             .map(name -> dispatcherRow("milena." + name)));
   }

@@ -17,10 +17,15 @@ import java.util.UUID;
 import milena.common.config.LogConfig;
 import milena.log.LogContent.Kind;
 import milena.log.compaction.Compaction;
+import milena.log.disk.DurableFiles;
 import milena.log.disk.LogDirectory;
 import milena.log.disk.LogDirectory.Checkpoint;
 import milena.log.disk.LogDirectory.Identity;
 import milena.log.disk.LogFiles;
+import milena.log.journal.FlushJournal;
+import milena.log.journal.JournalCheckpoint;
+import milena.log.journal.JournalReplay;
+import milena.log.journal.JournalWrite;
 import milena.log.producer.AppendOutcome;
 import milena.log.segment.LeaderEpochs;
 import milena.power.Disk;
@@ -57,6 +62,11 @@ public final class LogStory {
   private long savedStart;
   private long highestStart;
 
+  private FlushJournal journal;
+
+  private boolean journals;
+  private final List<JournalCheckpoint> checkpoints = new ArrayList<>();
+
   private LogStory(Disk disk, Random random, int segmentBytes, boolean compact) {
     this.disk = disk;
     this.random = random;
@@ -69,6 +79,60 @@ public final class LogStory {
 
   public static void withCompaction(Disk disk, Random random) throws Exception {
     new LogStory(disk, random, SEGMENT_BYTES, true).run();
+  }
+
+  /** Most flushes go through the journal, whose files hold three commits each. */
+  public static void withJournal(Disk disk, Random random) throws Exception {
+    LogStory story =
+        new LogStory(
+            disk,
+            random,
+            random.nextBoolean() ? 4 * SEGMENT_BYTES : Integer.MAX_VALUE,
+            random.nextBoolean());
+    story.journals = true;
+    story.run();
+  }
+
+  /** The journal is overwritten while a deleted topic's directory has another name. */
+  public static void ofADeletedTopic(Disk disk, Random random) throws Exception {
+    LogStory story = new LogStory(disk, random, Integer.MAX_VALUE, false);
+    story.journals = true;
+    story.identify();
+    story.open();
+    story.appendDurably(3);
+    Promised kept = story.promised();
+    disk.promise("a deletion", any -> {});
+    story.log.closeWithoutFlush();
+    Path stray = story.directory.markStray(story.directory.partitionPath(NAME), NAME);
+    DurableFiles.forceDirectory(stray.getParent());
+    disk.promise(
+        "the time after a deletion",
+        root -> {
+          try (LogDirectory found = LogDirectory.open(home(root))) {
+            JournalReplay.run(found);
+            Files.move(home(root).resolve(stray.getFileName()), found.partitionPath(NAME));
+          }
+          kept.check(root);
+        });
+    try (PartitionLog other =
+        PartitionLog.open(
+            stray.resolveSibling("other"),
+            NAME,
+            TOPIC,
+            story.config,
+            PartitionLog.OpenOptions.NEW,
+            NOW)) {
+      other.joinJournal(random::nextLong);
+      other.flush(NOW);
+      for (int i = 0; i < 8; i++) {
+        var record = new TestBatches.Read(i, NOW, "k", "v");
+        other.appendAsFollower(new LogContent.Batch(record, 0, 1, Kind.PLAIN).bytes(), 0, NOW);
+        other.writeStaged();
+        assertTrue(story.commit(other.startJournalWrite().orElseThrow()));
+        story.checkpointJournal();
+      }
+    }
+    story.directory.close();
   }
 
   /** A leader stops, returns as a follower, and replaces the end of its only segment, or all. */
@@ -135,6 +199,9 @@ public final class LogStory {
         case 9 -> stop();
         default -> append();
       }
+      if (journals) {
+        useJournal();
+      }
       if (random.nextInt(40) == 0) {
         truncate(log.logEndOffset() + 5, true);
       }
@@ -148,7 +215,55 @@ public final class LogStory {
 
   private void open() throws IOException {
     directory = LogDirectory.open(home(disk.root()));
+    JournalReplay.run(directory);
+    journal = new FlushJournal(directory.path(), directory.space(), 3 * 4096);
+    checkpoints.clear();
     log = open(directory, config);
+  }
+
+  private void useJournal() throws Exception {
+    switch (random.nextInt(8)) {
+      case 0, 1, 2 -> appendDurably(1 + random.nextInt(3));
+      case 3, 4 -> checkpointJournal();
+      case 5 -> {
+        // As after an error, the log opens again while the journal stays.
+        log.closeWithoutFlush();
+        log = open(directory, config);
+      }
+      default -> {}
+    }
+  }
+
+  /** Does what a replica does with {@code flush.messages=1}. */
+  private void appendDurably(int count) throws Exception {
+    for (int i = 0; i < count; i++) {
+      append();
+      Optional<JournalWrite> write = log.startJournalWrite();
+      if (write.isPresent() && random.nextInt(10) == 0) {
+        truncate(highWatermark, false);
+        append();
+      }
+      if (write.isPresent() && commit(write.get())) {
+        log.journaled(write.get());
+        if (log.durableEnd() > flushedEnd) {
+          flushed(log.durableEnd());
+        }
+      } else {
+        log.joinJournal(random::nextLong);
+        flush();
+      }
+    }
+  }
+
+  private boolean commit(JournalWrite write) throws IOException {
+    return journal.commit(List.of(write), checkpoints::add).contains(write);
+  }
+
+  private void checkpointJournal() throws IOException {
+    while (!checkpoints.isEmpty()) {
+      checkpoints.remove(0).force();
+      journal.onCheckpointed();
+    }
   }
 
   private static PartitionLog open(LogDirectory directory, LogConfig config) throws IOException {
@@ -217,6 +332,7 @@ public final class LogStory {
 
   /** Follows a new leader, which has less, or has deleted all that this log has. */
   private void truncate(long offset, boolean isFarBehind) throws Exception {
+    boolean isDurable = journals && !isFarBehind && offset < Math.min(flushedEnd, log.durableEnd());
     // A log that is half deleted may lack the records that replaced compacted ones.
     truncated.add(isFarBehind ? content.keptBy(log) : content);
     content = isFarBehind ? LogContent.EMPTY : content.below(offset);
@@ -229,6 +345,9 @@ public final class LogStory {
       log.truncateFullyAndStartAt(offset);
     } else {
       log.truncateTo(offset);
+    }
+    if (isDurable) {
+      flushed(flushedEnd); // the truncated records must not return
     }
     if (checkpoint(directory, Checkpoint.RECOVERY_POINT) > log.recoveryPoint()) {
       writeCheckpoints();
@@ -262,6 +381,7 @@ public final class LogStory {
     log.close();
     flushed(log.logEndOffset());
     directory.writeCheckpoint(Checkpoint.RECOVERY_POINT, Map.of(NAME, log.logEndOffset()));
+    JournalReplay.run(directory);
     directory.markCleanShutdown(1);
     directory.close();
     promise("a start after a clean stop");
@@ -288,9 +408,13 @@ public final class LogStory {
   }
 
   private void promise(String chapter) {
+    disk.promise(chapter, promised());
+  }
+
+  private Promised promised() {
     List<LogContent> contents = new ArrayList<>(truncated);
     contents.add(content);
-    disk.promise(chapter, new Promised(config, contents, flushedEnd, savedStart, highestStart));
+    return new Promised(config, contents, flushedEnd, savedStart, highestStart);
   }
 
   /** The newest of the contents that the log is a part of. */
@@ -331,6 +455,12 @@ public final class LogStory {
     public void check(Path root) throws Exception {
       try (LogDirectory directory = LogDirectory.open(home(root))) {
         assertEquals(IDENTITY, directory.identity());
+        JournalReplay.run(directory);
+        assertEquals(
+            List.of(),
+            LogFiles.namesIn(home(root)).stream()
+                .filter(name -> name.contains("journal"))
+                .toList());
         List<Uuid> topics = directory.partitions().stream().map(each -> each.topicId()).toList();
         if (directory.wasStoppedCleanly() && flushedEnd > 0) {
           requireQuickStart(directory.partitionPath(NAME));

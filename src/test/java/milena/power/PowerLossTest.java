@@ -46,6 +46,8 @@ public class PowerLossTest extends JUnitSuite {
   private static final Story RETENTION = LogStory::withRetention;
   private static final Story COMPACTION = LogStory::withCompaction;
   private static final Story FORMER_LEADER = LogStory::ofAFormerLeader;
+  private static final Story JOURNALED = LogStory::withJournal;
+  private static final Story DELETED = LogStory::ofADeletedTopic;
   private static final Story COPY = LogStory::ofACopy;
   private static final Story TIERED = TieredStory::run;
   private static final Story SET_ASIDE = SetAsideStory::run;
@@ -99,6 +101,14 @@ public class PowerLossTest extends JUnitSuite {
   }
 
   @Test
+  public void theJournalKeepsWhatWasCommittedAndNothingThatWasTruncated() throws Exception {
+    for (int i = 0; i < 2 * EFFORT; i++) {
+      check(steps(JOURNALED, seeds.seed() + i), 120);
+    }
+    check(steps(DELETED, 0), 40);
+  }
+
+  @Test
   public void aTieredLogKeepsItsStartEpochsAndProducers() throws Exception {
     check(steps(TIERED, 0), 200 * EFFORT);
   }
@@ -147,7 +157,7 @@ public class PowerLossTest extends JUnitSuite {
     Path file = Path.of(DurableFiles.class.getResource("/" + name).toURI());
     Set<String> unproven = ForceCalls.in(file.getParent().getParent().getParent().getParent());
     for (int round = 1; round <= ROUNDS && !unproven.isEmpty(); round++) {
-      for (Story story : List.of(FORMER_LEADER, RETENTION, COMPACTION, COPY)) {
+      for (Story story : List.of(FORMER_LEADER, RETENTION, COMPACTION, COPY, JOURNALED, DELETED)) {
         prove(unproven, steps(story, round), round);
       }
       for (Story story :

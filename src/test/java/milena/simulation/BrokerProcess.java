@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import milena.broker.partition.FetcherCommand;
+import milena.broker.partition.GroupCommit;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.PartitionReplica.Reconfigure;
 import milena.broker.partition.ReplicaDirectory;
@@ -54,6 +55,7 @@ final class BrokerProcess implements ImageSource {
   private final SimulatedBroker broker;
   private final ReplicationWorld world;
   private final UpkeepTasks upkeep;
+  private final GroupCommit groupCommit;
   private final List<Runnable> blockingWork = new ArrayList<>();
   private final SettingsLease lease = new SettingsLease();
   private ClusterImage image = ClusterImage.EMPTY;
@@ -85,6 +87,9 @@ final class BrokerProcess implements ImageSource {
             Optional.ofNullable(calls).map(store -> store.work(problems)));
     this.upkeep = new UpkeepTasks(host, loaded.directories());
     host.settings().follow(this, SETTINGS);
+    // Small files are overwritten often.
+    this.groupCommit = new GroupCommit(host, directory, 32 << 10, this::tellGroupCommit);
+    directory.commitThrough(this::tellGroupCommit);
   }
 
   void startTimers() {
@@ -182,6 +187,10 @@ final class BrokerProcess implements ImageSource {
     } else if (command instanceof FetcherCommand.Unfollow unfollow) {
       broker.replica(unfollow.id().partition()).fetcher.unfollow();
     }
+  }
+
+  private void tellGroupCommit(GroupCommit.Command message) {
+    runBlocking(() -> groupCommit.onMessage(message));
   }
 
   private void runBlocking(Runnable work) {

@@ -95,7 +95,7 @@ final class ReplicationWorld {
     int count = List.of(isOperated ? 2 : 1, 2, 3, 3, 3, 3, 5, 5).get(random.nextInt(8));
     this.minInSync = 1 + random.nextInt(3);
     this.segmentBytes = 512 + random.nextInt(scenario == Scenario.TIERED ? 1_024 : 6_000);
-    this.requiresFsync = random.nextInt(8) == 0;
+    this.requiresFsync = random.nextInt(8) == 0 || Boolean.getBoolean("simulation.fsync");
     this.losesMarkers = !isOperated && random.nextInt(3) == 0;
     this.happenings = new Happenings(random);
     this.tiering = scenario == Scenario.TIERED ? new SimulatedTiering(this, tierBug) : null;

@@ -1,6 +1,8 @@
 package milena.simulation;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -8,6 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import milena.log.disk.JournalMark;
 import milena.log.disk.LogFiles;
 import milena.simulation.disk.MemoryDirectory;
 import milena.simulation.disk.MemoryFile;
@@ -118,11 +121,45 @@ final class SegmentFiles {
     }
   }
 
-  /** Whether the record is in the part of a segment that was not fsynced. */
+  /**
+   * Whether the record is in a part of a segment that was fsynced neither there nor in the journal.
+   */
   boolean isUnflushed(Entry entry) {
     List<Entry> unflushed = new ArrayList<>();
-    files.forEach(file -> Entry.parse(file.content().position(file.flushedSize()), unflushed));
+    for (String each : names()) {
+      MemoryFile file = (MemoryFile) directory().get(each);
+      Entry.parse(file.content().position(durableSize(each)), unflushed);
+    }
     return unflushed.contains(entry);
+  }
+
+  /** The records that were fsynced only in the journal. */
+  List<Entry> journaled() {
+    List<Entry> found = new ArrayList<>();
+    for (String each : names()) {
+      MemoryFile file = (MemoryFile) directory().get(each);
+      Entry.parse(file.content().limit(durableSize(each)).position(file.flushedSize()), found);
+    }
+    return found;
+  }
+
+  /** Searches the journal for the segment's token, which a position and a size follow. */
+  private int durableSize(String segment) {
+    MemoryFile file = (MemoryFile) directory().get(segment);
+    int size = file.flushedSize();
+    for (JournalMark mark : JournalMark.among(directory().names(), Path.of(""))) {
+      for (String each : broker.logDirectory().names()) {
+        if (mark.segment().endsWith(segment) && each.startsWith("milena.journal")) {
+          ByteBuffer bytes = ((MemoryFile) broker.logDirectory().get(each)).flushedContent();
+          for (int at = 0; at + 16 <= bytes.limit(); at++) {
+            if (bytes.getLong(at) == mark.token()) {
+              size = Math.max(size, bytes.getInt(at + 8) + bytes.getInt(at + 12));
+            }
+          }
+        }
+      }
+    }
+    return Math.min(size, (int) file.size());
   }
 
   /** The records that were taken out of the log, but not deleted. */

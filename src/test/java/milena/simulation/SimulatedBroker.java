@@ -2,6 +2,7 @@ package milena.simulation;
 
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +56,9 @@ final class SimulatedBroker {
 
   /** Whether the disk may have lost records, and the controller may not know that yet. */
   private boolean hasUnreportedLoss;
+
+  /** What the next start must restore, by replica. */
+  private final Map<ReplicaDriver, List<Entry>> journaled = new LinkedHashMap<>();
 
   SimulatedBroker(int id, ReplicationWorld world) {
     this.id = id;
@@ -147,6 +151,7 @@ final class SimulatedBroker {
       startIn(200);
       return;
     }
+    requireJournaled();
     directoryIds.add(process.directory.id());
     world.trace("%s starts after %s", this, process.previousStop);
     controller = world.random().nextInt(SimulatedQuorum.VOTERS);
@@ -157,6 +162,19 @@ final class SimulatedBroker {
     register();
     repeat(150, this::heartbeat);
     process.startTimers();
+  }
+
+  private void requireJournaled() {
+    journaled.forEach(
+        (replica, entries) -> {
+          replica.files.refresh();
+          for (Entry entry : entries) {
+            if (!entry.equals(replica.files.get(entry.offset()))) {
+              throw new Violation("JournaledIsRestored", replica + " lacks " + entry);
+            }
+          }
+        });
+    journaled.clear();
   }
 
   void shutDown() {
@@ -183,16 +201,20 @@ final class SimulatedBroker {
   void losePower() {
     kill();
     world.trace("%s loses power", this);
+    Map<ReplicaDriver, List<Entry>> durable = new LinkedHashMap<>(journaled);
+    replicas.forEach(each -> durable.computeIfAbsent(each, any -> each.files.journaled()));
     disk.losePower(world.random());
     world.ifTiered(tiered -> tiered.invariants.lostPower(replica(0)));
     if (logDirectory() != null && logDirectory().get("milena.boot") instanceof MemoryFile bootId) {
       bootId.truncate(1);
     }
     onFilesLost();
+    journaled.putAll(durable);
   }
 
   /** Call it after changing the files of the stopped broker. */
   void onFilesLost() {
+    journaled.clear();
     disk.sync();
     hasUnreportedLoss = true;
     world.onFilesLost();

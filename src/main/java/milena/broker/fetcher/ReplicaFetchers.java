@@ -30,6 +30,7 @@ import org.apache.kafka.common.utils.Utils;
 /**
  * Runs a node's {@link ReplicaFetcher}s, and assigns the followers to them. A fetcher's connection
  * uses one event loop on each side, so a node with many cores has several for each leading broker.
+ * A fetcher waits for all its followers, so those that fsync have fetchers of their own.
  */
 public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
   /** More fetchers send more and smaller requests, which costs CPU time under a light load. */
@@ -75,7 +76,7 @@ public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
     }
   }
 
-  private record FetcherId(int leader, int index) {}
+  private record FetcherId(int leader, boolean fsyncs, int index) {}
 
   private final Setup setup;
   private final Map<FetcherId, ActorRef<FetcherCommand>> fetchers = new HashMap<>();
@@ -102,7 +103,7 @@ public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
 
   private Behavior<FetcherCommand> onFollow(Follow follow) {
     Follow before = followed.put(follow.position().id(), follow);
-    if (before != null && before.leader() != follow.leader()) {
+    if (before != null && !fetcherOf(before).equals(fetcherOf(follow))) {
       drop(before);
     }
     fetchers.computeIfAbsent(fetcherOf(follow), this::start).tell(follow);
@@ -127,7 +128,8 @@ public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
   /** A broker leads every nth partition, so the plain partition number would spread them badly. */
   private FetcherId fetcherOf(Follow follow) {
     int hash = Utils.murmur2(Utils.utf8(follow.position().id().toString()));
-    return new FetcherId(follow.leader(), Math.floorMod(hash, setup.fetchersPerLeader()));
+    return new FetcherId(
+        follow.leader(), follow.fsyncs(), Math.floorMod(hash, setup.fetchersPerLeader()));
   }
 
   private ActorRef<FetcherCommand> start(FetcherId id) {

@@ -13,8 +13,13 @@ public interface FetcherCommand {
   record Position(TopicIdPartition id, int leaderEpoch, long offset, int lastEpoch, long logStart)
       implements FetcherCommand {}
 
-  /** A replica has become a follower of this broker, or replaces its position. */
-  record Follow(int leader, Position position, Recipient<PartitionReplica.Command> replica)
+  /**
+   * A replica has become a follower of this broker, or replaces its position.
+   *
+   * @param fsyncs whether it may fsync before it reports a position
+   */
+  record Follow(
+      int leader, boolean fsyncs, Position position, Recipient<PartitionReplica.Command> replica)
       implements FetcherCommand {}
 
   /** A replica is no longer a follower. */

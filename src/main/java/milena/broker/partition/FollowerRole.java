@@ -47,6 +47,9 @@ final class FollowerRole extends ReplicaRole {
   /** Whether the fetchers are yet to get the position, which waits for a required fsync. */
   private boolean awaitsFlush;
 
+  /** What the fetchers were last told. */
+  private boolean fsyncs;
+
   /**
    * Whether the log is empty, and has no leader epoch to show that its start offset belongs to the
    * leader's history. After a loss, the leader may have other records below it. Such a log fetches
@@ -136,7 +139,10 @@ final class FollowerRole extends ReplicaRole {
   }
 
   @Override
-  void onReconfigured() {
+  void onReconfigured() throws IOException {
+    if (fsyncs != log.get().config().flush().messages() < Long.MAX_VALUE) {
+      tellFetchers();
+    }
     if (!log.get().config().tiering().enabled()) {
       state.forgetTieredEnd();
     }
@@ -165,9 +171,11 @@ final class FollowerRole extends ReplicaRole {
   void tellFetchers() throws IOException {
     awaitsFlush = hasLeader() && log.needsFlush();
     if (awaitsFlush) {
-      log.startFlush();
+      log.makeDurable();
     } else if (hasLeader()) {
-      host.replication().tellFetchers(new Follow(state.leader(), position(), handle.replica()));
+      fsyncs = log.get().config().flush().messages() < Long.MAX_VALUE;
+      host.replication()
+          .tellFetchers(new Follow(state.leader(), fsyncs, position(), handle.replica()));
     }
   }
 
@@ -251,7 +259,7 @@ final class FollowerRole extends ReplicaRole {
   /** The next fetch offset acknowledges the records, so it waits for a required fsync. */
   private void acknowledgeWhenFlushed() throws IOException {
     if (log.needsFlush()) {
-      log.startFlush();
+      log.makeDurable();
     } else {
       waitingFetcher.tell(position());
       waitingFetcher = null;

@@ -118,7 +118,7 @@ final class LeaderRole extends ReplicaRole {
     long end = open.logEndOffset();
 
     handle.electedNanos = handle.replica().nanoTime();
-    this.safeEnd = log.needsFlush() ? open.recoveryPoint() : end;
+    this.safeEnd = log.needsFlush() ? open.durableEnd() : end;
     this.state =
         new LeaderState(
             host.brokerId(),
@@ -137,7 +137,7 @@ final class LeaderRole extends ReplicaRole {
     this.pending = new PendingAppends(() -> log.get().logStartOffset(), state::hasEnoughInSync);
     this.deletions = new RecordDeletions(log, state);
     if (safeEnd < end) {
-      log.startFlush();
+      log.makeDurable();
     }
   }
 
@@ -366,16 +366,14 @@ final class LeaderRole extends ReplicaRole {
   void onForced() throws IOException {
     onLogEnd();
     if (log.needsFlush()) {
-      log.startFlush();
+      log.makeDurable();
     }
   }
 
   /** More records were written or flushed. */
   private void onLogEnd() {
     safeEnd =
-        log.needsFlush()
-            ? Math.max(safeEnd, log.get().recoveryPoint())
-            : log.get().writtenEndOffset();
+        log.needsFlush() ? Math.max(safeEnd, log.get().durableEnd()) : log.get().writtenEndOffset();
     state.onOwnLog(log.get().writtenEndOffset(), safeEnd, host.nowMs());
     publish();
   }

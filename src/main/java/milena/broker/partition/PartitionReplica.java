@@ -14,6 +14,7 @@ import milena.common.config.LogConfig;
 import milena.log.LogFlush;
 import milena.log.PartitionLog;
 import milena.log.compaction.Compaction;
+import milena.log.journal.JournalWrite;
 import milena.metadata.PartitionImage;
 import milena.record.AppendOrigin;
 import milena.record.BatchValidator.InvalidRecord;
@@ -326,4 +327,7 @@ public final class PartitionReplica {
 
   /** A flush has ended; {@code failure} is null on success. */
   record Forced(LogFlush flush, Throwable failure) implements LocalCommand {}
+
+  /** A write to the journal has ended. Unless it is durable, the log needs a flush. */
+  record Journaled(JournalWrite write, boolean isDurable) implements LocalCommand {}
 }

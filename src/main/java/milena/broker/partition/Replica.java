@@ -108,6 +108,10 @@ public final class Replica {
       if (timers.expiryArrived(expire)) {
         role.expire();
       }
+    } else if (message instanceof PartitionReplica.Journaled journaled) {
+      if (pendingDelete == null && log.journaled(journaled)) {
+        role.onForced();
+      }
     } else if (message instanceof Forced forced) {
       onForced(forced);
     } else if (message instanceof Compacted compacted) {

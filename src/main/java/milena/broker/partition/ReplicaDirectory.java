@@ -33,6 +33,7 @@ import milena.log.disk.LogDirectory;
 import milena.log.disk.LogDirectory.Checkpoint;
 import milena.log.disk.LogDirectory.PartitionDirectory;
 import milena.log.disk.LogFiles;
+import milena.log.journal.JournalReplay;
 import milena.log.segment.LeaderEpochs;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -76,6 +77,9 @@ public final class ReplicaDirectory {
   private final AtomicInteger replicas = new AtomicInteger();
   private final AtomicReference<IOException> failure = new AtomicReference<>();
 
+  /** Null where replicas fsync only their own files. */
+  private volatile Recipient<GroupCommit.Command> groupCommit;
+
   private ReplicaDirectory(
       LogDirectory files,
       Uuid id,
@@ -93,6 +97,7 @@ public final class ReplicaDirectory {
 
   /** Reads a directory that this node has locked. */
   public static ReplicaDirectory load(LogDirectory files, Uuid id) throws IOException {
+    JournalReplay.run(files);
     Map<Checkpoint, Map<TopicPartition, Long>> found = new HashMap<>();
     for (Checkpoint checkpoint : Checkpoint.values()) {
       found.put(checkpoint, files.readCheckpoint(checkpoint));
@@ -136,6 +141,14 @@ public final class ReplicaDirectory {
   /** Hands deleted segments to the {@link DirectoryTasks}, which may need their space early. */
   Queue<DeletedSegments> newlyDeletedSegments() {
     return newlyDeletedSegments;
+  }
+
+  public void commitThrough(Recipient<GroupCommit.Command> recipient) {
+    groupCommit = recipient;
+  }
+
+  Optional<Recipient<GroupCommit.Command>> groupCommit() {
+    return Optional.ofNullable(groupCommit);
   }
 
   public DiskSpace space() {
@@ -406,6 +419,7 @@ public final class ReplicaDirectory {
   }
 
   void markCleanStop(long brokerEpoch) throws IOException {
+    JournalReplay.run(files); // for the logs of deleted topics, which were not flushed
     files.markCleanShutdown(brokerEpoch);
   }
 

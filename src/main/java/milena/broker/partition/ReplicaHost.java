@@ -160,18 +160,19 @@ public record ReplicaHost(
    * @param ended is told the failure, or null
    */
   void runBlocking(DiskWork work, LongConsumer took, Consumer<Throwable> ended) {
-    blocking.execute(
-        () -> {
-          Throwable failure = null;
-          long beganNanos = System.nanoTime();
-          try {
-            work.run();
-            took.accept(System.nanoTime() - beganNanos);
-          } catch (IOException | RuntimeException | Error e) {
-            failure = e;
-          }
-          ended.accept(failure);
-        });
+    blocking.execute(() -> ended.accept(attempt(work, took)));
+  }
+
+  /** The same on this thread; returns the failure, or null. */
+  Throwable attempt(DiskWork work, LongConsumer took) {
+    long beganNanos = System.nanoTime();
+    try {
+      work.run();
+      took.accept(System.nanoTime() - beganNanos);
+      return null;
+    } catch (IOException | RuntimeException | Error e) {
+      return e;
+    }
   }
 
   int producerIdExpirationMs() {

@@ -7,6 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import milena.broker.partition.PartitionReplica.Forced;
+import milena.broker.partition.PartitionReplica.Journaled;
 import milena.broker.partition.PartitionReplica.StartSaved;
 import milena.broker.partition.PartitionReplica.TakeOver;
 import milena.common.FileErrors;
@@ -15,6 +16,7 @@ import milena.log.LogFlush;
 import milena.log.PartitionLog;
 import milena.log.ReplicaFacts;
 import milena.log.disk.LogDirectory.Checkpoint;
+import milena.log.journal.JournalWrite;
 import milena.log.segment.DamagedLogException;
 import milena.metadata.PartitionImage;
 import org.apache.kafka.common.TopicPartition;
@@ -51,6 +53,9 @@ final class ReplicaLog {
 
   /** The flush of the open log; null for none. */
   private LogFlush flush;
+
+  /** The running write to the journal; null for none. */
+  private JournalWrite journalWrite;
 
   /** The log start that is saved on disk, and the one being saved. */
   private long savedStart;
@@ -144,6 +149,7 @@ final class ReplicaLog {
     log = opened;
     log.useKeys(host.keys(), host.nonces()::nextBytes);
     flush = null;
+    journalWrite = null;
     cleanup.use(opened);
     savedStart = log.logStartOffset();
     savingStart = savedStart;
@@ -234,6 +240,7 @@ final class ReplicaLog {
     note(Checkpoint.RECOVERY_POINT, recoveryPoint);
     log = null;
     flush = null;
+    journalWrite = null;
     cleanup.use(null);
   }
 
@@ -321,17 +328,49 @@ final class ReplicaLog {
 
   /** Whether {@code flush.messages} requires a flush before further acknowledgements. */
   boolean needsFlush() {
-    long unflushed = log.writtenEndOffset() - log.recoveryPoint();
+    long unflushed = log.writtenEndOffset() - log.durableEnd();
     return unflushed > 0 && unflushed >= log.config().flush().messages();
   }
 
   /** Flushes the records that were just written, now or later. */
   void flushWhenDue() throws IOException {
-    if (log.flushDue(host.nowMs())) {
+    if (needsFlush()) {
+      makeDurable();
+    } else if (log.flushDue(host.nowMs())) {
       startFlush();
-    } else {
-      timers.flush(log.config().flush().ms());
+      return;
     }
+    timers.flush(log.config().flush().ms());
+  }
+
+  /** Starts what {@link #needsFlush} asks for, through the directory's journal if possible. */
+  void makeDurable() throws IOException {
+    var groupCommit = handle.directory().groupCommit();
+    if (groupCommit.isEmpty()) {
+      startFlush();
+    } else if (journalWrite == null && flush == null) {
+      journalWrite = log.startJournalWrite().orElse(null);
+      if (journalWrite != null) {
+        groupCommit.get().tell(new GroupCommit.Write(journalWrite, handle.replica()));
+      } else {
+        log.joinJournal(host.nonces()::nextLong);
+        startFlush();
+      }
+    }
+  }
+
+  /** Records a finished write to the journal; false if it has made nothing durable. */
+  boolean journaled(Journaled done) throws IOException {
+    if (done.write() != journalWrite) {
+      return false;
+    }
+    journalWrite = null;
+    if (done.isDurable()) {
+      log.journaled(done.write());
+    } else {
+      startFlush();
+    }
+    return done.isDurable();
   }
 
   /** {@code flush.ms} has passed since something was written. */

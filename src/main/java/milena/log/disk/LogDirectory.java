@@ -317,6 +317,11 @@ public final class LogDirectory implements Closeable {
     return marked;
   }
 
+  /** Whether a directory's name is that of a deleted or stray log. */
+  public static boolean isRenamed(String name) {
+    return name.endsWith(DELETE) || name.endsWith(STRAY);
+  }
+
   /** The id of the topic whose partition has this name here; ZERO_UUID if there is none. */
   public Uuid topicIdOf(TopicPartition name) throws IOException {
     Path directory = partitionPath(name);

@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import milena.log.disk.JournalMark;
 import milena.log.disk.LogFiles;
 import milena.record.RecordBatch;
 
@@ -48,6 +49,9 @@ public final class Segment implements SegmentFacts {
   private volatile int size;
   private volatile boolean sealed;
   private volatile boolean cutUnforced;
+
+  /** Null unless the journal may have some of the bytes. */
+  private volatile JournalMark journalMark;
 
   /** Null until it is needed and read from the file. */
   private volatile Kind kind;
@@ -306,9 +310,39 @@ public final class Segment implements SegmentFacts {
     }
     if (isWhole) {
       Files.deleteIfExists(unforcedMark());
+      deleteJournalMark();
       indexes.force();
     }
     aborted.force();
+  }
+
+  /** Null if the segment has none. */
+  public JournalMark journalMark() {
+    return journalMark;
+  }
+
+  public void markJournaled(long token) throws IOException {
+    JournalMark mark = new JournalMark(file.path().getParent(), baseOffset, token);
+    mark.create();
+    journalMark = mark;
+  }
+
+  /** Must precede any change of the written bytes. */
+  public void leaveJournal() throws IOException {
+    JournalMark mark = journalMark;
+    if (mark != null) {
+      mark.revoke();
+      journalMark = null;
+    }
+  }
+
+  /** For a segment that is fsynced and gets no more batches, or is gone. */
+  public void deleteJournalMark() throws IOException {
+    JournalMark mark = journalMark;
+    if (mark != null) {
+      mark.delete();
+      journalMark = null;
+    }
   }
 
   /**
@@ -358,6 +392,7 @@ public final class Segment implements SegmentFacts {
     indexes.erase();
     Files.deleteIfExists(aborted.path());
     Files.deleteIfExists(unforcedMark());
+    deleteJournalMark();
   }
 
   @Override

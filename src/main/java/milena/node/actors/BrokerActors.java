@@ -166,6 +166,15 @@ public final class BrokerActors {
     loaded = read;
     read.directories().forEach(new DiskWatch(config.problems())::failed);
     core.metrics().add(new DirectoryGauges(read.directories()));
+    for (int i = 0; i < read.directories().size(); i++) {
+      ReplicaDirectory directory = read.directories().get(i);
+      directory.commitThrough(
+          spawn(
+                  GroupCommitActor.create(host, directory),
+                  "group-commit-" + i,
+                  GroupCommitActor.DISPATCHER)
+              ::tell);
+    }
     replication.connect(
         // Fetchers share the replicas' dispatcher, which saves thread switches.
         spawn(ReplicaFetchers.create(fetching()), "fetchers", PARTITIONS)::tell,

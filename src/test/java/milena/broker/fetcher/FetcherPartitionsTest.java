@@ -27,7 +27,8 @@ public class FetcherPartitionsTest extends JUnitSuite {
 
   private void follow(int partition, long offset) {
     partitions.add(
-        new Follow(LEADER, new Position(Replicas.id(partition), EPOCH, offset, EPOCH, 0), null));
+        new Follow(
+            LEADER, false, new Position(Replicas.id(partition), EPOCH, offset, EPOCH, 0), null));
   }
 
   /** The next request, which is then answered. */
@@ -138,7 +139,7 @@ public class FetcherPartitionsTest extends JUnitSuite {
   @Test
   public void pausesARejectedPartitionEvenWithoutABackoff() {
     FetcherPartitions eager = new FetcherPartitions(0);
-    eager.add(new Follow(LEADER, new Position(Replicas.id(0), EPOCH, 10, EPOCH, 0), null));
+    eager.add(new Follow(LEADER, false, new Position(Replicas.id(0), EPOCH, 10, EPOCH, 0), null));
     eager.fill(new FetchRequestData(), 1_000);
     eager.pause(eager.awaiting(Replicas.id(0)), 0);
     eager.resume(nanos(FetcherPartitions.SHORTEST_PAUSE_MS) - 1);

@@ -15,9 +15,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -135,7 +137,7 @@ public class ReplicaFetcherTest extends JUnitSuite {
     ActorRef<FetcherCommand> fetchers = kit.spawn(ReplicaFetchers.create(setup));
     for (int partition = 0; partition < 400; partition += 4) {
       Position start = new Position(id(partition), LEADER_EPOCH, 0, LEADER_EPOCH, 0);
-      fetchers.tell(new Follow(LEADER, start, replica.ref()::tell));
+      fetchers.tell(new Follow(LEADER, false, start, replica.ref()::tell));
     }
     // A fetcher reconnects to add partitions, and then names the earlier ones again.
     List<List<String>> shares = new ArrayList<>();
@@ -147,6 +149,21 @@ public class ReplicaFetcherTest extends JUnitSuite {
     }
     assertEquals(4, shares.size());
     assertEquals(100, shares.stream().flatMap(List::stream).distinct().count());
+  }
+
+  @Test
+  public void aFollowerThatFsyncsSharesNoFetcherWithOthers() throws Exception {
+    ActorRef<FetcherCommand> fetchers = kit.spawn(ReplicaFetchers.create(setup));
+    for (int partition = 0; partition < 40; partition++) {
+      Position start = new Position(id(partition), LEADER_EPOCH, partition % 2, LEADER_EPOCH, 0);
+      fetchers.tell(new Follow(LEADER, partition % 2 == 1, start, replica.ref()::tell));
+    }
+    for (Set<String> seen = new HashSet<>(); seen.size() < 40; ) {
+      List<String> share = named(next());
+      assertEquals(
+          share.toString(), 1, share.stream().map(each -> each.split("@")[1]).distinct().count());
+      seen.addAll(share);
+    }
   }
 
   @Test
@@ -360,7 +377,10 @@ public class ReplicaFetcherTest extends JUnitSuite {
 
   private Follow following(int partition, long offset) {
     return new Follow(
-        LEADER, new Position(id(partition), LEADER_EPOCH, offset, -1, 0), replica.getRef()::tell);
+        LEADER,
+        false,
+        new Position(id(partition), LEADER_EPOCH, offset, -1, 0),
+        replica.getRef()::tell);
   }
 
   private void processed(int partition, long offset) {

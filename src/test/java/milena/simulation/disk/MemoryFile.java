@@ -30,6 +30,11 @@ public final class MemoryFile extends MemoryNode {
     return flushedSize;
   }
 
+  /** The content at the last fsync. */
+  public ByteBuffer flushedContent() {
+    return replaced == null ? ByteBuffer.wrap(bytes, 0, flushedSize) : ByteBuffer.wrap(replaced);
+  }
+
   /** Counts the changes other than appends. */
   public int rewrites() {
     return rewrites;

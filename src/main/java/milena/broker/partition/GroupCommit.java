@@ -1,0 +1,101 @@
+package milena.broker.partition;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import milena.log.journal.FlushJournal;
+import milena.log.journal.JournalCheckpoint;
+import milena.log.journal.JournalWrite;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the writes of a log directory's replicas durable, with one fsync for all that have
+ * accumulated. It blocks, and is single-threaded: a node runs it in an actor, and the simulation
+ * without one.
+ */
+public final class GroupCommit {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupCommit.class);
+
+  public sealed interface Command {}
+
+  record Write(JournalWrite write, Recipient<PartitionReplica.Command> replica)
+      implements Command {}
+
+  private enum Step implements Command {
+    COMMIT,
+    CHECKPOINTED
+  }
+
+  private final ReplicaHost host;
+  private final ReplicaDirectory directory;
+  private final FlushJournal journal;
+  private final Recipient<Command> self;
+  private final List<Write> waiting = new ArrayList<>();
+  private boolean isFailing;
+
+  public GroupCommit(
+      ReplicaHost host, ReplicaDirectory directory, int fileBytes, Recipient<Command> self) {
+    this.host = host;
+    this.directory = directory;
+    this.journal = new FlushJournal(directory.path(), directory.space(), fileBytes);
+    this.self = self;
+  }
+
+  public void onMessage(Command message) {
+    if (message instanceof Write write) {
+      if (waiting.isEmpty()) {
+        self.tell(Step.COMMIT); // after the writes that are already queued
+      }
+      waiting.add(write);
+    } else if (message == Step.COMMIT) {
+      commit();
+    } else {
+      journal.onCheckpointed();
+    }
+  }
+
+  private void commit() {
+    List<JournalWrite> writes = waiting.stream().map(Write::write).toList();
+    int count = FlushJournal.fitting(writes);
+    Set<JournalWrite> durable = directory.isOnline() ? store(writes.subList(0, count)) : Set.of();
+    List<Write> done = waiting.subList(0, count);
+    done.forEach(
+        each ->
+            each.replica.tell(
+                new PartitionReplica.Journaled(each.write, durable.contains(each.write))));
+    done.clear();
+    if (!waiting.isEmpty()) {
+      self.tell(Step.COMMIT);
+    }
+  }
+
+  private Set<JournalWrite> store(List<JournalWrite> writes) {
+    List<Set<JournalWrite>> durable = new ArrayList<>(1);
+    Throwable failure =
+        host.attempt(
+            () -> durable.add(journal.commit(writes, this::checkpoint)), host.counters()::flushed);
+    if (failure != null
+        && !isFailing
+        && !(failure instanceof IOException io && host.failIfDisk(directory, io))) {
+      LOG.warn(
+          "Can't write the journal in {}, so each replica fsyncs its own files: {}.",
+          directory,
+          failure.toString());
+    }
+    isFailing = failure != null;
+    return isFailing ? Set.of() : durable.get(0);
+  }
+
+  /** After a failure, the file is kept for the next start. A second fsync could succeed falsely. */
+  private void checkpoint(JournalCheckpoint checkpoint) {
+    host.blocking()
+        .execute(
+            () -> {
+              if (directory.isOnline() && host.onDisk(directory, () -> checkpoint.force())) {
+                self.tell(Step.CHECKPOINTED);
+              }
+            });
+  }
+}

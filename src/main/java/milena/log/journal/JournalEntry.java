@@ -1,0 +1,74 @@
+package milena.log.journal;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.CRC32C;
+import milena.log.segment.SegmentFile;
+import org.apache.kafka.common.utils.Utils;
+
+/**
+ * Bytes of a segment, as the journal stores them: a CRC-32C of the rest, the version as one byte,
+ * the token, the position in the segment, the size, and the bytes.
+ */
+record JournalEntry(long token, int position, ByteBuffer bytes) {
+  private static final int HEADER_BYTES = 21;
+
+  /** Each commit starts on a new page, so that it never rewrites an acknowledged one. */
+  static final int PAGE_BYTES = 4096;
+
+  private static final byte VERSION = 1;
+
+  static int sizeBytes(JournalWrite write) {
+    return HEADER_BYTES + write.sizeBytes();
+  }
+
+  /** Appends an entry to the buffer, or nothing after an error. */
+  static void write(JournalWrite write, ByteBuffer into) throws IOException {
+    ByteBuffer entry = into.slice(into.position(), sizeBytes(write));
+    entry
+        .putInt(0)
+        .put(VERSION)
+        .putLong(write.mark().token())
+        .putInt(write.position())
+        .putInt(write.sizeBytes());
+    try (SegmentFile used = write.file().retain()) {
+      Utils.readFullyOrFail(used.channel(), entry, write.position(), "batches");
+    }
+    entry.putInt(0, crcOf(entry));
+    into.position(into.position() + entry.limit());
+  }
+
+  /** Finds all intact entries. Those from an earlier use of the file are still true, or revoked. */
+  static List<JournalEntry> in(ByteBuffer file) {
+    List<JournalEntry> entries = new ArrayList<>();
+    for (int at = 0; at + HEADER_BYTES <= file.limit(); ) {
+      int sizeBytes = file.getInt(at + 17);
+      boolean isIntact =
+          file.get(at + 4) == VERSION
+              && sizeBytes > 0
+              && sizeBytes <= Math.min(JournalWrite.MAX_BYTES, file.limit() - at - HEADER_BYTES)
+              && file.getInt(at) == crcOf(file.slice(at, HEADER_BYTES + sizeBytes));
+      if (isIntact) {
+        entries.add(
+            new JournalEntry(
+                file.getLong(at + 5),
+                file.getInt(at + 13),
+                file.slice(at + HEADER_BYTES, sizeBytes)));
+      }
+      at = isIntact ? at + HEADER_BYTES + sizeBytes : toWholePages(at + 1);
+    }
+    return entries;
+  }
+
+  static int toWholePages(int bytes) {
+    return (bytes + PAGE_BYTES - 1) & -PAGE_BYTES;
+  }
+
+  private static int crcOf(ByteBuffer entry) {
+    CRC32C crc = new CRC32C();
+    crc.update(entry.slice(Integer.BYTES, entry.limit() - Integer.BYTES));
+    return (int) crc.getValue();
+  }
+}

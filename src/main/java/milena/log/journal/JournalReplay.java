@@ -1,0 +1,141 @@
+package milena.log.journal;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import milena.common.Amounts;
+import milena.log.disk.DurableFiles;
+import milena.log.disk.JournalMark;
+import milena.log.disk.LogDirectory;
+import milena.log.disk.LogFiles;
+import milena.log.segment.BatchHeaders;
+import org.apache.kafka.common.utils.Utils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes what a power loss has taken from the segments back into them, and removes the journal. It
+ * never changes an intact batch, because an earlier release or an operator may have changed the
+ * log.
+ */
+public final class JournalReplay {
+  private static final Logger LOG = LoggerFactory.getLogger(JournalReplay.class);
+
+  private JournalReplay() {}
+
+  /** Call it while none of the directory's logs is open. Blocks. */
+  public static void run(LogDirectory directory) throws IOException {
+    List<Path> files =
+        FlushJournal.filesIn(directory.path()).stream().filter(Files::exists).toList();
+    List<JournalMark> marks =
+        files.isEmpty() ? List.of() : marksIn(directory.path(), name -> name.contains("-"));
+    Map<Long, List<JournalEntry>> byToken = new HashMap<>();
+    marks.forEach(mark -> byToken.put(mark.token(), new ArrayList<>()));
+    for (Path file : marks.isEmpty() ? List.<Path>of() : files) {
+      for (JournalEntry entry : JournalEntry.in(ByteBuffer.wrap(Files.readAllBytes(file)))) {
+        if (byToken.containsKey(entry.token())) {
+          byToken.get(entry.token()).add(entry);
+        }
+      }
+    }
+    List<JournalMark> conflicts = new ArrayList<>();
+    for (JournalMark mark : marks) {
+      if (Files.exists(mark.segment())
+          && !restore(mark.segment(), byToken.get(mark.token()), directory.wasStoppedCleanly())) {
+        conflicts.add(mark);
+      }
+    }
+    for (Path file : files) {
+      if (conflicts.isEmpty()) {
+        Files.delete(file);
+      } else {
+        keep(file, conflicts);
+      }
+    }
+  }
+
+  /** The marks in the subdirectories with these names. */
+  static List<JournalMark> marksIn(Path logDirectory, Predicate<String> isWanted)
+      throws IOException {
+    List<JournalMark> marks = new ArrayList<>();
+    for (String name : LogFiles.namesIn(logDirectory)) {
+      try {
+        Path directory = logDirectory.resolve(name);
+        if (isWanted.test(name) && Files.isDirectory(directory)) {
+          marks.addAll(JournalMark.among(LogFiles.namesIn(directory), directory));
+        }
+      } catch (NoSuchFileException e) {
+        // It was erased meanwhile.
+      }
+    }
+    return marks;
+  }
+
+  /** Returns false, and changes nothing, if the entries are not those of this segment as it is. */
+  private static boolean restore(Path segment, List<JournalEntry> entries, boolean isClean)
+      throws IOException {
+    entries.sort(Comparator.comparingInt(JournalEntry::position));
+    try (FileChannel file =
+        FileChannel.open(segment, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      List<JournalEntry> lost = new ArrayList<>();
+      long firstLost = Long.MAX_VALUE;
+      long end = file.size();
+      for (JournalEntry entry : entries) {
+        if (entry.position() > end) {
+          return false;
+        }
+        ByteBuffer found = ByteBuffer.allocate(entry.bytes().remaining());
+        Utils.readFully(file, found, entry.position());
+        int mismatch = found.flip().mismatch(entry.bytes());
+        if (mismatch >= 0) {
+          lost.add(entry);
+          firstLost = Math.min(firstLost, entry.position() + mismatch);
+        }
+        end = Math.max(end, entry.position() + found.capacity());
+      }
+      if (!lost.isEmpty() && (isClean || firstLost < intactBytes(file))) {
+        return false;
+      }
+      for (JournalEntry entry : lost) {
+        FlushJournal.write(file, entry.bytes().duplicate(), entry.position());
+      }
+      if (!lost.isEmpty()) {
+        LOG.info("Restored the end of {} from the journal, from byte {} on.", segment, firstLost);
+      }
+      file.force(false);
+      return true;
+    }
+  }
+
+  private static int intactBytes(FileChannel file) throws IOException {
+    BatchHeaders batches = BatchHeaders.forScan(file, 0, (int) file.size());
+    boolean isIntact = true;
+    while (isIntact) {
+      isIntact = batches.next() && batches.isCrcValid();
+    }
+    return batches.position();
+  }
+
+  private static void keep(Path file, List<JournalMark> conflicts) throws IOException {
+    Path kept = file;
+    for (int i = 1; Files.exists(kept); i++) {
+      kept = file.resolveSibling(file.getFileName() + ".unused" + i);
+    }
+    DurableFiles.move(file, kept);
+    LOG.error(
+        "Renamed {} to {}: it has acknowledged records that don't fit {}. Something else has changed those segments since the crash, so they stay as they are.",
+        file,
+        kept.getFileName(),
+        Amounts.firstOf(conflicts.stream().map(JournalMark::segment).toList()));
+  }
+}

@@ -1,0 +1,31 @@
+package milena.node.actors;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.javadsl.Behaviors;
+import milena.broker.partition.GroupCommit;
+import milena.broker.partition.ReplicaDirectory;
+import milena.broker.partition.ReplicaHost;
+import milena.log.journal.FlushJournal;
+
+/** Runs a log directory's {@link GroupCommit}. It uses no thread while no topic requires fsync. */
+final class GroupCommitActor {
+  /** Flushes of whole segments and compactions could occupy all blocking threads. */
+  static final DispatcherSelector DISPATCHER =
+      DispatcherSelector.fromConfig("milena.journal-dispatcher");
+
+  private GroupCommitActor() {}
+
+  static Behavior<GroupCommit.Command> create(ReplicaHost host, ReplicaDirectory directory) {
+    return Behaviors.setup(
+        context -> {
+          GroupCommit commit =
+              new GroupCommit(host, directory, FlushJournal.FILE_BYTES, context.getSelf()::tell);
+          return Behaviors.receiveMessage(
+              message -> {
+                commit.onMessage(message);
+                return Behaviors.same();
+              });
+        });
+  }
+}

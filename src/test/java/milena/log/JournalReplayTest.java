@@ -1,0 +1,177 @@
+package milena.log;
+
+import static milena.log.TestBatches.NOW;
+import static org.junit.Assert.assertArrayEquals;
+import static org.junit.Assert.assertEquals;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import milena.common.config.LogConfig;
+import milena.log.disk.LogDirectory;
+import milena.log.disk.LogFiles;
+import milena.log.journal.FlushJournal;
+import milena.log.journal.JournalCheckpoint;
+import milena.log.journal.JournalReplay;
+import milena.log.journal.JournalWrite;
+import milena.record.AppendOrigin;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.junit.After;
+import org.junit.Before;
+import org.junit.Rule;
+import org.junit.Test;
+import org.junit.rules.TemporaryFolder;
+import org.scalatestplus.junit.JUnitSuite;
+
+/**
+ * {@link milena.power.PowerLossTest} covers outages; these are the logs that somebody else has
+ * changed.
+ */
+public class JournalReplayTest extends JUnitSuite {
+  private static final int PAGE_BYTES = 4096;
+
+  @Rule public final TemporaryFolder folder = new TemporaryFolder();
+  private final List<PartitionLog> logs = new ArrayList<>();
+  private final List<JournalCheckpoint> checkpoints = new ArrayList<>();
+  private LogDirectory directory;
+  private FlushJournal journal;
+
+  @Before
+  public void open() throws IOException {
+    directory = LogDirectory.open(folder.getRoot().toPath());
+    journal = new FlushJournal(directory.path(), directory.space(), 8 * PAGE_BYTES);
+  }
+
+  @After
+  public void close() throws IOException {
+    logs.forEach(PartitionLog::closeWithoutFlush);
+    directory.close();
+  }
+
+  private PartitionLog joined() throws IOException {
+    TopicPartition name = new TopicPartition("t", logs.size());
+    PartitionLog log =
+        PartitionLog.open(
+            directory.partitionPath(name),
+            name,
+            new Uuid(1, 1),
+            LogConfig.DEFAULT,
+            PartitionLog.OpenOptions.NEW,
+            NOW);
+    logs.add(log);
+    log.joinJournal(logs::size);
+    append(log, "first");
+    log.flush(NOW);
+    return log;
+  }
+
+  private static void append(PartitionLog log, String value) throws IOException {
+    log.append(TestBatches.plain(NOW, value), 0, AppendOrigin.CLIENT, NOW);
+    log.writeStaged();
+  }
+
+  /** Appends to all logs, and returns how many of them one commit has made durable. */
+  private int commit(String value) throws IOException {
+    List<JournalWrite> writes = new ArrayList<>();
+    for (PartitionLog log : logs) {
+      append(log, value);
+      writes.add(log.startJournalWrite().orElseThrow());
+    }
+    Set<JournalWrite> durable = journal.commit(writes, checkpoints::add);
+    durable.forEach(write -> logs.get(writes.indexOf(write)).journaled(write));
+    return durable.size();
+  }
+
+  private static Path segmentOf(PartitionLog log) {
+    return LogFiles.path(log.directory(), 0, LogFiles.LOG);
+  }
+
+  private List<String> journalFiles() throws IOException {
+    return LogFiles.namesIn(directory.path()).stream()
+        .filter(name -> name.contains("journal"))
+        .sorted()
+        .toList();
+  }
+
+  @Test
+  public void oneCommitRestoresAHundredLogs() throws IOException {
+    for (int i = 0; i < 100; i++) {
+      joined();
+    }
+    byte[] flushed = Files.readAllBytes(segmentOf(logs.get(0)));
+    assertEquals(100, commit("second"));
+    byte[] acknowledged = Files.readAllBytes(segmentOf(logs.get(0)));
+    for (PartitionLog log : logs) {
+      // A file system may expose old blocks at the end of a file.
+      Files.write(segmentOf(log), flushed);
+      Files.writeString(
+          segmentOf(log), "junk".repeat(log.name().partition() % 10), StandardOpenOption.APPEND);
+    }
+
+    JournalReplay.run(directory);
+
+    for (PartitionLog log : logs) {
+      assertArrayEquals(acknowledged, Files.readAllBytes(segmentOf(log)));
+    }
+    assertEquals(List.of(), journalFiles());
+  }
+
+  @Test
+  public void recordsThatAnEarlierReleaseWroteInTheirPlaceStay() throws IOException {
+    Path segment = segmentOf(joined());
+    byte[] flushed = Files.readAllBytes(segment);
+    commit("second");
+    Files.write(segment, flushed);
+    try (FileChannel file = FileChannel.open(segment, StandardOpenOption.APPEND)) {
+      file.write(TestBatches.plain(NOW, "another").putLong(0, 1));
+    }
+    assertUnchangedByReplay(segment);
+  }
+
+  @Test
+  public void anOlderCopyOfASegmentGetsNoHole() throws IOException {
+    Path segment = segmentOf(joined());
+    commit("second");
+    Files.write(segment, new byte[0]);
+    assertUnchangedByReplay(segment);
+  }
+
+  @Test
+  public void aLogThatAnEarlierReleaseClosedCleanlyStays() throws IOException {
+    Path segment = segmentOf(joined());
+    byte[] flushed = Files.readAllBytes(segment);
+    commit("second");
+    Files.write(segment, flushed);
+    directory.markCleanShutdown(1);
+    assertUnchangedByReplay(segment);
+  }
+
+  private void assertUnchangedByReplay(Path segment) throws IOException {
+    byte[] before = Files.readAllBytes(segment);
+    JournalReplay.run(directory);
+    assertArrayEquals(before, Files.readAllBytes(segment));
+    assertEquals(List.of("milena.journal.0.unused1"), journalFiles());
+  }
+
+  @Test
+  public void aFullJournalTakesNothingUntilItsCheckpoint() throws IOException {
+    PartitionLog log = joined();
+    for (int i = 0; i < 16; i++) {
+      assertEquals(1, commit("fits"));
+    }
+    assertEquals(0, commit("waits"));
+    assertEquals(17, log.durableEnd());
+
+    checkpoints.remove(0).force();
+    journal.onCheckpointed();
+
+    assertEquals(1, commit("fits again"));
+    assertEquals(19, log.durableEnd());
+  }
+}
