@@ -29,7 +29,7 @@
 {{- $config := include "milena.settings" (dict "prefix" "" "values" .Values.config) }}
 {{- $hasOwn := or .Values.existingSecret (regexMatch "(?m)^[^=]*(ssl|sasl)\\." $config) }}
 {{- /* JVM options can name a JAAS file, but a release that has the chart's users relies on those. */}}
-{{- $hasJaas := or (contains "auth.login.config" (toYaml .Values.extraEnvVars)) (and .Values.extraEnvVarsSecret (not (contains "User:broker" (include "milena.installed" .)))) }}
+{{- $hasJaas := or (regexMatch "auth.login.config|valueFrom" (toYaml .Values.extraEnvVars)) (and .Values.extraEnvVarsSecret (not (contains "User:broker" (include "milena.installed" .)))) }}
 {{- range $name, $listener := $listeners }}
 {{- $ports = append $ports (int $listener.port) }}
 {{- range $part, $value := dict "SSL" "tls" "SASL" "sasl" }}
