@@ -243,7 +243,7 @@ public class KubernetesIT extends JUnitSuite {
             home.resolve("values.yaml"), helm().run("get", "values", "a", "-o", "yaml"));
     List<String> generated = List.of(secret("tls", "ca.crt"), secret("users", "ann"));
     kubectl.run("delete", "job/a-milena-drain");
-helm().run("uninstall", "a");
+    helm().run("uninstall", "a");
     Await.until("all pods have stopped", () -> api.list("pods").isEmpty());
     helm("replicaCount=3").run("install", "a", CHART, "--values", values);
     assertEquals(generated, List.of(secret("tls", "ca.crt"), secret("users", "ann")));
