@@ -114,6 +114,11 @@ final class LogSegments {
   long cutAt(long offset, LeaderEpochs epochs, int indexIntervalBytes, boolean isFlushed)
       throws IOException {
     int count = segments.size();
+    for (Segment each : segments) {
+      if (each.baseOffset() <= offset) {
+        each.leaveJournal();
+      }
+    }
     if (active().baseOffset() > offset) {
       list.keep(segments.stream().filter(each -> each.baseOffset() <= offset).toList());
     }
@@ -125,7 +130,6 @@ final class LogSegments {
       DurableFiles.forceDirectory(directory);
     }
     Segment before = active();
-    before.leaveJournal();
     Segment cut = before.reopen(directory);
     before.file().releaseByLog();
     segments.set(segments.size() - 1, cut);
@@ -181,6 +185,7 @@ final class LogSegments {
     DeletedSegments gone = newDeletion();
     for (int i = 0; i < count; i++) {
       first().rename(directory, LogFiles.DELETED);
+      first().deleteJournalMark();
       gone.add(segments.remove(0));
     }
     changed();

@@ -5,6 +5,7 @@ import static org.junit.Assert.assertArrayEquals;
 import static org.junit.Assert.assertEquals;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -120,6 +121,20 @@ public class JournalReplayTest extends JUnitSuite {
       assertArrayEquals(acknowledged, Files.readAllBytes(segmentOf(log)));
     }
     assertEquals(List.of(), journalFiles());
+  }
+
+  @Test
+  public void aBatchThatHasLostOnlyItsOffsetIsRestored() throws IOException {
+    Path segment = segmentOf(joined());
+    long flushedBytes = Files.size(segment);
+    commit("second");
+    byte[] acknowledged = Files.readAllBytes(segment);
+    Files.write(
+        segment, ByteBuffer.wrap(acknowledged.clone()).putLong((int) flushedBytes, 0).array());
+
+    JournalReplay.run(directory);
+
+    assertArrayEquals(acknowledged, Files.readAllBytes(segment));
   }
 
   @Test

@@ -243,16 +243,22 @@ public final class LogStory {
         truncate(highWatermark, false);
         append();
       }
-      if (write.isPresent() && commit(write.get())) {
-        log.journaled(write.get());
-        if (log.durableEnd() > flushedEnd) {
-          flushed(log.durableEnd());
-        }
-      } else {
+      if (write.isEmpty() || !commitAndAcknowledge(write.get())) {
         log.joinJournal(random::nextLong);
         flush();
       }
     }
+  }
+
+  private boolean commitAndAcknowledge(JournalWrite write) throws IOException {
+    boolean isDurable = commit(write);
+    if (isDurable) {
+      log.journaled(write);
+      if (log.durableEnd() > flushedEnd) {
+        flushed(log.durableEnd());
+      }
+    }
+    return isDurable;
   }
 
   private boolean commit(JournalWrite write) throws IOException {
@@ -313,10 +319,14 @@ public final class LogStory {
     LogFlush flush = log.startFlush();
     if (random.nextBoolean()) {
       append();
+      Optional<JournalWrite> concurrent = log.startJournalWrite();
+      if (concurrent.isPresent()) {
+        commitAndAcknowledge(concurrent.get());
+      }
     }
     flush.force();
     log.flushed(flush, NOW);
-    flushed(flush.endOffset());
+    flushed(Math.max(flush.endOffset(), log.durableEnd()));
   }
 
   private void flushed(long endOffset) {

@@ -1,6 +1,7 @@
 package milena.broker.partition;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import milena.broker.partition.FetcherCommand.Follow;
 import milena.broker.partition.FetcherCommand.Position;
@@ -57,8 +58,8 @@ final class FollowerRole extends ReplicaRole {
    */
   private boolean isUncompared;
 
-  /** The fetcher that waits for this replica's new position; null for none. */
-  private Recipient<FetcherCommand> waitingFetcher;
+  /** The fetchers that wait for this replica's new position; two while it changes its fetcher. */
+  private final List<Recipient<FetcherCommand>> waitingFetchers = new ArrayList<>();
 
   /**
    * Begins at the log's end and drops trailing epochs that have no records. A damaged log is
@@ -225,7 +226,7 @@ final class FollowerRole extends ReplicaRole {
     if (joins) {
       handle.counter().add(ReplicaCount.REASSIGNMENT_BYTES_IN, bytes);
     }
-    waitingFetcher = fetched.fetcher();
+    waitingFetchers.add(fetched.fetcher());
     acknowledgeWhenFlushed();
     log.lowerRecoveryPoint();
     handle.behind = Math.max(0, fetched.response().highWatermark() - open.logEndOffset());
@@ -251,7 +252,7 @@ final class FollowerRole extends ReplicaRole {
     if (awaitsFlush) {
       tellFetchers();
     }
-    if (waitingFetcher != null) {
+    if (!waitingFetchers.isEmpty()) {
       acknowledgeWhenFlushed();
     }
   }
@@ -261,8 +262,8 @@ final class FollowerRole extends ReplicaRole {
     if (log.needsFlush()) {
       log.makeDurable();
     } else {
-      waitingFetcher.tell(position());
-      waitingFetcher = null;
+      waitingFetchers.forEach(fetcher -> fetcher.tell(position()));
+      waitingFetchers.clear();
     }
   }
 

@@ -34,6 +34,12 @@ import org.slf4j.LoggerFactory;
 final class ReplicaLog {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionReplica.class);
 
+  /**
+   * A log that uses the journal is flushed this often. Recovery takes damage after the recovery
+   * point for a torn tail.
+   */
+  private static final long JOURNALED_FLUSH_MS = 300_000;
+
   private final ReplicaHost host;
   private final ReplicaHandle handle;
   private final ReplicaTimers timers;
@@ -348,11 +354,12 @@ final class ReplicaLog {
     var groupCommit = handle.directory().groupCommit();
     if (groupCommit.isEmpty()) {
       startFlush();
-    } else if (journalWrite == null && flush == null) {
+    } else if (journalWrite == null) {
       journalWrite = log.startJournalWrite().orElse(null);
       if (journalWrite != null) {
         groupCommit.get().tell(new GroupCommit.Write(journalWrite, handle.replica()));
-      } else {
+        timers.flush(Math.min(JOURNALED_FLUSH_MS, log.config().flush().ms()));
+      } else if (flush == null) {
         log.joinJournal(host.nonces()::nextLong);
         startFlush();
       }

@@ -51,7 +51,7 @@ public final class JournalReplay {
     List<JournalMark> conflicts = new ArrayList<>();
     for (JournalMark mark : marks) {
       if (Files.exists(mark.segment())
-          && !restore(mark.segment(), byToken.get(mark.token()), directory.wasStoppedCleanly())) {
+          && !restore(mark, byToken.get(mark.token()), directory.wasStoppedCleanly())) {
         conflicts.add(mark);
       }
     }
@@ -82,12 +82,13 @@ public final class JournalReplay {
   }
 
   /** Returns false, and changes nothing, if the entries are not those of this segment as it is. */
-  private static boolean restore(Path segment, List<JournalEntry> entries, boolean isClean)
+  private static boolean restore(JournalMark mark, List<JournalEntry> entries, boolean isClean)
       throws IOException {
+    Path segment = mark.segment();
     entries.sort(Comparator.comparingInt(JournalEntry::position));
     try (FileChannel file =
         FileChannel.open(segment, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-      List<JournalEntry> lost = new ArrayList<>();
+
       long firstLost = Long.MAX_VALUE;
       long end = file.size();
       for (JournalEntry entry : entries) {
@@ -98,18 +99,20 @@ public final class JournalReplay {
         Utils.readFully(file, found, entry.position());
         int mismatch = found.flip().mismatch(entry.bytes());
         if (mismatch >= 0) {
-          lost.add(entry);
+
           firstLost = Math.min(firstLost, entry.position() + mismatch);
         }
         end = Math.max(end, entry.position() + found.capacity());
       }
-      if (!lost.isEmpty() && (isClean || firstLost < intactBytes(file))) {
+      boolean hasLoss = firstLost < Long.MAX_VALUE;
+      if (hasLoss && (isClean || firstLost < intactBytes(file, mark.baseOffset()))) {
         return false;
       }
-      for (JournalEntry entry : lost) {
+      // After a failed fsync, the page cache may have bytes that it will never write.
+      for (JournalEntry entry : entries) {
         FlushJournal.write(file, entry.bytes().duplicate(), entry.position());
       }
-      if (!lost.isEmpty()) {
+      if (hasLoss) {
         LOG.info("Restored the end of {} from the journal, from byte {} on.", segment, firstLost);
       }
       file.force(false);
@@ -117,11 +120,12 @@ public final class JournalReplay {
     }
   }
 
-  private static int intactBytes(FileChannel file) throws IOException {
+  /** A torn batch may have lost only its offset, which no checksum covers. */
+  private static int intactBytes(FileChannel file, long baseOffset) throws IOException {
     BatchHeaders batches = BatchHeaders.forScan(file, 0, (int) file.size());
-    boolean isIntact = true;
-    while (isIntact) {
-      isIntact = batches.next() && batches.isCrcValid();
+    long nextOffset = baseOffset;
+    while (batches.next() && batches.header().baseOffset() >= nextOffset && batches.isCrcValid()) {
+      nextOffset = batches.header().nextOffset();
     }
     return batches.position();
   }

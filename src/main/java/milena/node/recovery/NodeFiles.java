@@ -23,6 +23,7 @@ import milena.encryption.runtime.KeyLine;
 import milena.log.ClosedLog;
 import milena.log.disk.LogDirectory;
 import milena.log.disk.LogFiles;
+import milena.log.journal.JournalReplay;
 import milena.metadata.format.ImageCodec;
 import milena.node.recovery.Inventory.Replica;
 import milena.node.settings.AclSettings;
@@ -34,7 +35,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * Reads the locked directories of a stopped node into an {@link Inventory}, and changes nothing.
+ * Reads the locked directories of a stopped node into an {@link Inventory}. It changes nothing,
+ * except that it first restores the records that only a journal has, as a start would.
  */
 final class NodeFiles {
   /** Starts the name given to a key that the key file lacks. Producers then wait for that key. */
@@ -107,6 +109,7 @@ final class NodeFiles {
   private List<Replica> replicas() throws IOException {
     List<Replica> found = new ArrayList<>();
     for (LogDirectory directory : directories.all()) {
+      JournalReplay.run(directory);
       Uuid directoryId = directory.identity().directoryId();
       Set<TopicPartition> compacted =
           directory.readCheckpoint(LogDirectory.Checkpoint.CLEANED_UP_TO).keySet();
