@@ -327,9 +327,13 @@ final class ChaosRun {
     admin.createTopics(List.of(ChangelogClients.topic())).all().get();
     admin.createTopics(StreamClients.topics()).all().get();
     uncompacted.forEach(p -> topics.merge(p.topic(), 1, Integer::sum));
+    int index = 0;
     for (Map.Entry<String, Integer> topic : topics.entrySet()) {
       Map<String, String> settings = new HashMap<>(EncryptedTopics.settingsOf(topic.getKey()));
       settings.putAll(TieredTopics.settingsOf(topic.getKey()));
+      if (index++ % 2 == 0) {
+        settings.put("flush.messages", "1");
+      }
       NewTopic wanted = new NewTopic(topic.getKey(), topic.getValue(), (short) 3).configs(settings);
       admin.createTopics(List.of(wanted)).all().get();
     }
