@@ -20,6 +20,7 @@ import milena.encryption.runtime.KeyFile;
 import milena.log.PartitionLog;
 import milena.log.disk.LogDirectory;
 import milena.log.disk.LogDirectory.Checkpoint;
+import milena.log.journal.JournalReplay;
 import milena.metadata.kafka.KafkaCluster;
 import milena.node.KafkaImport;
 import milena.node.MilenaNode;
@@ -156,6 +157,7 @@ public final class NodeStory {
 
   private static void requireRecords(Path data, long start, long end) throws IOException {
     try (LogDirectory directory = LogDirectory.open(data)) {
+      JournalReplay.run(directory);
       long savedStart = directory.readCheckpoint(Checkpoint.LOG_START).getOrDefault(NAME, 0L);
       assertTrue("deleted records are back", savedStart >= start);
       var found = directory.partitions().stream().filter(each -> each.name().equals(NAME));

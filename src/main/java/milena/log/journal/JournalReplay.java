@@ -88,7 +88,6 @@ public final class JournalReplay {
     entries.sort(Comparator.comparingInt(JournalEntry::position));
     try (FileChannel file =
         FileChannel.open(segment, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-
       long firstLost = Long.MAX_VALUE;
       long end = file.size();
       for (JournalEntry entry : entries) {
@@ -99,7 +98,6 @@ public final class JournalReplay {
         Utils.readFully(file, found, entry.position());
         int mismatch = found.flip().mismatch(entry.bytes());
         if (mismatch >= 0) {
-
           firstLost = Math.min(firstLost, entry.position() + mismatch);
         }
         end = Math.max(end, entry.position() + found.capacity());
