@@ -165,8 +165,12 @@ final class LogSegments {
   }
 
   /** Deletes all segments. Only {@link #restart} may follow, for a log with this start. */
-  void eraseAll(long logStart) throws IOException {
+  void eraseAll(long oldStart, long logStart) throws IOException {
     list.clear(logStart);
+    // If a crash left only deleted records, recovery would doubt the old start and serve them.
+    while (segments.size() > 1 && SegmentGaps.endsBelow(first(), oldStart)) {
+      segments.remove(0).erase();
+    }
     while (!segments.isEmpty()) {
       segments.remove(segments.size() - 1).erase();
     }

@@ -82,7 +82,7 @@ record LogTruncation(
     cleanup.cancelCompaction();
     mark.cancel();
     tail.drop();
-    segments.eraseAll(logStart);
+    segments.eraseAll(status.startOffset(), logStart);
     snapshots.deleteAbove(-1); // after the segments, which can't restore remote producers
     producers.clear();
   }

@@ -3,6 +3,7 @@ package milena.log;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,6 +67,12 @@ public final class SegmentGaps {
   /** The offset after the segment's last whole batch. */
   static long endOf(Segment segment) throws IOException {
     return walk(segment, 0).end;
+  }
+
+  /** Whether the segment starts below this offset, and its batches don't reach it. */
+  static boolean endsBelow(Segment segment, long offset) throws IOException {
+    return segment.baseOffset() < offset
+        && (Files.notExists(segment.file().path()) || tailEnd(segment) < offset);
   }
 
   private static long tailEnd(Segment segment) throws IOException {

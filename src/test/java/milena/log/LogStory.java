@@ -63,7 +63,6 @@ public final class LogStory {
   private long highestStart;
 
   private FlushJournal journal;
-
   private boolean journals;
   private final List<JournalCheckpoint> checkpoints = new ArrayList<>();
 
@@ -156,6 +155,25 @@ public final class LogStory {
     story.append();
     story.truncate(story.log.logEndOffset() + 5, true);
     story.writeCheckpoints();
+    story.log.closeWithoutFlush();
+    story.directory.close();
+  }
+
+  /** A follower starts over while it still has segments below its log start offset. */
+  public static void ofALaggingFollower(Disk disk, Random random) throws Exception {
+    LogStory story = new LogStory(disk, random, SEGMENT_BYTES, random.nextBoolean());
+    story.identify();
+    story.open();
+    while (story.highWatermark < 40) {
+      story.append();
+    }
+    story.flush();
+    if (story.config.compaction().enabled()) {
+      story.cleanUp();
+    }
+    story.writeCheckpoints();
+    story.deleteRecords();
+    story.truncate(story.log.logEndOffset() + 5, true);
     story.log.closeWithoutFlush();
     story.directory.close();
   }

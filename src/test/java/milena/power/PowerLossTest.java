@@ -101,6 +101,14 @@ public class PowerLossTest extends JUnitSuite {
   }
 
   @Test
+  public void deletedRecordsDoNotReturnWhileAFollowerStartsOver() throws Exception {
+    Random random = seeds.random();
+    for (int i = 0; i < 4 * EFFORT; i++) {
+      check(steps(LogStory::ofALaggingFollower, random.nextLong()), 60);
+    }
+  }
+
+  @Test
   public void theJournalKeepsWhatWasCommittedAndNothingThatWasTruncated() throws Exception {
     for (int i = 0; i < 2 * EFFORT; i++) {
       check(steps(JOURNALED, seeds.seed() + i), 120);
