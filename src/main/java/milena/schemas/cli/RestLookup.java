@@ -4,17 +4,23 @@ import static milena.schemas.cli.RegistryClient.definitionOf;
 import static milena.schemas.cli.RegistryClient.path;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import milena.cli.client.CommandFailure;
 import milena.cli.client.Json;
 import milena.schemas.core.Contexts;
 import milena.schemas.core.Formats;
 import milena.schemas.core.SchemaDefinition;
 import milena.schemas.core.SchemaReference;
 import milena.schemas.core.format.Framing;
+import milena.schemas.core.format.InvalidSchema;
 import milena.schemas.core.format.ParsedSchema;
+import milena.schemas.core.format.SchemaSource;
 import milena.schemas.core.view.RecordEncoder;
 
 /** Fetches schemas and their references from a registry's REST API. */
@@ -90,6 +96,39 @@ record RestLookup(RegistryClient registry) implements SchemaLookup {
   ParsedSchema parse(JsonNode body, String subject) {
     SchemaDefinition schema = definitionOf(body);
     return Formats.parseStored(schema.resolve(Contexts.of(subject), this::fetch));
+  }
+
+  /** The API has no warnings, so the commands parse the schema of a request themselves. */
+  List<String> warnings(JsonNode body, String subject) {
+    SchemaDefinition schema = definitionOf(body);
+    List<Map.Entry<String, SchemaDefinition>> referrers = new ArrayList<>();
+    referrers.add(Map.entry(Contexts.of(subject), schema));
+    try {
+      SchemaSource source =
+          schema.resolve(
+              Contexts.of(subject),
+              (context, reference) -> {
+                var target = fetch(context, reference);
+                referrers.add(target);
+                return target;
+              });
+      Set<String> warnings = new LinkedHashSet<>(Formats.parseStored(source).warnings());
+      for (var referrer : referrers) {
+        for (SchemaReference each : referrer.getValue().references()) {
+          String text = fetch(referrer.getKey(), each).getValue().text();
+          if (!text.equals(source.references().get(each.name()))) {
+            warnings.add(
+                ("the reference name '%s' stands for different schemas. Brokers and Java clients"
+                        + " use the first and Python clients the last, so they can read different"
+                        + " values. Refer to one version everywhere")
+                    .formatted(each.name()));
+          }
+        }
+      }
+      return List.copyOf(warnings);
+    } catch (InvalidSchema | CommandFailure e) {
+      return List.of("can't examine the schema further: " + e.getMessage());
+    }
   }
 
   private Map.Entry<String, SchemaDefinition> fetch(String context, SchemaReference reference) {

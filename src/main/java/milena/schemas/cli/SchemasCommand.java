@@ -22,6 +22,7 @@ import milena.cli.client.Numbers;
 import milena.cli.client.ResultTable;
 import milena.cli.client.UsageError;
 import milena.common.Amounts;
+import milena.common.ClientText;
 import milena.schemas.core.format.InvalidSchema;
 import milena.schemas.core.format.ParsedSchema;
 import milena.schemas.core.view.SchemaDiff;
@@ -181,6 +182,9 @@ public final class SchemasCommand extends CommandGroup {
           "Registered as version %s of %s, with id %s."
               .formatted(registered.path("version"), file.subject, registered.path("id")),
           registered);
+      new RestLookup(registry)
+          .warnings(request, file.subject)
+          .forEach(warning -> err().println("Warning: " + ClientText.escaped(warning)));
     }
   }
 
@@ -219,11 +223,10 @@ public final class SchemasCommand extends CommandGroup {
       exitWithProblemIf(!isCompatible);
     }
 
-    /** The API has no warnings, so the command parses the schemas itself. */
     private List<String> warnings(RestLookup schemas, JsonNode request) {
       try {
         ParsedSchema schema = schemas.parse(request, file.subject);
-        List<String> warnings = new ArrayList<>(schema.warnings());
+        List<String> warnings = new ArrayList<>(schemas.warnings(request, file.subject));
         schemas
             .latest(file.subject)
             .ifPresent(latest -> warnings.addAll(schema.warningsSince(latest.schema())));

@@ -221,6 +221,23 @@ public class SchemaToolsIT extends JUnitSuite {
   }
 
   @Test
+  public void twoVersionsOfOneReferenceGetAWarning() {
+    String currency = "{'type':'enum','name':'Currency','symbols':[%s]}";
+    String record = "{'type':'record','name':'%s','fields':[{'name':'f','type':'%s'}]}";
+    schemas(currency.formatted("'EUR'"), "register currency -").succeeded();
+    schemas(currency.formatted("'CHF','EUR'"), "register currency -").succeeded();
+    schemas(record.formatted("Line", "Currency"), "register line - --reference Currency=currency:1")
+        .succeeded();
+    String bill = record.formatted("Bill", "Line");
+    String arguments = " bill - --reference Line=line:1 --reference Currency=currency:";
+    String warning = "'Currency' stands for different schemas";
+
+    assertEquals("", schemas(bill, "register" + arguments + 1).errors());
+    schemas(bill, "check" + arguments + 2).printed(warning);
+    assertTrue(schemas(bill, "register" + arguments + 2).errors().contains(warning));
+  }
+
+  @Test
   public void aContextsUrlFollowsAReferenceIntoTheDefaultContext() {
     String record =
         "{\"type\":\"record\",\"name\":\"%s\",\"fields\":[{\"name\":\"%s\",\"type\":\"%s\"}]}";

@@ -96,6 +96,7 @@ final class JsonLinker {
   private final Set<String> entered = new HashSet<>();
 
   private final List<Ref> refs = new ArrayList<>();
+  private final Set<String> foreignKeywords = new LinkedHashSet<>();
   private final JsonPatterns patterns = new JsonPatterns();
 
   private JsonLinker(Map<String, List<String>> direct, boolean isNew) {
@@ -155,6 +156,7 @@ final class JsonLinker {
                           .formatted(keyword, scope.unknownDialect)));
     }
     if (scope.draft.getOrder() <= SpecificationVersion.DRAFT_7.getOrder()) {
+      DEPEND_ON_DRAFT.stream().filter(schema::has).forEach(foreignKeywords::add);
       schema.remove(AFTER_DRAFT_7);
     }
     REF_KEYWORDS.stream()
@@ -235,7 +237,7 @@ final class JsonLinker {
         .forEach(ref -> ref.holder.retain("$ref", "default"));
     Map<String, JsonNode> targets = new HashMap<>();
     keys.forEach((target, key) -> targets.put(key, withDraft(target)));
-    return new LinkedJson(withDraft(root), targets, patterns);
+    return new LinkedJson(withDraft(root), targets, patterns, foreignKeywords);
   }
 
   private JsonNode withDraft(JsonNode schema) {
@@ -334,7 +336,9 @@ final class JsonLinker {
                     "the $ref '"
                         + ref.text
                         + "' is not in the schema or its references, and is never fetched;"
-                        + " register it and add a reference with that name"));
+                        + " register it and add a reference named '"
+                        + address
+                        + "'"));
   }
 
   /** Its name starts with a character that no address has, so no reference can replace it. */

@@ -173,7 +173,10 @@ final class JsonPatterns {
   void checkSyntax() {
     if (malformed != null) {
       throw new InvalidSchema(
-          "the pattern " + malformed.getPattern() + " is malformed: " + malformed.getDescription());
+          "the pattern "
+              + malformed.getPattern()
+              + " is malformed or unsupported: "
+              + malformed.getDescription());
     }
   }
 

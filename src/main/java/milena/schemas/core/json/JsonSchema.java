@@ -6,6 +6,7 @@ import com.networknt.schema.SchemaException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import milena.schemas.core.format.ComparisonBudget;
@@ -68,13 +69,17 @@ final class JsonSchema implements ParsedSchema {
 
   @Override
   public List<String> warnings() {
-    return linked.patterns().tooLarge().stream()
-        .map(
-            pattern ->
-                "the pattern "
-                    + pattern
-                    + " is too large, so brokers reject the records that need it")
-        .toList();
+    List<String> warnings = new ArrayList<>();
+    for (String pattern : linked.patterns().tooLarge()) {
+      warnings.add(
+          "the pattern " + pattern + " is too large, so brokers reject the records that need it");
+    }
+    for (String keyword : linked.foreignKeywords()) {
+      warnings.add(
+          keyword
+              + " is not in the schema's draft, which is 7 by default; name the intended draft in $schema");
+    }
+    return warnings;
   }
 
   @Override

@@ -43,6 +43,14 @@ public class JsonSchemaFormatTest extends JUnitSuite {
   }
 
   @Test
+  public void aKeywordOfALaterDraftGetsAWarning() {
+    String tuple = "'prefixItems':[{'type':'integer'}]}";
+    assertContains("prefixItems", JSON.parse("{" + tuple).warnings());
+    String draft = "{'$schema':'https://json-schema.org/draft/2020-12/schema',";
+    assertEquals(List.of(), JSON.parse(draft + tuple).warnings());
+  }
+
+  @Test
   public void theCanonicalTextKeepsOrderAndDigits() {
     ParsedSchema schema = JSON.parse("{ 'type': 'number', '$id': 'price.json', 'maximum': 10.50 }");
     assertEquals(
