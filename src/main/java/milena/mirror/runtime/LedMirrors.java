@@ -3,7 +3,10 @@ package milena.mirror.runtime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import milena.broker.partition.PartitionHandle;
@@ -23,12 +26,16 @@ import milena.mirror.core.MirrorStatus;
 import milena.mirror.runtime.source.AdoptionCheck;
 import milena.mirror.runtime.source.MirrorReads;
 import milena.mirror.runtime.source.MirrorResponses;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /** Serves other brokers' queries about the partitions that this broker leads. It may block. */
 record LedMirrors(MirrorContext context, RunningSource running) {
   /** Limits the memory of the fetches that check an adoption. */
   private static final int CHECKS_AT_ONCE = 16;
+
+  private static final long STARTS_TIMEOUT_MS = 2_000;
 
   List<Partition> describe(MirrorQuery query) {
     ClusterImage image = context.image();
@@ -118,20 +125,45 @@ record LedMirrors(MirrorContext context, RunningSource running) {
   record Verdict(String topic, int index, String objection) {}
 
   List<Verdict> checkAdoption(String pattern) {
+    List<PartitionHandle> replicas =
+        adoptable(context.image(), pattern).stream().flatMap(this::led).toList();
+    Map<TopicPartition, Long> sourceStarts = sourceStartsOf(replicas);
     List<CompletableFuture<Verdict>> checks = new ArrayList<>();
-    for (PartitionHandle replica :
-        adoptable(context.image(), pattern).stream().flatMap(this::led).toList()) {
+    for (PartitionHandle replica : replicas) {
       if (checks.size() >= CHECKS_AT_ONCE) {
         MirrorResponses.await(checks.get(checks.size() - CHECKS_AT_ONCE));
       }
       TopicPartition name = replica.view().name();
       checks.add(
           AdoptionCheck.run(
-                  running.client(), replica, hasOwnOffsets(replica.view()), context.blocking())
+                  running.client(),
+                  replica,
+                  sourceStarts.getOrDefault(name, 0L),
+                  hasOwnOffsets(replica.view()),
+                  context.blocking())
               .thenApply(
                   objection -> new Verdict(name.topic(), name.partition(), objection.orElse(""))));
     }
     return checks.stream().map(MirrorResponses::await).toList();
+  }
+
+  private Map<TopicPartition, Long> sourceStartsOf(List<PartitionHandle> replicas) {
+    Set<String> topics =
+        replicas.stream().map(each -> each.view().name().topic()).collect(Collectors.toSet());
+    return running
+        .client()
+        .metadata(List.copyOf(topics))
+        .thenCompose(
+            metadata ->
+                new SourceQueries(running.client(), metadata)
+                    .offsets(
+                        topics,
+                        ListOffsetsRequest.EARLIEST_TIMESTAMP,
+                        IsolationLevel.READ_UNCOMMITTED,
+                        STARTS_TIMEOUT_MS))
+        .orTimeout(STARTS_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+        .exceptionally(reportedByTheCheck -> Map.of())
+        .join();
   }
 
   /** The matching topics that are neither internal nor mirrors. */

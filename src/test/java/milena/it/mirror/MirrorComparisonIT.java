@@ -137,6 +137,30 @@ public class MirrorComparisonIT extends JUnitSuite {
   }
 
   @Test
+  public void noGroupIsMovedToATopicThatADrillLeftPromoted() throws Exception {
+    TopicPartition at = mirrored("undrilled", Map.of(), "--groups", "undrilled.*");
+    to.mirror("promote", "undrilled", "--all", "--force").succeeded();
+    from.produce(at, 100, 500);
+    from.commit("undrilled-fast", at, 500);
+    from.commit("undrilled-slow", at, 99);
+    from.admin().alterShareGroupOffsets("undrilled-share", Map.of(at, 500L)).all().get();
+    for (String group : List.of("undrilled-fast", "undrilled-slow", "undrilled-share")) {
+      assertFails(
+          1,
+          "records from the promotion offset 100 on",
+          to.mirror("wait", "undrilled", "--group", group, "--timeout", "2s"));
+    }
+
+    // The source's start lies inside the last copied batch.
+    from.admin().deleteRecords(Map.of(at, RecordsToDelete.beforeOffset(99))).all().get();
+    to.mirror("adopt", "undrilled", "--topics", "undrilled").succeeded();
+    to.mirror("wait", "undrilled", "--group", "undrilled-fast").succeeded();
+    assertEquals(500, to.committed("undrilled-fast", at));
+    to.mirror("promote", "undrilled", "--all").succeeded();
+    to.mirror("end", "undrilled", "--yes").succeeded();
+  }
+
+  @Test
   public void aGroupIsNotMovedPastRecordsThatWereDeletedHere() throws Exception {
     TopicPartition at = mirrored("both", Map.of("cleanup.policy", "compact,delete"));
     from.commit("behind", at, 10);

@@ -134,6 +134,9 @@ public class MirrorSequencesIT extends JUnitSuite {
       for (TopicPartition at : topics) {
         long committed = from.committed(name, at);
         if (committed >= 0) {
+          if (promoted.contains(at)) {
+            assertTrue(at + " after " + steps, to.records(at).containsAll(from.records(at)));
+          }
           // A higher offset would skip the records that follow a forced promotion.
           boolean isCapped =
               promoted.contains(at)

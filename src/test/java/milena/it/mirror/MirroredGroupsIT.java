@@ -80,7 +80,12 @@ public class MirroredGroupsIT extends JUnitSuite {
     to.produce(at, 1000, 1010);
     source.startNode(1);
     from.produce(at, 300, 500);
-    to.mirror("wait", "lost", "--group", "ahead", "--timeout", "180s").succeeded();
+    Await.until(
+        "the source's offsets are read again",
+        () ->
+            to.mirror("wait", "lost", "--group", "ahead", "--timeout", "2s")
+                .errors()
+                .contains("records from the promotion offset 300 on"));
 
     assertEquals(300, to.committed("ahead", at));
     try (var member = to.consumer("group.id", "ahead")) {

@@ -101,6 +101,25 @@ final class CopyableOffsets {
     return capped;
   }
 
+  /** Says why a group can't move here with this offset. */
+  Optional<String> obstacleToMove(TopicPartition at, long offset) {
+    return skipped(at, offset).or(() -> neverCopied(at));
+  }
+
+  /** After a rehearsal or a forced promotion, the source may have records that never arrive. */
+  private Optional<String> neverCopied(TopicPartition at) {
+    if (!isVerified(at) || isUnpromotedMirror(at)) {
+      return Optional.empty();
+    }
+    MirrorReport.Partition partition = surveyed.get(at);
+    return partition.missing() > 0
+            && SourceRecords.mayExist(client, at, partition.copiedEnd(), partition.sourceEnd())
+        ? Optional.of(
+            "the source's records from the promotion offset %d on are not copied; run 'milena mirror adopt', or after a failover start the group without them"
+                .formatted(partition.copiedEnd()))
+        : Optional.empty();
+  }
+
   /** Says which of the source's records a group would miss if it continued here at this offset. */
   Optional<String> skipped(TopicPartition at, long offset) {
     if (!topics.containsKey(at.topic()) || !isVerified(at)) {

@@ -8,7 +8,9 @@ final class GroupConflicts {
   private static final String REMEDY =
       "If it has not moved for good, stop it here and delete it with 'milena groups delete'";
   static final String USED_IN_BOTH =
-      "groups are used in both clusters, so their offsets are not copied: %s. " + REMEDY + ".";
+      "groups are used in both clusters, so their offsets are not copied: %s. Members that have just moved count at the source until their sessions expire. "
+          + REMEDY
+          + ".";
   static final String SKIPPING = "groups would skip records that only the source has: %s.";
   static final String CONSUMING = "groups still consume at the source: %s.";
 

@@ -162,7 +162,9 @@ public final class OffsetCopier {
           });
       copy.forEachOffset(
           (at, offset) ->
-              copyable.skipped(at, offset).ifPresent(reason -> copy.pending.put(at, reason)));
+              copyable
+                  .obstacleToMove(at, offset)
+                  .ifPresent(reason -> copy.pending.put(at, reason)));
       copy.pending.putAll(copy.rejected);
       copy.pending.forEach((at, reason) -> pending.add(at + ": " + reason));
       hasOffsets |= !copy.isEmpty();

@@ -54,7 +54,9 @@ record ShareCopier(
               if (copy.own(at) != start) {
                 GroupConflicts.add(copy.pending(), at, start, copy.own(at));
               } else {
-                copyable.skipped(at, start).ifPresent(reason -> copy.pending().put(at, reason));
+                copyable
+                    .obstacleToMove(at, start)
+                    .ifPresent(reason -> copy.pending().put(at, reason));
               }
             });
     return new GroupProgress(

@@ -34,7 +34,11 @@ public final class AdoptionCheck {
    *     source's
    */
   public static CompletableFuture<Optional<String>> run(
-      SourceClient client, PartitionHandle replica, boolean needsRecords, Executor blocking) {
+      SourceClient client,
+      PartitionHandle replica,
+      long sourceStart,
+      boolean needsRecords,
+      Executor blocking) {
     PartitionView view = replica.view();
     long stable = view.lastStableOffset();
     if (stable < view.log().logEndOffset()) {
@@ -44,12 +48,12 @@ public final class AdoptionCheck {
         new AdoptionCheck(view.name(), new SourceOverlap(client, replica, stable, blocking));
     return client
         .metadata(List.of(view.name().topic()))
-        .thenCompose(metadata -> adoption.start(metadata, needsRecords))
+        .thenCompose(metadata -> adoption.start(metadata, sourceStart, needsRecords))
         .exceptionally(failure -> Optional.of(SourceClient.reason(failure)));
   }
 
   private CompletableFuture<Optional<String>> start(
-      MetadataResponse metadata, boolean needsRecords) {
+      MetadataResponse metadata, long sourceStart, boolean needsRecords) {
     SourceLeader leader = SourceLeader.allIn(metadata).get(name);
     if (leader == null) {
       return objection(SourceLeader.whyMissing(metadata, name.topic()));
@@ -57,6 +61,8 @@ public final class AdoptionCheck {
     if (check.end() == 0) {
       return completedFuture(Optional.empty());
     }
+    // The source may have deleted a part of the last batch.
+    long lowest = Math.min(sourceStart, check.end() - 1);
     return overlap
         .read(log -> check.lastRecords())
         .thenCompose(
@@ -64,7 +70,11 @@ public final class AdoptionCheck {
                 last.isEmpty() && needsRecords
                     ? objection(
                         "it has had records since its promotion, and none is left to compare")
-                    : fetch(leader, last.orElse(check.logStart()), last.isPresent(), false));
+                    : fetch(
+                        leader,
+                        last.isPresent() ? Math.max(last.getAsLong(), lowest) : check.logStart(),
+                        last.isPresent(),
+                        false));
   }
 
   private CompletableFuture<Optional<String>> fetch(
