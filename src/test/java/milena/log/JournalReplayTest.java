@@ -171,7 +171,7 @@ public class JournalReplayTest extends JUnitSuite {
     byte[] before = Files.readAllBytes(segment);
     JournalReplay.run(directory);
     assertArrayEquals(before, Files.readAllBytes(segment));
-    assertEquals(List.of("milena.journal.0.unused1"), journalFiles());
+    assertEquals(List.of(JournalReplay.KEPT_FILE), journalFiles());
   }
 
   @Test

@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
  * log.
  */
 public final class JournalReplay {
+  /** The first of the files that a journal leaves if it contradicts its segments. */
+  public static final String KEPT_FILE = "milena.journal.0.unused1";
+
   private static final Logger LOG = LoggerFactory.getLogger(JournalReplay.class);
 
   private JournalReplay() {}

@@ -2,6 +2,7 @@ package milena.node.storage;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import milena.broker.partition.ReplicaDirectory;
@@ -9,8 +10,12 @@ import milena.common.FileErrors;
 import milena.common.Problem;
 import milena.common.Problem.Kind;
 import milena.common.Problems;
+import milena.log.journal.JournalReplay;
 
-/** Reports a node's disks that are nearly full, full, or have failed. This class is thread-safe. */
+/**
+ * Reports a node's disks that are nearly full, full, or have failed, and journals that it could not
+ * replay. This class is thread-safe.
+ */
 public record DiskWatch(Problems problems) {
   /** A disk is nearly full below this and below {@link #LOW_PERCENT}. */
   private static final long LOW_BYTES = 1L << 30;
@@ -22,6 +27,19 @@ public record DiskWatch(Problems problems) {
     for (Path directory : directories) {
       File file = directory.toFile();
       space(directory, file.getUsableSpace(), file.getTotalSpace());
+      checkKeptJournal(directory);
+    }
+  }
+
+  private void checkKeptJournal(Path directory) {
+    String key = "journal " + directory;
+    if (Files.exists(directory.resolve(JournalReplay.KEPT_FILE))) {
+      String text =
+          "Node %d did not restore some records from the journal in %s, because their segments were changed after a crash. Its log names them. Check those partitions, and then delete milena.journal.*.unused*."
+              .formatted(problems.nodeId(), directory);
+      problems.report(key, new Problem(Kind.DATA_AT_RISK, problems.nodeId(), text));
+    } else {
+      problems.end(key, null);
     }
   }
 

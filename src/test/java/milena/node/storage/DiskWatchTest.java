@@ -1,19 +1,26 @@
 package milena.node.storage;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import milena.common.Problem;
 import milena.common.Problems;
+import milena.log.journal.JournalReplay;
+import org.junit.Rule;
 import org.junit.Test;
+import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 public class DiskWatchTest extends JUnitSuite {
   private static final Path DATA = Path.of("/data");
   private static final long MIB = 1 << 20;
+
+  @Rule public final TemporaryFolder directory = new TemporaryFolder();
 
   private final Problems problems = new Problems(1);
   private final DiskWatch disks = new DiskWatch(problems);
@@ -29,6 +36,16 @@ public class DiskWatchTest extends JUnitSuite {
     assertEquals(List.of(Problem.Kind.DISK_LOW), after(40, 1_000));
     assertEquals(List.of(Problem.Kind.DISK_LOW), after(60, 1_000));
     assertEquals(List.of(), after(90, 1_000));
+  }
+
+  @Test
+  public void aKeptJournalIsReportedUntilItIsDeleted() throws IOException {
+    Path kept = directory.newFile(JournalReplay.KEPT_FILE).toPath();
+    disks.check(List.of(kept.getParent()));
+    assertTrue(after(90, 1_000).contains(Problem.Kind.DATA_AT_RISK));
+    Files.delete(kept);
+    disks.check(List.of(kept.getParent()));
+    assertFalse(after(90, 1_000).contains(Problem.Kind.DATA_AT_RISK));
   }
 
   @Test
