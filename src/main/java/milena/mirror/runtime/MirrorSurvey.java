@@ -162,9 +162,15 @@ final class MirrorSurvey {
           source.topic(image, topic.name()).filter(each -> each.isCopyOf(topic));
       if (isRequested.test(topic.name()) && (mirror.isPresent() || isMissing.test(topic.name()))) {
         followed.add(topic.name());
-        if (query.showsLosses() || mirror.isEmpty() || !mirror.get().config().isPromoted()) {
+        boolean isPromoted = mirror.isPresent() && mirror.get().config().isPromoted();
+        if (query.showsLosses() || !isPromoted) {
           addAbsent(
-              topic.name(), topic.partitions(), State.PENDING, "not created in this cluster yet");
+              topic.name(),
+              topic.partitions(),
+              State.PENDING,
+              isPromoted
+                  ? "the topic was promoted without this partition; see 'milena mirror adopt'"
+                  : "not created in this cluster yet");
         }
       }
     }

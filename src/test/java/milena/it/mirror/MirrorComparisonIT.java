@@ -18,6 +18,7 @@ import milena.it.fixture.Read;
 import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -157,6 +158,15 @@ public class MirrorComparisonIT extends JUnitSuite {
     to.mirror("wait", "undrilled", "--group", "undrilled-fast").succeeded();
     assertEquals(500, to.committed("undrilled-fast", at));
     to.mirror("promote", "undrilled", "--all").succeeded();
+
+    // The group has no offset in the new partition, which first only the source has.
+    String[] wait = {"wait", "undrilled", "--group", "undrilled-fast", "--timeout", "5s"};
+    var twoPartitions = Map.of("undrilled", NewPartitions.increaseTo(2));
+    from.admin().createPartitions(twoPartitions).all().get();
+    from.produce(new TopicPartition("undrilled", 1), 0, 30);
+    assertFails(1, "undrilled-1: the topic was promoted without", to.mirror(wait));
+    to.admin().createPartitions(twoPartitions).all().get();
+    assertFails(1, "undrilled-1: the source's records from", to.mirror(wait));
     to.mirror("end", "undrilled", "--yes").succeeded();
   }
 

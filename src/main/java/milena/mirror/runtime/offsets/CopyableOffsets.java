@@ -1,9 +1,13 @@
 package milena.mirror.runtime.offsets;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -13,12 +17,18 @@ import milena.metadata.ClusterImage;
 import milena.metadata.mirror.MirrorSource;
 import milena.metadata.mirror.MirrorTopic;
 import milena.mirror.core.MirrorReport;
+import milena.mirror.runtime.source.MirrorResponses;
 import milena.mirror.runtime.source.SourceClient;
 import milena.mirror.runtime.source.SourceRecords;
 import org.apache.kafka.common.TopicPartition;
 
 /** Decides, for one round, which of a source's offsets are valid in its mirrors. It blocks. */
 final class CopyableOffsets {
+  private static final String UNVERIFIED =
+      "the source is not known to have the mirror's records; see 'milena mirror describe'";
+  private static final String ADOPT =
+      "; run 'milena mirror adopt', or after a failover start the group without those records";
+
   private final MirrorSource source;
   private final SourceClient client;
   private final BrokerClient brokers;
@@ -26,6 +36,7 @@ final class CopyableOffsets {
   private final CopyFailures failures;
   private final Predicate<String> isMissingTopic;
   private final Map<String, MirrorTopic> topics = new HashMap<>();
+  private final Set<String> offered = new TreeSet<>();
 
   /** Null until offsets were read; an earlier survey would not cover them. */
   private Map<TopicPartition, MirrorReport.Partition> surveyed;
@@ -75,6 +86,7 @@ final class CopyableOffsets {
       }
       return OptionalLong.empty();
     }
+    offered.add(at.topic());
     boolean hasStopped = topic.config().stopped().containsKey(at.partition());
     if (hasStopped || topic.topic().partition(at.partition()) == null) {
       if (hasStopped || !topic.config().isPromoted()) {
@@ -87,8 +99,7 @@ final class CopyableOffsets {
       return OptionalLong.empty();
     }
     if (!isVerified(at)) {
-      pending.put(
-          at, "the source is not known to have the mirror's records; see 'milena mirror describe'");
+      pending.put(at, UNVERIFIED);
       return OptionalLong.empty();
     }
 
@@ -101,22 +112,38 @@ final class CopyableOffsets {
     return capped;
   }
 
-  /** Says why a group can't move here with this offset. */
-  Optional<String> obstacleToMove(TopicPartition at, long offset) {
-    return skipped(at, offset).or(() -> neverCopied(at));
+  /**
+   * Names the partitions whose further records never arrive, in the topics of all offsets that were
+   * offered. A group reads those too in which it has not committed yet.
+   */
+  List<String> abandonedPartitions() {
+    List<String> reasons = new ArrayList<>();
+    for (var topic : MirrorResponses.await(client.metadata(List.copyOf(offered))).data().topics()) {
+      for (int index = 0; index < topic.partitions().size(); index++) {
+        TopicPartition at = new TopicPartition(topic.name(), index);
+        whyAbandoned(at).ifPresent(reason -> reasons.add(at + ": " + reason));
+      }
+    }
+    return reasons;
   }
 
-  /** After a rehearsal or a forced promotion, the source may have records that never arrive. */
-  private Optional<String> neverCopied(TopicPartition at) {
-    if (!isVerified(at) || isUnpromotedMirror(at)) {
+  private Optional<String> whyAbandoned(TopicPartition at) {
+    MirrorTopic topic = topics.get(at.topic());
+    if (topic.config().stopped().containsKey(at.partition())) {
+      return Optional.of("the mirror has stopped");
+    } else if (!topic.config().isPromoted()) {
       return Optional.empty();
+    } else if (topic.topic().partition(at.partition()) == null) {
+      return Optional.of("the topic was promoted without this partition" + ADOPT);
+    } else if (!isVerified(at)) {
+      return Optional.of(UNVERIFIED);
     }
     MirrorReport.Partition partition = surveyed.get(at);
     return partition.missing() > 0
             && SourceRecords.mayExist(client, at, partition.copiedEnd(), partition.sourceEnd())
         ? Optional.of(
-            "the source's records from the promotion offset %d on are not copied; run 'milena mirror adopt', or after a failover start the group without them"
-                .formatted(partition.copiedEnd()))
+            "the source's records from the promotion offset %d on are not copied%s"
+                .formatted(partition.copiedEnd(), ADOPT))
         : Optional.empty();
   }
 

@@ -136,8 +136,9 @@ public final class OffsetCopier {
     if (progress.pending().isEmpty()) {
       // It may also have offsets here that the source lacks.
       readOwnGroups();
-      progress =
-          new GroupProgress(hasMembers, progress.hasOffsets(), skips(group::equals, any -> true));
+      List<String> pending = skips(group::equals, any -> true);
+      pending.addAll(copyable.abandonedPartitions());
+      progress = new GroupProgress(hasMembers, progress.hasOffsets(), pending);
     }
     failures.throwFirst();
     return progress;
@@ -162,9 +163,7 @@ public final class OffsetCopier {
           });
       copy.forEachOffset(
           (at, offset) ->
-              copyable
-                  .obstacleToMove(at, offset)
-                  .ifPresent(reason -> copy.pending.put(at, reason)));
+              copyable.skipped(at, offset).ifPresent(reason -> copy.pending.put(at, reason)));
       copy.pending.putAll(copy.rejected);
       copy.pending.forEach((at, reason) -> pending.add(at + ": " + reason));
       hasOffsets |= !copy.isEmpty();

@@ -54,9 +54,7 @@ record ShareCopier(
               if (copy.own(at) != start) {
                 GroupConflicts.add(copy.pending(), at, start, copy.own(at));
               } else {
-                copyable
-                    .obstacleToMove(at, start)
-                    .ifPresent(reason -> copy.pending().put(at, reason));
+                copyable.skipped(at, start).ifPresent(reason -> copy.pending().put(at, reason));
               }
             });
     return new GroupProgress(
