@@ -13,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
@@ -67,9 +68,10 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
    * @param leader the leader it knows, -1 for none
    * @param clusterId null if it knows of no cluster or runs an earlier release
    * @param log null from earlier releases
+   * @param partner as {@link RatisMetadataLog#partner}; null for none, and from earlier releases
    */
   public record Standing(
-      int nodeId, boolean knowsNothing, int leader, String clusterId, VoterLog log)
+      int nodeId, boolean knowsNothing, int leader, String clusterId, VoterLog log, Integer partner)
       implements CborSerializable {}
 
   /** Called from the actor. */
@@ -182,7 +184,8 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
         knowsNothing(),
         setup.log.quorum().leader(),
         setup.log.image().clusterId().orElse(null),
-        setup.log.describe());
+        setup.log.describe(),
+        setup.log.partner().orElse(null));
   }
 
   private boolean knowsNothing() {
@@ -280,10 +283,25 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
                 .formatted(setup.run.id(), knowing, bootstrap.silent(now)));
   }
 
+  /**
+   * A single voter that has added this one can commit nothing without it, not even its run. It has
+   * all committed entries, so this vote is safe.
+   */
+  private boolean isNeededBy(Standing standing) {
+    return Objects.equals(standing.partner(), setup.run.id())
+        && standing.leader() < 0
+        && !setup.log.mayVote()
+        && !setup.log.awaitsComparison()
+        && !setup.log.isEmpty();
+  }
+
   private Behavior<Object> onStanding(Standing standing) {
     if (hasForkedFrom(standing)) {
       announce(standing.leader());
       return this;
+    }
+    if (isNeededBy(standing)) {
+      vote("is the second of two");
     }
     if (setup.log.mayVote() && !isOutside || others.isEmpty()) {
       return this;

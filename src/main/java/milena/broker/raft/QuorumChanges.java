@@ -1,9 +1,12 @@
 package milena.broker.raft;
 
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -21,6 +24,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.SetConfigurationRequest.Arguments;
 import org.apache.ratis.protocol.SetConfigurationRequest.Mode;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,6 +86,16 @@ final class QuorumChanges {
 
   private List<RaftPeer> voters() throws IOException {
     return List.copyOf(server.getDivision(RatisMetadataLog.GROUP).getRaftConf().getCurrentPeers());
+  }
+
+  /** The other voter of exactly two, who include those that are being removed. */
+  Optional<Integer> partner() throws IOException {
+    RaftConfiguration quorum = server.getDivision(RatisMetadataLog.GROUP).getRaftConf();
+    Set<RaftPeer> all = new HashSet<>(quorum.getCurrentPeers());
+    all.addAll(quorum.getPreviousPeers());
+    return all.size() == 2 && all.removeIf(each -> each.getId().equals(server.getId()))
+        ? Optional.of(RatisMetadataLog.idOf(all.iterator().next().getId()))
+        : Optional.empty();
   }
 
   /** See {@link MetadataLog#voters}. */

@@ -162,8 +162,11 @@ public final class RaftRpc implements RpcType {
     return switch (kind) {
       case APPEND_ENTRIES ->
           server.appendEntries(AppendEntriesRequestProto.parseFrom(request)).toByteArray();
-      case REQUEST_VOTE ->
-          server.requestVote(RequestVoteRequestProto.parseFrom(request)).toByteArray();
+      case REQUEST_VOTE -> {
+        RequestVoteRequestProto vote = RequestVoteRequestProto.parseFrom(request);
+        AddedVoter.activateFor(vote, server);
+        yield server.requestVote(vote).toByteArray();
+      }
       case INSTALL_SNAPSHOT ->
           server.installSnapshot(InstallSnapshotRequestProto.parseFrom(request)).toByteArray();
       case START_LEADER_ELECTION ->

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -271,6 +272,15 @@ public final class RatisMetadataLog implements MetadataLog {
   public void vote() throws IOException {
     gate.vote();
     updateMark();
+  }
+
+  /** The other voter of a quorum of two, if this one has all committed entries. */
+  public Optional<Integer> partner() {
+    try {
+      return mayVote() ? voters.partner() : Optional.empty();
+    } catch (IOException | IllegalStateException closed) {
+      return Optional.empty();
+    }
   }
 
   /** Whether this voter is shut because its log is a copy or was shortened. */

@@ -22,9 +22,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.junit.rules.ExternalResource;
 import org.junit.rules.TemporaryFolder;
@@ -40,6 +42,7 @@ public final class TestVoters extends ExternalResource {
   private final TemporaryFolder folder = new TemporaryFolder();
   private final Map<Integer, RatisMetadataLog> logs = new ConcurrentHashMap<>();
   private final BlockingQueue<Leading> leads = new LinkedBlockingQueue<>();
+  private volatile Predicate<AppendEntriesRequestProto> isDropped = any -> false;
 
   /** An elected voter. */
   public record Leading(int id, long term) {}
@@ -85,6 +88,10 @@ public final class TestVoters extends ExternalResource {
     ((OneSystem) way).appendDelay = delay;
   }
 
+  public void dropAppends(Predicate<AppendEntriesRequestProto> which) {
+    isDropped = which;
+  }
+
   @Override
   protected void before() throws Throwable {
     folder.create();
@@ -99,9 +106,22 @@ public final class TestVoters extends ExternalResource {
 
   /** Opens a voter's log; a voter with an empty directory is shut at first. */
   public RatisMetadataLog start(int id) throws IOException {
-    RaftSettings settings = new RaftSettings(id, IDS, directory(id), electionTimeoutMs);
-    RatisMetadataLog log =
-        RatisMetadataLog.start(settings, way.from(id, settings.requestTimeout()), failure -> {});
+    return start(id, IDS);
+  }
+
+  /** The same with these voters in its settings. */
+  public RatisMetadataLog start(int id, List<Integer> listed) throws IOException {
+    RaftSettings settings = new RaftSettings(id, listed, directory(id), electionTimeoutMs);
+    RaftRpc.Transport intact = way.from(id, settings.requestTimeout());
+    RaftRpc.Transport transport =
+        (peer, kind, request) -> {
+          if (kind == RaftRpc.Kind.APPEND_ENTRIES
+              && isDropped.test(AppendEntriesRequestProto.parseFrom(request))) {
+            throw new IOException("The request was dropped");
+          }
+          return intact.call(peer, kind, request);
+        };
+    RatisMetadataLog log = RatisMetadataLog.start(settings, transport, failure -> {});
     logs.put(id, log);
     way.open(id, log);
     log.observe(
