@@ -13,6 +13,13 @@ templates read those with parentheses and defaults.
 {{- range regexFindAll (printf "(?m)^%s=.*" (regexQuoteMeta (first .))) (include "milena.installed" (last .)) 1 }}{{ splitList "=" . | last }}{{ end }}
 {{- end }}
 
+{{/* Takes settings, and lists the metadata directory and then the log directories. */}}
+{{- define "milena.directories" -}}
+{{- $logs := regexFindAll "(?m)^log\\.dirs=.*" . -1 | last | default "/var/lib/milena/data" | trimPrefix "log.dirs=" | splitList "," }}
+{{- $metadata := regexFindAll "(?m)^metadata\\.log\\.dir=.*" . -1 | last | default (first $logs) | trimPrefix "metadata.log.dir=" }}
+{{- clean (trim $metadata) }}{{ range $logs }},{{ clean (trim .) }}{{ end }}
+{{- end }}
+
 {{/* Empty if no release is installed. */}}
 {{- define "milena.installedVoters" -}}
 {{- $set := and .Release.IsUpgrade (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "milena.name" .)) | default dict }}

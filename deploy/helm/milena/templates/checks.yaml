@@ -42,25 +42,25 @@
 {{- fail "The listeners, http and schemaRegistry need different ports" }}
 {{- end }}
 
-{{- range regexFindAll "(?m)^log\\.dirs=.*" $config -1 }}
-{{- range trimPrefix "log.dirs=" . | splitList "," }}
-{{- if not (or (hasPrefix "/var/lib/milena/" (print (trim .) "/")) $.Values.extraVolumeMounts) }}
-{{- fail (printf "log.dirs names %s, which is not on the volume /var/lib/milena" .) }}
-{{- end }}
+{{- $directories := include "milena.directories" $config | splitList "," }}
+{{- range $directories }}
+{{- if not (or (hasPrefix "/var/lib/milena/" (print . "/")) $.Values.extraVolumeMounts) }}
+{{- fail (printf "log.dirs or metadata.log.dir names %s, which is not on the volume /var/lib/milena" .) }}
 {{- end }}
 {{- end }}
 
-{{- range list .Values.resources (.Values.dedicatedControllers).resources }}
-{{- if and ((.).requests).memory ((.).limits).memory }}
-{{- if gt (include "milena.bytes" .requests.memory | int64) (include "milena.bytes" .limits.memory | int64) }}
-{{- fail (printf "The memory limit %v is below the request %v" .limits.memory .requests.memory) }}
+{{- range $resources := list .Values.resources (.Values.dedicatedControllers).resources }}
+{{- range $name, $request := ($resources).requests }}
+{{- $limit := get ($resources.limits | default dict) $name }}
+{{- if and $request $limit (gt (include "milena.quantity" $request | float64) (include "milena.quantity" $limit | float64)) }}
+{{- fail (printf "The %s limit %v is below the request %v" $name $limit $request) }}
 {{- end }}
 {{- end }}
 {{- end }}
 
 {{- range ternary (list .Values .Values.dedicatedControllers) (list .Values) $isDedicated }}
 {{- $heap := include "milena.text" .heap }}
-{{- $bytes := include "milena.bytes" (regexReplaceAll "([KMGT])$" (upper $heap) "${1}i") | int64 }}
+{{- $bytes := include "milena.quantity" (regexReplaceAll "([KMGT])$" (upper $heap) "${1}i") | float64 | int64 }}
 {{- if and $heap (lt $bytes 33554432) }}
 {{- fail (printf "heap is %s, but a node needs at least 32m" $heap) }}
 {{- end }}
@@ -77,7 +77,7 @@
 {{- if ne ($claim.storageClassName | default "") $.Values.persistence.storageClass }}
 {{- fail "persistence.storageClass can't change after the installation" }}
 {{- end }}
-{{- if ne (include "milena.bytes" $claim.resources.requests.storage) (include "milena.bytes" $size) }}
+{{- if ne (include "milena.quantity" $claim.resources.requests.storage) (include "milena.quantity" $size) }}
 {{- fail (printf "The size of the volumes of %s must stay %s. See 'Enlarge the volumes' in docs/kubernetes.md" $name $claim.resources.requests.storage) }}
 {{- end }}
 {{- $ready := int (dig "status" "readyReplicas" 0 .) }}
@@ -86,6 +86,18 @@
 {{- end }}
 {{- $isRunning = or $isRunning (gt (int (dig "status" "replicas" 0 .)) 0) }}
 {{- $isRolling = or $isRolling (lt (int (dig "status" "updatedReplicas" 0 .)) (int .spec.replicas)) }}
+{{- end }}
+{{- end }}
+
+{{- if and $installed (not (.Values.upgrade).force) }}
+{{- $before := dig "metadata" "annotations" "milena/directories" (include "milena.installed" . | include "milena.directories") $installed | splitList "," }}
+{{- range rest $before }}
+{{- if not (has . (rest $directories)) }}
+{{- fail (printf "log.dirs must keep %s, or the brokers start without its records. If you have emptied it on all brokers, set upgrade.force=true" .) }}
+{{- end }}
+{{- end }}
+{{- if ne (first $before) (first $directories) }}
+{{- fail (printf "The metadata log is in %s, so that must be metadata.log.dir or the first of log.dirs" (first $before)) }}
 {{- end }}
 {{- end }}
 

@@ -24,6 +24,10 @@ metadata:
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
   backoffLimit: {{ ternary 0 6 (eq $job.name "drain") }}
+  {{- if eq $job.name "users" }}
+  # Helm leaves a hook's job when it uninstalls the release.
+  activeDeadlineSeconds: 3600
+  {{- end }}
   template:
     metadata:
       labels:

@@ -18,6 +18,7 @@ metadata:
     # A failed upgrade may have changed the ConfigMap, so the checks read these.
     milena/protocols: {{ include "milena.protocols" . | quote }}
     milena/inter-broker: {{ include "milena.interBroker" . }}
+    milena/directories: {{ include "milena.settings" (dict "prefix" "" "values" .Values.config) | include "milena.directories" | quote }}
     milena/voters: {{ include "milena.voters" . | quote }}
 spec:
   serviceName: {{ $set.service }}

@@ -121,6 +121,8 @@ public class KubernetesIT extends JUnitSuite {
     assertRejected("replicaCount must be at least 3", "replicaCount=2");
     assertRejected("over the listener CLIENT", "listeners.client.protocol=SSL", "tls.enabled=true");
     assertRejected("must stay 100Gi", "persistence.size=200Gi");
+    assertRejected("must keep /var/lib/milena/data", "config.log.dirs=/var/lib/milena/new");
+    assertRejected("The metadata log is in", "config.metadata.log.dir=/var/lib/milena/new");
   }
 
   @Test
