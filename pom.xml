@@ -18,7 +18,7 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- A fixed timestamp in archives makes the build reproducible. -->
+    <!-- A fixed timestamp in archives makes the jars reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <scala.binary>2.13</scala.binary>

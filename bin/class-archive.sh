@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Creates the JVM's class-data archive for a running node: see milena.cli.ClassArchive.
+# Creates the JVM's class-data archive: see milena.cli.ClassArchive.
 # Only bin/milena calls it.
 # Usage: class-archive.sh JARS ARCHIVE CLASS_LIST JAVA [JVM OPTIONS]
+# CLASS_LIST is that of the running node, or empty in a build.
 set -euo pipefail
 
 jars=$1 archive=$2 list=$3
@@ -13,7 +14,7 @@ clean_up() {
   # shellcheck disable=SC2046
   kill -KILL $(jobs -pr) || :
   wait
-  rm -rf "$list" "$archive.new$$" ${copies:+"$copies"}
+  rm -rf ${list:+"$list"} "$archive.list$$" "$archive.new$$" ${copies:+"$copies"}
 }
 trap clean_up EXIT
 
@@ -31,11 +32,21 @@ if [[ $jars == *[!A-Za-z0-9/._+-]* ]]; then
   ln -sfn "$copies" "$from"
 fi
 
+# A node has not run all the code of a cluster yet, so the build's list completes its own. Ids and
+# constant pool indexes (@cp) hold only for the JVM that wrote them, and plugins have other loaders.
+{
+  [ -z "$list" ] || cat "$list"
+  echo
+  grep -sv '^@cp ' "$jars/lib/node.classlist" || :
+} | awk 'NF && !/ source: /{ sub(/ id: .*/, ""); if (!seen[$0]++) print }' >"$archive.list$$"
+
 nice -n 19 "$@" -Xshare:dump -Xlog:disable -Xlog:all=error \
-  -XX:SharedClassListFile="$list" -XX:SharedArchiveFile="$archive.new$$" -jar "$from/milena.jar" &
+  -XX:SharedClassListFile="$archive.list$$" -XX:SharedArchiveFile="$archive.new$$" -jar "$from/milena.jar" &
 dump=$!
 # The node holds this process's standard input open, and its exit must leave nothing running.
-{ read -r _ || kill -TERM $$; } <&0 >/dev/null 2>&1 &
+if [ -n "$list" ]; then
+  { read -r _ || kill -TERM $$; } <&0 >/dev/null 2>&1 &
+fi
 wait $dump
 
 [ "$from" = "$jars" ] || ln -sfn "$jars" "$from"

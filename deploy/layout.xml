@@ -2,7 +2,7 @@
 <project default="layout">
   <property name="out" value="${project.build.directory}"/>
 
-  <target name="layout" depends="tools, node, milena-test, milena-streams, debian, tests, servers"/>
+  <target name="layout" depends="tools, node, class-archive, milena-test, milena-streams, debian, tests, servers"/>
 
   <!-- Runs a second Maven with this one's settings, on a pom whose jars must never meet ours. -->
   <macrodef name="resolve">
@@ -55,6 +55,36 @@
         <attribute name="Class-Path" value="${class.path}"/>
       </manifest>
     </jar>
+  </target>
+
+  <!-- Lists the classes that a cluster loads, and makes this checkout's class-data archive. Without
+       them a node is only slower, so a build without loopback ports or bash still succeeds. -->
+  <target name="class-archive" unless="${installOnly}">
+    <delete dir="${out}/class-list"/>
+    <delete><fileset dir="${out}" includes="milena-*.jsa"/></delete>
+    <mkdir dir="${out}/class-list"/>
+    <exec executable="${java.home}/bin/java" dir=".." timeout="120000" output="${out}/class-list/log"
+          failifexecutionfails="false" failonerror="false">
+      <arg line="-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"/>
+      <arg value="-Dslf4j.provider=milena.node.LogbackProvider"/>
+      <arg value="-Djava.io.tmpdir=${out}/class-list"/>
+      <arg value="-XX:DumpLoadedClassList=${out}/class-list/all"/>
+      <arg value="--class-path=${out}/milena.jar"/>
+      <arg file="NodeClasses.java"/>
+    </exec>
+    <copy file="${out}/class-list/all" tofile="${out}/lib/node.classlist" failonerror="false">
+      <filterchain>
+        <linecontainsregexp negate="true">
+          <regexp pattern="com/sun/(tools|source)/|milena/testkit/|kafka/clients/(consumer|producer)/internals/"/>
+        </linecontainsregexp>
+      </filterchain>
+    </copy>
+    <exec executable="bash" dir=".." timeout="120000" output="${out}/class-list/log" append="true"
+          failifexecutionfails="false" failonerror="false">
+      <env key="JAVA_HOME" value="${java.home}"/>
+      <env key="MILENA_OPTS" value="-XX:+UseG1GC"/>
+      <arg line="bin/milena class-archive"/>
+    </exec>
   </target>
 
   <!-- The test kit for nodes in another process: those of our classes that a test touches, and the
