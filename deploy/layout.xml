@@ -41,7 +41,7 @@
         <resources refid="libraries"/>
         <flattenmapper/>
       </mappedresources>
-      <preserveintarget includes="tools/** connect/** *.classpath"/>
+      <preserveintarget includes="tools/** connect/** *.classpath *.classlist"/>
     </sync>
     <pathconvert property="class.path" refid="libraries" pathsep=" ">
       <regexpmapper from="([^/]*)$" to="lib/\1" handledirsep="true"/>
@@ -59,7 +59,8 @@
 
   <!-- Lists the classes that a cluster loads, and makes this checkout's class-data archive. Without
        them a node is only slower, so a build without loopback ports or bash still succeeds. -->
-  <target name="class-archive" unless="${installOnly}">
+  <condition property="skipClassArchive"><istrue value="${installOnly}"/></condition>
+  <target name="class-archive" unless="skipClassArchive">
     <delete dir="${out}/class-list"/>
     <delete><fileset dir="${out}" includes="milena-*.jsa"/></delete>
     <mkdir dir="${out}/class-list"/>
