@@ -6,6 +6,7 @@ import akka.actor.typed.ActorSystem;
 import akka.cluster.Cluster;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
+import akka.cluster.sharding.ShardCoordinator$Internal$Register;
 import akka.cluster.sharding.ShardCoordinator.AbstractShardAllocationStrategy;
 import akka.cluster.sharding.typed.ShardingEnvelope;
 import akka.cluster.sharding.typed.ShardingMessageExtractor;
@@ -14,6 +15,8 @@ import akka.cluster.sharding.typed.javadsl.Entity;
 import akka.dispatch.Futures;
 import java.util.Map;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import scala.collection.immutable.IndexedSeq;
 import scala.concurrent.Future;
 
@@ -26,9 +29,13 @@ import scala.concurrent.Future;
  * address changes.
  */
 final class PinnedShards extends AbstractShardAllocationStrategy {
-  private final Cluster cluster;
+  private static final Logger LOG = LoggerFactory.getLogger(PinnedShards.class);
 
-  private PinnedShards(Cluster cluster) {
+  private final Cluster cluster;
+  private final String entityType;
+
+  private PinnedShards(Cluster cluster, String entityType) {
+    this.entityType = entityType;
     this.cluster = cluster;
   }
 
@@ -41,7 +48,9 @@ final class PinnedShards extends AbstractShardAllocationStrategy {
             entity
                 .withRole(role)
                 .withMessageExtractor(extractor())
-                .withAllocationStrategy(new PinnedShards(Cluster.get(system.classicSystem()))));
+                .withAllocationStrategy(
+                    new PinnedShards(
+                        Cluster.get(system.classicSystem()), entity.typeKey().name())));
   }
 
   /** The role that identifies a broker among the cluster's members. */
@@ -79,13 +88,31 @@ final class PinnedShards extends AbstractShardAllocationStrategy {
       ActorRef requester, String shardId, Map<ActorRef, IndexedSeq<String>> regions) {
     Address broker = addressOf("broker-" + shardId);
     for (ActorRef region : regions.keySet()) {
-      Address address = region.path().address();
-      if (broker != null
-          && (address.hasLocalScope() ? cluster.selfAddress() : address).equals(broker)) {
+      if (isAt(region, broker)) {
         return Futures.successful(region);
       }
     }
+    if (isAt(requester, broker) && requester.path().name().equals(entityType)) {
+      registerAgain(requester);
+    }
     return Futures.failed(new BrokerAbsent("Broker " + shardId + " is not in the cluster now."));
+  }
+
+  private boolean isAt(ActorRef region, Address node) {
+    Address address = region.path().address();
+    return (address.hasLocalScope() ? cluster.selfAddress() : address).equals(node);
+  }
+
+  /**
+   * After a quick restart at the same address, Akka's death watch can report the new region as
+   * terminated. The region does not learn that, and its broker would never open a replica.
+   */
+  private void registerAgain(ActorRef region) {
+    LOG.info("Registering the shard region {} again", region.path());
+    cluster
+        .system()
+        .actorSelection("/system/sharding/" + entityType + "Coordinator/singleton/coordinator")
+        .tell(new ShardCoordinator$Internal$Register(region), region);
   }
 
   /** Shards never move. */
