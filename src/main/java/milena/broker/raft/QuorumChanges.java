@@ -68,7 +68,7 @@ final class QuorumChanges {
         listed.stream()
             .filter(id -> !voters.contains(peer(id)) && running.get().nodes().containsKey(id))
             .toList();
-    if (!candidates.isEmpty()) {
+    if (!candidates.isEmpty() && !isPartnerStarting()) {
       int next = candidates.get((candidates.indexOf(lastCandidate) + 1) % candidates.size());
       lastCandidate = next;
       adding = add(next).thenAccept(outcome -> logFailure(next, outcome)).toCompletableFuture();
@@ -98,6 +98,11 @@ final class QuorumChanges {
         : Optional.empty();
   }
 
+  /** Adding a third voter needs the second one's vote, which it may not have the right to yet. */
+  private boolean isPartnerStarting() throws IOException {
+    return partner().map(running.get().nodes()::get).filter(run -> !run.joined()).isPresent();
+  }
+
   /** See {@link MetadataLog#voters}. */
   Map<Integer, String> addresses() throws IOException {
     Map<Integer, String> addresses = new TreeMap<>();
@@ -115,6 +120,9 @@ final class QuorumChanges {
     List<RaftPeer> voters = voters();
     if (voters.contains(peer(nodeId))) {
       return rejected(Errors.DUPLICATE_VOTER, "Controller " + nodeId + " is already a voter.");
+    }
+    if (isPartnerStarting()) {
+      return rejected(Errors.REQUEST_TIMED_OUT, "The second voter is still starting.");
     }
     return change(
         voters,
