@@ -21,6 +21,7 @@ upgrade:
   # How long a pod delays its stop while the quorum or a partition needs it.
   maxWaitSeconds: 86400
   force: false # skips that wait, and the checks of readiness and listeners
+  emptiedLogDirs: [] # directories without replicas, which config may drop from log.dirs
 
 updateStrategy:
   type: RollingUpdate # or OnDelete, to restart the pods yourself

@@ -34,6 +34,15 @@ templates read those with parentheses and defaults.
 {{- define "milena.installedBrokers" -}}
 {{- with and .Release.IsUpgrade (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "milena.name" .)) }}
 {{- .spec.replicas | default (dig "annotations" "milena/brokers" 0 .metadata) }}
+{{- else }}
+{{- /* To enlarge the volumes, the StatefulSet is deleted without its pods. */}}
+{{- $count := 0 }}
+{{- range (and (include "milena.installed" $) (lookup "v1" "Pod" $.Release.Namespace "") | default dict).items }}
+{{- if eq (toString .spec.subdomain) (include "milena.nodes" $) }}
+{{- $count = splitList "-" .metadata.name | last | add1 | max $count }}
+{{- end }}
+{{- end }}
+{{- $count }}
 {{- end }}
 {{- end }}
 

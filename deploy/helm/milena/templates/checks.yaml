@@ -89,11 +89,11 @@
 {{- end }}
 {{- end }}
 
-{{- if and $installed (not (.Values.upgrade).force) }}
+{{- if or $installed (include "milena.installed" .) }}
 {{- $before := dig "metadata" "annotations" "milena/directories" (include "milena.installed" . | include "milena.directories") $installed | splitList "," }}
 {{- range rest $before }}
-{{- if not (has . (rest $directories)) }}
-{{- fail (printf "log.dirs must keep %s, or the brokers start without its records. If you have emptied it on all brokers, set upgrade.force=true" .) }}
+{{- if not (has . (concat (rest $directories) (($.Values.upgrade).emptiedLogDirs | default list))) }}
+{{- fail (printf "log.dirs must keep %s, or the brokers start without its records. If you have emptied it on all brokers, list it in upgrade.emptiedLogDirs" .) }}
 {{- end }}
 {{- end }}
 {{- if ne (first $before) (first $directories) }}
