@@ -61,7 +61,8 @@ public class JvmOptionsTest extends JUnitSuite {
     String dev = dev();
     assertEquals("true", flag(start, "UseG1GC"));
     assertEquals("true", flag(dev, "UseSerialGC"));
-    Pattern compilerOption = Pattern.compile("(Tier4|Inline).*command line");
+    assertEquals("15000", flag(start, "Tier4InvocationThreshold"));
+    Pattern compilerOption = Pattern.compile("Inline.*command line");
     assertFalse(compilerOption.matcher(start).find());
     assertTrue(compilerOption.matcher(dev).find());
   }

@@ -3,9 +3,7 @@ package milena.testing;
 /** Saves the CPU time that nodes would spend on compiling code for a long run. */
 public final class ShortLivedNodes {
   private static final String COMPILER_OPTIONS =
-      "-XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=6000"
-          + " -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000"
-          + " -XX:InlineSmallCode=600 -XX:FreqInlineSize=100 -XX:MaxInlineLevel=9";
+      "-XX:InlineSmallCode=600 -XX:FreqInlineSize=100 -XX:MaxInlineLevel=9";
 
   private ShortLivedNodes() {}
 
