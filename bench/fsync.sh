@@ -5,6 +5,7 @@ NODES=3
 # shellcheck source=bench/node.sh
 . "$(dirname "$0")/node.sh"
 seconds=${SECONDS_EACH:-6}
+warm_rounds=${WARM_ROUNDS:-4}
 
 produce() { # SYSTEM ROW TOPIC RECORDS-PER-SECOND
   sync
@@ -23,12 +24,19 @@ row() { # SYSTEM ROW, as in fsync-2000, plain-peak or fsync-wide
   produce "$1" "$2" "$2" "$rate"
 }
 
-[ $# -gt 0 ] || set -- plain-peak fsync-peak plain-2000 fsync-2000 fsync-wide
+rows=("$@")
+[ $# -gt 0 ] || rows=(plain-peak fsync-peak plain-2000 fsync-2000 fsync-wide)
 prepare
+nodes=1 record all setup "$(printf '"%s":"%s",' build "$("$home/bin/milena" version | sed -n 1p)" \
+  date "$(date +%F)" cores "$(nproc)" seconds "$seconds" warm_rounds "$warm_rounds")\"rounds\":$rounds"
 coproc PRODUCER { LIMIT=1d program ProduceLoad; }
 both 1 up
-for name in "$@"; do
-  for round in $(seq "${WARM_ROUNDS:-3}"); do WARMING=1 both "$round" row "$name"; done
+for name in "${rows[@]}"; do
+  for round in $(seq "$warm_rounds"); do WARMING=1 both "$round" row "$name"; done
   repeat row "$name"
 done
 report
+if [ $# = 0 ]; then
+  cp "$out" "$here/fsync.jsonl"
+  "$here/report.py" "$here/results.jsonl" "$home/docs"
+fi

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """report.py RESULTS [DIRECTORY]: prints the median and range of each figure in the results.
 
-With a directory, writes benchmarks.md and its chart there instead. That needs a complete run, and streams.jsonl."""
+With a directory, writes benchmarks.md and its chart there instead. That needs a complete run, fsync.jsonl and streams.jsonl."""
 import json
 import math
 import sys
@@ -52,6 +52,17 @@ ROWS = [
     Row("Leader killed: producer pause", "s", "three nodes: kill-leader", "gap_ms", 1e-3),
     Row("Leader and controller killed: producer pause", "s", "three nodes: kill-controller", "gap_ms", 1e-3),
     Row("Start to the first acknowledged record", "s", "start", "first_ack_ms", 1e-3),
+]
+FSYNC_ROWS = [
+    Row("Peak without fsync: throughput", "records/s", "three nodes: plain-peak", "records_per_s"),
+    Row("Peak without fsync: CPU", "µs a record", "three nodes: plain-peak", "cpu_us_per_record"),
+    Row("Peak with fsync: throughput", "records/s", "three nodes: fsync-peak", "records_per_s"),
+    Row("2,000 records/s without fsync: p50", "ms", "three nodes: plain-2000", "p50_us", 1e-3),
+    Row("2,000 records/s without fsync: p99", "ms", "three nodes: plain-2000", "p99_us", 1e-3),
+    Row("2,000 records/s with fsync: p50", "ms", "three nodes: fsync-2000", "p50_us", 1e-3),
+    Row("2,000 records/s with fsync: p99", "ms", "three nodes: fsync-2000", "p99_us", 1e-3),
+    Row("The same over 1,000 partitions: p50", "ms", "three nodes: fsync-wide", "p50_us", 1e-3),
+    Row("The same over 1,000 partitions: p99", "ms", "three nodes: fsync-wide", "p99_us", 1e-3),
 ]
 STREAM_ROWS = [
     Row("Source with a committer: throughput", "records/s", "source", "records_per_s"),
@@ -107,7 +118,8 @@ def comparison(results, rows, other):
     lines = []
     for row in rows:
         milena, theirs = row.values(results, "milena"), row.values(results, other.lower())
-        ratio = f"{median(milena) / median(theirs):.2f}"
+        quotient = median(milena) / median(theirs)
+        ratio = f"{quotient:.2f}" if quotient >= 0.01 else "< 0.01"
         lines.append([f"{row.title}, {row.unit}", spread(milena), spread(theirs), ratio, ahead(row, results, other)])
     return table(["", "Milena", other, f"Milena : {other}", "Ahead"], lines)
 
@@ -145,14 +157,23 @@ def chart(results):
     return "\n".join([start, *shapes, "</svg>\n"])
 
 
+def section(file, rows, other):
+    """Returns the description and the table of a script that has its own run."""
+    setup, results = read(Path(__file__).with_name(file))
+    return {**setup, "comparison": comparison(results, rows, other)}
+
+
 def page(setup, results):
     not_ahead = "\n".join(f"- {row.title}" for row in ROWS if ahead(row, results) != "Milena")
     summary = f"Kafka is level or ahead in these rows:\n\n{not_ahead}" if not_ahead else "Milena is ahead in all rows."
     template = Path(__file__).with_name("page.template").read_text()
-    streams, stream_results = read(Path(__file__).with_name("streams.jsonl"))
-    streams["comparison"] = comparison(stream_results, STREAM_ROWS, "Alpakka")
     return template.format(
-        **setup, summary=summary, comparison=comparison(results, ROWS, "Kafka"), collectors=collectors(results), streams=streams
+        **setup,
+        summary=summary,
+        comparison=comparison(results, ROWS, "Kafka"),
+        collectors=collectors(results),
+        fsync=section("fsync.jsonl", FSYNC_ROWS, "Kafka"),
+        streams=section("streams.jsonl", STREAM_ROWS, "Alpakka"),
     )
 
 
