@@ -30,19 +30,24 @@ templates read those with parentheses and defaults.
 {{- with include "milena.installedVoters" . }}{{ len (splitList "," .) }}{{ end }}
 {{- end }}
 
+{{/* Takes a name and the root. The Service stays while a StatefulSet is replaced to enlarge its volumes. */}}
+{{- define "milena.serviceAnnotation" -}}
+{{- $root := last . }}
+{{- if $root.Release.IsUpgrade }}{{ dig "metadata" "annotations" (first .) "" (lookup "v1" "Service" $root.Release.Namespace (include "milena.name" $root)) }}{{ end }}
+{{- end }}
+
+{{/* Identifies the values that must not change meanwhile. JSON gives all numbers one type. */}}
+{{- define "milena.valuesChecksum" -}}
+{{- $values := omit (toJson .Values | fromJson) "persistence" "upgrade" }}
+{{- omit ($values.dedicatedControllers | default dict) "size" | set $values "dedicatedControllers" | toJson | sha256sum }}
+{{- end }}
+
 {{/* The number of brokers that may have replicas, also while the release is stopped. */}}
 {{- define "milena.installedBrokers" -}}
 {{- with and .Release.IsUpgrade (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "milena.name" .)) }}
 {{- .spec.replicas | default (dig "annotations" "milena/brokers" 0 .metadata) }}
 {{- else }}
-{{- /* To enlarge the volumes, the StatefulSet is deleted without its pods. */}}
-{{- $count := 0 }}
-{{- range (and (include "milena.installed" $) (lookup "v1" "Pod" $.Release.Namespace "") | default dict).items }}
-{{- if eq (toString .spec.subdomain) (include "milena.nodes" $) }}
-{{- $count = splitList "-" .metadata.name | last | add1 | max $count }}
-{{- end }}
-{{- end }}
-{{- $count }}
+{{- include "milena.serviceAnnotation" (list "milena/brokers" $) }}
 {{- end }}
 {{- end }}
 

@@ -10,7 +10,7 @@
 {{/* These labels select a release's pods. They can't change after the installation. */}}
 {{- define "milena.selector" -}}
 app.kubernetes.io/name: milena
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/instance: {{ quote .Release.Name }}
 {{- end }}
 
 {{- define "milena.labels" -}}
@@ -27,12 +27,12 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{/* Dedicated controllers must not match the brokers' selector. */}}
 {{- define "milena.dedicatedSelector" -}}
 app.kubernetes.io/name: milena-controller
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/instance: {{ quote .Release.Name }}
 {{- end }}
 
 {{- define "milena.jobSelector" -}}
 app.kubernetes.io/name: milena-job
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/instance: {{ quote .Release.Name }}
 {{- end }}
 
 {{- define "milena.image" -}}

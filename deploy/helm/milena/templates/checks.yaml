@@ -1,4 +1,17 @@
 {{- /* Rejects changes that would stop the cluster, or fail halfway, before anything is changed. */}}
+{{- /* Most checks compare with the StatefulSets, so they fail to protect a release that lacks one. */}}
+{{- if and .Release.IsUpgrade (not (.Values.upgrade).force) }}
+{{- $names := list (include "milena.name" .) }}
+{{- if (.Values.dedicatedControllers).enabled }}{{ $names = append $names (include "milena.dedicated" .) }}{{ end }}
+{{- range $names }}
+{{- if and (not (lookup "apps/v1" "StatefulSet" $.Release.Namespace .)) (lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (printf "data-%s-0" .)) }}
+{{- if ne (include "milena.valuesChecksum" $) (include "milena.serviceAnnotation" (list "milena/values" $)) }}
+{{- fail (printf "The StatefulSet %s is missing, so only the volumes' size may change. Use --reuse-values and the installed version of the chart. If the other values are the same, set upgrade.force=true" .) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{- $count := int .Values.replicaCount }}
 {{- $controllers := int (include "milena.controllers" .) }}
 {{- $isDedicated := (.Values.dedicatedControllers).enabled | default false }}
@@ -89,10 +102,17 @@
 {{- end }}
 {{- end }}
 
+{{- $emptied := list }}
+{{- range (.Values.upgrade).emptiedLogDirs }}
+{{- if has (clean .) (rest $directories) }}
+{{- fail (printf "%s is in log.dirs, so remove it from upgrade.emptiedLogDirs" .) }}
+{{- end }}
+{{- $emptied = append $emptied (clean .) }}
+{{- end }}
 {{- if or $installed (include "milena.installed" .) }}
 {{- $before := dig "metadata" "annotations" "milena/directories" (include "milena.installed" . | include "milena.directories") $installed | splitList "," }}
 {{- range rest $before }}
-{{- if not (has . (concat (rest $directories) (($.Values.upgrade).emptiedLogDirs | default list))) }}
+{{- if not (has . (concat (rest $directories) $emptied)) }}
 {{- fail (printf "log.dirs must keep %s, or the brokers start without its records. If you have emptied it on all brokers, list it in upgrade.emptiedLogDirs" .) }}
 {{- end }}
 {{- end }}

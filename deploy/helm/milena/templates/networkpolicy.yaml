@@ -8,7 +8,7 @@ metadata:
 spec:
   podSelector:
     matchLabels:
-      app.kubernetes.io/instance: {{ .Release.Name }}
+      app.kubernetes.io/instance: {{ quote .Release.Name }}
     matchExpressions:
       - {key: app.kubernetes.io/name, operator: In, values: [milena, milena-controller]}
   policyTypes: ["Ingress"]
@@ -16,7 +16,7 @@ spec:
     - from:
         - podSelector:
             matchLabels:
-              app.kubernetes.io/instance: {{ .Release.Name }}
+              app.kubernetes.io/instance: {{ quote .Release.Name }}
             matchExpressions:
               - {key: app.kubernetes.io/name, operator: In, values: [milena, milena-controller, milena-job]}
       ports:

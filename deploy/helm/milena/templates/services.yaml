@@ -5,6 +5,9 @@ metadata:
   name: {{ include "milena.name" . }}
   labels:
     {{- include "milena.labels" . | nindent 4 }}
+  annotations:
+    milena/brokers: {{ int .Values.replicaCount | default (include "milena.installedBrokers" .) | quote }}
+    milena/values: {{ include "milena.valuesChecksum" . | quote }}
 spec:
   selector:
     {{- include "milena.selector" . | nindent 4 }}

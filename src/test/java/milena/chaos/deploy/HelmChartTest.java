@@ -238,6 +238,7 @@ public class HelmChartTest extends JUnitSuite {
             "listeners: {client: {protocol: SSL}}",
             "listeners: {client: {port: 9093}}",
             "config: {log.dirs: /tmp/data}",
+            "upgrade: {emptiedLogDirs: [/var/lib/milena/data/]}",
             "config: {metadata.log.dir: /tmp/data}",
             "resources: {limits: {memory: 2Gi}}",
             "resources: {limits: {cpu: 500m}}",

@@ -121,11 +121,14 @@ public class KubernetesIT extends JUnitSuite {
     assertRejected("replicaCount must be at least 3", "replicaCount=2");
     assertRejected("over the listener CLIENT", "listeners.client.protocol=SSL", "tls.enabled=true");
     assertRejected("must stay 100Gi", "persistence.size=200Gi");
-    String otherDirectory = "config.log.dirs=/var/lib/milena/new";
-    assertRejected("must keep /var/lib/milena/data", otherDirectory, "upgrade.force=true");
+    assertRejected(
+        "must keep /var/lib/milena/data",
+        "config.log.dirs=/var/lib/milena/new",
+        "upgrade.force=true");
     assertRejected("The metadata log is in", "config.metadata.log.dir=/var/lib/milena/new");
     kubectl.run("delete", "statefulset/a-milena", "--cascade=orphan");
-    assertRejected("must keep /var/lib/milena/data", otherDirectory);
+    assertRejected("only the volumes' size may change", "tls.enabled=true");
+    upgrade("persistence.size=200Gi");
   }
 
   @Test
