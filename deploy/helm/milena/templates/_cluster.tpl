@@ -36,10 +36,13 @@ templates read those with parentheses and defaults.
 {{- if $root.Release.IsUpgrade }}{{ dig "metadata" "annotations" (first .) "" (lookup "v1" "Service" $root.Release.Namespace (include "milena.name" $root)) }}{{ end }}
 {{- end }}
 
-{{/* Identifies the values that must not change meanwhile. JSON gives all numbers one type. */}}
+{{/* Identifies the values that must not change meanwhile. Helm keeps nulls only at times, so they don't count. */}}
 {{- define "milena.valuesChecksum" -}}
-{{- $values := omit (toJson .Values | fromJson) "persistence" "upgrade" }}
-{{- omit ($values.dedicatedControllers | default dict) "size" | set $values "dedicatedControllers" | toJson | sha256sum }}
+{{- $values := toJson .Values | fromJson }}
+{{- range $part, $key := dict "persistence" "size" "dedicatedControllers" "size" "upgrade" "force" }}
+{{- $_ := unset (get $values $part | default dict) $key }}
+{{- end }}
+{{- include "milena.settings" (dict "prefix" "" "values" $values) | sha256sum }}
 {{- end }}
 
 {{/* The number of brokers that may have replicas, also while the release is stopped. */}}

@@ -6,7 +6,7 @@
 {{- range $names }}
 {{- if and (not (lookup "apps/v1" "StatefulSet" $.Release.Namespace .)) (lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (printf "data-%s-0" .)) }}
 {{- if ne (include "milena.valuesChecksum" $) (include "milena.serviceAnnotation" (list "milena/values" $)) }}
-{{- fail (printf "The StatefulSet %s is missing, so only the volumes' size may change. Use --reuse-values and the installed version of the chart. If the other values are the same, set upgrade.force=true" .) }}
+{{- fail (printf "The StatefulSet %s is missing, so only the volumes' size may change. Use --reuse-values and the installed version of the chart. If the other values are the same, set upgrade.force=true, and reset it afterwards" .) }}
 {{- end }}
 {{- end }}
 {{- end }}

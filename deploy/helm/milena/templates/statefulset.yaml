@@ -169,7 +169,7 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
-            {{- toYaml $set.resources | nindent 12 }}
+            {{- regexReplaceAll "(?m)^.*: null$" (toYaml $set.resources) "" | nindent 12 }}
           securityContext:
             {{- include "milena.containerSecurity" . | nindent 12 }}
           volumeMounts:
