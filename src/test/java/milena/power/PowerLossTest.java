@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import milena.backup.cli.BackupStory;
+import milena.broker.partition.GroupCommitStory;
 import milena.broker.raft.VoterStory;
 import milena.cli.NodeStory;
 import milena.log.LogStory;
@@ -48,6 +49,7 @@ public class PowerLossTest extends JUnitSuite {
   private static final Story FORMER_LEADER = LogStory::ofAFormerLeader;
   private static final Story JOURNALED = LogStory::withJournal;
   private static final Story DELETED = LogStory::ofADeletedTopic;
+  private static final Story COMMITTED = GroupCommitStory::run;
   private static final Story COPY = LogStory::ofACopy;
   private static final Story TIERED = TieredStory::run;
   private static final Story SET_ASIDE = SetAsideStory::run;
@@ -114,6 +116,7 @@ public class PowerLossTest extends JUnitSuite {
       check(steps(JOURNALED, seeds.seed() + i), 120);
     }
     check(steps(DELETED, 0), 40);
+    check(steps(COMMITTED, 0), 40);
   }
 
   @Test
@@ -170,8 +173,8 @@ public class PowerLossTest extends JUnitSuite {
       }
       for (Story story :
           List.of(
-              TIERED, SET_ASIDE, MARKERS, IMPORTED, LEADING, FOLLOWING, SERVED, STORED,
-              BACKED_UP)) {
+              TIERED, SET_ASIDE, MARKERS, IMPORTED, LEADING, FOLLOWING, SERVED, STORED, BACKED_UP,
+              COMMITTED)) {
         prove(unproven, steps(story, 0), round);
       }
     }
