@@ -16,7 +16,7 @@ templates read those with parentheses and defaults.
 {{/* Takes settings, and lists the metadata directory and then the log directories. */}}
 {{- define "milena.directories" -}}
 {{- $logs := regexFindAll "(?m)^log\\.dirs=.*" . -1 | last | default "/var/lib/milena/data" | trimPrefix "log.dirs=" | splitList "," }}
-{{- $metadata := regexFindAll "(?m)^metadata\\.log\\.dir=.*" . -1 | last | default (first $logs) | trimPrefix "metadata.log.dir=" }}
+{{- $metadata := regexFindAll "(?m)^metadata\\.log\\.dir=.+" . -1 | last | default (first $logs) | trimPrefix "metadata.log.dir=" }}
 {{- clean (trim $metadata) }}{{ range $logs }},{{ clean (trim .) }}{{ end }}
 {{- end }}
 
