@@ -76,6 +76,15 @@ program() { client "milena.bench.load.$1" "${@:2}"; }
 load() { program ClientLatency "$@"; }
 topics() { load topics "$(address "$1")" "${@:2}"; } # SYSTEM NAMES PARTITIONS [SETTING=VALUE]
 
+start_clients() { # CLASS: one JVM for all rounds, which answers each line of its input
+  rm -f "$work/rounds"
+  mkfifo "$work/rounds"
+  exec {from_clients}< <(LIMIT=1d program "$1" <"$work/rounds")
+  exec {to_clients}>"$work/rounds"
+}
+tell_clients() { echo "$1" >&"$to_clients"; }
+clients_answer() { timeout "$1" grep -m1 -E '^("|[1-3]$)' <&"$from_clients"; } # SECONDS
+
 # For half a minute, new files and heaps get pages that the host of a virtual machine has mapped.
 warm_pages() { # [MIB that are about to be written]
   free_pages
@@ -266,6 +275,15 @@ started() { # SYSTEM ROW
   start+=",\"cpu_s\":$(cpu "$1")"
   sleep 3
   record "$1" "$2" "$start,\"rss_mib\":$(rss "$1")"
+}
+start_alone() { started "$1" start; drop "$1"; }
+
+fail_over() { # SYSTEM FAULT: launches the killed node again
+  local fields
+  fields=$(program FailoverTime "$(address "$1")" "${pid[$1]}" "$2")
+  record "$1" "$2" "$fields"
+  stop KILL "$1" "${fields##*:}"
+  launch "$1" "${fields##*:}"
 }
 
 idle() { # SYSTEM ROW

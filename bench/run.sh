@@ -24,16 +24,9 @@ describe_run() {
     warm "$warm" rate_one "$rate_one" rate_three "$rate_three" replicas "$thousands,000")\"rounds\":$rounds"
 }
 
-start_steady_clients() {
-  rm -f "$work/rounds"
-  mkfifo "$work/rounds"
-  exec {from_clients}< <(LIMIT=1d program SteadyLoad <"$work/rounds")
-  exec {to_clients}>"$work/rounds"
-}
-
 steady_load() { # SYSTEM SECONDS
-  echo "$(address "$1") steady0 $((nodes > 1 ? rate_three : rate_one)) $2 ${pid[$1]}" >&"$to_clients"
-  timeout $(($2 + 180)) grep -m1 '^"' <&"$from_clients"
+  tell_clients "$(address "$1") steady0 $((nodes > 1 ? rate_three : rate_one)) $2 ${pid[$1]}"
+  clients_answer $(($2 + 180))
 }
 steady() { record "$1" steady "$(steady_load "$1" "$seconds")"; }
 
@@ -79,12 +72,8 @@ part_one() {
   warm_repeat measure TransactionLoad $((seconds / 2))
 }
 
-fail_over() { # SYSTEM FAULT
-  local fields
-  fields=$(program FailoverTime "$(address "$1")" "${pid[$1]}" "$2")
-  record "$1" "$2" "$fields"
-  stop KILL "$1" "${fields##*:}"
-  launch "$1" "${fields##*:}"
+warm_fail_over() { # SYSTEM FAULT
+  fail_over "$@"
   # The restarted node warms up before the next measurement.
   steady_load "$1" $((seconds / 2)) >/dev/null
 }
@@ -95,11 +84,10 @@ part_three() {
   rate_three=$((rate_three * 4)) both 1 warm_up $((warm * 3 / 2))
   repeat steady
   IDLE=$seconds repeat idle idle
-  repeat fail_over kill-leader
-  repeat fail_over kill-controller
+  repeat warm_fail_over kill-leader
+  repeat warm_fail_over kill-controller
 }
 
-start_alone() { started "$1" start; drop "$1"; }
 part_start() { with_warm_client repeat start_alone; }
 
 run_as() { exec env ${stalls:+"LD_PRELOAD=$stalls"} "${@:2}"; }
@@ -150,7 +138,7 @@ done
 unset JAVA_HOME
 prepare
 describe_run
-start_steady_clients
+start_clients SteadyLoad
 for part in "${parts[@]}"; do
   "part_$part"
   clean_up

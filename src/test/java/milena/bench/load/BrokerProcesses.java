@@ -12,13 +12,34 @@ import java.nio.file.Path;
 record BrokerProcesses(String pids) {
   /** CPU seconds used so far. */
   double cpu() throws IOException {
-    long ticks = 0;
+    double seconds = 0;
     for (String pid : each()) {
-      String stat = Files.readString(Path.of("/proc", pid, "stat"));
-      String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-      ticks += Long.parseLong(fields[11]) + Long.parseLong(fields[12]);
+      seconds += cpuSeconds(Files.readString(Path.of("/proc", pid, "stat")));
     }
-    return ticks / 100.0;
+    return seconds;
+  }
+
+  /** The JIT compilers' part of {@link #cpu}. */
+  double compilerCpu() throws IOException {
+    double seconds = 0;
+    for (String pid : each()) {
+      try (var threads = Files.newDirectoryStream(Path.of("/proc", pid, "task"))) {
+        for (Path thread : threads) {
+          try {
+            String stat = Files.readString(thread.resolve("stat"));
+            seconds += stat.contains(" CompilerThre") ? cpuSeconds(stat) : 0;
+          } catch (IOException ended) {
+            // Idle threads of pools end at any time.
+          }
+        }
+      }
+    }
+    return seconds;
+  }
+
+  private static double cpuSeconds(String stat) {
+    String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
+    return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) / 100.0;
   }
 
   /** Resident memory, in MiB. */

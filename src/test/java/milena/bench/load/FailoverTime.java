@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -89,13 +88,13 @@ public final class FailoverTime {
         KafkaProducer<String, String> producer =
             new KafkaProducer<>(
                 config(allServers()), new StringSerializer(), new StringSerializer())) {
-      awaitBrokers(admin);
+      ClusterWait.brokers(admin, servers.size());
       int controller = controller(admin);
       List<Integer> replicas = new ArrayList<>(servers.keySet());
       // The first replica leads. The controller comes last, unless it is to be struck.
       Collections.rotate(replicas, (fault.endsWith("controller") ? 1 : 0) - controller);
       admin.createTopics(List.of(new NewTopic(topic, Map.of(0, replicas)))).all().get();
-      awaitInSync(admin);
+      ClusterWait.inSync(admin, topic, servers.size());
       long began = System.nanoTime();
       int sent = send(producer, 0, BEFORE, began);
       if (describe(admin).leader().id() != replicas.get(0) || controller(admin) != controller) {
@@ -118,29 +117,6 @@ public final class FailoverTime {
     return admin.describeMetadataQuorum().quorumInfo().get().leaderId();
   }
 
-  private void awaitBrokers(Admin admin) throws Exception {
-    await("brokers", () -> admin.describeCluster().nodes().get().size() == servers.size());
-  }
-
-  private interface Condition {
-    boolean holds() throws Exception;
-  }
-
-  private static void await(String what, Condition condition) throws Exception {
-    long deadline = System.nanoTime() + 120 * SECOND;
-    while (System.nanoTime() < deadline) {
-      try {
-        if (condition.holds()) {
-          return;
-        }
-      } catch (ExecutionException notYet) {
-        // Who was asked has not heard of it yet, or does not answer.
-      }
-      Thread.sleep(100);
-    }
-    throw new IllegalStateException("Not all " + what + " are there after two minutes");
-  }
-
   private TopicPartitionInfo describe(Admin admin) throws Exception {
     return admin
         .describeTopics(List.of(topic))
@@ -149,10 +125,6 @@ public final class FailoverTime {
         .get(topic)
         .partitions()
         .get(0);
-  }
-
-  private void awaitInSync(Admin admin) throws Exception {
-    await("replicas in sync", () -> describe(admin).isr().size() == servers.size());
   }
 
   /** Sends numbered records, each when it is due. */

@@ -1,0 +1,82 @@
+#!/usr/bin/env bash
+# Measures three replicas beside Apache Kafka, and new nodes beside an earlier release. See README.md.
+set -euo pipefail
+NODES=3
+# shellcheck source=bench/node.sh
+. "$(dirname "$0")/node.sh"
+seconds=${SECONDS_EACH:-6}
+warm=${WARM:-300}
+
+# The next round reuses the pages of a deleted topic, which the disk then needn't write.
+more() { echo log.segment.delete.delay.ms=100; }
+
+run_round() { # SYSTEM ROW: leaves its figures in $fields
+  sleep 0.5
+  tell_clients "$(address "$1") $2 $seconds ${pid[$1]}"
+  while fields=$(clients_answer 400) && [[ $fields = [1-3] ]]; do
+    stop TERM "$1" "$fields"
+    launch "$1" "$fields"
+    tell_clients launched
+  done
+  record "$1" "$2" "$fields"
+}
+
+figure() { grep -oP "\"$1\":\K-?[0-9]+" <<<"$fields"; }
+
+# Under full load the cost also stands still while the JIT compiler waits for a core, so both count.
+warm_up() { # SYSTEM ROW
+  local began=$SECONDS cost=1000000000 previous
+  while ((SECONDS - began < warm)); do
+    WARMING=1 run_round "$@"
+    previous=$cost cost=$(figure cpu_ns_per_record)
+    ((cost * 100 < previous * 95 || $(figure compiler_percent) > 10)) || break
+  done
+  record "$1" "$2" "\"warm_up_s\":$((SECONDS - began))"
+}
+
+cold_fail_over() { fail_over "$@"; sleep 4; }
+
+row() { # ROW
+  case $1 in
+    start)
+      clean_up
+      nodes=1 SYSTEMS="earlier milena" rounds=$((rounds * 3)) with_warm_client repeat start_alone
+      ;;
+    failover)
+      local SYSTEMS="earlier milena" round
+      clean_up
+      both 1 up
+      for round in $(seq $((rounds * 2))); do
+        both "$round" cold_fail_over kill-leader
+        both "$round" cold_fail_over kill-controller
+      done
+      ;;
+    idle) both 1 up; IDLE=$((seconds * 2)) repeat idle idle ;;
+    restart)
+      clean_up
+      both 1 up
+      WARMING=1 both 1 run_round plain-2000
+      repeat run_round restart
+      ;;
+    *)
+      both 1 up
+      both 1 warm_up "$1"
+      repeat run_round "$1"
+      ;;
+  esac
+}
+
+rows=("$@")
+[ $# -gt 0 ] || rows=(peak zstd plain-peak fsync-peak plain-2000 fsync-2000 reassign idle wide-2000 fsync-wide-2000 restart failover start)
+[[ -n ${EARLIER:-} || ! " ${rows[*]} " =~ \ (failover|start)\  ]] || fail "Set EARLIER to a built checkout of release 0.3."
+unset JAVA_HOME
+prepare
+nodes=1 record all setup "$(printf '"%s":"%s",' build "$("$home/bin/milena" version | sed -n 1p)" \
+  date "$(date +%F)" cores "$(nproc)" seconds "$seconds" warm "$warm")\"rounds\":$rounds"
+start_clients ReplicatedLoad
+for name in "${rows[@]}"; do row "$name"; done
+report
+if [ $# = 0 ]; then
+  cp "$out" "$here/replicated.jsonl"
+  "$here/report.py" "$here/results.jsonl" "$home/docs"
+fi
