@@ -108,10 +108,10 @@ final class LogSegments {
    * segment.
    *
    * @param epochs history up to the end at least; not changed
-   * @param isFlushed whether flushed records are among them
+   * @param needsFsync whether a power loss must not bring the batches back
    * @return the new end offset, at the offset or below it
    */
-  long cutAt(long offset, LeaderEpochs epochs, int indexIntervalBytes, boolean isFlushed)
+  long cutAt(long offset, LeaderEpochs epochs, int indexIntervalBytes, boolean needsFsync)
       throws IOException {
     int count = segments.size();
     for (Segment each : segments) {
@@ -137,8 +137,8 @@ final class LogSegments {
     SegmentRecovery resume = new SegmentRecovery(cut, epochs, indexIntervalBytes, false);
     resume.cut(offset);
     cut.markCut();
-    if (isFlushed) {
-      // Recovery would trust them, though their epochs and aborted transactions go now.
+    if (needsFsync) {
+      // Recovery would trust flushed batches, though their epochs and aborted transactions go now.
       cut.force();
     }
     cut.indexes().save();

@@ -1,6 +1,7 @@
 package milena.log;
 
 import java.io.IOException;
+import milena.common.config.LogConfig;
 import milena.log.producer.ProducerReplay;
 import milena.log.producer.ProducerSnapshots;
 import milena.log.producer.ProducerStates;
@@ -22,7 +23,7 @@ record LogTruncation(
     LogCleanup cleanup) {
 
   /** Truncates to the offset; false if the log already ends there or before. */
-  boolean cutAt(long offset, int indexIntervalBytes) throws IOException {
+  boolean cutAt(long offset, LogConfig config) throws IOException {
     tail.write();
     if (offset >= tail.writtenEnd()) {
       epochs.note(epochs.current().truncatedTo(tail.writtenEnd()));
@@ -38,9 +39,10 @@ record LogTruncation(
     cleanup.cancelCompaction();
     mark.cancel();
     snapshots.deleteAbove(offset);
+    boolean needsFsync = offset < recoveryPoint.durableEnd() || config.flush().messages() == 1;
     long end =
         segments.cutAt(
-            offset, epochs.current(), indexIntervalBytes, offset < recoveryPoint.durableEnd());
+            offset, epochs.current(), config.segments().indexIntervalBytes(), needsFsync);
     recoveryPoint.truncatedTo(end);
     status.endsAt(end);
     if (end < mark.logStart()) {

@@ -449,7 +449,7 @@ public final class PartitionLog implements Closeable {
    */
   public boolean truncateTo(long offset) throws IOException {
     status.ensureOpen();
-    return truncation.cutAt(offset, config.segments().indexIntervalBytes());
+    return truncation.cutAt(offset, config);
   }
 
   /**

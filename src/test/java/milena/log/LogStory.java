@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import milena.common.config.LogConfig;
+import milena.common.config.TestSettings;
 import milena.log.LogContent.Kind;
 import milena.log.compaction.Compaction;
 import milena.log.disk.DurableFiles;
@@ -67,9 +68,13 @@ public final class LogStory {
   private final List<JournalCheckpoint> checkpoints = new ArrayList<>();
 
   private LogStory(Disk disk, Random random, int segmentBytes, boolean compact) {
+    this(disk, random, CompactionTest.config(segmentBytes, compact));
+  }
+
+  private LogStory(Disk disk, Random random, LogConfig config) {
     this.disk = disk;
     this.random = random;
-    this.config = CompactionTest.config(segmentBytes, compact);
+    this.config = config;
   }
 
   public static void withRetention(Disk disk, Random random) throws Exception {
@@ -131,6 +136,20 @@ public final class LogStory {
         story.checkpointJournal();
       }
     }
+    story.directory.close();
+  }
+
+  /** With {@code flush.messages=1}, a deposed leader truncates records that await their fsync. */
+  public static void ofAnUnflushedTail(Disk disk, Random random) throws Exception {
+    LogStory story = new LogStory(disk, random, TestSettings.topic(Map.of("flush.messages", "1")));
+    story.identify();
+    story.open();
+    story.appendDurably(2);
+    long durableEnd = story.log.durableEnd();
+    story.append();
+    story.truncate(durableEnd, false);
+    story.flushed(durableEnd); // the truncated records must not return
+    story.log.closeWithoutFlush();
     story.directory.close();
   }
 

@@ -120,6 +120,11 @@ public class PowerLossTest extends JUnitSuite {
   }
 
   @Test
+  public void withFsyncTruncatedRecordsDoNotReturnEvenIfTheyWereUnflushed() throws Exception {
+    check(steps(LogStory::ofAnUnflushedTail, 0), 100);
+  }
+
+  @Test
   public void aTieredLogKeepsItsStartEpochsAndProducers() throws Exception {
     check(steps(TIERED, 0), 200 * EFFORT);
   }
