@@ -332,7 +332,8 @@ public final class Directories implements Closeable {
         ReplicaDirectory loaded =
             ReplicaDirectory.load(entry.directory, entry.identity.directoryId());
         DirectoryHistory history = markRun(loaded, boot == BootMark.Found.COPY, entry.hasNewId);
-        boolean isNew = history.brokerEpoch() < 0 && loaded.unopened().isEmpty();
+        // A power loss can take the run mark and new partitions, but not the directory id.
+        boolean isNew = entry.hasNewId && history.brokerEpoch() < 0 && loaded.unopened().isEmpty();
         if (boot == BootMark.Found.SAME_BOOT || loaded.cleanStopEpoch().isPresent() || isNew) {
           BootMark.replace(loaded.path());
         } else {

@@ -147,6 +147,20 @@ public class DirectoriesTest extends JUnitSuite {
   }
 
   @Test
+  public void aPowerLossThatTakesTheRunMarkCountsUntilARunRegisters() throws Exception {
+    try (Directories directories = Directories.open(1, paths("a"), null)) {
+      directories.read();
+      register(directories, 5);
+    }
+    Files.delete(folder.getRoot().toPath().resolve("a/milena.runs"));
+    Files.writeString(folder.getRoot().toPath().resolve("a/milena.boot"), "another\n");
+    try (Directories directories = Directories.open(1, paths("a"), null)) {
+      assertEquals(PreviousStop.LOSSY, directories.read().previousStop());
+      assertEquals("after a failed start", PreviousStop.LOSSY, directories.read().previousStop());
+    }
+  }
+
+  @Test
   public void aCopyOfARunningBrokerIsOutdatedUntilARunRegisters() throws Exception {
     try (Directories directories = Directories.open(1, paths("a"), null)) {
       directories.read();
