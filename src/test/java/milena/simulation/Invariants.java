@@ -119,6 +119,7 @@ final class Invariants {
     if (now.hasLeader()
         && before.isr().isEmpty()
         && !isEligible
+        && !world.isLossless()
         && (world.hasLostFiles() || world.electsUncleanly())) {
       riskyElections.putIfAbsent(
           now.leaderEpoch(), new RiskyChoice(world.electsUncleanly(), rivals(now), lastLeader));
@@ -335,11 +336,16 @@ final class Invariants {
       if (isCandidate
           && !each.has(entry)
           && !(world.tiering != null && world.tiering.invariants.hasLeftToStore(each, entry))
-          && !each.broker.hasUnreportedLoss()
-          && !each.files.isMarkedIncomplete()) {
+          && !mayLack(each, entry)) {
         throw new Violation("VisibleIsCommitted", "%s lacks %s in %s".formatted(each, entry, now));
       }
     }
+  }
+
+  private boolean mayLack(ReplicaDriver candidate, Entry entry) {
+    return world.isLossless()
+        ? candidate.broker.mustRestore(candidate, entry)
+        : candidate.broker.hasUnreportedLoss() || candidate.files.isMarkedIncomplete();
   }
 
   private void acknowledged(ReplicaDriver leader, Acknowledgement batch) {

@@ -3,7 +3,9 @@ package milena.simulation;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import milena.broker.partition.PartitionHandle;
@@ -13,6 +15,7 @@ import milena.broker.partition.PartitionReplica.BecomeReplica;
 import milena.broker.partition.PartitionReplica.Command;
 import milena.broker.partition.PartitionReplica.Delete;
 import milena.broker.partition.PartitionReplica.DeleteRecords;
+import milena.broker.partition.PartitionReplica.Fetched;
 import milena.broker.partition.PartitionReplica.Stop;
 import milena.broker.partition.PartitionReplica.Tick;
 import milena.broker.partition.PartitionView;
@@ -50,6 +53,9 @@ final class ReplicaDriver {
 
   /** The log as it was last seen open, even if the broker is down. */
   private LogView log = LogView.unopened();
+
+  /** The records that the replica has truncated, and has not fetched again. */
+  private final Set<Entry> truncated = new HashSet<>();
 
   private final class Mailbox implements ReplicaRuntime {
     final Replica replica = new Replica(name(), broker.process().host, this);
@@ -156,6 +162,9 @@ final class ReplicaDriver {
   }
 
   private void handle(Command message) {
+    if (mayRemoveRecords(message)) {
+      world.powerLosses.beforeRemovingRecords(broker);
+    }
     boolean goesOn = running.replica.onMessage(message);
     PartitionView before = view;
     LogView logBefore = log;
@@ -170,11 +179,35 @@ final class ReplicaDriver {
       }
       invariants.published(this, before, logBefore, message instanceof DeleteRecords);
     }
+    truncated.removeIf(this::hasOnDisk);
     if (!removed.isEmpty() && !isLeaving) {
+      if (world.isLossless() && log.logEndOffset() < logBefore.logEndOffset() && before != null) {
+        removed.stream()
+            .filter(each -> each.offset() >= log.logEndOffset())
+            .forEach(truncated::add);
+      }
       invariants.removed(this, removed);
     }
     if (!goesOn) {
       onStopped();
+    }
+  }
+
+  private boolean mayRemoveRecords(Command message) {
+    return message instanceof Fetched fetched
+        ? fetched.response().diverging() != null || fetched.response().outOfRange()
+        : message == Tick.RETENTION
+            && files.get(log.logStartOffset() - 1) != null
+            && files.names().size() > 1;
+  }
+
+  /** Call it when the broker has replayed its journal. */
+  void requireTruncated() {
+    files.refresh();
+    for (Entry entry : truncated) {
+      if (hasOnDisk(entry)) {
+        throw new Violation("TruncatedNeverReturns", this + " has " + entry + " again");
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import static org.junit.Assert.assertTrue;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import milena.testing.SeedRule;
 import milena.testing.Slow;
 import org.junit.Rule;
@@ -20,6 +21,7 @@ import org.scalatestplus.junit.JUnitSuite;
 public class ReplicationSimulationTest extends JUnitSuite {
   private static final int WORLDS = 200;
   private static final int FAST_WORLDS = 30;
+  private static final int BLACKOUT_WORLDS = 40;
 
   @Rule public final SeedRule seeds = new SeedRule();
 
@@ -31,6 +33,25 @@ public class ReplicationSimulationTest extends JUnitSuite {
   @Test
   public void aPowerLossNeedsNoOperator() {
     run(Scenario.POWER_LOSS, 0, FAST_WORLDS);
+  }
+
+  @Test
+  public void withFsyncAPowerLossOfAllNodesLosesNoAcknowledgedRecord() {
+    long acknowledgements =
+        IntStream.range(0, 100 * BLACKOUT_WORLDS)
+            .mapToLong(i -> Scenario.POWER_LOSS.seed(seeds.seed(), i))
+            .filter(seed -> new ReplicationWorld(seed).hasBlackouts)
+            .limit(BLACKOUT_WORLDS)
+            .map(seed -> run(seed).acknowledgements())
+            .sum();
+    assertTrue(
+        "records were acknowledged: " + acknowledgements, acknowledgements > BLACKOUT_WORLDS * 20L);
+  }
+
+  @Test
+  public void aJournalReplayAndATruncationSurviveTheNextPowerLoss() {
+    run(4731);
+    run(5351);
   }
 
   @Test

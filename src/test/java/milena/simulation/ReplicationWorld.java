@@ -43,6 +43,10 @@ final class ReplicationWorld {
   final int minInSync;
   final int fetchBytes;
   final boolean requiresFsync;
+
+  /** Whether all machines lose power whenever a disk freezes; otherwise one process crashes. */
+  final boolean hasBlackouts;
+
   final boolean losesMarkers;
   private final int segmentBytes;
 
@@ -52,6 +56,7 @@ final class ReplicationWorld {
   final Happenings happenings;
   final Network network;
   final SimulatedQuorum quorum;
+  final PowerLosses powerLosses;
 
   /** Null in a world without tiering. */
   final SimulatedTiering tiering;
@@ -96,7 +101,8 @@ final class ReplicationWorld {
     this.minInSync = 1 + random.nextInt(3);
     this.segmentBytes = 512 + random.nextInt(scenario == Scenario.TIERED ? 1_024 : 6_000);
     this.requiresFsync = random.nextInt(8) == 0 || Boolean.getBoolean("simulation.fsync");
-    this.losesMarkers = !isOperated && random.nextInt(3) == 0;
+    this.hasBlackouts = scenario == Scenario.POWER_LOSS && requiresFsync && seed % 2 != 0;
+    this.losesMarkers = !isOperated && random.nextInt(3) == 0 && !hasBlackouts;
     this.happenings = new Happenings(random);
     this.tiering = scenario == Scenario.TIERED ? new SimulatedTiering(this, tierBug) : null;
     this.rollbacks = scenario == Scenario.ROLLBACK ? new MetadataRollbacks(this) : null;
@@ -146,8 +152,9 @@ final class ReplicationWorld {
     if (isOperated) {
       happenings.every(500, this::resolveDivergence);
     }
+    this.powerLosses = new PowerLosses(this);
     if (scenario == Scenario.POWER_LOSS) {
-      new PowerLosses(this).schedule();
+      powerLosses.schedule();
     }
   }
 
@@ -213,6 +220,13 @@ final class ReplicationWorld {
 
   boolean hasForked() {
     return rollbacks != null && rollbacks.hasForked();
+  }
+
+  /** Whether fsync protects the records from every fault of this world, so no loss is excused. */
+  boolean isLossless() {
+    return requiresFsync
+        && !losesMarkers
+        && (scenario == Scenario.POWER_LOSS || scenario == Scenario.FAULTS);
   }
 
   boolean hasLostFiles() {
@@ -460,6 +474,7 @@ final class ReplicationWorld {
           () -> {
             log.check();
             ifTiered(tiered -> tiered.invariants.afterEach());
+            powerLosses.afterEach();
           };
       try {
         happenings.runUntil(FAULTS_UNTIL_MS, check);

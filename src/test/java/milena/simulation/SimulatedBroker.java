@@ -145,13 +145,17 @@ final class SimulatedBroker {
     try {
       process = new BrokerProcess(this, world);
     } catch (StartFailure e) {
-      if (!disk.isSmall()) {
+      if (!disk.isSmall() && !disk.isFrozen()) {
         throw e;
       }
       startIn(200);
       return;
     }
+    if (disk.isFrozen()) {
+      return; // the power fails during this start
+    }
     requireJournaled();
+    replicas.forEach(ReplicaDriver::requireTruncated);
     directoryIds.add(process.directory.id());
     world.trace("%s starts after %s", this, process.previousStop);
     controller = world.random().nextInt(SimulatedQuorum.VOTERS);
@@ -162,6 +166,11 @@ final class SimulatedBroker {
     register();
     repeat(150, this::heartbeat);
     process.startTimers();
+  }
+
+  /** Whether the record is in the journal that the next start replays. */
+  boolean mustRestore(ReplicaDriver replica, Entry entry) {
+    return journaled.getOrDefault(replica, List.of()).contains(entry);
   }
 
   private void requireJournaled() {

@@ -54,7 +54,13 @@ public final class MemoryFile extends MemoryNode {
   }
 
   public void write(ByteBuffer from, int position, int count) {
-    rewriteFrom(position);
+    // Fsynced bytes that are overwritten with themselves survive, whichever version the disk keeps.
+    int same = Math.min(count, flushedSize - position);
+    if (same <= 0 || !from.slice().limit(same).equals(ByteBuffer.wrap(bytes, position, same))) {
+      rewriteFrom(position);
+    } else if (same < count) {
+      rewriteFrom(flushedSize);
+    }
     if (bytes.length < position + count) {
       bytes = Arrays.copyOf(bytes, Math.max(position + count, 2 * bytes.length));
     }
