@@ -336,6 +336,35 @@ public class PartitionReplicaTest extends ReplicaFixture {
   }
 
   @Test
+  public void aNewRoleWaitsForARequiredFlush() {
+    var fetchers = node.kit.<FetcherCommand>createTestProbe();
+    node.host.replication().connect(fetchers.ref()::tell, null, () -> ClusterImage.EMPTY);
+    LogConfig flushed = TestSettings.topic(Map.of("flush.messages", 1));
+    ActorRef<Command> replica = node.leader(0, flushed);
+    CountDownLatch disk = new CountDownLatch(1);
+    for (int i = 0; i < 2; i++) {
+      node.blocking.execute(() -> awaitQuietly(disk));
+    }
+    try {
+      node.append(replica, -1, node.batch("a"));
+      replica.tell(become(Replicas.image(1, 1, 2, 1, 2), flushed));
+      replica.tell(become(Replicas.image(2, 2, 1, 1), flushed));
+      // It stops following without having fetched, which would acknowledge the record.
+      fetchers.expectMessageClass(FetcherCommand.Unfollow.class);
+      fetchers.awaitAssert(
+          () -> {
+            assertEquals(2, node.view(0).leaderEpoch());
+            return null;
+          });
+      assertEquals(1, node.view(0).log().logEndOffset());
+      assertEquals(0, node.view(0).highWatermark());
+    } finally {
+      disk.countDown();
+    }
+    assertEquals(1, node.append(replica, -1, node.batch("b")).await().baseOffset());
+  }
+
+  @Test
   public void aCleanStopKeepsEverything() throws IOException {
     ActorRef<Command> leader = node.leader(0, DEFAULT);
     node.append(leader, 1, node.batch("a", "b")).await();
