@@ -375,6 +375,7 @@ public final class Replica {
     role.write();
     log.takeOver(offer, role.highWatermark(), role::publish).ifPresent(offer.replyTo()::tell);
     runtime.useDirectory(handle.directory().path());
+    role.onForced(); // the copy is fsynced, and the old journal's reply no longer counts
   }
 
   // Errors and stopping.

@@ -7,6 +7,7 @@ import static org.junit.Assert.assertTrue;
 
 import akka.actor.typed.ActorRef;
 import java.nio.file.Files;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -17,6 +18,7 @@ import milena.broker.partition.PartitionReplica.RecordsDeleted;
 import milena.broker.throttle.ReplicationQuota;
 import milena.common.OffsetAndEpoch;
 import milena.common.config.LogConfig;
+import milena.common.config.TestSettings;
 import milena.common.config.ThrottleConfig.Windows;
 import milena.log.disk.LogDirectory;
 import org.apache.kafka.common.TopicPartition;
@@ -74,6 +76,23 @@ public class ReplicaMoveTest extends JUnitSuite {
       move(node, target);
 
       assertEquals(0, target.committedEpoch(name, topicId));
+    }
+  }
+
+  @Test
+  public void aMoveAcknowledgesWhatWaitedForTheJournal() throws Exception {
+    try (Replicas node = new Replicas(folder.newFolder("a").toPath());
+        LogDirectory files = LogDirectory.open(folder.newFolder("b").toPath())) {
+      var journal = node.kit.<GroupCommit.Command>createTestProbe();
+      node.directory.commitThrough(journal.ref()::tell);
+      ActorRef<Command> leader = node.leader(0, TestSettings.topic(Map.of("flush.messages", 1)));
+      node.append(leader, -1, node.batch("a")).await();
+      var waiting = node.append(leader, -1, node.batch("b"));
+      journal.expectMessageClass(GroupCommit.Write.class);
+
+      move(node, ReplicaDirectory.load(files, new Uuid(1, 2)));
+
+      assertEquals(Errors.NONE, waiting.await().error());
     }
   }
 
