@@ -77,7 +77,9 @@ final class FollowerProgress {
     }
   }
 
+  /** A rejected replica may be offline, so nothing waits for it until it catches up again. */
   void refusedUntil(long ms) {
+    hasCaughtUp = false;
     refusedUntilMs = ms;
   }
 

@@ -136,6 +136,19 @@ public class LeaderStateTest extends JUnitSuite {
     assertEquals(12, leader.highWatermark());
   }
 
+  /** Its broker is alive and it has just kept up, but its log directory has failed. */
+  @Test
+  public void theHighWatermarkDoesNotWaitAgainForARejectedFollower() {
+    LeaderState leader = leader(4, new ReplicaMembership(0, List.of(1, 2), List.of(1)), 1, 10, 0);
+    leader.onFollowerFetched(2, 7, 10, NOW);
+    leader.propose(NOW);
+    leader.onRejected(0, Errors.INELIGIBLE_REPLICA, NOW);
+    for (int second = 0; second < 5; second++) {
+      leader.onOwnLog(11 + second, 11 + second, NOW + 1000 * second);
+      assertEquals(11 + second, leader.highWatermark());
+    }
+  }
+
   @Test
   public void theHighWatermarkNeverGoesBack() {
     LeaderState leader =
