@@ -165,6 +165,7 @@ final class ReplicaLog {
   void reconfigure(LogConfig config) {
     log.reconfigure(config);
     handle.compacted = config.compaction().enabled();
+    scheduleFlush();
   }
 
   /**
@@ -346,7 +347,13 @@ final class ReplicaLog {
       startFlush();
       return;
     }
-    timers.flush(log.config().flush().ms());
+    scheduleFlush();
+  }
+
+  private void scheduleFlush() {
+    if (log.recoveryPoint() < log.writtenEndOffset()) {
+      timers.flush(log.config().flush().ms());
+    }
   }
 
   /** Starts what {@link #needsFlush} asks for, through the directory's journal if possible. */
@@ -424,6 +431,7 @@ final class ReplicaLog {
       // Saved within seconds, so that a start after a crash doesn't read the segment.
       note(Checkpoint.RECOVERY_POINT, log.recoveryPoint());
     }
+    scheduleFlush(); // for what was written meanwhile
     return true;
   }
 }

@@ -17,7 +17,7 @@ final class ReplicaTimers {
   private final Recipient<Command> self;
   private final BiConsumer<Duration, Command> later;
   private boolean awaitsWrite;
-  private boolean awaitsFlush;
+  private long pendingFlushMs = NEVER;
   private long expiryAtNanos = NEVER;
 
   /**
@@ -45,16 +45,16 @@ final class ReplicaTimers {
     awaitsWrite = false;
   }
 
-  /** Schedules {@link Tick#FLUSH}, unless it is pending. */
+  /** Schedules {@link Tick#FLUSH}, unless one with at most this delay is pending. */
   void flush(long flushMs) {
-    if (!awaitsFlush && flushMs < NEVER) {
-      awaitsFlush = true;
+    if (flushMs < pendingFlushMs) {
+      pendingFlushMs = flushMs;
       later.accept(delay(flushMs), Tick.FLUSH);
     }
   }
 
   void flushArrived() {
-    awaitsFlush = false;
+    pendingFlushMs = NEVER;
   }
 
   /**

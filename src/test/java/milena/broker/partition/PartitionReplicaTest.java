@@ -319,6 +319,42 @@ public class PartitionReplicaTest extends ReplicaFixture {
   }
 
   @Test
+  public void aShorterFlushIntervalAppliesToWrittenRecords() {
+    ActorRef<Command> leader = node.leader(0, TestSettings.topic(Map.of("flush.ms", 3_600_000)));
+    node.append(leader, 1, node.batch("a")).await();
+    leader.tell(new PartitionReplica.Reconfigure(TestSettings.topic(Map.of("flush.ms", 10))));
+    awaitRecoveryPoint(1);
+  }
+
+  @Test
+  public void theFlushIntervalCoversRecordsWrittenDuringAFlush() {
+    ActorRef<Command> leader = node.leader(0, TestSettings.topic(Map.of("flush.ms", 0)));
+    CountDownLatch disk = new CountDownLatch(1);
+    for (int i = 0; i < 2; i++) {
+      node.blocking.execute(() -> awaitQuietly(disk));
+    }
+    try {
+      node.append(leader, 1, node.batch("a")).await();
+      node.append(leader, 1, node.batch("b")).await();
+    } finally {
+      disk.countDown();
+    }
+    awaitRecoveryPoint(2);
+  }
+
+  private void awaitRecoveryPoint(long offset) {
+    node.kit
+        .createTestProbe()
+        .awaitAssert(
+            Duration.ofSeconds(20),
+            () -> {
+              assertEquals(
+                  offset, ((ReplicaHandle) node.registry.find(Replicas.id(0))).recoveryPoint);
+              return null;
+            });
+  }
+
+  @Test
   public void aFollowerFetchesOnlyAfterARequiredFlush() {
     LogConfig flushed = TestSettings.topic(Map.of("flush.messages", 1));
     ActorRef<Command> replica = node.leader(0, flushed);
