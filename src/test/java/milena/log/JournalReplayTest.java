@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import milena.common.config.LogConfig;
@@ -135,6 +136,35 @@ public class JournalReplayTest extends JUnitSuite {
     JournalReplay.run(directory);
 
     assertArrayEquals(acknowledged, Files.readAllBytes(segment));
+  }
+
+  @Test
+  public void entriesBeforeADamagedOneAreRestoredToAShortenedSegment() throws IOException {
+    assertRestoredUpToDamage(0);
+  }
+
+  @Test
+  public void entriesBeforeADamagedOneAreRestoredToAZeroedTail() throws IOException {
+    assertRestoredUpToDamage(PAGE_BYTES);
+  }
+
+  private void assertRestoredUpToDamage(int zeroBytes) throws IOException {
+    Path segment = segmentOf(joined());
+    byte[] flushed = Files.readAllBytes(segment);
+    commit("second");
+    byte[] intact = Files.readAllBytes(segment);
+    commit("damaged");
+    commit("fourth");
+    Path file = directory.path().resolve("milena.journal.0");
+    byte[] entries = Files.readAllBytes(file);
+    entries[PAGE_BYTES + 30] ^= 1;
+    Files.write(file, entries);
+    Files.write(segment, Arrays.copyOf(flushed, flushed.length + zeroBytes));
+
+    JournalReplay.run(directory);
+
+    assertArrayEquals(intact, Arrays.copyOf(Files.readAllBytes(segment), intact.length));
+    assertEquals(List.of(JournalReplay.KEPT_FILE), journalFiles());
   }
 
   @Test

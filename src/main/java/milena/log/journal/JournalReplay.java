@@ -84,7 +84,10 @@ public final class JournalReplay {
     return marks;
   }
 
-  /** Returns false, and changes nothing, if the entries are not those of this segment as it is. */
+  /**
+   * Returns whether the segment has all entries afterwards. Nothing is written if they contradict
+   * it. A damaged entry leaves a gap.
+   */
   private static boolean restore(JournalMark mark, List<JournalEntry> entries, boolean isClean)
       throws IOException {
     Path segment = mark.segment();
@@ -93,31 +96,36 @@ public final class JournalReplay {
         FileChannel.open(segment, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
       long firstLost = Long.MAX_VALUE;
       long end = file.size();
+      long entriesEnd = 0;
+      int reached = 0;
       for (JournalEntry entry : entries) {
         if (entry.position() > end) {
-          return false;
+          break;
         }
+        reached++;
         ByteBuffer found = ByteBuffer.allocate(entry.bytes().remaining());
         Utils.readFully(file, found, entry.position());
         int mismatch = found.flip().mismatch(entry.bytes());
         if (mismatch >= 0) {
           firstLost = Math.min(firstLost, entry.position() + mismatch);
         }
-        end = Math.max(end, entry.position() + found.capacity());
+        entriesEnd = Math.max(entriesEnd, entry.position() + found.capacity());
+        end = Math.max(end, entriesEnd);
       }
       boolean hasLoss = firstLost < Long.MAX_VALUE;
       if (hasLoss && (isClean || firstLost < intactBytes(file, mark.baseOffset()))) {
         return false;
       }
       // After a failed fsync, the page cache may have bytes that it will never write.
-      for (JournalEntry entry : entries) {
+      for (JournalEntry entry : entries.subList(0, reached)) {
         FlushJournal.write(file, entry.bytes().duplicate(), entry.position());
       }
       if (hasLoss) {
         LOG.info("Restored the end of {} from the journal, from byte {} on.", segment, firstLost);
       }
       file.force(false);
-      return true;
+      return reached == entries.size()
+          && (!hasLoss || intactBytes(file, mark.baseOffset()) >= entriesEnd);
     }
   }
 
@@ -138,7 +146,7 @@ public final class JournalReplay {
     }
     DurableFiles.move(file, kept);
     LOG.error(
-        "Renamed {} to {}: it has acknowledged records that don't fit {}. Something else has changed those segments since the crash, so they stay as they are.",
+        "Renamed {} to {}: it has acknowledged records that don't fit {}. The journal or those segments are damaged, or were changed after the crash.",
         file,
         kept.getFileName(),
         Amounts.firstOf(conflicts.stream().map(JournalMark::segment).toList()));

@@ -35,7 +35,7 @@ public record DiskWatch(Problems problems) {
     String key = "journal " + directory;
     if (Files.exists(directory.resolve(JournalReplay.KEPT_FILE))) {
       String text =
-          "Node %d did not restore some records from the journal in %s, because their segments were changed after a crash. Its log names them. Check those partitions, and then delete milena.journal.*.unused*."
+          "Node %d did not restore some records from the journal in %s, because it or their segments are damaged or were changed after a crash. Its log names them. Check those partitions, and then delete milena.journal.*.unused*."
               .formatted(problems.nodeId(), directory);
       problems.report(key, new Problem(Kind.DATA_AT_RISK, problems.nodeId(), text));
     } else {
