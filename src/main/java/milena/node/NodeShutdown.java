@@ -73,10 +73,7 @@ final class NodeShutdown {
    * meanwhile. The replicas then close as after a crash, and the next run recovers them.
    */
   void closeReplicasIfPossible(BrokerParts parts) throws Exception {
-    await(
-        CompletableFuture.anyOf(
-            stopAll(parts, WITHDRAW_TIMEOUT).handle((all, late) -> all).toCompletableFuture(),
-            parts.core().system().getWhenTerminated().toCompletableFuture()));
+    awaitAttempt(parts.core().system(), stopAll(parts, WITHDRAW_TIMEOUT));
   }
 
   private static CompletionStage<ReplicaReconciler.AllStopped> stopAll(
@@ -92,13 +89,13 @@ final class NodeShutdown {
   void leave(NodeCore core) throws Exception {
     MemberNode run = core.run();
     if (core.images().current().membership().nodes().size() > 1) {
-      await(
+      awaitAttempt(
+          core.system(),
           AskPattern.<Controller.Command, Controller.NodeEnded>ask(
-                  core.controller(),
-                  replyTo -> new Controller.NodeEnds(run.id(), run.uid(), replyTo),
-                  LEAVE_TIMEOUT,
-                  core.system().scheduler())
-              .handle((ended, failure) -> ended));
+              core.controller(),
+              replyTo -> new Controller.NodeEnds(run.id(), run.uid(), replyTo),
+              LEAVE_TIMEOUT,
+              core.system().scheduler()));
     }
   }
 
@@ -118,6 +115,14 @@ final class NodeShutdown {
           .tell(TcpMessage.abort(), ActorRef.noSender());
       await(terminated);
     }
+  }
+
+  /** Ignores the result. Akka stops the system of a removed node, and then no ask times out. */
+  private void awaitAttempt(ActorSystem<?> system, CompletionStage<?> ask) throws Exception {
+    await(
+        CompletableFuture.anyOf(
+            ask.handle((reply, failure) -> reply).toCompletableFuture(),
+            system.getWhenTerminated().toCompletableFuture()));
   }
 
   private <T> T await(CompletionStage<T> stage) throws Exception {
