@@ -51,7 +51,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
   private static final int ELECTIONS_PER_COMMIT = 1000;
 
   /** The {@link ControllerGateway} restarts the controller; the journal logs the reason. */
-  private static final BackoffSupervisorStrategy STOP_SILENTLY =
+  static final BackoffSupervisorStrategy STOP_SILENTLY =
       SupervisorStrategy.restartWithBackoff(Duration.ofSeconds(1), Duration.ofSeconds(1), 0)
           .withMaxRestarts(0)
           .withLoggingEnabled(false);

@@ -65,6 +65,7 @@ final class MetadataActors {
   private final Executor blocking;
   private final ControllerCounts counts = new ControllerCounts();
   private KnownHistory history;
+  private ControllerSettings controllerSettings;
 
   MetadataActors(
       ActorContext<NodeGuardian.Command> context, NodeGuardian.Setup setup, Executor blocking) {
@@ -133,6 +134,15 @@ final class MetadataActors {
             dispatcher));
   }
 
+  /** Called when the node is up. The node goes on if the warm-up fails. */
+  void warmUp(NodeCore core, DispatcherSelector dispatcher) {
+    String classList = System.getProperty(FailoverWarmUp.CLASSES_PROPERTY);
+    if (classList != null) {
+      context.spawnAnonymous(
+          FailoverWarmUp.create(Path.of(classList), core, controllerSettings), dispatcher);
+    }
+  }
+
   private Metrics metrics(MetadataLog log) {
     Metrics metrics = new Metrics();
     metrics.add(new DiskTraffic());
@@ -175,7 +185,7 @@ final class MetadataActors {
   }
 
   private Behavior<Controller.Command> gateway(MetadataLog log, List<MetadataEvent> founding) {
-    ControllerSettings controllerSettings =
+    controllerSettings =
         new ControllerSettings(
             config,
             setup.directories().clusterId(),

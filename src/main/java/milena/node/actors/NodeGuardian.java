@@ -317,15 +317,20 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   private Behavior<Command> registerWhenReady() {
     if (joined && directoriesRead) {
-      broker.ifPresentOrElse(
-          BrokerActors::register, () -> setup.ready().complete(new Up(core, Optional.empty())));
+      broker.ifPresentOrElse(BrokerActors::register, () -> reportUp(Optional.empty()));
     }
     return this;
   }
 
   private Behavior<Command> onUnfenced(Unfenced unfenced) {
-    setup.ready().complete(new Up(core, broker.map(side -> side.unfenced(unfenced.brokerEpoch()))));
+    reportUp(broker.map(side -> side.unfenced(unfenced.brokerEpoch())));
     return this;
+  }
+
+  private void reportUp(Optional<BrokerParts> parts) {
+    if (setup.ready().complete(new Up(core, parts))) {
+      metadata.warmUp(core, BLOCKING);
+    }
   }
 
   private Behavior<Command> onServeStreams(ServeStreams serve) {
