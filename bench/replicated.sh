@@ -4,20 +4,22 @@ set -euo pipefail
 NODES=3
 # shellcheck source=bench/node.sh
 . "$(dirname "$0")/node.sh"
-seconds=${SECONDS_EACH:-6}
-warm=${WARM:-300}
+seconds=${SECONDS_EACH:-5}
+warm=${WARM:-270}
 
 # The next round reuses the pages of a deleted topic, which the disk then needn't write.
 more() { echo log.segment.delete.delay.ms=100; }
 
 run_round() { # SYSTEM ROW: leaves its figures in $fields
   sleep 0.5
+  [[ -n ${WARMING:-} || ! $2 =~ peak|zstd|reassign ]] || warm_pages $((seconds * 400))
   tell_clients "$(address "$1") $2 $seconds ${pid[$1]}"
   while fields=$(clients_answer 400) && [[ $fields = [1-3] ]]; do
     stop TERM "$1" "$fields"
     launch "$1" "$fields"
     tell_clients launched
   done
+  free_pages
   record "$1" "$2" "$fields"
 }
 
@@ -25,8 +27,9 @@ figure() { grep -oP "\"$1\":\K-?[0-9]+" <<<"$fields"; }
 
 # Under full load the cost also stands still while the JIT compiler waits for a core, so both count.
 warm_up() { # SYSTEM ROW
-  local began=$SECONDS cost=1000000000 previous
-  while ((SECONDS - began < warm)); do
+  local began=$SECONDS cost=1000000000 previous limit=$warm
+  [ "$2" = "${rows[0]}" ] || limit=$((warm / 6))
+  while ((SECONDS - began < limit)); do
     WARMING=1 run_round "$@"
     previous=$cost cost=$(figure cpu_ns_per_record)
     ((cost * 100 < previous * 95 || $(figure compiler_percent) > 10)) || break
@@ -40,13 +43,13 @@ row() { # ROW
   case $1 in
     start)
       clean_up
-      nodes=1 SYSTEMS="earlier milena" rounds=$((rounds * 3)) with_warm_client repeat start_alone
+      nodes=1 SYSTEMS="earlier milena" rounds=$((rounds + 4)) with_warm_client repeat start_alone
       ;;
     failover)
       local SYSTEMS="earlier milena" round
       clean_up
       both 1 up
-      for round in $(seq $((rounds * 2))); do
+      for round in $(seq $((rounds + 2))); do
         both "$round" cold_fail_over kill-leader
         both "$round" cold_fail_over kill-controller
       done
