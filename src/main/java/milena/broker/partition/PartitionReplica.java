@@ -293,8 +293,6 @@ public final class PartitionReplica {
   public enum Tick implements LocalCommand {
     /** Write the staged appends. */
     WRITE,
-    /** {@code flush.ms} has passed since something was written. */
-    FLUSH,
     /** Delete expired segments. */
     RETENTION,
     /** Check which segments to upload to remote storage, and which to delete there. */
@@ -312,6 +310,9 @@ public final class PartitionReplica {
     /** Open the log again after an unexpected error. */
     REOPEN
   }
+
+  /** This time has passed since something was written. */
+  record FlushDue(long afterMs) implements LocalCommand {}
 
   /** Fail the requests past their deadline; the earliest deadline was this time. */
   record Expire(long atNanos) implements LocalCommand {}

@@ -11,6 +11,7 @@ import milena.broker.partition.PartitionReplica.DeleteRecords;
 import milena.broker.partition.PartitionReplica.DescribeFollowers;
 import milena.broker.partition.PartitionReplica.Expire;
 import milena.broker.partition.PartitionReplica.Fetched;
+import milena.broker.partition.PartitionReplica.FlushDue;
 import milena.broker.partition.PartitionReplica.FollowerFetched;
 import milena.broker.partition.PartitionReplica.Forced;
 import milena.broker.partition.PartitionReplica.InSyncResponded;
@@ -108,6 +109,10 @@ public final class Replica {
       if (timers.expiryArrived(expire)) {
         role.expire();
       }
+    } else if (message instanceof FlushDue due) {
+      if (timers.flushArrived(due)) {
+        log.onFlushTime();
+      }
     } else if (message instanceof PartitionReplica.Journaled journaled) {
       if (pendingDelete == null && log.journaled(journaled)) {
         role.onForced();
@@ -166,7 +171,6 @@ public final class Replica {
         timers.writeArrived();
         role.write();
       }
-      case FLUSH -> log.onFlushTime();
       case RETENTION -> onRetention();
       case TIER -> {
         followSettings();

@@ -389,7 +389,6 @@ final class ReplicaLog {
 
   /** {@code flush.ms} has passed since something was written. */
   void onFlushTime() throws IOException {
-    timers.flushArrived();
     if (log != null && log.recoveryPoint() < log.logEndOffset()) {
       startFlush();
     }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.function.BiConsumer;
 import milena.broker.partition.PartitionReplica.Command;
 import milena.broker.partition.PartitionReplica.Expire;
+import milena.broker.partition.PartitionReplica.FlushDue;
 import milena.broker.partition.PartitionReplica.Tick;
 
 /**
@@ -13,11 +14,12 @@ import milena.broker.partition.PartitionReplica.Tick;
 final class ReplicaTimers {
   private static final long NEVER = Long.MAX_VALUE;
   private static final Duration LONGEST = Duration.ofDays(7);
+  private static final FlushDue NO_FLUSH = new FlushDue(NEVER);
 
   private final Recipient<Command> self;
   private final BiConsumer<Duration, Command> later;
   private boolean awaitsWrite;
-  private long pendingFlushMs = NEVER;
+  private FlushDue pendingFlush = NO_FLUSH;
   private long expiryAtNanos = NEVER;
 
   /**
@@ -45,16 +47,21 @@ final class ReplicaTimers {
     awaitsWrite = false;
   }
 
-  /** Schedules {@link Tick#FLUSH}, unless one with at most this delay is pending. */
+  /** Schedules {@link FlushDue}, unless one with at most this delay is pending. */
   void flush(long flushMs) {
-    if (flushMs < pendingFlushMs) {
-      pendingFlushMs = flushMs;
-      later.accept(delay(flushMs), Tick.FLUSH);
+    if (flushMs < pendingFlush.afterMs()) {
+      pendingFlush = new FlushDue(flushMs);
+      later.accept(delay(flushMs), pendingFlush);
     }
   }
 
-  void flushArrived() {
-    pendingFlushMs = NEVER;
+  /** Whether this instance is the pending one; see {@link #expiryArrived}. */
+  boolean flushArrived(FlushDue due) {
+    if (due != pendingFlush) {
+      return false;
+    }
+    pendingFlush = NO_FLUSH;
+    return true;
   }
 
   /**

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import milena.broker.partition.PartitionReplica.Command;
 import milena.broker.partition.PartitionReplica.Expire;
+import milena.broker.partition.PartitionReplica.FlushDue;
 import milena.broker.partition.PartitionReplica.Tick;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -39,13 +40,22 @@ public class ReplicaTimersTest extends JUnitSuite {
     assertEquals(List.of(), later);
     timers.flush(50);
     timers.flush(50);
-    timers.flushArrived();
+    assertTrue(timers.flushArrived((FlushDue) later.get(0).message()));
     timers.flush(60);
     assertEquals(
         List.of(
-            new Later(Duration.ofMillis(50), Tick.FLUSH),
-            new Later(Duration.ofMillis(60), Tick.FLUSH)),
+            new Later(Duration.ofMillis(50), new FlushDue(50)),
+            new Later(Duration.ofMillis(60), new FlushDue(60))),
         later);
+  }
+
+  @Test
+  public void ignoresAReplacedFlush() {
+    timers.flush(500);
+    timers.flush(50);
+    assertFalse(timers.flushArrived((FlushDue) later.get(0).message()));
+    timers.flush(50);
+    assertEquals("already scheduled", 2, later.size());
   }
 
   @Test
