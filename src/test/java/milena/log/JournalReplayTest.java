@@ -148,6 +148,26 @@ public class JournalReplayTest extends JUnitSuite {
     assertRestoredUpToDamage(PAGE_BYTES);
   }
 
+  @Test
+  public void aDamagedEntryDoesNotAffectTheOthersOfItsCommit() throws IOException {
+    joined();
+    Path segment = segmentOf(joined());
+    byte[] flushed = Files.readAllBytes(segment);
+    commit("second");
+    byte[] acknowledged = Files.readAllBytes(segment);
+    damageJournal(30);
+    Files.write(segment, flushed);
+    JournalReplay.run(directory);
+    assertArrayEquals(acknowledged, Files.readAllBytes(segment));
+  }
+
+  private void damageJournal(int position) throws IOException {
+    Path file = directory.path().resolve("milena.journal.0");
+    byte[] entries = Files.readAllBytes(file);
+    entries[position] ^= 1;
+    Files.write(file, entries);
+  }
+
   private void assertRestoredUpToDamage(int zeroBytes) throws IOException {
     Path segment = segmentOf(joined());
     byte[] flushed = Files.readAllBytes(segment);
@@ -155,10 +175,7 @@ public class JournalReplayTest extends JUnitSuite {
     byte[] intact = Files.readAllBytes(segment);
     commit("damaged");
     commit("fourth");
-    Path file = directory.path().resolve("milena.journal.0");
-    byte[] entries = Files.readAllBytes(file);
-    entries[PAGE_BYTES + 30] ^= 1;
-    Files.write(file, entries);
+    damageJournal(PAGE_BYTES + 30);
     Files.write(segment, Arrays.copyOf(flushed, flushed.length + zeroBytes));
 
     JournalReplay.run(directory);

@@ -44,12 +44,8 @@ record JournalEntry(long token, int position, ByteBuffer bytes) {
   static List<JournalEntry> in(ByteBuffer file) {
     List<JournalEntry> entries = new ArrayList<>();
     for (int at = 0; at + HEADER_BYTES <= file.limit(); ) {
-      int sizeBytes = file.getInt(at + 17);
-      boolean isIntact =
-          file.get(at + 4) == VERSION
-              && sizeBytes > 0
-              && sizeBytes <= Math.min(JournalWrite.MAX_BYTES, file.limit() - at - HEADER_BYTES)
-              && file.getInt(at) == crcOf(file.slice(at, HEADER_BYTES + sizeBytes));
+      int sizeBytes = sizeAt(file, at);
+      boolean isIntact = isIntactAt(file, at);
       if (isIntact) {
         entries.add(
             new JournalEntry(
@@ -57,9 +53,29 @@ record JournalEntry(long token, int position, ByteBuffer bytes) {
                 file.getInt(at + 13),
                 file.slice(at + HEADER_BYTES, sizeBytes)));
       }
-      at = isIntact ? at + HEADER_BYTES + sizeBytes : toWholePages(at + 1);
+      // Damage must not cost the other partitions of its commit their entries.
+      int next = at + HEADER_BYTES + sizeBytes;
+      at =
+          isIntact || hasHeaderAt(file, at) && isIntactAt(file, next) ? next : toWholePages(at + 1);
     }
     return entries;
+  }
+
+  private static boolean hasHeaderAt(ByteBuffer file, int at) {
+    int roomBytes = Math.min(JournalWrite.MAX_BYTES, file.limit() - at - HEADER_BYTES);
+    return roomBytes > 0
+        && file.get(at + 4) == VERSION
+        && sizeAt(file, at) > 0
+        && sizeAt(file, at) <= roomBytes;
+  }
+
+  private static boolean isIntactAt(ByteBuffer file, int at) {
+    return hasHeaderAt(file, at)
+        && file.getInt(at) == crcOf(file.slice(at, HEADER_BYTES + sizeAt(file, at)));
+  }
+
+  private static int sizeAt(ByteBuffer file, int at) {
+    return file.getInt(at + 17);
   }
 
   static int toWholePages(int bytes) {
