@@ -47,6 +47,10 @@ final class Faults {
       return compareTo(KILL_MAJORITY) < 0;
     }
 
+    boolean endsProcess() {
+      return this == KILL || this == STOP || this == FILL_DISK;
+    }
+
     boolean hangsDisk() {
       return this == HANG_METADATA_DISK || this == HANG_DISK;
     }
@@ -59,6 +63,9 @@ final class Faults {
       };
     }
   }
+
+  /** No fault ends this node's process, so that its leaks add up; 0 for none. */
+  private static final int SURVIVOR = Integer.getInteger("chaos.survivor", 0);
 
   private record Active(Fault fault, long untilNanos, Runnable undo) {}
 
@@ -118,7 +125,7 @@ final class Faults {
     counts.merge(fault, 1, Integer::sum);
     if (fault.isOfOneNode()) {
       int node = target();
-      if (active.containsKey(node)) {
+      if (active.containsKey(node) || node == SURVIVOR && fault.endsProcess()) {
         return;
       }
       diary.accept(fault + " of node " + node);
@@ -260,6 +267,7 @@ final class Faults {
 
   private void all(Fault fault) {
     List<Integer> ids = new ArrayList<>(cluster.ids());
+    ids.removeIf(id -> id == SURVIVOR && fault != Fault.SPLIT);
     Collections.shuffle(ids, random);
     switch (fault) {
       case KILL_ALL -> killAndStart(ids);
