@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """report.py RESULTS [DIRECTORY]: prints the median and range of each figure in the results.
 
-With a directory, writes benchmarks.md and its chart there instead. That needs a complete run, fsync.jsonl and streams.jsonl."""
+With a directory, writes benchmarks.md and its chart there instead. That needs a complete run, replicated.jsonl and streams.jsonl."""
 import json
 import math
 import sys
@@ -33,6 +33,11 @@ class Row(NamedTuple):
         return [1 / value if self.unit.endswith("/s") else value for value in self.values(results, system)]
 
 
+OUTAGE_ROWS = [
+    Row("Leader killed: producer pause", "s", "three nodes: kill-leader", "gap_ms", 1e-3),
+    Row("Leader and controller killed: producer pause", "s", "three nodes: kill-controller", "gap_ms", 1e-3),
+    Row("Start to the first acknowledged record", "s", "start", "first_ack_ms", 1e-3),
+]
 ROWS = [
     Row("Steady load: CPU", "cores", "steady", "cores"),
     Row("Steady load: end-to-end p99", "ms", "steady", "p99_us", 1e-3),
@@ -49,20 +54,29 @@ ROWS = [
     Row("50 readers: throughput", "records/s", "readers", "records_per_s"),
     Row("10 transactional producers: throughput", "commits/s", "transactions", "transactions_per_s"),
     Row("Beside a stalling disk: produce p99", "ms", "disk", "healthy_p99_us", 1e-3),
-    Row("Leader killed: producer pause", "s", "three nodes: kill-leader", "gap_ms", 1e-3),
-    Row("Leader and controller killed: producer pause", "s", "three nodes: kill-controller", "gap_ms", 1e-3),
-    Row("Start to the first acknowledged record", "s", "start", "first_ack_ms", 1e-3),
+    *OUTAGE_ROWS,
 ]
-FSYNC_ROWS = [
-    Row("Peak without fsync: throughput", "records/s", "three nodes: plain-peak", "records_per_s"),
-    Row("Peak without fsync: CPU", "µs a record", "three nodes: plain-peak", "cpu_us_per_record"),
+REPLICATED_ROWS = [
+    Row("Peak, 12 partitions: throughput", "records/s", "three nodes: peak", "records_per_s"),
+    Row("Peak, 12 partitions: CPU", "µs a record", "three nodes: peak", "cpu_ns_per_record", 1e-3),
+    Row("The same with zstd: CPU", "µs a record", "three nodes: zstd", "cpu_ns_per_record", 1e-3),
+    Row("Peak: throughput", "records/s", "three nodes: plain-peak", "records_per_s"),
+    Row("Peak: CPU", "µs a record", "three nodes: plain-peak", "cpu_ns_per_record", 1e-3),
     Row("Peak with fsync: throughput", "records/s", "three nodes: fsync-peak", "records_per_s"),
-    Row("2,000 records/s without fsync: p50", "ms", "three nodes: plain-2000", "p50_us", 1e-3),
-    Row("2,000 records/s without fsync: p99", "ms", "three nodes: plain-2000", "p99_us", 1e-3),
-    Row("2,000 records/s with fsync: p50", "ms", "three nodes: fsync-2000", "p50_us", 1e-3),
-    Row("2,000 records/s with fsync: p99", "ms", "three nodes: fsync-2000", "p99_us", 1e-3),
-    Row("The same over 1,000 partitions: p50", "ms", "three nodes: fsync-wide", "p50_us", 1e-3),
-    Row("The same over 1,000 partitions: p99", "ms", "three nodes: fsync-wide", "p99_us", 1e-3),
+    *(
+        Row(f"2,000 records/s{variant}: {percentile}", "ms", f"three nodes: {name}-2000", f"{percentile}_us", 1e-3)
+        for name, variant in [
+            ("plain", ""),
+            ("fsync", " with fsync"),
+            ("wide", ", 1,000 partitions"),
+            ("fsync-wide", " with fsync, 1,000 partitions"),
+        ]
+        for percentile in ("p50", "p99")
+    ),
+    Row("Reassignment: CPU", "µs a record", "three nodes: reassign", "cpu_ns_per_record", 1e-3),
+    Row("Rolling restart: duration", "s", "three nodes: restart", "duration_ms", 1e-3),
+    Row("Rolling restart: produce p99", "ms", "three nodes: restart", "p99_us", 1e-3),
+    Row("Idle, 97 partitions: CPU", "cores", "three nodes: idle", "cpu_s_per_min", 1 / 60),
 ]
 STREAM_ROWS = [
     Row("Source with a committer: throughput", "records/s", "source", "records_per_s"),
@@ -160,6 +174,7 @@ def chart(results):
 def section(file, rows, other):
     """Returns the description and the table of a script that has its own run."""
     setup, results = read(Path(__file__).with_name(file))
+    check(results)
     return {**setup, "comparison": comparison(results, rows, other)}
 
 
@@ -172,7 +187,8 @@ def page(setup, results):
         summary=summary,
         comparison=comparison(results, ROWS, "Kafka"),
         collectors=collectors(results),
-        fsync=section("fsync.jsonl", FSYNC_ROWS, "Kafka"),
+        replicated=section("replicated.jsonl", REPLICATED_ROWS, "Kafka"),
+        cold=section("replicated.jsonl", OUTAGE_ROWS, "Earlier"),
         streams=section("streams.jsonl", STREAM_ROWS, "Alpakka"),
     )
 
