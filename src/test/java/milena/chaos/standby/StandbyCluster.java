@@ -53,7 +53,17 @@ public final class StandbyCluster implements AutoCloseable {
   public void follow(List<TopicPartition> partitions) {
     String topics =
         partitions.stream().map(TopicPartition::topic).distinct().collect(Collectors.joining("|"));
-    standby.mirror("start", SOURCE, "--topics", topics, "--set", "segment.ms=20000").succeeded();
+    standby
+        .mirror(
+            "start",
+            SOURCE,
+            "--topics",
+            topics,
+            "--set",
+            "segment.ms=20000",
+            "--set",
+            "milena.encryption.key=")
+        .succeeded();
   }
 
   /**
