@@ -16,6 +16,12 @@ import java.util.concurrent.TimeUnit;
 final class FetchSessions {
   static final long EVICTABLE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
+  /**
+   * A new session ends those that were unused for this long. They keep stopped replicas and old
+   * views of logs on the heap, which the limit in bytes does not count.
+   */
+  private static final long ABANDONED_NANOS = TimeUnit.MINUTES.toNanos(10);
+
   private record Evictable(int id, long bytes, long unusedNanos) {}
 
   private final int slots;
@@ -53,6 +59,11 @@ final class FetchSessions {
   /** Creates a session; empty when there is no room. */
   synchronized Optional<FetchSession> create(
       boolean byTopicId, FetchClient client, List<FetchPosition> positions, long nowNanos) {
+    for (FetchSession other : sessions.values()) {
+      if (nowNanos - other.lastUsedNanos() >= ABANDONED_NANOS) {
+        remove(other.id);
+      }
+    }
     int id;
     do {
       id = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);

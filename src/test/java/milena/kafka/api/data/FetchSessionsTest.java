@@ -9,6 +9,7 @@ import static org.junit.Assert.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import milena.broker.throttle.TestThrottles;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -67,6 +68,15 @@ public class FetchSessionsTest extends JUnitSuite {
   public void anAbandonedSessionGivesUpItsBytes() {
     FetchSession abandoned = create(0, 150);
     create(FetchSessions.EVICTABLE_NANOS, 150);
+    assertNull(sessions.find(abandoned.id));
+  }
+
+  @Test
+  public void anAbandonedSessionEndsBelowTheLimits() {
+    FetchSession abandoned = create(0, 1);
+    sessions.remove(create(TimeUnit.MINUTES.toNanos(9), 1).id);
+    assertNotNull(sessions.find(abandoned.id));
+    create(TimeUnit.MINUTES.toNanos(10), 1);
     assertNull(sessions.find(abandoned.id));
   }
 
