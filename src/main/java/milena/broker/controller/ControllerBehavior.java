@@ -1,16 +1,11 @@
 package milena.broker.controller;
 
-import akka.actor.typed.BackoffSupervisorStrategy;
-import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.TimerScheduler;
-import akka.persistence.typed.PersistenceId;
 import akka.persistence.typed.RecoveryCompleted;
 import akka.persistence.typed.javadsl.CommandHandler;
 import akka.persistence.typed.javadsl.Effect;
 import akka.persistence.typed.javadsl.EffectBuilder;
-import akka.persistence.typed.javadsl.EventHandler;
-import akka.persistence.typed.javadsl.EventSourcedBehavior;
 import akka.persistence.typed.javadsl.SignalHandler;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -23,8 +18,6 @@ import java.util.function.Consumer;
 import milena.broker.controller.Controller.Command;
 import milena.broker.controller.Controller.SuspectNode;
 import milena.broker.controller.LivenessDecisions.Probed;
-import milena.broker.raft.ImageSnapshots;
-import milena.broker.raft.RaftJournal;
 import milena.common.Outcome;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
@@ -42,19 +35,13 @@ import org.apache.kafka.common.protocol.Errors;
  * Runs the controller for one term: it decides each command, persists the proposed events, and
  * replies. The actor's state is the cluster image, which it recovers from this node's image.
  */
-final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEvent, ClusterImage> {
+final class ControllerBehavior extends MetadataBehavior<Command> {
 
   /** How many times a session expired sessions are looked for. */
   private static final int CHECKS_PER_SESSION = 8;
 
   /** The most preferred leaders elected in one commit. */
   private static final int ELECTIONS_PER_COMMIT = 1000;
-
-  /** The {@link ControllerGateway} restarts the controller; the journal logs the reason. */
-  static final BackoffSupervisorStrategy STOP_SILENTLY =
-      SupervisorStrategy.restartWithBackoff(Duration.ofSeconds(1), Duration.ofSeconds(1), 0)
-          .withMaxRestarts(0)
-          .withLoggingEnabled(false);
 
   /** Timers, and messages to itself. */
   private enum Internal implements Command {
@@ -96,7 +83,7 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
       ControllerTerm term,
       ControllerCounts counts,
       Runnable onTaken) {
-    super(PersistenceId.ofUniqueId(RaftJournal.persistenceId(raftTerm)), STOP_SILENTLY);
+    super(raftTerm);
     context.setLoggerName(Controller.class);
     this.context = context;
     this.term = term;
@@ -114,21 +101,6 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
     long graceCheckMs = Math.max(1_000, Math.min(60_000, settings.deletionGrace().periodMs() / 4));
     timers.startTimerWithFixedDelay(
         Internal.EXPIRE_DELETED_TOPICS, Duration.ofMillis(graceCheckMs));
-  }
-
-  @Override
-  public String journalPluginId() {
-    return RaftJournal.PLUGIN_ID;
-  }
-
-  @Override
-  public String snapshotPluginId() {
-    return ImageSnapshots.PLUGIN_ID;
-  }
-
-  @Override
-  public ClusterImage emptyState() {
-    return ClusterImage.EMPTY;
   }
 
   @Override
@@ -170,11 +142,6 @@ final class ControllerBehavior extends EventSourcedBehavior<Command, MetadataEve
             Probed.class, (image, probed) -> persist(image, term.liveness.probed(image, probed)))
         .onCommand(Internal.class, this::onInternal);
     return handlers.build();
-  }
-
-  @Override
-  public EventHandler<ClusterImage, MetadataEvent> eventHandler() {
-    return ClusterImage::apply;
   }
 
   private Effect<MetadataEvent, ClusterImage> onCommand(

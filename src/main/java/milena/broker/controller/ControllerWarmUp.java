@@ -2,12 +2,7 @@ package milena.broker.controller;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.persistence.typed.PersistenceId;
 import akka.persistence.typed.javadsl.CommandHandler;
-import akka.persistence.typed.javadsl.EventHandler;
-import akka.persistence.typed.javadsl.EventSourcedBehavior;
-import milena.broker.raft.ImageSnapshots;
-import milena.broker.raft.RaftJournal;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataEvent;
@@ -17,16 +12,13 @@ import milena.metadata.decision.BrokerDecisions;
  * Runs a new controller's first steps on a standby voter, so that a failover does not wait for Akka
  * Persistence to start. It recovers, decides the loss of a node, discards the events, and stops.
  */
-public final class ControllerWarmUp
-    extends EventSourcedBehavior<MemberNode, MetadataEvent, ClusterImage> {
+public final class ControllerWarmUp extends MetadataBehavior<MemberNode> {
   private static final long NO_TERM = -1;
 
   private final BrokerDecisions brokers;
 
   private ControllerWarmUp(ControllerSettings settings) {
-    super(
-        PersistenceId.ofUniqueId(RaftJournal.persistenceId(NO_TERM)),
-        ControllerBehavior.STOP_SILENTLY);
+    super(NO_TERM);
     this.brokers = new BrokerDecisions(settings.elections());
   }
 
@@ -36,26 +28,6 @@ public final class ControllerWarmUp
           context.getSelf().tell(lost);
           return new ControllerWarmUp(settings);
         });
-  }
-
-  @Override
-  public String journalPluginId() {
-    return RaftJournal.PLUGIN_ID;
-  }
-
-  @Override
-  public String snapshotPluginId() {
-    return ImageSnapshots.PLUGIN_ID;
-  }
-
-  @Override
-  public ClusterImage emptyState() {
-    return ClusterImage.EMPTY;
-  }
-
-  @Override
-  public EventHandler<ClusterImage, MetadataEvent> eventHandler() {
-    return ClusterImage::apply;
   }
 
   @Override
