@@ -161,11 +161,35 @@ public class JournalReplayTest extends JUnitSuite {
     assertArrayEquals(acknowledged, Files.readAllBytes(segment));
   }
 
-  private void damageJournal(int position) throws IOException {
+  @Test
+  public void aDamagedLastEntryIsKeptIfItsSegmentLacksIt() throws IOException {
+    Path segment = segmentOf(joined());
+    byte[] flushed = Files.readAllBytes(segment);
+    commit("second");
+    byte[] damaged = damageJournal(30);
+    Files.write(segment, flushed);
+    Path kept = Files.writeString(directory.path().resolve("milena.journal.0.torn"), "earlier");
+    JournalReplay.run(directory);
+    assertArrayEquals(flushed, Files.readAllBytes(segment));
+    assertArrayEquals(damaged, Files.readAllBytes(kept));
+    assertEquals(List.of("milena.journal.0.torn"), journalFiles());
+  }
+
+  @Test
+  public void aDamagedLastEntryIsDeletedIfItsSegmentHasIt() throws IOException {
+    joined();
+    commit("second");
+    damageJournal(30);
+    JournalReplay.run(directory);
+    assertEquals(List.of(), journalFiles());
+  }
+
+  private byte[] damageJournal(int position) throws IOException {
     Path file = directory.path().resolve("milena.journal.0");
     byte[] entries = Files.readAllBytes(file);
     entries[position] ^= 1;
     Files.write(file, entries);
+    return entries;
   }
 
   private void assertRestoredUpToDamage(int zeroBytes) throws IOException {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import milena.log.segment.SegmentFile;
 import org.apache.kafka.common.utils.Utils;
@@ -40,25 +41,33 @@ record JournalEntry(long token, int position, ByteBuffer bytes) {
     into.position(into.position() + entry.limit());
   }
 
-  /** Finds all intact entries. Those from an earlier use of the file are still true, or revoked. */
-  static List<JournalEntry> in(ByteBuffer file) {
+  /**
+   * Finds all intact entries. Those from an earlier use of the file are still true, or revoked.
+   *
+   * @param onTorn gets the entries that have a plausible header, but a wrong checksum
+   */
+  static List<JournalEntry> in(ByteBuffer file, Consumer<JournalEntry> onTorn) {
     List<JournalEntry> entries = new ArrayList<>();
     for (int at = 0; at + HEADER_BYTES <= file.limit(); ) {
-      int sizeBytes = sizeAt(file, at);
       boolean isIntact = isIntactAt(file, at);
       if (isIntact) {
-        entries.add(
-            new JournalEntry(
-                file.getLong(at + 5),
-                file.getInt(at + 13),
-                file.slice(at + HEADER_BYTES, sizeBytes)));
+        entries.add(entryAt(file, at));
+      } else if (hasHeaderAt(file, at)) {
+        onTorn.accept(entryAt(file, at));
       }
       // Damage must not cost the other partitions of its commit their entries.
-      int next = at + HEADER_BYTES + sizeBytes;
+      int next = at + HEADER_BYTES + sizeAt(file, at);
       at =
           isIntact || hasHeaderAt(file, at) && isIntactAt(file, next) ? next : toWholePages(at + 1);
     }
     return entries;
+  }
+
+  private static JournalEntry entryAt(ByteBuffer file, int at) {
+    return new JournalEntry(
+        file.getLong(at + 5),
+        file.getInt(at + 13),
+        file.slice(at + HEADER_BYTES, sizeAt(file, at)));
   }
 
   private static boolean hasHeaderAt(ByteBuffer file, int at) {

@@ -44,8 +44,11 @@ public final class JournalReplay {
         files.isEmpty() ? List.of() : marksIn(directory.path(), name -> name.contains("-"));
     Map<Long, List<JournalEntry>> byToken = new HashMap<>();
     marks.forEach(mark -> byToken.put(mark.token(), new ArrayList<>()));
+    Map<Path, List<JournalEntry>> tornByFile = new HashMap<>();
+    files.forEach(file -> tornByFile.put(file, new ArrayList<>()));
     for (Path file : marks.isEmpty() ? List.<Path>of() : files) {
-      for (JournalEntry entry : JournalEntry.in(ByteBuffer.wrap(Files.readAllBytes(file)))) {
+      ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+      for (JournalEntry entry : JournalEntry.in(bytes, tornByFile.get(file)::add)) {
         if (byToken.containsKey(entry.token())) {
           byToken.get(entry.token()).add(entry);
         }
@@ -60,7 +63,7 @@ public final class JournalReplay {
     }
     for (Path file : files) {
       if (conflicts.isEmpty()) {
-        Files.delete(file);
+        remove(file, segmentsLacking(tornByFile.get(file), marks));
       } else {
         keep(file, conflicts);
       }
@@ -137,6 +140,44 @@ public final class JournalReplay {
       nextOffset = batches.header().nextOffset();
     }
     return batches.position();
+  }
+
+  private static List<Path> segmentsLacking(List<JournalEntry> entries, List<JournalMark> marks)
+      throws IOException {
+    Map<Long, Integer> endsByToken = new HashMap<>();
+    entries.forEach(
+        entry ->
+            endsByToken.merge(
+                entry.token(), entry.position() + entry.bytes().remaining(), Math::max));
+    List<Path> segments = new ArrayList<>();
+    for (JournalMark mark : marks) {
+      if (endsByToken.containsKey(mark.token()) && Files.exists(mark.segment())) {
+        try (FileChannel file = FileChannel.open(mark.segment(), StandardOpenOption.READ)) {
+          if (intactBytes(file, mark.baseOffset()) < endsByToken.get(mark.token())) {
+            segments.add(mark.segment());
+          }
+        }
+      }
+    }
+    return segments;
+  }
+
+  /**
+   * A torn last entry is usual after a power loss, but an acknowledged one that was damaged looks
+   * the same.
+   */
+  private static void remove(Path file, List<Path> lackingTornEntries) throws IOException {
+    if (lackingTornEntries.isEmpty()) {
+      Files.delete(file);
+      return;
+    }
+    Path kept = file.resolveSibling(file.getFileName() + ".torn");
+    DurableFiles.move(file, kept);
+    LOG.warn(
+        "Renamed {} to {}: its last records for {} have a wrong checksum and were not restored. If a power loss interrupted their write, this node has not acknowledged them, and you can delete the file. Otherwise, the disk has damaged them.",
+        file,
+        kept.getFileName(),
+        Amounts.firstOf(lackingTornEntries));
   }
 
   private static void keep(Path file, List<JournalMark> conflicts) throws IOException {
