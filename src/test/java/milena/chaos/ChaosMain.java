@@ -41,6 +41,7 @@ final class ChaosMain {
         ChaosRun.PROTOCOLS.size(),
         Namespaces.possible() && !Boolean.getBoolean("chaos.loopback"),
         Boolean.getBoolean("chaos.mirror"),
+        Boolean.getBoolean("chaos.secure"),
         named("chaos.faults", Faults.Fault.class, any -> true),
         named("chaos.operator", Operator.Action.class, action -> seconds >= 60 || action.isQuick()),
         Integer.getInteger("chaos.operator.every", 5),

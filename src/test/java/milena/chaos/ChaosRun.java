@@ -56,6 +56,7 @@ final class ChaosRun {
    * @param perSecond records of all producers together
    * @param breakable whether links and disks break too
    * @param mirrored whether a second cluster mirrors the first
+   * @param secure whether {@link SecureClients} run too
    * @param operatorEvery one step in so many is the operator's
    * @param home where the nodes' outputs, their files and the diary go
    */
@@ -68,6 +69,7 @@ final class ChaosRun {
       int groups,
       boolean breakable,
       boolean mirrored,
+      boolean secure,
       Set<Faults.Fault> faultsToUse,
       Set<Operator.Action> actions,
       int operatorEvery,
@@ -94,6 +96,7 @@ final class ChaosRun {
   private Optional<StandbyCluster> standby;
   private TransactionClients transactions;
   private StreamClients streams;
+  private Optional<SecureClients> secure = Optional.empty();
 
   private ChaosRun(Options options) throws IOException {
     this.options = options;
@@ -137,6 +140,7 @@ final class ChaosRun {
   private static IntFunction<Map<String, String>> nodeSettings(Options options) throws IOException {
     Map<String, String> settings = new HashMap<>(ChangelogClients.NODE_SETTINGS);
     EncryptedTopics.createKeyFiles(options.home(), options.nodes(), new Random(options.seed()));
+    settings.putAll(ShareClients.NODE_SETTINGS);
     settings.putAll(TieredTopics.nodeSettings(options.home()));
     if (Boolean.getBoolean("chaos.balancer")) {
       settings.put(BalancerConfig.ENABLE, "true");
@@ -171,10 +175,16 @@ final class ChaosRun {
 
   private Result in(Place place, ProcessCluster cluster) throws Exception {
     history.onFinding(finding -> tell("FOUND " + finding));
+    SecuritySetup security =
+        options.secure() ? new SecuritySetup(cluster, place, options.home()) : null;
     cluster.startAll();
     Random random = new Random(options.seed());
     try (Admin admin = cluster.admin()) {
       createTopics(admin);
+      if (security != null) {
+        secure =
+            Optional.of(SecureClients.start(security, admin, history, options.seed(), this::tell));
+      }
       standby.ifPresent(mirror -> mirror.follow(allPartitions));
       long beganMs = System.currentTimeMillis();
       Clients clients = new Clients(cluster.bootstrapServers(), history, partitions);
@@ -255,6 +265,10 @@ final class ChaosRun {
       transactions.finish(PROGRESS_SECONDS);
       streams.finish(PROGRESS_SECONDS);
       rereaders.finish(PROGRESS_SECONDS);
+      if (secure.isPresent()) {
+        secure.get().finish(PROGRESS_SECONDS);
+        tell(secure.get().shareGroup().summary());
+      }
       long there = clients.readAll();
       checkStandby();
       Map<TopicPartition, List<Integer>> holders = new HashMap<>();
@@ -394,6 +408,7 @@ final class ChaosRun {
     }
     awaitTransactions(when);
     awaitStreams(when);
+    secure.ifPresent(clients -> awaitShareGroup(when, clients.shareGroup()));
     tell("all go on after " + millisSince(start));
   }
 
@@ -430,6 +445,13 @@ final class ChaosRun {
     if (!await(
         PROGRESS_SECONDS, () -> streams.copied() > copied && streams.processed() > processed)) {
       history.found(Kind.NO_PROGRESS, when + ", a stream is stuck: " + streams.told());
+    }
+  }
+
+  private void awaitShareGroup(String when, ShareClients group) {
+    int before = group.confirmations();
+    if (!await(PROGRESS_SECONDS, () -> group.confirmations() > before)) {
+      history.found(Kind.NO_PROGRESS, when + ", the share group is stuck: " + group.summary());
     }
   }
 

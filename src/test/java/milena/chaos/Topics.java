@@ -1,6 +1,7 @@
 package milena.chaos;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -21,6 +22,9 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * must hold in the end. A change whose answer never came may have happened or not.
  */
 final class Topics extends Changes {
+  /** Without a limit, a growing number of topics would look like a leak. */
+  private static final int TOPICS_MAX = 10;
+
   private enum State {
     THERE,
     GONE,
@@ -55,6 +59,9 @@ final class Topics extends Changes {
   }
 
   private void create() throws InterruptedException {
+    if (Collections.frequency(states.values(), State.THERE) >= TOPICS_MAX) {
+      return;
+    }
     String name = "brief-" + states.size();
     states.put(name, State.UNKNOWN);
     NewTopic topic = new NewTopic(name, 1 + random.nextInt(8), (short) 3);

@@ -197,6 +197,8 @@ public final class Namespaces implements Place {
 
   private void remove() {
     for (int node = 1; node <= nodes; node++) {
+      // A namespace, and so its link, outlives its name while it has processes or sockets.
+      Shell.succeeds("ip link del " + name + "n" + node);
       Shell.succeeds("ip netns del " + space(node));
     }
     Shell.succeeds("ip link del " + name);

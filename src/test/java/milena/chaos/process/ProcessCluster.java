@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import milena.node.FreePorts;
@@ -18,6 +19,8 @@ import org.apache.kafka.clients.admin.Admin;
 /** Nodes with the numbers 1, 2, 3 ..., each broker and controller, each a process. */
 public final class ProcessCluster implements AutoCloseable {
   private final Place place;
+  private final Path home;
+  private final Map<Integer, Map<String, String>> configs = new LinkedHashMap<>();
   private final List<NodeProcess> nodes = new ArrayList<>();
   private final Map<Integer, int[]> ports = new LinkedHashMap<>();
   private final Thread killOnExit = new Thread(this::killAll);
@@ -34,24 +37,27 @@ public final class ProcessCluster implements AutoCloseable {
   public ProcessCluster(
       int count, Place place, Path home, IntFunction<Map<String, String>> settings) {
     this.place = place;
+    this.home = home;
     List<Integer> free = FreePorts.some(2 * count);
     for (int id = 1; id <= count; id++) {
       ports.put(id, new int[] {free.get(2 * id - 2), free.get(2 * id - 1)});
     }
     for (int id = 1; id <= count; id++) {
-      Path config = home.resolve("node-" + id + ".properties");
-      Map<String, String> all = properties(id);
-      all.putAll(settings.apply(id));
-      write(config, all);
+      Map<String, String> own = settings.apply(id);
+      Path config = configure(id, all -> all.putAll(own));
       nodes.add(new NodeProcess(id, place, config, home.resolve("node-" + id + ".log")));
     }
     Runtime.getRuntime().addShutdownHook(killOnExit);
   }
 
-  private static void write(Path file, Map<String, String> properties) {
+  /** Changes a node's settings for its next start, and returns their file. */
+  public Path configure(int id, Consumer<Map<String, String>> change) {
+    Map<String, String> properties = configs.computeIfAbsent(id, this::properties);
+    change.accept(properties);
     try {
-      Files.write(
-          file, properties.entrySet().stream().map(e -> e.getKey() + "=" + e.getValue()).toList());
+      return Files.write(
+          home.resolve("node-" + id + ".properties"),
+          properties.entrySet().stream().map(e -> e.getKey() + "=" + e.getValue()).toList());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -5,6 +5,7 @@ import static org.junit.Assert.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -27,14 +28,14 @@ public record RegistryCalls(HttpClient client, String url, Map<String, String> h
     return new RegistryCalls(client, url, Map.of(header, value));
   }
 
-  RegistryCalls as(String userAndPassword) {
+  public RegistryCalls as(String userAndPassword) {
     return with(
         "Authorization",
         "Basic "
             + Base64.getEncoder().encodeToString(userAndPassword.getBytes(StandardCharsets.UTF_8)));
   }
 
-  HttpResponse<String> send(String request) throws Exception {
+  public HttpResponse<String> send(String request) throws IOException, InterruptedException {
     String[] parts = request.split(" ", 3);
     HttpRequest.Builder builder =
         HttpRequest.newBuilder(URI.create(url + parts[1]))
