@@ -126,7 +126,7 @@ public final class LogCleanup {
         tail.roll(nowMs);
       }
       if (snapshots.newest(end) < end) {
-        snapshots.write(end, producers.idleSince(end));
+        snapshots.write(end, producers.rebuildSnapshot(end, segments.all()));
       }
       mark.want(new TierMark.Version(status.startOffset(), end, epochs.current().truncatedTo(end)));
     }

@@ -13,6 +13,7 @@ import milena.common.OffsetAndEpoch;
 import milena.common.config.MirrorConfig;
 import milena.log.LogView.ProducerStateView;
 import milena.log.LogView.TimestampAndOffset;
+import milena.log.disk.LogFiles;
 import milena.log.producer.ProducerSnapshots;
 import milena.log.producer.ProducerState;
 import milena.log.producer.ProducerStates;
@@ -116,8 +117,12 @@ record LogSnapshot(
     Path directory = first.file().path().getParent();
     List<ProducerState> states = ProducerSnapshots.read(directory, start);
     if (states == null) {
+      states = producers.rebuildSnapshot(start, List.of(segments));
+      if (first.file().path().toString().endsWith(LogFiles.DELETED)) {
+        throw new LogClosedException(
+            "The segment and its producer snapshot were deleted: " + first.file().path());
+      }
       LOG.warn("{}: no valid producer snapshot at {}; using the present states", directory, start);
-      states = producers.idleSince(start);
     }
     return new TieredHistory(logStartOffset, start, epochs, states);
   }

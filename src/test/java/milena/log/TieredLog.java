@@ -79,11 +79,15 @@ public final class TieredLog implements AutoCloseable {
     return this;
   }
 
-  /** Appends the only record of a transaction. */
+  /** Appends the first record of a transaction. */
   void begin(long producerId) throws IOException {
+    appendTransactional(producerId, 0);
+  }
+
+  void appendTransactional(long producerId, int sequence) throws IOException {
     append(
         new BatchBuilder(Compression.NONE)
-            .producer(producerId, (short) 0, 0)
+            .producer(producerId, (short) 0, sequence)
             .transactional(true)
             .append(NOW + log.logEndOffset(), null, TestBatches.bytes("t"))
             .build(),

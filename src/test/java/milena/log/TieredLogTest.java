@@ -17,6 +17,7 @@ import milena.log.PartitionLog.OpenOptions;
 import milena.log.disk.LogFiles;
 import milena.log.producer.AppendOutcome;
 import milena.log.segment.LeaderEpochs;
+import milena.log.segment.LogClosedException;
 import milena.log.segment.OffsetMovedException;
 import milena.log.segment.OffsetOutOfLogException;
 import milena.record.AbortedTransaction;
@@ -262,11 +263,59 @@ public class TieredLogTest extends JUnitSuite {
   }
 
   @Test
-  public void aLostSnapshotIsReplacedBeforeItsSegmentsGo() throws Exception {
-    threeEpochs().close();
+  public void aLeaderWithoutASnapshotStillTellsOfTransactionsThatSpanIt() throws IOException {
+    leader.fill(50, 1).begin(1000);
+    leader.fill(220, 1).abort(1000);
+    leader.retain(200);
     Files.delete(file(LogFiles.name(200, LogFiles.PRODUCER_SNAPSHOT)));
+    assertFollowerKnowsOfAbort();
+  }
+
+  @Test
+  public void aReplacedSnapshotHasTheAbortedTransactionsThatSpanIt() throws IOException {
+    leader.fill(50, 1).begin(1000);
+    leader.fill(220, 1).abort(1000);
+    retainWithoutSnapshot(200);
+    assertFollowerKnowsOfAbort();
+  }
+
+  @Test
+  public void aReplacedSnapshotHasTheOpenTransactionsThatSpanIt() throws IOException {
+    leader.fill(50, 1).begin(1000);
+    leader.fill(210, 1).appendTransactional(1000, 1);
+    retainWithoutSnapshot(200);
+    leader.abort(1000);
+    assertFollowerKnowsOfAbort();
+  }
+
+  private void retainWithoutSnapshot(long offset) throws IOException {
+    leader.close();
+    Files.delete(file(LogFiles.name(offset, LogFiles.PRODUCER_SNAPSHOT)));
     leader.open(TieredLog.UNKNOWN);
-    leader.retain(200).crash();
+    assertEquals(offset, leader.retain(offset).log.localStartOffset());
+  }
+
+  private void assertFollowerKnowsOfAbort() throws IOException {
+    followFrom(-1);
+    follower.follow(leader.log.view());
+    assertEquals(
+        List.of(new AbortedTransaction(1000, 50, 220)),
+        follower.log.view().abortedTransactions(0, 100));
+    assertEquals(221, follower.log.lastStableOffset(221));
+  }
+
+  @Test
+  public void aViewFromBeforeRetentionGivesNoHistory() throws IOException {
+    LogView outdated = threeEpochs().retain(100).log.view();
+    leader.retain(200);
+    Assert.assertThrows(LogClosedException.class, () -> outdated.historyUpTo(-1));
+  }
+
+  @Test
+  public void aLostSnapshotIsReplacedBeforeItsSegmentsGo() throws Exception {
+    threeEpochs();
+    retainWithoutSnapshot(200);
+    leader.crash();
     assertKnowsProducerOf(42, leader);
   }
 

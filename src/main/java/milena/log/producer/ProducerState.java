@@ -114,6 +114,12 @@ public record ProducerState(
         kept);
   }
 
+  /** The state with a transaction that is open since the offset. */
+  ProducerState openSince(long offset) {
+    return new ProducerState(
+        producerId, epoch, coordinatorEpoch, lastTimestampMs, seenMs, offset, batches);
+  }
+
   /** The state without the batches that end in this range. */
   ProducerState without(OffsetRange lost) {
     Batch[] kept =

@@ -1,5 +1,6 @@
 package milena.log.producer;
 
+import java.io.IOException;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -10,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import milena.common.OffsetRange;
+import milena.log.segment.Segment;
 import milena.log.segment.TransactionIndex;
 import milena.record.ControlRecord;
 import milena.record.RecordBatch;
@@ -54,11 +56,33 @@ public final class ProducerStates {
   }
 
   /**
-   * The producers without a batch from this offset on; any thread. They can stand in for a lost
-   * snapshot there, since the later batches tell of the others.
+   * Replaces a lost snapshot by what the later batches can't restore: the producers that have been
+   * idle since, and the start of each open or aborted transaction that spans the offset. Any thread
+   * may call this for a stable offset.
    */
-  public List<ProducerState> idleSince(long offset) {
-    return producers.values().stream().filter(state -> state.lastOffset() < offset).toList();
+  public List<ProducerState> rebuildSnapshot(long offset, List<Segment> segments)
+      throws IOException {
+    Map<Long, ProducerState> states = new HashMap<>();
+    Map<Long, Long> txnStarts = new HashMap<>();
+    for (ProducerState state : producers.values()) {
+      if (state.lastOffset() < offset) {
+        states.put(state.producerId(), state);
+      }
+      if (state.hasOpenTransaction() && state.txnStartOffset() < offset) {
+        txnStarts.put(state.producerId(), state.txnStartOffset());
+      }
+    }
+    for (Segment segment : segments) {
+      for (TransactionIndex.Entry aborted : segment.aborted().endingFrom(offset)) {
+        if (aborted.firstOffset() < offset) {
+          txnStarts.put(aborted.producerId(), aborted.firstOffset());
+        }
+      }
+    }
+    txnStarts.forEach(
+        (id, start) ->
+            states.put(id, states.getOrDefault(id, ProducerState.unknown(id)).openSince(start)));
+    return List.copyOf(states.values());
   }
 
   /** As {@code LogView.guard}. */
