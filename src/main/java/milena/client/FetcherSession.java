@@ -92,14 +92,6 @@ public final class FetcherSession {
     }
   }
 
-  /**
-   * Starts a new session, because the broker doesn't know this one or may have lost track of it.
-   */
-  public void reset() {
-    id = FetchMetadata.INVALID_SESSION_ID;
-    restart();
-  }
-
   /** Starts a new session with a request that also closes this one. */
   public void restart() {
     epoch = FetchMetadata.INITIAL_EPOCH;
@@ -110,7 +102,8 @@ public final class FetcherSession {
   /** Returns the request that closes the session, if there is a session. */
   public Optional<FetchRequestData> close() {
     int closed = id;
-    reset();
+    id = FetchMetadata.INVALID_SESSION_ID;
+    restart();
     return closed == FetchMetadata.INVALID_SESSION_ID
         ? Optional.empty()
         : Optional.of(

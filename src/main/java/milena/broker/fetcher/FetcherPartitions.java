@@ -126,13 +126,13 @@ final class FetcherPartitions {
    */
   boolean sessionLost() {
     boolean wasKnown = !session.isNew();
-    session.reset();
+    session.restart();
     return wasKnown;
   }
 
   /** The connection was closed, so the result of the last request is unknown. */
   void disconnected() {
-    session.reset();
+    session.restart();
   }
 
   /**

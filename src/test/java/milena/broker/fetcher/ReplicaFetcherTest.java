@@ -295,6 +295,16 @@ public class ReplicaFetcherTest extends JUnitSuite {
   }
 
   @Test
+  public void aNewConnectionClosesTheSessionOfTheOldOne() throws Exception {
+    follow(0, 0);
+    settled("0@0").respond();
+    next().reply.completeExceptionally(new IOException("broken"));
+    Requested again = next();
+    assertEquals(SESSION, again.request.sessionId());
+    assertEquals(0, again.request.sessionEpoch());
+  }
+
+  @Test
   public void reconnectsAndIgnoresResponsesOfTheOldConnection() throws Exception {
     follow(0, 0);
     Requested first = settled("0@0");
