@@ -7,6 +7,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -103,7 +104,7 @@ final class BrokerConnection implements FetcherConnection {
                         .setRecvByteBufAllocator(
                             new FrameReceiveAllocator(encrypted ? () -> null : reader::room));
                     engine.ifPresent(
-                        tls -> channel.pipeline().addLast(new SslHandler(tls, blocking)));
+                        tls -> channel.pipeline().addLast(new AbortableTls(tls, blocking)));
                     channel.pipeline().addLast(new Responses(reader, encrypted));
                   }
                 })
@@ -286,6 +287,25 @@ final class BrokerConnection implements FetcherConnection {
         sendNext();
       }
       complete(response);
+    }
+  }
+
+  /**
+   * Ends an unfinished handshake without an alert, which the broker would count as a failed
+   * authentication.
+   */
+  private static final class AbortableTls extends SslHandler {
+    AbortableTls(SSLEngine engine, Executor blocking) {
+      super(engine, blocking);
+    }
+
+    @Override
+    public void close(ChannelHandlerContext context, ChannelPromise promise) throws Exception {
+      if (handshakeFuture().isDone()) {
+        super.close(context, promise);
+      } else {
+        context.close(promise);
+      }
     }
   }
 

@@ -9,7 +9,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
-import java.nio.channels.ClosedChannelException;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -116,8 +116,7 @@ final class LoginHandler extends ByteToMessageDecoder {
   }
 
   private void failHandshake(Throwable cause) {
-    if (cause instanceof ClosedChannelException
-        || cause instanceof SSLException && cause.getCause() instanceof ClosedChannelException) {
+    if (isDisconnect(cause) || cause instanceof SSLException && isDisconnect(cause.getCause())) {
       isOver = true; // other nodes and load balancers only probe the port
       context.close();
     } else if (cause instanceof NotSslRecordException) {
@@ -128,6 +127,10 @@ final class LoginHandler extends ByteToMessageDecoder {
       client.countLogin(End.REFUSED);
       fail("the TLS handshake failed: " + SecurityValues.reason(cause));
     }
+  }
+
+  private static boolean isDisconnect(Throwable cause) {
+    return cause instanceof IOException && !(cause instanceof SSLException);
   }
 
   private void identifyWithoutLogin() {

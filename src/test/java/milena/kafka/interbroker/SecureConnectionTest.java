@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLException;
 import milena.common.config.ListenerSecurity;
 import milena.kafka.api.ApiRegistry;
@@ -27,6 +28,8 @@ import milena.kafka.server.SaslRenewalHandler;
 import milena.kafka.server.ServerConfig;
 import milena.kafka.server.ServerConfigs;
 import milena.metadata.BrokerImage.Endpoint;
+import milena.metrics.Metrics;
+import milena.testing.ShownMetrics;
 import milena.testing.TestKerberos;
 import milena.testing.TestKeys;
 import milena.testing.TokenServer;
@@ -207,6 +210,25 @@ public class SecureConnectionTest extends JUnitSuite {
     } finally {
       group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
+  }
+
+  /** A fetcher reconnects whenever it gets another partition. */
+  @Test
+  public void aConnectionThatIsClosedDuringItsHandshakeIsNoFailedAuthentication() throws Exception {
+    start(settings.of("SSL"), settings.of("SSL"));
+    topics.host("t", 0);
+    fetch(connection("127.0.0.1"));
+    for (int ageMicros = 0; ageMicros < 20_000; ageMicros += 200) {
+      BrokerConnection connection = connection("127.0.0.1");
+      LockSupport.parkNanos(TimeUnit.MICROSECONDS.toNanos(ageMicros));
+      connection.close();
+    }
+    fetch(connection("127.0.0.1"));
+    Metrics metrics = new Metrics();
+    server.show(metrics);
+    String failures =
+        "kafka_server_socket_server_metrics_failed_authentication_total{listener=\"IT\"}";
+    assertEquals(0, ShownMetrics.by(metrics::read).get(failures), 0);
   }
 
   @Test
