@@ -152,6 +152,9 @@ final class FetchSession {
     if (epoch != FetchMetadata.nextEpoch(requestEpoch)) {
       return FetchResult.failed(Errors.INVALID_FETCH_SESSION_EPOCH, id);
     }
+    if (ended && first == null) {
+      return FetchResult.failed(Errors.FETCH_SESSION_ID_NOT_FOUND, id);
+    }
     FetchResult response = first == null ? readActive(pass, now) : pass.read(first, now);
     if (response != null) {
       response.setSessionId(id);
@@ -191,9 +194,6 @@ final class FetchSession {
   }
 
   private void deactivate(FetchPass.Exhausted read) {
-    if (ended) {
-      return;
-    }
     active.remove(read.position());
     watch(read.position(), read.handle());
     if (read.handle().view() != read.view()) {
@@ -252,16 +252,23 @@ final class FetchSession {
     if (position.changed.compareAndSet(false, true)) {
       changed.add(position);
     }
-    FetchCall call = wakes ? waiting.get() : null;
+    if (wakes) {
+      wake(urgent);
+    }
+  }
+
+  private void wake(boolean urgent) {
+    FetchCall call = waiting.get();
     if (call != null) {
       call.wake(urgent);
     }
   }
 
-  /** Removes the session's watches. */
+  /** Removes the session's watches, and fails the call that waits for them. */
   synchronized void end() {
     ended = true;
     positions.values().forEach(FetchSession::closeWatch);
+    wake(true);
   }
 
   synchronized Optional<FetchPosition.Key> firstPartition() {

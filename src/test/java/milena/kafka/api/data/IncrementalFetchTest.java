@@ -193,6 +193,15 @@ public class IncrementalFetchTest extends FetchFixture {
   }
 
   @Test
+  public void rejectsAWaitingRequestWhenItsSessionEnds() {
+    int session = now(fetch(12, request(0, at(0, 0)).setSessionEpoch(0))).sessionId();
+    var waiting = fetch(12, inSession(session, 1, 900_000));
+    now(fetch(12, inSession(session, -1, 0)));
+    loop.runPendingTasks();
+    assertEquals(Errors.FETCH_SESSION_ID_NOT_FOUND.code(), now(waiting).errorCode());
+  }
+
+  @Test
   public void aClientMayEndItsSession() {
     int session = now(fetch(12, request(0, at(0, 0)).setSessionEpoch(0))).sessionId();
     FetchRequestData end = inSession(session, -1, 0, at(0, 0));
