@@ -391,6 +391,13 @@ final class LogRecovery {
     snapshots.deleteAbove(logEndOffset);
     snapshots.deleteStray(segments.stream().map(Segment::baseOffset).collect(toSet()));
     if (!options.cleanShutdown()) {
+      if (mark.exists()
+          && verdict.logStart() < segments.get(0).baseOffset()
+          && ProducerReplay.replaceLostSnapshot(producers, snapshots, segments, recoveryPoint)) {
+        LOG.warn(
+            "{}: rebuilt the lost producer snapshot of the remote records; their producers may be unknown",
+            directory);
+      }
       for (int i = firstInDoubt; i < segments.size(); i++) {
         segments.get(i).aborted().truncateTo(recoveryPoint);
       }

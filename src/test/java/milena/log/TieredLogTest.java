@@ -288,6 +288,21 @@ public class TieredLogTest extends JUnitSuite {
     assertFollowerKnowsOfAbort();
   }
 
+  @Test
+  public void recoveryWithoutAValidSnapshotKeepsTheAbortedTransactionsThatSpanIt()
+      throws IOException {
+    leader.fill(50, 1).begin(1000);
+    leader.fill(220, 1).abort(1000);
+    leader.retain(200);
+    Path snapshot = file(LogFiles.name(200, LogFiles.PRODUCER_SNAPSHOT));
+    Files.delete(snapshot);
+    leader.crash();
+    Files.write(snapshot, new byte[20]);
+    leader.crash();
+    assertKnowsOfAbort(leader);
+    assertFollowerKnowsOfAbort();
+  }
+
   private void retainWithoutSnapshot(long offset) throws IOException {
     leader.close();
     Files.delete(file(LogFiles.name(offset, LogFiles.PRODUCER_SNAPSHOT)));
@@ -298,10 +313,14 @@ public class TieredLogTest extends JUnitSuite {
   private void assertFollowerKnowsOfAbort() throws IOException {
     followFrom(-1);
     follower.follow(leader.log.view());
+    assertKnowsOfAbort(follower);
+  }
+
+  private static void assertKnowsOfAbort(TieredLog replica) throws IOException {
     assertEquals(
         List.of(new AbortedTransaction(1000, 50, 220)),
-        follower.log.view().abortedTransactions(0, 100));
-    assertEquals(221, follower.log.lastStableOffset(221));
+        replica.log.view().abortedTransactions(0, 100));
+    assertEquals(221, replica.log.lastStableOffset(221));
   }
 
   @Test

@@ -33,6 +33,27 @@ public final class ProducerReplay {
     }
   }
 
+  /**
+   * Writes a snapshot at the first segment and returns true, unless a replay has one to start from.
+   * Call it before the transaction indexes are truncated: only they still know of transactions that
+   * began in remote storage.
+   */
+  public static boolean replaceLostSnapshot(
+      ProducerStates producers,
+      ProducerSnapshots snapshots,
+      List<Segment> segments,
+      long snapshotUpTo)
+      throws IOException {
+    snapshots.readNewest(snapshotUpTo); // removes invalid ones
+    if (snapshots.newest(snapshotUpTo) >= 0) {
+      return false;
+    }
+    long start = segments.get(0).baseOffset();
+    producers.restore(snapshots.readNewest(Long.MAX_VALUE));
+    snapshots.write(start, producers.rebuildSnapshot(start, segments));
+    return true;
+  }
+
   private static void replay(ProducerStates producers, Segment segment, long from)
       throws IOException {
     try (SegmentFile file = segment.file().retain()) {
