@@ -3,7 +3,6 @@ package milena.chaos.deploy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -12,17 +11,14 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import milena.chaos.process.Namespaces;
 import milena.it.fixture.Await;
+import milena.testing.TestCertificate;
 
 /** Kubernetes' API server and controllers, with the namespace "n", in a network namespace. */
 final class ControlPlane implements AutoCloseable {
@@ -54,7 +50,7 @@ final class ControlPlane implements AutoCloseable {
             key,
             "-out",
             certificate);
-    client = trusting(certificate);
+    client = HttpClient.newBuilder().sslContext(TestCertificate.trusting(certificate)).build();
     Files.writeString(
         home.resolve("kubeconfig"),
         """
@@ -92,21 +88,6 @@ final class ControlPlane implements AutoCloseable {
     kubectl.run("create", "namespace", "n");
     kubectl.run("label", "namespace", "n", "pod-security.kubernetes.io/enforce=restricted");
     Await.until("the controllers run", () -> !list("serviceaccounts").isEmpty());
-  }
-
-  private static HttpClient trusting(Path certificate)
-      throws IOException, GeneralSecurityException {
-    KeyStore store = KeyStore.getInstance("PKCS12");
-    store.load(null, null);
-    try (InputStream in = Files.newInputStream(certificate)) {
-      store.setCertificateEntry(
-          "server", CertificateFactory.getInstance("X.509").generateCertificate(in));
-    }
-    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-    trust.init(store);
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(null, trust.getTrustManagers(), null);
-    return HttpClient.newBuilder().sslContext(context).build();
   }
 
   private void run(String... command) throws IOException {
