@@ -40,7 +40,6 @@
     <skipPackages>${fastOnly}</skipPackages>
     <!-- `mvn -DskipTests install` builds only what other projects need: see the execution install-only. -->
     <maven.test.skip>${installOnly}</maven.test.skip>
-    <spotless.skip>${installOnly}</spotless.skip>
     <!-- `mvn deploy` publishes all artifacts here. The format is ID::URL. -->
     <altDeploymentRepository>build::${project.baseUri}target/repository</altDeploymentRepository>
     <kafka.version>4.4.0</kafka.version>
@@ -616,11 +615,12 @@
         <version>3.14.0</version>
         <configuration>
           <parameters>true</parameters>
+          <showWarnings>true</showWarnings>
           <compilerArgs>
             <!-- processing: no annotation processors here; serial: nothing is Java-serialised;
-                 classfile/path: complaints about other people's jars. -->
+                 classfile/path: complaints about other people's jars. Only CI fails on a warning,
+                 because a new JDK's new warning must not stop a user's build. -->
             <arg>-Xlint:all,-processing,-serial,-classfile,-path</arg>
-            <arg>-Werror</arg>
             <!-- String concatenation by invokedynamic costs more at start-up than it saves later. -->
             <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
@@ -855,12 +855,6 @@
             <formatAnnotations/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <phase>validate</phase>
-            <goals><goal>check</goal></goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

@@ -2,7 +2,7 @@
 # Runs the JMH benchmarks of milena.bench; arguments are JMH's (micro.sh ProduceBench.validate -prof gc).
 set -euo pipefail
 cd "$(dirname "$0")/.."
-mvn -q -B -Dspotless.check.skip=true test-compile \
+mvn -q -B test-compile \
   dependency:build-classpath -Dmdep.outputFile=target/micro.classpath -Dmdep.includeScope=test
 classes=target/classes:target/test-classes:$(cat target/micro.classpath)
 rm -rf target/micro

@@ -18,7 +18,8 @@
       <condition property="offline" value="--offline" else="--batch-mode">
         <istrue value="${maven.offline}"/>
       </condition>
-      <exec executable="${maven.home}/bin/mvn" dir="@{pom}" failonerror="true">
+      <condition property="mvn" value="mvn.cmd" else="mvn"><os family="windows"/></condition>
+      <exec executable="${maven.home}/bin/${mvn}" dir="@{pom}" failonerror="true">
         <env key="JAVA_HOME" value="${java.home}"/>
         <arg line="--batch-mode --quiet ${offline} -DincludeScope=runtime -Dlog4j.version=${log4j.version}"/>
         <arg value="${settings}"/>

@@ -6,6 +6,7 @@ import akka.actor.ActorRef;
 import akka.actor.Props;
 import akka.io.Tcp;
 import akka.io.TcpMessage;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
@@ -31,6 +32,9 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 public final class PeerWatch extends AbstractActor {
   /** A dying process closes its sockets one by one, so the first probe may find its port open. */
   private static final Backoff RECONNECT_MS = new Backoff(30, 200);
+
+  /** The kernel's connect timeout has the same exception type as a refusal, but takes longer. */
+  private static final Duration REFUSAL_WITHIN = Duration.ofSeconds(2);
 
   private final int nodeId;
   private final String listener;
@@ -109,6 +113,7 @@ public final class PeerWatch extends AbstractActor {
   private final class PeerConnection extends AbstractActorWithTimers {
     private final Peer peer;
     private long delayMs;
+    private long connectNanos;
 
     private enum Due {
       CONNECT,
@@ -121,6 +126,7 @@ public final class PeerWatch extends AbstractActor {
     }
 
     private void connect() {
+      connectNanos = System.nanoTime();
       Address address =
           ControllerNames.of(getContext().getSystem().settings())
               .addressOf(new Address(peer.host(), peer.port()));
@@ -149,7 +155,8 @@ public final class PeerWatch extends AbstractActor {
     }
 
     private void onFailed(Tcp.CommandFailed failed) {
-      if (failed.cause().exists(cause -> ("" + cause.getMessage()).contains("refused"))) {
+      if (failed.cause().exists(ConnectException.class::isInstance)
+          && System.nanoTime() - connectNanos < REFUSAL_WITHIN.toNanos()) {
         refusing.add(peer.id());
       }
       onClosed();

@@ -31,10 +31,8 @@ public record PortProbe(Executor blocking) implements NodeProbe {
     } catch (SocketTimeoutException | NoRouteToHostException e) {
       return Finding.UNREACHABLE;
     } catch (ConnectException e) {
-      // A fault of this machine's own network may raise the same exception.
-      return e.getMessage() != null && e.getMessage().contains("refused")
-          ? Finding.DEAD
-          : Finding.UNDECIDED;
+      // The JDK's only other cause for this type is the kernel's timeout, which is far beyond ours.
+      return Finding.DEAD;
     } catch (IOException e) {
       return Finding.UNDECIDED;
     }

@@ -26,7 +26,7 @@ final class VerificationGuards {
   private final Map<Long, Entry> entries =
       new LinkedHashMap<>(0) {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<Long, Entry> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<Long, VerificationGuards.Entry> eldest) {
           return size() > GUARDS_MAX;
         }
       };

@@ -2,6 +2,7 @@ package milena.node.storage;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -48,7 +49,7 @@ public record DiskWatch(Problems problems) {
    */
   void space(Path directory, long freeBytes, long totalBytes) {
     String key = "space " + directory;
-    long lowBytes = Math.min(LOW_BYTES, totalBytes / 100 * LOW_PERCENT);
+    long lowBytes = lowBytes(totalBytes);
     if (freeBytes >= 0 && freeBytes < lowBytes) {
       String text =
           "The disk of node %d is nearly full: %s has less than %d MiB left. Free space, shorten retention or move partitions: a broker rejects records for a full disk."
@@ -58,6 +59,10 @@ public record DiskWatch(Problems problems) {
         > lowBytes + lowBytes / 2) { // hysteresis, so that the warning doesn't flap
       problems.end(key, "The disk of %s has free space again.".formatted(directory));
     }
+  }
+
+  private static long lowBytes(long totalBytes) {
+    return Math.min(LOW_BYTES, totalBytes / 100 * LOW_PERCENT);
   }
 
   /** A log directory is offline until the node restarts. */
@@ -74,16 +79,19 @@ public record DiskWatch(Problems problems) {
    * @param effect what the node can't do any more
    */
   public void failed(Path directory, String effect, IOException cause) {
-    String reason = FileErrors.reason(cause);
-    boolean isFull =
-        reason.contains("No space left")
-            || reason.contains("quota exceeded")
-            || reason.contains("is full");
+    // The exception's only clue is its message, which is in the system's language.
+    boolean isFull;
+    try {
+      FileStore disk = Files.getFileStore(directory);
+      isFull = disk.getUsableSpace() < lowBytes(disk.getTotalSpace());
+    } catch (IOException e) {
+      isFull = false;
+    }
     String text =
         (isFull
                 ? "The disk of node %d is full. %s: %s. Free space there, and restart the node."
                 : "A disk of node %d has failed. %s: %s. Repair it, and restart the node.")
-            .formatted(problems.nodeId(), effect, reason);
+            .formatted(problems.nodeId(), effect, FileErrors.reason(cause));
     problems.report("disk " + directory, new Problem(Kind.DISK_FAILED, problems.nodeId(), text));
   }
 

@@ -7,6 +7,7 @@ import java.time.Duration;
 
 /** Runs callbacks and timers inside a stream stage. Each timer's key is its task. */
 public abstract class TaskLogic extends TimerGraphStageLogic implements SerialExecutor {
+  @SuppressWarnings("this-escape") // Akka invokes no callback before the stage has started.
   private final AsyncCallback<Runnable> tasks = createAsyncCallback(this::onTimer);
 
   protected TaskLogic(Shape shape) {

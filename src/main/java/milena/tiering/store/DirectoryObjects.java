@@ -4,7 +4,6 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -15,6 +14,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
@@ -170,6 +170,12 @@ public final class DirectoryObjects implements ObjectStore {
     }
   }
 
+  /** O_DIRECT is not part of Java SE, so a runtime may lack it, and javac warns of its name. */
+  private static OpenOption directOption() throws ReflectiveOperationException {
+    return (OpenOption)
+        Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null);
+  }
+
   /**
    * Reads past the page cache. The reader's file goes there anyway, and a second copy of old
    * records would only push out new ones.
@@ -180,7 +186,7 @@ public final class DirectoryObjects implements ObjectStore {
       Path path, long position, long length, WritableByteChannel into) {
     long done = 0;
     ByteBuffer blocks = ReadBuffers.take();
-    try (FileChannel file = FileChannel.open(path, READ, ExtendedOpenOption.DIRECT)) {
+    try (FileChannel file = FileChannel.open(path, READ, directOption())) {
       while (done < length) {
         int skipped = (int) ((position + done) % ReadBuffers.BLOCK_BYTES);
         int count = file.read(blocks.clear(), position + done - skipped);
@@ -190,7 +196,7 @@ public final class DirectoryObjects implements ObjectStore {
         done += into.write(blocks.slice(skipped, (int) Math.min(count - skipped, length - done)));
       }
       return done;
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | ReflectiveOperationException | RuntimeException e) {
       // The JDK throws several exception types, one for a block size that is no power of two.
       return done;
     } finally {

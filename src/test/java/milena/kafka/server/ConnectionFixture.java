@@ -33,7 +33,7 @@ import org.junit.After;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Provides embedded connections whose handlers respond when the test says so. */
-public abstract class ConnectionFixture extends JUnitSuite {
+abstract class ConnectionFixture extends JUnitSuite {
   static final int FRAME_BYTES_MAX = 1000;
   static final int REQUESTS_MAX = 5;
   static final long IDLE_MS = 1000;

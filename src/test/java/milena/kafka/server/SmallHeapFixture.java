@@ -24,7 +24,7 @@ import org.junit.After;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Provides a server with a small heap, whose handlers respond when the test says so. */
-public abstract class SmallHeapFixture extends JUnitSuite {
+abstract class SmallHeapFixture extends JUnitSuite {
   /** A request may take 2 MiB of it, which is 4,096 entries, and all together twice that. */
   static final int HEAP_BYTES = 12 << 20;
 

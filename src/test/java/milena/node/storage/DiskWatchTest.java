@@ -11,6 +11,7 @@ import java.util.List;
 import milena.common.Problem;
 import milena.common.Problems;
 import milena.log.journal.JournalReplay;
+import milena.simulation.disk.MemoryDisk;
 import org.junit.Rule;
 import org.junit.Test;
 import org.junit.rules.TemporaryFolder;
@@ -59,9 +60,13 @@ public class DiskWatchTest extends JUnitSuite {
   }
 
   @Test
-  public void tellsAFullDiskFromABrokenOne() {
-    disks.failed(DATA, "It is offline", new IOException("No space left on device"));
-    disks.failed(Path.of("/other"), "It is offline", new IOException("Input/output error"));
+  public void tellsAFullDiskFromABrokenOneInAnyLanguage() throws IOException {
+    MemoryDisk full = new MemoryDisk();
+    full.leaveFree(1000);
+    Files.write(full.getPath("/segment"), new byte[1000]);
+    disks.failed(full.getPath("/"), "It is offline", new IOException("Kein Speicherplatz"));
+    disks.failed(
+        new MemoryDisk().getPath("/other"), "It is offline", new IOException("E/A-Fehler"));
     String both = Problem.encode(problems.all());
     assertTrue(both, both.matches("(?s).*is full.*Free space.*\n.*has failed.*Repair it.*"));
   }
