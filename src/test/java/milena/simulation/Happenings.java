@@ -43,11 +43,15 @@ public final class Happenings {
         });
   }
 
+  void runNext() {
+    Happening next = queue.remove();
+    nowMs = next.atMs();
+    next.what().run();
+  }
+
   public void runUntil(long ms, Runnable afterEach) {
     while (!queue.isEmpty() && queue.peek().atMs() <= ms) {
-      Happening next = queue.poll();
-      nowMs = next.atMs();
-      next.what().run();
+      runNext();
       afterEach.run();
     }
     nowMs = ms;

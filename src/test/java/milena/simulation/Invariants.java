@@ -91,6 +91,13 @@ final class Invariants {
     fates.put(entry, Fate.DELETED);
   }
 
+  /** A script has changed a disk, and may have destroyed the last copy of some records. */
+  void excuseDestroyedRecords() {
+    owed(0, Long.MAX_VALUE).stream()
+        .filter(entry -> world.replicas(partition).stream().noneMatch(each -> each.has(entry)))
+        .forEach(this::lose);
+  }
+
   void electedUncleanly(PartitionImage now) {
     riskyElections.put(now.leaderEpoch(), new RiskyChoice(true, Set.of(), lastLeader));
   }
@@ -345,7 +352,9 @@ final class Invariants {
   private boolean mayLack(ReplicaDriver candidate, Entry entry) {
     return world.isLossless()
         ? candidate.broker.mustRestore(candidate, entry)
-        : candidate.broker.hasUnreportedLoss() || candidate.files.isMarkedIncomplete();
+        : candidate.broker.hasUnreportedLoss()
+            || world.hidesLoss(candidate)
+            || candidate.files.isMarkedIncomplete();
   }
 
   private void acknowledged(ReplicaDriver leader, Acknowledgement batch) {

@@ -4,10 +4,12 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -64,8 +66,14 @@ final class ReplicationWorld {
   /** Null in a world whose metadata is never lost. */
   final MetadataRollbacks rollbacks;
 
-  /** Null in a world whose disks nobody touches. */
-  private final SimulatedOperator operator;
+  /** The replicas whose disk doesn't show that it has lost records. */
+  final Set<ReplicaDriver> hiddenLosses = new HashSet<>();
+
+  /** Whether a {@link ScriptedCluster} causes all writes and faults. */
+  final boolean isScripted;
+
+  /** A script's topic settings, which override the world's. */
+  final Map<String, String> scriptedSettings = new HashMap<>();
 
   private final List<Invariants> invariants = new ArrayList<>();
   private final List<List<ReplicaDriver>> replicas = new ArrayList<>();
@@ -94,6 +102,7 @@ final class ReplicationWorld {
   ReplicationWorld(long seed, Scenario scenario, Bug bug, TierBug tierBug) {
     this.scenario = scenario;
     this.bug = bug;
+    this.isScripted = false;
     // The first values of a Random are alike for consecutive seeds.
     Random random = new Random(new SplittableRandom(seed).nextLong());
     boolean isOperated = scenario == Scenario.OPERATOR;
@@ -148,14 +157,46 @@ final class ReplicationWorld {
     if (moving) {
       happenings.in(700, this::move);
     }
-    this.operator = isOperated ? new SimulatedOperator(this) : null;
     if (isOperated) {
+      new SimulatedOperator(this).schedule();
       happenings.every(500, this::resolveDivergence);
     }
     this.powerLosses = new PowerLosses(this);
     if (scenario == Scenario.POWER_LOSS) {
       powerLosses.schedule();
     }
+  }
+
+  /** Creates a world for a script: one partition on all brokers, and no clients or faults. */
+  ReplicationWorld(long seed, int brokerCount, Map<String, String> topicSettings) {
+    boolean isTiered = topicSettings.containsKey("remote.storage.enable");
+    this.scenario = isTiered ? Scenario.TIERED : Scenario.FAULTS;
+    this.bug = Bug.NONE;
+    this.isScripted = true;
+    this.faulty = false;
+    this.scriptedSettings.putAll(topicSettings);
+    this.minInSync = 1;
+    this.segmentBytes = 1 << 20;
+    this.requiresFsync = topicSettings.containsKey("flush.messages");
+    this.hasBlackouts = false;
+    this.losesMarkers = !requiresFsync;
+    this.restless = false;
+    this.fetchBytes = 5_000;
+    this.slowResponses = 0;
+    this.favourite = 0;
+    this.rollbacks = null;
+    this.happenings = new Happenings(new Random(seed));
+    this.tiering = isTiered ? new SimulatedTiering(this) : null;
+    this.network = new Network(happenings, 1);
+    network.becomeReliable();
+    invariants.add(new Invariants(this, 0));
+    this.quorum = new SimulatedQuorum(this);
+    this.powerLosses = new PowerLosses(this);
+    List<Integer> members = IntStream.rangeClosed(1, brokerCount).boxed().toList();
+    members.forEach(id -> brokers.add(new SimulatedBroker(id, this)));
+    replicas.add(brokers.stream().map(broker -> broker.replica(0)).toList());
+    brokers.forEach(broker -> broker.startIn(0));
+    createTopic(members);
   }
 
   Map<String, String> topicSettings() {
@@ -173,6 +214,7 @@ final class ReplicationWorld {
       settings.put("flush.messages", "1");
     }
     ifTiered(tiered -> tiered.addSettings(settings));
+    settings.putAll(scriptedSettings);
     return settings;
   }
 
@@ -187,7 +229,7 @@ final class ReplicationWorld {
 
   /** Whether the replica has lost records in a way that its disk doesn't show. */
   boolean hidesLoss(ReplicaDriver replica) {
-    return operator != null && operator.hidesLoss(replica);
+    return hiddenLosses.contains(replica);
   }
 
   SimulatedBroker anyBroker() {
@@ -308,7 +350,8 @@ final class ReplicationWorld {
   }
 
   boolean electsUncleanly() {
-    return tiering != null && tiering.unclean;
+    return tiering != null && tiering.unclean
+        || "true".equals(scriptedSettings.get("unclean.leader.election.enable"));
   }
 
   Random random() {
@@ -399,7 +442,8 @@ final class ReplicationWorld {
     switch (random().nextBoolean() ? favourite : random().nextInt(FAULTS)) {
       case 0 -> restart(broker, broker::kill);
       case 1 -> restart(broker, broker::shutDown);
-      case MACHINE_CRASH -> restart(broker, operator == null ? broker::losePower : broker::kill);
+      case MACHINE_CRASH ->
+          restart(broker, scenario == Scenario.OPERATOR ? broker::kill : broker::losePower);
       case 3 -> cutFromControllers(broker);
       case 4 -> {
         int other = 1 + random().nextInt(brokers.size());
@@ -470,12 +514,7 @@ final class ReplicationWorld {
   /** Runs the faults, and then waits a limited time for the cluster to recover by itself. */
   ReplicationWorld run() {
     try (ProductLog log = new ProductLog(this)) {
-      Runnable check =
-          () -> {
-            log.check();
-            ifTiered(tiered -> tiered.invariants.afterEach());
-            powerLosses.afterEach();
-          };
+      Runnable check = () -> afterEvent(log);
       try {
         happenings.runUntil(FAULTS_UNTIL_MS, check);
         faulty = false;
@@ -487,6 +526,12 @@ final class ReplicationWorld {
       }
     }
     return this;
+  }
+
+  void afterEvent(ProductLog log) {
+    log.check();
+    ifTiered(tiered -> tiered.invariants.afterEach());
+    powerLosses.afterEach();
   }
 
   private void awaitRecovery(Runnable check) {

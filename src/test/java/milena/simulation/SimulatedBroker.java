@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 import milena.broker.partition.LeaderProposal;
 import milena.common.Outcome;
 import milena.common.StartFailure;
@@ -67,7 +68,9 @@ final class SimulatedBroker {
     for (int partition = 0; partition < world.partitions(); partition++) {
       replicas.add(new ReplicaDriver(this, partition, world));
     }
-    world.happenings.every(1_500, disk::sync);
+    if (!world.isScripted) {
+      world.happenings.every(1_500, disk::sync);
+    }
   }
 
   boolean isUp() {
@@ -208,11 +211,18 @@ final class SimulatedBroker {
   }
 
   void losePower() {
+    losePower(world.random());
+  }
+
+  /**
+   * @param losses decides which unflushed changes survive
+   */
+  void losePower(RandomGenerator losses) {
     kill();
     world.trace("%s loses power", this);
     Map<ReplicaDriver, List<Entry>> durable = new LinkedHashMap<>(journaled);
     replicas.forEach(each -> durable.computeIfAbsent(each, any -> each.files.journaled()));
-    disk.losePower(world.random());
+    disk.losePower(losses);
     world.ifTiered(tiered -> tiered.invariants.lostPower(replica(0)));
     if (logDirectory() != null && logDirectory().get("milena.boot") instanceof MemoryFile bootId) {
       bootId.truncate(1);

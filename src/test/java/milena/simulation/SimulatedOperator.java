@@ -3,11 +3,9 @@ package milena.simulation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.stream.IntStream;
 import milena.log.disk.LogDirectory;
 import milena.simulation.disk.MemoryDirectory;
@@ -31,18 +29,14 @@ final class SimulatedOperator {
   /** Copies of stopped brokers' disks. Their logs may end with records that are truncated later. */
   private final Map<Integer, MemoryDirectory> copies = new HashMap<>();
 
-  /** The replicas whose disk doesn't show the last harm. */
-  private final Set<ReplicaDriver> hidden = new HashSet<>();
-
   SimulatedOperator(ReplicationWorld world) {
     this.world = world;
     this.random = world.random();
-    world.happenings.every(250, this::takeSnapshot);
-    world.happenings.every(400, this::harm);
   }
 
-  boolean hidesLoss(ReplicaDriver replica) {
-    return hidden.contains(replica);
+  void schedule() {
+    world.happenings.every(250, this::takeSnapshot);
+    world.happenings.every(400, this::harm);
   }
 
   private void takeSnapshot() {
@@ -83,7 +77,7 @@ final class SimulatedOperator {
     } else {
       broker.kill();
     }
-    hidden.clear();
+    world.hiddenLosses.clear();
     broker.replicas().forEach(each -> world.invariants(each.partition).settleLosses());
     ReplicaDriver replica = broker.replica(random.nextInt(world.partitions()));
     List<String> segments = replica.files.names();
@@ -99,7 +93,7 @@ final class SimulatedOperator {
           replica,
           segments.get(choice == 3 ? random.nextInt(segments.size()) : segments.size() - 1));
     }
-    world.trace("an operator harms %s: %d; hidden in %s", replica, choice, hidden);
+    world.trace("an operator harms %s: %d; hidden in %s", replica, choice, world.hiddenLosses);
     broker.onFilesLost();
     broker.startIn(20 + random.nextInt(1000));
   }
@@ -107,7 +101,7 @@ final class SimulatedOperator {
   private void restore(SimulatedBroker broker, Snapshot snapshot) {
     broker.disk.restore(snapshot.files());
     if (snapshot.isBlockLevel() && snapshot.brokerEpoch() == broker.brokerEpoch()) {
-      hidden.addAll(broker.replicas());
+      world.hiddenLosses.addAll(broker.replicas());
     }
   }
 
@@ -135,7 +129,7 @@ final class SimulatedOperator {
         .noneMatch(
             each ->
                 each.offset() < checkpoint && each.offset() >= replica.log().logStartOffset())) {
-      hidden.add(replica);
+      world.hiddenLosses.add(replica);
     }
     if (world.bug == Bug.LEAD_WITH_A_SHORT_LOG) {
       replica.broker.logDirectory().remove(HIGH_WATERMARKS);

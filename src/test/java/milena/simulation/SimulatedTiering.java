@@ -79,6 +79,23 @@ final class SimulatedTiering {
     world.happenings.every(600, this::fault);
   }
 
+  /** Adds reliable remote storage and unlimited retention to a scripted world. */
+  SimulatedTiering(ReplicationWorld world) {
+    this.world = world;
+    this.random = world.random();
+    this.bug = TierBug.NONE;
+    this.unclean = false;
+    this.switches = false;
+    this.mistakes = false;
+    this.lateMs = 0;
+    this.limited = new Retention(true, -1, -1);
+    this.local = limited;
+    this.store = new SimulatedStore(world.happenings);
+    this.wrongStore = new SimulatedStore(world.happenings);
+    this.invariants = new TierInvariants(world, this);
+    this.operator = new TierOperator(world, this, false, false);
+  }
+
   private long limit(int least, int most) {
     return random.nextInt(3) == 0 ? -1 : least + random.nextInt(most - least);
   }

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.Set;
+import java.util.random.RandomGenerator;
 
 /** A power loss undoes the latest of the changes since the last fsync, as on ext4 and XFS. */
 public final class MemoryDirectory extends MemoryNode {
@@ -80,7 +80,7 @@ public final class MemoryDirectory extends MemoryNode {
   }
 
   @Override
-  void losePower(Random random) {
+  void losePower(RandomGenerator random) {
     int kept = random.nextBoolean() ? undo.size() : random.nextInt(undo.size() + 1);
     while (undo.size() > kept) {
       undo.remove(undo.size() - 1).run();

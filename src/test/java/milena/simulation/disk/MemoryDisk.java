@@ -9,11 +9,14 @@ import java.nio.file.PathMatcher;
 import java.nio.file.WatchService;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.nio.file.spi.FileSystemProvider;
-import java.util.Random;
 import java.util.Set;
+import java.util.random.RandomGenerator;
 
 /** A single-threaded file system in memory, which can fill up, fail and lose power. */
 public final class MemoryDisk extends FileSystem {
+  /** Makes {@link #losePower} undo every change that was not fsynced. */
+  public static final RandomGenerator LOSE_ALL_UNFLUSHED = () -> 0;
+
   private static final long LARGE_BYTES = 1L << 40;
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -35,7 +38,7 @@ public final class MemoryDisk extends FileSystem {
     root.fsyncAll();
   }
 
-  public void losePower(Random random) {
+  public void losePower(RandomGenerator random) {
     root.losePower(random);
   }
 

@@ -2,7 +2,7 @@ package milena.simulation.disk;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.Random;
+import java.util.random.RandomGenerator;
 
 /** A power loss undoes all changes since the last fsync, or leaves a short or torn tail. */
 public final class MemoryFile extends MemoryNode {
@@ -89,7 +89,7 @@ public final class MemoryFile extends MemoryNode {
   }
 
   @Override
-  void losePower(Random random) {
+  void losePower(RandomGenerator random) {
     if (replaced != null && random.nextInt(4) == 0) {
       bytes = replaced;
       size = bytes.length;

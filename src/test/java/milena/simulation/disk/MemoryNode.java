@@ -2,7 +2,7 @@ package milena.simulation.disk;
 
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
-import java.util.Random;
+import java.util.random.RandomGenerator;
 
 /** A file or directory of a {@link MemoryDisk}, with the state that a power loss would leave. */
 public abstract sealed class MemoryNode implements BasicFileAttributes
@@ -15,7 +15,7 @@ public abstract sealed class MemoryNode implements BasicFileAttributes
 
   abstract void fsync();
 
-  abstract void losePower(Random random);
+  abstract void losePower(RandomGenerator random);
 
   /** Returns a deep, fsynced copy whose inode numbers are higher by this amount. */
   abstract MemoryNode copy(long inodeShift);

@@ -1,0 +1,286 @@
+package milena.simulation;
+
+import static milena.simulation.ScriptedCluster.ONE_RECORD;
+import static milena.simulation.ScriptedCluster.segment;
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertTrue;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import milena.log.disk.LogFiles;
+import milena.simulation.ScriptedCluster.Snapshot;
+import milena.testing.SeedRule;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.Rule;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** Scripted regression tests of replicas that return with lost, damaged or outdated files. */
+public class ReplicaRecoveryScriptTest extends JUnitSuite {
+  private static final Map<String, String> SMALL_SEGMENTS =
+      Map.of("internal.segment.bytes", ONE_RECORD);
+  private static final Map<String, String> UNCLEAN_ELECTIONS =
+      Map.of("internal.segment.bytes", ONE_RECORD, "unclean.leader.election.enable", "true");
+
+  @Rule public final SeedRule seeds = new SeedRule();
+  @Rule public final ScriptedCluster cluster = new ScriptedCluster(seeds);
+
+  @Test
+  public void aFollowerDoesNotReplaceALeaderWithNewerRecordsBelowTheFollowersLogStart() {
+    cluster.create(2, Map.of());
+    List<Entry> common = cluster.write(2);
+    Snapshot undetectable = cluster.snapshot(1, true);
+    cluster.write(6);
+    cluster.deleteRecordsBefore(6);
+    cluster.awaitUpkeep();
+    cluster.crash(2);
+    cluster.crash(1);
+    cluster.restoreDisk(undetectable);
+    cluster.start(1);
+    cluster.awaitLeader(1);
+    List<Entry> newer = cluster.write(2);
+
+    cluster.start(2);
+    cluster.await("the dispute", () -> !cluster.partition().hasLeader());
+    cluster.awaitUpkeep();
+
+    assertFalse("only an operator may give up records", cluster.partition().hasLeader());
+    cluster.electUncleanly();
+    cluster.awaitLeader(1);
+    assertEquals(concat(common, newer), cluster.records(1));
+  }
+
+  @Test
+  public void aDamagedLogWithOneMoreRecordLeadsIfItIsTheFirstReplica() {
+    electAfterDamage(1, 2, 1);
+  }
+
+  @Test
+  public void aDamagedLogWithOneMoreRecordLeadsIfItIsTheLastReplica() {
+    electAfterDamage(2, 1, 1);
+  }
+
+  @Test
+  public void anIntactLogLeadsIfADamagedLogIsNoLonger() {
+    electAfterDamage(1, 2, 0);
+  }
+
+  private void electAfterDamage(int damaged, int intact, int moreRecords) {
+    cluster.create(2, SMALL_SEGMENTS);
+    cluster.write(1);
+    // Both logs must end in the same leader epoch, or the epoch would decide.
+    cluster.crash(intact);
+    cluster.start(intact);
+    cluster.awaitLeader(damaged);
+    cluster.awaitIsr(1, 2);
+    List<Entry> written = cluster.write(3);
+    cluster.crash(intact);
+    written = concat(written, cluster.write(moreRecords));
+    cluster.shutDown(damaged);
+    cluster.deleteFile(damaged, segment(0));
+
+    cluster.start(1, 2);
+
+    int leader = cluster.awaitElectionByComparison();
+    cluster.awaitLeader(leader);
+    assertTrue("acknowledged records are lost", cluster.records(leader).containsAll(written));
+    assertEquals(moreRecords > 0 ? damaged : intact, leader);
+  }
+
+  @Test
+  public void aReplicaThatCrashesAfterItsElectionWithALossLeadsWithoutAnotherComparison() {
+    cluster.create(2, SMALL_SEGMENTS);
+    cluster.crash(2);
+    List<Entry> kept = cluster.write(2);
+    cluster.write(1);
+    cluster.shutDown(1);
+    cluster.emptyFile(1, segment(2));
+    cluster.start(1, 2);
+    assertEquals(1, cluster.awaitElectionByComparison());
+    cluster.crash(1, 2);
+
+    cluster.start(1);
+
+    cluster.awaitLeader(1);
+    assertEquals(kept, cluster.records(1));
+  }
+
+  @Test
+  public void aPowerLossDoesNotUndoATruncationBelowTheCheckpointedHighWatermark() {
+    cluster.create(2, Map.of());
+    cluster.write(2);
+    List<Entry> truncated = cluster.writeUncommittedAndCrash(2);
+    cluster.sync(1);
+    cluster.awaitLeader(2);
+    cluster.write(2);
+    cluster.start(1);
+    cluster.awaitIsr(1, 2);
+    cluster.awaitUpkeep();
+
+    cluster.losePower(1);
+
+    assertFalse(truncated.stream().anyMatch(cluster.replica(1)::hasOnDisk));
+    cluster.start(1);
+    cluster.awaitIsr(1, 2);
+    assertEquals(cluster.records(2), cluster.records(1));
+  }
+
+  @Test
+  public void theRetryOfALostBatchIsAppendedAgain() {
+    cluster.create(1, SMALL_SEGMENTS);
+    cluster.write(1);
+    assertEquals(Errors.NONE, cluster.writeIdempotently(7, 0));
+    cluster.write(1);
+    cluster.shutDown(1);
+    cluster.deleteFile(1, segment(1));
+    cluster.start(1);
+    cluster.awaitLeader(1);
+
+    assertEquals(Errors.NONE, cluster.writeIdempotently(7, 0));
+
+    assertEquals(1, cluster.records(1).stream().filter(each -> each.producer() == 7).count());
+  }
+
+  @Test
+  public void aFollowerThatTruncatesItsWholeLogRestartsAtTheLeadersLogStart() {
+    rollBackLeaderBelowFollowersLogStart(6, 4);
+    cluster.write(6);
+
+    cluster.start(2);
+
+    cluster.awaitIsr(1, 2);
+    assertEquals(cluster.records(1), cluster.records(2));
+  }
+
+  @Test
+  public void anEmptyFollowerJoinsTheIsrOnlyWithTheRecordsBelowItsOldLogStart() {
+    rollBackLeaderBelowFollowersLogStart(4, 4);
+    cluster.write(3); // both logs end at 4
+    cluster.cutNetwork(2, 1); // the first fetch must come from an unfenced broker
+    cluster.start(2);
+    cluster.awaitUpkeep();
+
+    cluster.healNetwork();
+
+    cluster.awaitIsr(1, 2);
+    assertEquals(cluster.records(1), cluster.records(2));
+  }
+
+  /** Leaves broker 1 as the leader with only offset 0, and broker 2 stopped. */
+  private void rollBackLeaderBelowFollowersLogStart(int logEnd, int logStart) {
+    cluster.create(2, UNCLEAN_ELECTIONS);
+    cluster.write(1);
+    Snapshot backup = cluster.snapshot(1, false);
+    cluster.write(logEnd - 1);
+    cluster.deleteRecordsBefore(logStart);
+    cluster.awaitUpkeep();
+    cluster.shutDown(2);
+    cluster.crash(1);
+    cluster.restoreDisk(backup);
+    cluster.start(1);
+    cluster.awaitLeader(1);
+  }
+
+  @Test
+  public void anOlderCopyThatReachesTheHighWatermarkCheckpointShowsNoUncommittedRecords() {
+    restoreCopyWithUncommittedRecords(3);
+  }
+
+  @Test
+  public void anOlderCopyThatEndsBelowTheHighWatermarkCheckpointShowsNoUncommittedRecords() {
+    restoreCopyWithUncommittedRecords(1);
+  }
+
+  private void restoreCopyWithUncommittedRecords(int uncommitted) {
+    cluster.create(2, Map.of());
+    List<Entry> first = cluster.write(2);
+    cluster.writeUncommittedAndCrash(uncommitted);
+    Snapshot copy = cluster.snapshot(1, false);
+    cluster.awaitLeader(2);
+    List<Entry> committed = concat(first, cluster.write(2));
+    cluster.start(1);
+    cluster.awaitIsr(1, 2);
+    cluster.awaitUpkeep();
+    cluster.crash(1);
+    cluster.restorePartition(copy);
+
+    cluster.start(1);
+
+    cluster.await("the open log", () -> cluster.replica(1).view() != null);
+    assertTrue(cluster.replica(1).view().highWatermark() <= first.size());
+    cluster.awaitIsr(1, 2);
+    assertEquals(committed, cluster.records(1));
+  }
+
+  @Test
+  public void aLogWhoseRecordsWereAllDeletedIsNotTakenForAnOlderCopy() {
+    cluster.create(2, Map.of());
+    cluster.write(2);
+    cluster.awaitUpkeep();
+    cluster.deleteRecordsBefore(2);
+    cluster.shutDown(2);
+    cluster.shutDown(1);
+
+    cluster.start(1);
+
+    cluster.awaitLeader(1); // an incomplete replica would wait for broker 2
+    assertEquals(2, cluster.write(1).get(0).offset());
+  }
+
+  @Test
+  public void aFormerReplicaThatIsAddedAgainAcceptsTheLossOfTheSoleReplica() {
+    cluster.create(2, Map.of());
+    List<Entry> kept = cluster.write(1);
+    Snapshot backup = cluster.snapshot(1, false);
+    cluster.write(3);
+    cluster.awaitUpkeep();
+    cluster.crash(2);
+    cluster.reassign(1);
+    cluster.crash(1);
+    cluster.restoreDisk(backup);
+    cluster.start(1);
+    cluster.awaitLeader(1);
+    List<Entry> newer = cluster.write(1);
+
+    cluster.reassign(1, 2);
+    cluster.start(2);
+
+    cluster.awaitIsr(1, 2);
+    assertEquals(concat(kept, newer), cluster.records(2));
+  }
+
+  @Test
+  public void aTornTopicIdIsRepairedOnceTheFullDiskHasSpace() {
+    cluster.create(1, Map.of());
+    List<Entry> acknowledged = cluster.write(2);
+    cluster.shutDown(1);
+    cluster.emptyFile(1, LogFiles.PARTITION_METADATA);
+    cluster.start(1);
+    cluster.disk(1).leaveFree(0);
+    cluster.awaitUpkeep();
+
+    cluster.disk(1).enlarge();
+
+    cluster.awaitLeader(1);
+    assertEquals(acknowledged, cluster.records(1));
+  }
+
+  @Test
+  public void anEmptyLogLeadsIfAPowerLossTakesItsTopicIdAfterACleanShutdown() {
+    cluster.create(2, Map.of());
+    cluster.shutDown(2);
+    cluster.shutDown(1);
+    cluster.deleteFile(1, LogFiles.PARTITION_METADATA);
+
+    cluster.start(1);
+
+    cluster.awaitLeader(1); // a replica without a log would wait for broker 2
+    assertEquals(0, cluster.write(1).get(0).offset());
+  }
+
+  private static List<Entry> concat(List<Entry> first, List<Entry> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
+  }
+}
