@@ -7,7 +7,9 @@ import static org.junit.Assert.assertTrue;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import milena.common.Outcome;
 import milena.common.TopicIdPartition;
 import milena.log.segment.LeaderEpochs;
 import milena.metadata.AssignedReplica;
@@ -20,6 +22,7 @@ import milena.metadata.Images;
 import milena.metadata.LogReport;
 import milena.metadata.LogReport.Kind;
 import milena.metadata.MemberNode;
+import milena.metadata.NewReplicas;
 import milena.metadata.NodeVersion;
 import milena.metadata.PartitionImage;
 import milena.metadata.PreviousStop;
@@ -32,6 +35,7 @@ import milena.metadata.decision.ReplicaEvidence.Verdict;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -399,6 +403,28 @@ public class RecoveryDecisionsTest extends JUnitSuite {
     image = waiting;
     report(3, Kind.END, 1, 9, 9);
     assertEquals("broker 3 knows that epoch 1 is committed", 2, partition().leader());
+  }
+
+  @Test
+  public void aReassignmentRemovesNoReplicaWhileTheLogsAreCompared() {
+    image = Images.withTopic(Images.brokers(3), TOPIC, Images.partition(1));
+    reassign(Optional.of(List.of(2)));
+    stop(2, 1);
+    restart(1, Images.directory(1), 50);
+    assertFalse("broker 2 may have the only copy of some records", partition().hasLeader());
+
+    assertEquals(Errors.INVALID_REPLICA_ASSIGNMENT, reassign(Optional.empty()));
+    assertEquals(Errors.NONE, reassign(Optional.of(List.of(3))));
+    assertTrue(partition().replicas().contains(2));
+  }
+
+  /** Cancels the reassignment if there are no brokers. */
+  private Errors reassign(Optional<List<Integer>> brokers) {
+    List<NewReplicas> wanted = List.of(new NewReplicas(TOPIC, 0, brokers));
+    Proposal<List<Outcome>> proposal =
+        new Reassignments(rules).alter(image, wanted, true, new Random(0));
+    apply(proposal);
+    return proposal.reply().get(0).toError();
   }
 
   /** Broker 1 has led last. */

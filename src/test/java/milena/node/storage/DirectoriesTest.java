@@ -181,6 +181,23 @@ public class DirectoriesTest extends JUnitSuite {
   }
 
   @Test
+  public void aSnapshotOfAFirstRunThatRecordedNoBrokerEpochIsOutdated() throws Exception {
+    Path runs = folder.getRoot().toPath().resolve("a/milena.runs");
+    byte[] snapshot;
+    try (Directories directories = Directories.open(1, paths("a"), null)) {
+      directories.read();
+      snapshot = Files.readAllBytes(runs);
+    }
+    try (Directories directories = Directories.open(1, paths("a"), null)) {
+      directories.read();
+      BrokerImage secondRun = register(directories, 7);
+      Files.write(runs, snapshot);
+      directories.read();
+      assertTrue(directories.histories().get(0).predates(secondRun));
+    }
+  }
+
+  @Test
   public void aGarbledBootMarkCountsAsAnotherBoot() throws Exception {
     try (Directories directories = Directories.open(1, paths("a"), null)) {
       directories.read();

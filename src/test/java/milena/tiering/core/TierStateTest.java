@@ -251,6 +251,15 @@ public class TierStateTest extends TierStateFixture {
   }
 
   @Test
+  public void aLateLogStartOfALeaderWithoutRecordsInThisLogDeletesNothing() {
+    store.notes.add(new StartNote(0, 3));
+    store.notes.add(new StartNote(200, 2)); // leader 2 had other records at these offsets
+    PaperLeader later = new PaperLeader(store, 4, 0, FIRST.with(3, 150), 0, 300);
+    later.run();
+    assertEquals(0, later.logStart);
+  }
+
+  @Test
   public void aDeposedLeadersLateCopyAndDeletionCostNothing() {
     PaperLeader old = leader(1, 0, 100, 200, 250);
     TierTask paused = old.runUpTo("copy 100");
