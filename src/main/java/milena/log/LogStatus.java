@@ -12,7 +12,7 @@ final class LogStatus {
   private final LeaderEpochCheckpoint epochs;
   private long startOffset;
   private long damagedFrom;
-  private boolean changed;
+  private long changeCount;
   private boolean closed;
 
   LogStatus(
@@ -25,7 +25,7 @@ final class LogStatus {
     this.epochs = epochs;
     this.startOffset = startOffset;
     this.damagedFrom = damagedFrom;
-    this.changed = changed;
+    this.changeCount = changed ? 1 : 0;
   }
 
   /** The first offset that readers can see. */
@@ -41,7 +41,7 @@ final class LogStatus {
   /** Hides records below the offset. Keeps their epochs, since they may reappear after a crash. */
   void raiseStart(long offset) {
     startOffset = Math.max(startOffset, offset);
-    changed = true;
+    changeCount++;
   }
 
   /** Records below the offset were deleted permanently. */
@@ -64,12 +64,16 @@ final class LogStatus {
 
   /** Call before the directory changes. */
   void changes() {
-    changed = true;
+    changeCount++;
   }
 
   /** Whether the directory has changed since a clean close. */
   boolean hasChanged() {
-    return changed;
+    return changeCount > 0;
+  }
+
+  long changeCount() {
+    return changeCount;
   }
 
   void closes() {

@@ -244,6 +244,11 @@ public final class PartitionLog implements Closeable {
     return status.damagedFrom();
   }
 
+  /** Grows before an append changes anything, so a failed one that left it alone did no harm. */
+  public long changeCount() {
+    return status.changeCount();
+  }
+
   /** What {@link #open} has concluded from the files. */
   public LogVerdict verdict() {
     return verdict;

@@ -13,6 +13,7 @@ import milena.common.OffsetRange;
 import milena.log.PartitionLog;
 import milena.log.TieredHistory;
 import milena.log.disk.DiskSpace;
+import milena.log.producer.AppendCheck;
 import milena.log.producer.AppendOutcome;
 import milena.metadata.PartitionImage;
 import milena.metadata.decision.ReplicaEvidence.Cut;
@@ -277,6 +278,14 @@ final class FollowerRole extends ReplicaRole {
     PartitionLog open = log.get();
     FollowerState.Step step =
         state.onResponse(fetched.response(), open.logEndOffset(), open::endOffsetForEpoch);
+    if (!isPossible(step, fetched.response().logStart())) {
+      LOG.warn(
+          "Refetching {}: broker {} sent impossible offsets: {}.",
+          open.name(),
+          state.leader(),
+          fetched.response());
+      return false;
+    }
     if (isUncompared) {
       isUncompared = false;
       if (fetched.response().logStart() >= open.logEndOffset()) {
@@ -337,6 +346,17 @@ final class FollowerRole extends ReplicaRole {
       state.onTaken(fetched.response().highWatermark(), open.logEndOffset());
     }
     return true;
+  }
+
+  private boolean isPossible(FollowerState.Step step, long leaderStart) {
+    if (step instanceof StartBehind start) {
+      return start.history().localStart() <= AppendCheck.OFFSET_MAX;
+    } else if (step instanceof StartAt || isUncompared) {
+      return leaderStart >= 0 && leaderStart <= AppendCheck.OFFSET_MAX;
+    }
+    return step instanceof TruncateTo truncate
+        ? truncate.offset() >= 0
+        : leaderStart <= log.get().logEndOffset();
   }
 
   /**

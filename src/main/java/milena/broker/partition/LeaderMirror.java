@@ -62,12 +62,11 @@ final class LeaderMirror {
       role.reject(append, Errors.NOT_ENOUGH_REPLICAS, null);
       return;
     }
-    ByteBuffer records = role.toStored(append, append.records());
-    if (records == null) {
-      return;
-    }
+    PartitionLog log = role.log.get();
+    ByteBuffer records = log.toStored(append.records());
     AppendOrigin.Mirror origin = (AppendOrigin.Mirror) append.origin();
-    if (role.stageInLog(append, records, nowMs) instanceof AppendOutcome.Rejected rejected) {
+    if (log.appendAsFollower(records, state.leaderEpoch(), nowMs)
+        instanceof AppendOutcome.Rejected rejected) {
       role.reject(append, rejected.error(), rejected.message());
       return;
     }
@@ -85,8 +84,7 @@ final class LeaderMirror {
             append.requiredLeaderEpoch(),
             append.deadlineNanos(),
             append.listener());
-    pending.staged(withoutRecords, origin.expectedEnd(), role.log.get().logEndOffset(), -1);
-    role.write();
+    pending.staged(withoutRecords, origin.expectedEnd(), log.logEndOffset(), -1);
   }
 
   /** Raises the log start offset to the source's, as far as the high watermark allows. */

@@ -192,7 +192,9 @@ final class LeaderRole extends ReplicaRole {
     if (tier == Tier.NONE && usesTier && host.tier().isPresent()) {
       tier = new LeaderTier(this, state, host.tier().get());
     }
-    if (mirror == null && log.get().config().mirror().isPresent()) {
+    if (log.get().config().mirror().isEmpty()) {
+      mirror = null;
+    } else if (mirror == null) {
       mirror = new LeaderMirror(this, state, pending);
     }
     tier.onReconfigured();
@@ -211,19 +213,46 @@ final class LeaderRole extends ReplicaRole {
   @Override
   void append(Append append) throws IOException {
     // Without new metadata, only the followers' fetches show that this replica still leads.
-    boolean needsFollowers = append.acks() > 0 && host.settings().isMetadataStalled();
-    stage(needsFollowers ? append.withAcksAll() : append, host.nowMs());
-    if (stagedBytes >= WRITE_AT_BYTES) {
+    boolean needsFollowers = append.acks() == 1 && host.settings().isMetadataStalled();
+    stageOrReject(needsFollowers ? append.withAcksAll() : append);
+    if (stagedBytes >= WRITE_AT_BYTES || append.origin() instanceof AppendOrigin.Mirror) {
       write();
     } else if (pending.hasStaged()) {
       timers.write();
     }
   }
 
+  /**
+   * An unexpected error fails only this append as long as the log is unchanged. Otherwise any
+   * sender could restart the replica, and take it offline by repeating its request.
+   */
+  private void stageOrReject(Append append) throws IOException {
+    long changesBefore = log.get().changeCount();
+    try {
+      stage(append, host.nowMs());
+    } catch (MissingKeyException e) {
+      reject(append, Errors.KAFKA_STORAGE_ERROR, e.getMessage());
+    } catch (IOException e) {
+      reject(append, Errors.KAFKA_STORAGE_ERROR, null);
+      throw e;
+    } catch (RuntimeException | Error e) {
+      reject(append, Errors.UNKNOWN_SERVER_ERROR, null);
+      if (log.get().changeCount() != changesBefore) {
+        throw e;
+      }
+      LOG.error("Rejected an append to {} after an unexpected error.", handle, e);
+    }
+  }
+
+  /** Rejecting the append or adding it to the pending ones must be the last step of each path. */
   private void stage(Append append, long nowMs) throws IOException {
     counter.one(ReplicaCount.PRODUCED);
     if (!serves()) {
       reject(append, Errors.NOT_LEADER_OR_FOLLOWER, null);
+      return;
+    }
+    if (append.acks() < -1 || append.acks() > 1) {
+      reject(append, Errors.INVALID_REQUIRED_ACKS, null);
       return;
     }
     if (append.requiredLeaderEpoch() >= 0 && append.requiredLeaderEpoch() != state.leaderEpoch()) {
@@ -245,6 +274,10 @@ final class LeaderRole extends ReplicaRole {
     if (mirror != null && mirror.takes(append, nowMs)) {
       return;
     }
+    if (append.origin() instanceof AppendOrigin.Mirror) {
+      reject(append, Errors.FENCED_LEADER_EPOCH, "the topic is not a mirror");
+      return;
+    }
     if (append.origin() instanceof AppendOrigin.Client && isOwnedByRegistry()) {
       reject(append, TopicOwnership.PROTECTED.toError(), TopicOwnership.PROTECTED.message());
       return;
@@ -253,11 +286,10 @@ final class LeaderRole extends ReplicaRole {
       reject(append, Errors.NOT_ENOUGH_REPLICAS, null);
       return;
     }
-    BatchValidator.Outcome valid = validate(append, nowMs);
-    if (valid == null) {
-      reject(append, Errors.UNKNOWN_SERVER_ERROR, null);
-      return;
-    }
+    BatchValidator.Outcome valid =
+        host.validators()
+            .get()
+            .validate(append.records(), log.get().config(), append.origin(), nowMs);
     if (!valid.isValid()) {
       if (valid.flaw() != null) {
         counter.one(countOf(valid.flaw()));
@@ -265,15 +297,12 @@ final class LeaderRole extends ReplicaRole {
       reject(append, valid.error(), valid.message(), valid.invalidRecords());
       return;
     }
-    ByteBuffer records = toStored(append, valid.records());
-    if (records == null) {
-      return;
-    }
+    ByteBuffer records = log.get().toStored(valid.records());
     if (records.remaining() > log.get().config().segments().bytes()) {
       reject(append, Errors.RECORD_LIST_TOO_LARGE, null);
       return;
     }
-    AppendOutcome outcome = stageInLog(append, records, nowMs);
+    AppendOutcome outcome = log.get().append(records, state.leaderEpoch(), append.origin(), nowMs);
     if (outcome instanceof Appended appended) {
       stagedBytes += records.remaining();
       counter.add(ReplicaCount.BYTES_IN, records.remaining());
@@ -310,44 +339,6 @@ final class LeaderRole extends ReplicaRole {
       case OFFSETS_OR_SEQUENCE -> ReplicaCount.INVALID_OFFSETS;
       case MISSING_KEY -> ReplicaCount.MISSING_KEY;
     };
-  }
-
-  /** Returns null after an unexpected error, which must fail only this append. */
-  private BatchValidator.Outcome validate(Append append, long nowMs) {
-    BatchValidator validator = host.validators().get();
-    try {
-      return validator.validate(append.records(), log.get().config(), append.origin(), nowMs);
-    } catch (RuntimeException | Error e) {
-      LOG.error("Could not validate an append to {}.", log.get().name(), e);
-      return null;
-    }
-  }
-
-  /** Encrypts the records if the topic names a key; null if the append had to be rejected. */
-  ByteBuffer toStored(Append append, ByteBuffer records) {
-    try {
-      return log.get().toStored(records);
-    } catch (MissingKeyException e) {
-      reject(append, Errors.KAFKA_STORAGE_ERROR, e.getMessage());
-    } catch (RuntimeException | Error e) {
-      LOG.error("Could not encrypt an append to {}.", log.get().name(), e);
-      reject(append, Errors.UNKNOWN_SERVER_ERROR, null);
-    }
-    return null;
-  }
-
-  AppendOutcome stageInLog(Append append, ByteBuffer records, long nowMs) throws IOException {
-    try {
-      return append.origin() instanceof AppendOrigin.Mirror
-          ? log.get().appendAsFollower(records, state.leaderEpoch(), nowMs)
-          : log.get().append(records, state.leaderEpoch(), append.origin(), nowMs);
-    } catch (IOException e) {
-      reject(append, Errors.KAFKA_STORAGE_ERROR, null);
-      throw e;
-    } catch (RuntimeException | Error e) {
-      reject(append, Errors.UNKNOWN_SERVER_ERROR, null);
-      throw e;
-    }
   }
 
   @Override

@@ -79,7 +79,8 @@ public final class PartitionReplica {
    * Appends the batches in {@code records} as the leader.
    *
    * @param records one or more whole record batches; offsets and epochs are assigned in place, so
-   *     the sender must not touch it until {@link AppendListener#released}
+   *     the sender must not touch it until {@link AppendListener#released}. A read-only buffer is
+   *     copied instead, on the sender's thread
    * @param acks 0, 1 or -1 (all), as in Produce
    * @param origin the writer: a client, a coordinator, or a transaction marker
    * @param requiredLeaderEpoch rejected with FENCED_LEADER_EPOCH/UNKNOWN_LEADER_EPOCH unless it is
@@ -95,6 +96,14 @@ public final class PartitionReplica {
       long deadlineNanos,
       AppendListener listener)
       implements LocalCommand {
+    public Append {
+      if (records == null) {
+        records = ByteBuffer.allocate(0);
+      } else if (records.isReadOnly()) {
+        records = ByteBuffer.allocate(records.remaining()).put(records.duplicate()).flip();
+      }
+    }
+
     Append withAcksAll() {
       return new Append(records, (short) -1, origin, requiredLeaderEpoch, deadlineNanos, listener);
     }

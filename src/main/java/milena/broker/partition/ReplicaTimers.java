@@ -79,7 +79,7 @@ final class ReplicaTimers {
   void expire(long atNanos, long nowNanos) {
     if (atNanos < expiryAtNanos) {
       expiryAtNanos = atNanos;
-      long inNanos = Math.max(0, atNanos - nowNanos);
+      long inNanos = Math.min(Math.max(atNanos, nowNanos) - nowNanos, LONGEST.toNanos());
       later.accept(Duration.ofNanos(inNanos).plusMillis(1), new Expire(atNanos));
     }
   }

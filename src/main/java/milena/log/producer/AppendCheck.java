@@ -13,6 +13,9 @@ import org.apache.kafka.common.protocol.Errors;
  * follower that they come from its leader's log.
  */
 public final class AppendCheck {
+  /** The largest offset that is accepted from another log. Later appends must not overflow. */
+  public static final long OFFSET_MAX = Long.MAX_VALUE / 2;
+
   private AppendCheck() {}
 
   /** The reason not to append the batches at the offset; null if there is none. */
@@ -23,6 +26,9 @@ public final class AppendCheck {
     try {
       while (batches.next()) {
         RecordBatch batch = batches.batch();
+        if (batch.lastOffsetDelta() < 0) {
+          throw new InvalidRecordException("A batch can't end before its first offset");
+        }
         if (batch.hasProducerId()) {
           AppendOutcome objection = objection(producers, batch, offset, origin);
           if (objection != null) {
@@ -63,7 +69,7 @@ public final class AppendCheck {
       RecordBatch batch = batches.batch();
       long baseOffset = batch.baseOffset();
       int epoch = batch.partitionLeaderEpoch();
-      if (!batch.isCrcValid()) {
+      if (!batch.isCrcValid() || !isWellFormed(batch)) {
         return new AppendOutcome.Rejected(
             Errors.CORRUPT_MESSAGE, "The batch at " + baseOffset + " is damaged");
       }
@@ -86,6 +92,20 @@ public final class AppendCheck {
       epochBefore = epoch;
     }
     return null;
+  }
+
+  /** Checks what the log reads when it stages the batch, because it has changed by then. */
+  private static boolean isWellFormed(RecordBatch batch) {
+    if (batch.isControl() && batch.hasProducerId()) {
+      try {
+        ControlRecord.of(batch);
+      } catch (RuntimeException unreadable) {
+        return false;
+      }
+    }
+    return batch.baseOffset() >= 0
+        && batch.lastOffsetDelta() >= 0
+        && batch.baseOffset() <= OFFSET_MAX - batch.lastOffsetDelta();
   }
 
   private static AppendOutcome objection(

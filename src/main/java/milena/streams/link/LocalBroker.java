@@ -64,12 +64,11 @@ public record LocalBroker(
   }
 
   CompletionStage<WriteResponse> write(WriteRequest request) {
-    // The replica changes the batch, and the sender may have to send it again.
-    ByteBuffer own = ByteBuffer.allocate(request.batch().remaining());
-    own.put(request.batch().duplicate()).flip();
+    // The sender may have to send the batch again, so the replica must change only a copy.
+    ByteBuffer batch = request.batch().asReadOnlyBuffer();
     return (request.transactionalId() == null && !isValidated(request)
-            ? append(request, own)
-            : produce(request, own))
+            ? append(request, batch)
+            : produce(request, batch))
         .toCompletableFuture()
         .completeOnTimeout(
             WriteResponse.rejected(Errors.REQUEST_TIMED_OUT),
