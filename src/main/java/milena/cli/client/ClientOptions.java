@@ -4,7 +4,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.Stream;
 import milena.common.TextInput;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -12,6 +18,9 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Holds the options that clients of a cluster and of a schema registry have in common. */
 public class ClientOptions {
+  static final String SERVERS = "bootstrap.servers";
+  static final String CONTROLLERS = "bootstrap.controllers";
+
   /** Kafka's clients overflow a 32-bit number of milliseconds above this. */
   private static final int TIMEOUT_S_MAX = 1_000_000;
 
@@ -27,6 +36,9 @@ public class ClientOptions {
       converter = TimeoutConverter.class,
       description = "How long to wait for a response (default 30).")
   private Integer timeoutSeconds;
+
+  /** Tests replace it. */
+  Map<String, String> environment = System.getenv();
 
   /** The file is read only once, because it may be a pipe. */
   private Properties settings;
@@ -72,6 +84,50 @@ public class ClientOptions {
       settings = read(file);
     }
     return (Properties) settings.clone();
+  }
+
+  /**
+   * Chooses between an address in the environment and one in {@code --client-config}. Neither wins
+   * a conflict, because a forgotten variable would send the command to the wrong cluster.
+   *
+   * @param option the option that overrides both
+   * @return empty if neither is set
+   * @throws UsageError if both are set, and have no server in common
+   */
+  public Optional<String> address(String option, String variable, String setting) {
+    String inEnvironment = environment.get(variable);
+    String inFile = fileSettings().getProperty(setting);
+    if (servers(inFile).isEmpty()) {
+      return Optional.ofNullable(inEnvironment == null ? inFile : inEnvironment);
+    }
+    if (!servers(inEnvironment).isEmpty()
+        && Collections.disjoint(servers(inEnvironment), servers(inFile))) {
+      throw new UsageError(
+          "%s is %s, but %s in %s is %s. Choose with %s, or unset the variable."
+              .formatted(
+                  variable,
+                  String.join(",", servers(inEnvironment)),
+                  setting,
+                  file,
+                  String.join(",", servers(inFile)),
+                  option));
+    }
+    return Optional.of(inFile.strip());
+  }
+
+  /** Splits a list of addresses, and drops the credentials and trailing slashes of URLs. */
+  private static List<String> servers(String addresses) {
+    return Stream.ofNullable(addresses)
+        .flatMap(all -> Stream.of(all.replaceAll("(^|//)[^/]*@", "$1").split(",")))
+        .map(each -> each.strip().replaceAll("/+$", "").toLowerCase(Locale.ROOT))
+        .filter(each -> !each.isEmpty())
+        .toList();
+  }
+
+  /** Whether {@code --client-config} has the address of a cluster. */
+  public boolean fileNamesCluster() {
+    Properties all = fileSettings();
+    return all.containsKey(SERVERS) || all.containsKey(CONTROLLERS);
   }
 
   /** Reads a file of client settings; null gives no settings. */

@@ -20,10 +20,14 @@ import picocli.CommandLine.Option;
  * precede the subcommand: {@code milena topics -b host:9092 list}.
  */
 public final class ClusterOptions extends ClientOptions {
+  /** The environment variable with the bootstrap servers. */
+  public static final String VARIABLE = "MILENA_BOOTSTRAP";
+
   @Option(
       names = {"-b", "--bootstrap"},
       paramLabel = "HOST:PORT[,...]",
-      description = "Bootstrap servers (default $MILENA_BOOTSTRAP or 127.0.0.1:9092).")
+      description =
+          "Bootstrap servers (default: those of --client-config or $MILENA_BOOTSTRAP, else 127.0.0.1:9092).")
   private String bootstrap;
 
   private boolean isChecked;
@@ -34,10 +38,19 @@ public final class ClusterOptions extends ClientOptions {
     super.complete(noun);
   }
 
+  /**
+   * @throws UsageError when it is unclear which cluster the user means
+   */
   String bootstrap() {
-    return bootstrap == null
-        ? System.getenv().getOrDefault("MILENA_BOOTSTRAP", "127.0.0.1:9092")
-        : bootstrap;
+    if (bootstrap != null) {
+      return bootstrap;
+    }
+    if (fileNamesCluster() && !fileSettings().containsKey(SERVERS)) {
+      throw new UsageError(
+          "%s sets %s, but this command connects to brokers. Add %s, or give --bootstrap."
+              .formatted(file, CONTROLLERS, SERVERS));
+    }
+    return address("--bootstrap", VARIABLE, SERVERS).orElse("127.0.0.1:9092");
   }
 
   /**
@@ -47,7 +60,8 @@ public final class ClusterOptions extends ClientOptions {
    */
   public Properties properties() {
     Properties all = fileSettings();
-    all.put("bootstrap.servers", bootstrap());
+    all.put(SERVERS, bootstrap());
+    all.remove(CONTROLLERS); // Kafka's admin client rejects the two together
     all.putIfAbsent("client.id", "milena-cli");
     String timeoutMs = Integer.toString(1000 * timeoutSeconds());
     all.putIfAbsent("default.api.timeout.ms", timeoutMs);

@@ -13,9 +13,6 @@ import picocli.CommandLine.ParentCommand;
 /** Connects a subcommand of {@code milena schemas} to its registry. */
 @Command(usageHelpAutoWidth = true)
 abstract class RegistryCommand extends OutputCommand {
-  /** The registry of {@code milena dev}. */
-  static final String DEFAULT_URL = "http://127.0.0.1:8081";
-
   @ParentCommand private SchemasCommand parent;
   @Mixin private RegistryOption address;
   @Mixin private ClientOptions client;
@@ -27,8 +24,7 @@ abstract class RegistryCommand extends OutputCommand {
     ((Logger) LoggerFactory.getLogger("org.apache.kafka")).setLevel(Level.OFF);
     address.complete(parent.address);
     client.complete(parent.client);
-    Properties settings = client.fileSettings();
-    run(connect(address.url(settings).orElse(DEFAULT_URL), settings));
+    run(connect(address.urlOrDefault(client, this::printError), client.fileSettings()));
   }
 
   final RegistryClient connect(String url, Properties settings) {

@@ -1,17 +1,24 @@
 package milena.schemas.cli;
 
+import static java.util.function.Predicate.not;
+
 import java.util.Optional;
-import java.util.Properties;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
+import milena.cli.client.ClientOptions;
+import milena.cli.client.ClusterOptions;
+import milena.cli.client.UsageError;
 import picocli.CommandLine.Option;
 
 /** Adds {@code --registry} to a command, as a picocli mixin. */
 public final class RegistryOption {
+  /** The registry of {@code milena dev}. */
+  static final String DEFAULT_URL = "http://127.0.0.1:8081";
+
   @Option(
       names = "--registry",
       paramLabel = "URL",
       description =
-          "The schema registry: http[s]://[USER:PASSWORD@]HOST:PORT (default $MILENA_REGISTRY).")
+          "The schema registry: http[s]://[USER:PASSWORD@]HOST:PORT (default: that of --client-config or $MILENA_REGISTRY).")
   private String url;
 
   /** Takes the option if it was given before the subcommand. */
@@ -19,11 +26,30 @@ public final class RegistryOption {
     url = url == null ? parent.url : url;
   }
 
-  /** Returns the URL from the option, the environment or the client's settings, in this order. */
-  Optional<String> url(Properties client) {
-    String configured = client.getProperty("schema.registry.url", "").strip();
-    return Stream.of(url, System.getenv("MILENA_REGISTRY"), configured)
-        .filter(each -> each != null && !each.isEmpty())
-        .findFirst();
+  /** Returns the URL from the option, or else from the client's settings or the environment. */
+  Optional<String> url(ClientOptions client) {
+    return Optional.ofNullable(url)
+        .filter(not(String::isEmpty))
+        .or(() -> client.address("--registry", "MILENA_REGISTRY", "schema.registry.url"))
+        .filter(not(String::isBlank));
+  }
+
+  /**
+   * As {@link #url}, with the local registry as the default.
+   *
+   * @throws UsageError if the client's settings name a cluster, whose registry may be another one
+   */
+  String urlOrDefault(ClientOptions client, Consumer<String> warn) {
+    Optional<String> named = url(client);
+    if (named.isEmpty() && client.fileNamesCluster()) {
+      throw new UsageError(
+          "The file of --client-config names a cluster, but not its registry. Add schema.registry.url, or give --registry.");
+    }
+    if (named.isEmpty() && System.getenv(ClusterOptions.VARIABLE) != null) {
+      warn.accept(
+          "Using the registry at %s: %s doesn't select a registry. Set MILENA_REGISTRY to choose one."
+              .formatted(DEFAULT_URL, ClusterOptions.VARIABLE));
+    }
+    return named.orElse(DEFAULT_URL);
   }
 }

@@ -16,7 +16,7 @@ interface SchemaLookup extends AutoCloseable {
   static SchemaLookup of(RegistryOption registry, ClusterOptions cluster) {
     Properties settings = cluster.fileSettings();
     return registry
-        .url(settings)
+        .url(cluster)
         .map(url -> new RegistryConnector(url, settings, cluster.timeoutSeconds()))
         .<SchemaLookup>map(connector -> new RestLookup(new RegistryClient(connector)))
         .orElseGet(() -> new TopicLookup(cluster));

@@ -37,7 +37,9 @@ import picocli.CommandLine.Parameters;
     name = "schemas",
     description = {
       "Lists, registers, checks, deletes and copies the schemas of any schema registry.",
-      "Without --registry or $MILENA_REGISTRY, it uses " + RegistryCommand.DEFAULT_URL + "."
+      "Without --registry, --client-config or $MILENA_REGISTRY, it uses "
+          + RegistryOption.DEFAULT_URL
+          + "."
     },
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "(list | show | register | check | delete | config | copy)",
