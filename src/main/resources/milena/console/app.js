@@ -61,8 +61,9 @@ const app = {
     if (response.status === 401) location.reload();
     // A node that is starting, or a proxy, answers with something else than JSON.
     const answer = await response.json().catch(() => ({}));
-    if (!response.ok) throw new Error(answer.error || `The node returned status ${response.status}.`);
-    return answer;
+    if (response.ok) return answer;
+    const failure = new Error(answer.error || `The node returned status ${response.status}.`);
+    throw Object.assign(failure, { effects: answer.effects });
   },
   draw,
   get session() {

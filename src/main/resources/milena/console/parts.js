@@ -221,18 +221,52 @@ export function settings(data, params, app, own) {
   ];
 }
 
-/** Saves a setting from its form. */
+/** Saves a setting from its form. The node rejects a change that deletes records until it is confirmed. */
 export async function set(event, form, app, params) {
   event.preventDefault();
   const isRemoved = event.submitter?.name === 'remove';
   const change = { [form.dataset.name]: isRemoved ? null : form.elements.value.value };
-  try {
-    await app.ask(`${form.dataset.own}/settings`, { name: params.name }, change);
-    tell(isRemoved ? 'Default restored.' : 'Saved.');
-    if (isRemoved) form.reset();
-  } catch (failure) {
-    tell(failure.message, true);
-  }
+  const save = async (confirm) => {
+    try {
+      await app.ask(`${form.dataset.own}/settings`, { name: params.name, confirm }, change);
+      tell(isRemoved ? 'Default restored.' : 'Saved.');
+      if (isRemoved) form.reset();
+    } catch (failure) {
+      if (!failure.effects) tell(failure.message, true);
+      else if (await confirmLoss(failure.effects)) await save(true);
+      else form.reset();
+    }
+  };
+  await save();
+}
+
+/** Asks whether records may be deleted. Cancel has the focus, so a second Enter deletes nothing. */
+function confirmLoss(effects) {
+  const dialog = h(
+    'dialog',
+    { role: 'alertdialog', 'aria-labelledby': 'loss-title', 'aria-describedby': 'loss' },
+    h('h2', { id: 'loss-title' }, 'This change deletes records'),
+    h(
+      'div',
+      { id: 'loss' },
+      effects.map((effect) => h('p', {}, effect)),
+    ),
+    h(
+      'form',
+      { method: 'dialog' },
+      h('button', { autofocus: true }, 'Cancel'),
+      h('button', { class: 'danger', value: 'confirm' }, 'Save and delete records'),
+    ),
+  );
+  // Outside of the body, where a live update would remove it.
+  document.documentElement.append(dialog);
+  dialog.showModal();
+  return new Promise((resolve) => {
+    dialog.addEventListener('close', () => {
+      dialog.remove();
+      resolve(dialog.returnValue === 'confirm');
+    });
+  });
 }
 
 // It is there from the beginning, since screen readers announce only what changes.

@@ -65,7 +65,12 @@ public class LayeringTest extends JUnitSuite {
           List.of("broker tiering.runtime"),
           List.of("kafka mirror.api schemas.api balancer.api", "streams"),
           List.of(
-              "lag", "mirror.runtime", "balancer.runtime", "encryption.runtime", "backup.restore"),
+              "lag",
+              "retention",
+              "mirror.runtime",
+              "balancer.runtime",
+              "encryption.runtime",
+              "backup.restore"),
           List.of("http mirror.http schemas.http balancer.http"),
           List.of("node mirror.node schemas.node tiering.node backup.node balancer.node"),
           List.of("cli mirror.cli schemas.cli encryption.cli backup.cli balancer.cli", "testkit"));

@@ -282,6 +282,6 @@ public final class Console implements HttpHandler {
   }
 
   private static HttpReply rejected(HttpFailure failure) {
-    return HttpReply.json(failure.status(), ConsoleApi.json(Map.of("error", failure.getMessage())));
+    return HttpReply.json(failure.status(), ConsoleApi.json(failure.body()));
   }
 }

@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import milena.metadata.PartitionImage;
+import milena.retention.CleanupChange;
+import milena.retention.DataLossPreview;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
@@ -20,6 +22,7 @@ final class ConsoleApi {
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
   private final int self;
+  private final ClusterAccess everything;
   private final boolean mayWrite;
   private final Map<String, ConsolePage> featurePages;
   private final LongSupplier clockMs;
@@ -42,6 +45,7 @@ final class ConsoleApi {
       LongSupplier clockMs,
       LongSupplier nanos) {
     this.self = self;
+    this.everything = everything;
     this.mayWrite = mayWrite;
     this.featurePages = featurePages;
     this.clockMs = clockMs;
@@ -98,14 +102,24 @@ final class ConsoleApi {
       case "topics" -> TopicActions.create(cluster, self, requested);
       case "topic/records" -> RecordActions.send(cluster, name, requested, clockMs.getAsLong());
       case "topic/settings" ->
-          TopicActions.configure(cluster, self, ConfigResource.Type.TOPIC, name, requested);
+          configure(cluster, self, ConfigResource.Type.TOPIC, query, requested);
       case "broker/settings" ->
-          TopicActions.configure(
-              cluster, broker(cluster, query), ConfigResource.Type.BROKER, name, requested);
+          configure(cluster, broker(cluster, query), ConfigResource.Type.BROKER, query, requested);
       case "group/plan" -> GroupReset.plan(cluster, name, requested);
       case "group/reset" -> GroupReset.execute(cluster, name, requested);
       default -> throw new HttpFailure(404, "The console can't change " + route + ".");
     };
+  }
+
+  private Object configure(
+      ClusterAccess cluster, int broker, ConfigResource.Type type, Query query, JsonNode body) {
+    CleanupChange change = TopicActions.change(type, query.text("name", ""), body);
+    if (!query.flag("confirm")) {
+      var preview =
+          new DataLossPreview(new NodeTopicSurvey(everything, broker), clockMs.getAsLong());
+      TopicActions.requireNoLoss(cluster, preview, change);
+    }
+    return TopicActions.configure(cluster, broker, change);
   }
 
   private static int broker(ClusterAccess cluster, Query query) {

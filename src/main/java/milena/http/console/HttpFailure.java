@@ -1,5 +1,7 @@
 package milena.http.console;
 
+import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Fails a console request with an error message for the user. */
@@ -10,10 +12,24 @@ public final class HttpFailure extends RuntimeException {
   static final int NOT_SERVED = 501;
 
   private final int status;
+  private final transient Map<String, Object> body;
 
   HttpFailure(int status, String message) {
+    this(status, message, Map.of("error", message));
+  }
+
+  private HttpFailure(int status, String message, Map<String, Object> body) {
     super(message, null, false, false);
     this.status = status;
+    this.body = body;
+  }
+
+  /** The page shows the effects in a prompt; a script gets them in the error message. */
+  static HttpFailure unconfirmed(List<String> effects) {
+    String message =
+        String.join(" ", effects)
+            + " Nothing was changed. To proceed, add confirm=true to the URL.";
+    return new HttpFailure(409, message, Map.of("error", message, "effects", effects));
   }
 
   public static HttpFailure notFound(String what) {
@@ -46,6 +62,10 @@ public final class HttpFailure extends RuntimeException {
           default -> 400;
         },
         said);
+  }
+
+  Map<String, Object> body() {
+    return body;
   }
 
   int status() {

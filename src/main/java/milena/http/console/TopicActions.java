@@ -1,9 +1,15 @@
 package milena.http.console;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import milena.common.Keyed;
 import milena.metadata.TopicImage;
+import milena.retention.CleanupChange;
+import milena.retention.DataLossPreview;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
@@ -15,6 +21,8 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterC
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfigCollection;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourceType;
 
 /** Creates topics and changes settings. */
 final class TopicActions {
@@ -67,25 +75,50 @@ final class TopicActions {
   }
 
   /**
-   * Changes settings of a topic or a broker.
+   * Reads a change of a topic's or a broker's settings.
    *
    * @param body a value for each name, null to remove it
    */
-  static Map<String, Object> configure(
-      ClusterAccess cluster, int broker, ConfigResource.Type type, String name, JsonNode body) {
-    AlterableConfigCollection changes = new AlterableConfigCollection();
+  static CleanupChange change(ConfigResource.Type type, String name, JsonNode body) {
+    Map<String, String> set = new LinkedHashMap<>();
+    List<String> unset = new ArrayList<>();
     for (Map.Entry<String, JsonNode> each : body.properties()) {
-      boolean isRemoved = each.getValue().isNull();
-      Keyed.add(
-          changes,
-          new AlterableConfig()
-              .setName(each.getKey())
-              .setConfigOperation(isRemoved ? DELETE : SET)
-              .setValue(isRemoved ? null : each.getValue().asText()));
+      if (each.getValue().isNull()) {
+        unset.add(each.getKey());
+      } else {
+        set.put(each.getKey(), each.getValue().asText());
+      }
     }
+    return new CleanupChange(new ConfigResource(type, name), set, unset);
+  }
+
+  /**
+   * Fails with a preview if the change would delete stored records.
+   *
+   * @param preview sees all topics, so that a user's missing permission hides no loss
+   */
+  static void requireNoLoss(ClusterAccess cluster, DataLossPreview preview, CleanupChange change) {
+    boolean mayAlter =
+        change.isOfTopic()
+            ? cluster.may(AclOperation.ALTER_CONFIGS, ResourceType.TOPIC, change.resource().name())
+            : cluster.may(AclOperation.ALTER_CONFIGS, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+    if (!mayAlter) {
+      return; // the change is rejected, and a preview would reveal too much
+    }
+    List<String> effects = preview.of(change, topic -> TopicList.seesSettings(cluster, topic));
+    if (!effects.isEmpty()) {
+      throw HttpFailure.unconfirmed(effects);
+    }
+  }
+
+  static Map<String, Object> configure(ClusterAccess cluster, int broker, CleanupChange change) {
+    AlterableConfigCollection changes = new AlterableConfigCollection();
+    change.set().forEach((name, value) -> Keyed.add(changes, alteration(name, SET, value)));
+    change.unset().forEach(name -> Keyed.add(changes, alteration(name, DELETE, null)));
+    String name = change.resource().name();
     AlterConfigsResource resource =
         new AlterConfigsResource()
-            .setResourceType(type.id())
+            .setResourceType(change.resource().type().id())
             .setResourceName(name)
             .setConfigs(changes);
     IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
@@ -95,5 +128,9 @@ final class TopicActions {
     var altered = response.responses().get(0);
     HttpFailure.check(altered.errorCode(), altered.errorMessage());
     return Map.of("name", name);
+  }
+
+  private static AlterableConfig alteration(String name, byte operation, String value) {
+    return new AlterableConfig().setName(name).setConfigOperation(operation).setValue(value);
   }
 }

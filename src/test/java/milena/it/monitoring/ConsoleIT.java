@@ -190,6 +190,8 @@ public class ConsoleIT extends JUnitSuite {
     browser.click("[data-do=copy][data-part=value]");
     browser.await("document.getElementById('note').innerText === 'Copied.'");
 
+    confirmsSettingsThatDeleteRecords();
+
     String happened =
         """
         import('./diagnosis.js').then(({ remember, events }) => {
@@ -240,6 +242,30 @@ public class ConsoleIT extends JUnitSuite {
     browser.click("nav a[href='#groups']");
     browser.await("document.querySelector('nav [aria-current]')?.innerText === 'Groups'");
     assertEquals(List.of(), browser.complaints());
+  }
+
+  private static void confirmsSettingsThatDeleteRecords() throws Exception {
+    String field = "form[data-name='retention.ms'] input";
+    String save = "form[data-name='retention.ms'] button";
+    String stored =
+        """
+        fetch('api/topic/settings?name=orders').then((response) => response.json())
+          .then(({ settings }) => settings.find(({ name }) => name === 'retention.ms').value)""";
+    browser.open(address("#topic?name=orders&tab=settings&q=retention.ms"));
+    browser.type(field, "7");
+    browser.click(save);
+    browser.await(
+        "document.querySelector('dialog')?.innerText.includes('up to 2 records of orders')");
+    assertEquals("Cancel", browser.value("document.activeElement.innerText").asText());
+    browser.click("dialog :focus");
+    browser.await("document.querySelector(\"" + field + "\").value === '604800000'");
+    assertEquals("604800000", browser.value(stored).asText());
+
+    browser.type(field, "7");
+    browser.click(save);
+    browser.click("dialog .danger");
+    browser.awaitText("set here");
+    assertEquals("7", browser.value(stored).asText());
   }
 
   private static long committed(Admin admin) throws Exception {

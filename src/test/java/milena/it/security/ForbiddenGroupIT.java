@@ -97,6 +97,7 @@ public class ForbiddenGroupIT extends JUnitSuite {
     assertEquals(403, status("group/plan?name=secret", "{\"to\":\"earliest\"}"));
     assertEquals(403, status("group/reset?name=open", moves));
     assertEquals(403, status("topic/settings?name=orders", null));
+    assertEquals(403, status("topic/settings?name=orders", "{\"retention.ms\":7}"));
     assertEquals(403, status("topic/records?name=orders", "{\"value\":\"x\"}"));
   }
 

@@ -14,6 +14,7 @@ import milena.cli.client.Numbers;
 import milena.cli.client.ResultTable;
 import milena.common.ClientText;
 import milena.common.config.SimilarNames;
+import milena.retention.CleanupChange;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;

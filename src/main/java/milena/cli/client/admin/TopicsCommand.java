@@ -24,6 +24,7 @@ import milena.cli.client.reassign.BalancerLink;
 import milena.common.config.LogConfig;
 import milena.kafka.api.admin.cluster.DeletedTopicStatus;
 import milena.metadata.BalancerChange;
+import milena.retention.CleanupChange;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;

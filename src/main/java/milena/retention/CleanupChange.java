@@ -1,31 +1,39 @@
-package milena.cli.client.admin;
+package milena.retention;
 
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
+import milena.retention.TopicSurvey.Effective;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 
 /**
  * Works out what a change of settings means for a topic's retention, compaction and tiering.
  *
  * @param resource a topic, a broker, or the default of all brokers
  */
-record CleanupChange(ConfigResource resource, Map<String, String> set, Collection<String> unset) {
+public record CleanupChange(
+    ConfigResource resource, Map<String, String> set, Collection<String> unset) {
   private static final String RETENTION_MS = "retention.ms";
   private static final String RETENTION_BYTES = "retention.bytes";
   private static final String POLICY = "cleanup.policy";
   private static final String TIERED = "remote.storage.enable";
   private static final Set<String> NAMES = Set.of(RETENTION_MS, RETENTION_BYTES, POLICY, TIERED);
+  private static final List<String> COARSE_RETENTION =
+      List.of("log.retention.minutes", "log.retention.hours");
+  private static final String DEFAULT_RETENTION_MS = "604800000";
+
+  /** The settings of topics and brokers that are read here. A survey may omit all others. */
+  public static final List<String> SETTINGS_READ =
+      Stream.concat(NAMES.stream(), COARSE_RETENTION.stream()).toList();
 
   /** The sources of dynamic settings, highest precedence first. */
   private static final List<ConfigSource> DYNAMIC =
       List.of(
-          ConfigSource.DYNAMIC_TOPIC_CONFIG,
+          ConfigSource.TOPIC_CONFIG,
           ConfigSource.DYNAMIC_BROKER_CONFIG,
           ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
 
@@ -34,7 +42,7 @@ record CleanupChange(ConfigResource resource, Map<String, String> set, Collectio
    *
    * @param retentionMs {@link Long#MAX_VALUE} for no limit, as for {@code retentionBytes}
    */
-  record Cleanup(long retentionMs, long retentionBytes, boolean compacts, boolean isTiered) {
+  public record Cleanup(long retentionMs, long retentionBytes, boolean compacts, boolean isTiered) {
     boolean keepsLessThan(Cleanup other) {
       return retentionMs < other.retentionMs
           || retentionBytes < other.retentionBytes
@@ -43,7 +51,7 @@ record CleanupChange(ConfigResource resource, Map<String, String> set, Collectio
     }
   }
 
-  boolean isOfTopic() {
+  public boolean isOfTopic() {
     return resource.type() == ConfigResource.Type.TOPIC;
   }
 
@@ -55,7 +63,7 @@ record CleanupChange(ConfigResource resource, Map<String, String> set, Collectio
   }
 
   /** Whether the change explicitly makes one topic keep less, which a script may do unconfirmed. */
-  boolean isExplicit() {
+  public boolean isExplicit() {
     String policy = set.getOrDefault(POLICY, "compact");
     return isOfTopic()
         && unset.stream().noneMatch(NAMES::contains)
@@ -67,22 +75,34 @@ record CleanupChange(ConfigResource resource, Map<String, String> set, Collectio
   /**
    * @param topic its settings with their synonyms
    */
-  static Cleanup before(Config topic) {
+  public static Cleanup before(Map<String, Effective> topic) {
     return new CleanupChange(new ConfigResource(ConfigResource.Type.TOPIC, ""), Map.of(), List.of())
-        .after(topic);
+        .after(topic, Map::of);
   }
 
   /**
+   * @param broker supplies a broker's settings, which are rarely needed
    * @throws NumberFormatException when a new limit is not a number
    */
-  Cleanup after(Config topic) {
-    String policy = valueOf(topic, POLICY, "delete");
+  Cleanup after(Map<String, Effective> topic, Supplier<Map<String, Effective>> broker) {
+    String policy = valueOf(topic, POLICY, () -> "delete");
     boolean deletes = policy.contains("delete");
     return new Cleanup(
-        deletes ? limit(valueOf(topic, RETENTION_MS, "604800000")) : Long.MAX_VALUE,
-        deletes ? limit(valueOf(topic, RETENTION_BYTES, "-1")) : Long.MAX_VALUE,
+        deletes
+            ? limit(valueOf(topic, RETENTION_MS, () -> retentionMsOf(broker.get())))
+            : Long.MAX_VALUE,
+        deletes ? limit(valueOf(topic, RETENTION_BYTES, () -> "-1")) : Long.MAX_VALUE,
         policy.contains("compact"),
-        Boolean.parseBoolean(valueOf(topic, TIERED, "false")));
+        Boolean.parseBoolean(valueOf(topic, TIERED, () -> "false")));
+  }
+
+  /** A topic's synonyms omit the broker's retention if it is set only in minutes or hours. */
+  private static String retentionMsOf(Map<String, Effective> broker) {
+    return COARSE_RETENTION.stream()
+        .filter(name -> broker.containsKey(name) && broker.get(name).value() != null)
+        .map(name -> inTopicsUnit(name, broker.get(name).value()))
+        .findFirst()
+        .orElse(DEFAULT_RETENTION_MS);
   }
 
   private static long limit(String value) {
@@ -94,10 +114,10 @@ record CleanupChange(ConfigResource resource, Map<String, String> set, Collectio
     return isOfTopic() ? topicSetting : "log." + topicSetting;
   }
 
-  private String valueOf(Config topic, String name, String kafkasDefault) {
-    ConfigEntry entry = topic.get(name);
+  private String valueOf(Map<String, Effective> topic, String name, Supplier<String> otherwise) {
+    Effective entry = topic.get(name);
     if (entry == null) {
-      return kafkasDefault;
+      return otherwise.get();
     }
     int level = isOfTopic() ? 0 : resource.name().isEmpty() ? 2 : 1;
     int source = DYNAMIC.indexOf(entry.source());
@@ -110,15 +130,12 @@ record CleanupChange(ConfigResource resource, Map<String, String> set, Collectio
     return entry.synonyms().stream()
         .filter(synonym -> synonym.source() != entry.source() && synonym.value() != null)
         .findFirst()
-        .map(CleanupChange::inTopicsUnit)
-        .orElse(kafkasDefault);
+        .map(synonym -> inTopicsUnit(synonym.name(), synonym.value()))
+        .orElseGet(otherwise);
   }
 
-  private static String inTopicsUnit(ConfigEntry.ConfigSynonym synonym) {
-    long unitMs =
-        synonym.name().endsWith(".hours")
-            ? 3_600_000
-            : synonym.name().endsWith(".minutes") ? 60_000 : 0;
-    return unitMs == 0 ? synonym.value() : Long.toString(Long.parseLong(synonym.value()) * unitMs);
+  private static String inTopicsUnit(String name, String value) {
+    long unitMs = name.endsWith(".hours") ? 3_600_000 : name.endsWith(".minutes") ? 60_000 : 0;
+    return unitMs == 0 ? value : Long.toString(Long.parseLong(value.strip()) * unitMs);
   }
 }
