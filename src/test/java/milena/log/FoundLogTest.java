@@ -69,6 +69,7 @@ public class FoundLogTest extends JUnitSuite {
     }
     try (PartitionLog log = open(LogConfig.DEFAULT, 220)) {
       assertEquals(30, log.logStartOffset());
+      assertEquals("no record is missing", Optional.empty(), log.verdict().incomplete());
     }
   }
 
@@ -78,6 +79,17 @@ public class FoundLogTest extends JUnitSuite {
     assertFalse(isIncomplete(-1));
     assertTrue(isIncomplete(2));
     assertTrue(isIncomplete(4));
+  }
+
+  @Test
+  public void aLogThatLacksTheLeaderEpochBeforeItsHighWatermarkIsComplete() throws IOException {
+    write(200);
+    Files.delete(directory.resolve(LogFiles.TIER_MARK));
+    Files.delete(directory.resolve(LogFiles.LEADER_EPOCHS));
+    ReplicaFacts facts = new ReplicaFacts(200, 3, 5, true, false);
+    try (PartitionLog log = open(TieredLog.config(Map.of()), 0, facts)) {
+      assertEquals(Optional.empty(), log.verdict().incomplete());
+    }
   }
 
   @Test

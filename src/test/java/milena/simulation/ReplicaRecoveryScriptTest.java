@@ -215,21 +215,6 @@ public class ReplicaRecoveryScriptTest extends JUnitSuite {
   }
 
   @Test
-  public void aLogWhoseRecordsWereAllDeletedIsNotTakenForAnOlderCopy() {
-    cluster.create(2, Map.of());
-    cluster.write(2);
-    cluster.awaitUpkeep();
-    cluster.deleteRecordsBefore(2);
-    cluster.shutDown(2);
-    cluster.shutDown(1);
-
-    cluster.start(1);
-
-    cluster.awaitLeader(1); // an incomplete replica would wait for broker 2
-    assertEquals(2, cluster.write(1).get(0).offset());
-  }
-
-  @Test
   public void aFormerReplicaThatIsAddedAgainAcceptsTheLossOfTheSoleReplica() {
     cluster.create(2, Map.of());
     List<Entry> kept = cluster.write(1);
@@ -253,8 +238,9 @@ public class ReplicaRecoveryScriptTest extends JUnitSuite {
 
   @Test
   public void aTornTopicIdIsRepairedOnceTheFullDiskHasSpace() {
-    cluster.create(1, Map.of());
+    cluster.create(2, Map.of());
     List<Entry> acknowledged = cluster.write(2);
+    cluster.shutDown(2);
     cluster.shutDown(1);
     cluster.emptyFile(1, LogFiles.PARTITION_METADATA);
     cluster.start(1);
@@ -265,6 +251,7 @@ public class ReplicaRecoveryScriptTest extends JUnitSuite {
 
     cluster.awaitLeader(1);
     assertEquals(acknowledged, cluster.records(1));
+    assertTrue(cluster.replica(1).files.directory().get(LogFiles.PARTITION_METADATA).size() > 0);
   }
 
   @Test
