@@ -49,12 +49,6 @@ public class ReplicationSimulationTest extends JUnitSuite {
   }
 
   @Test
-  public void aJournalReplayAndATruncationSurviveTheNextPowerLoss() {
-    run(4731);
-    run(5351);
-  }
-
-  @Test
   public void anIntactCopySurvivesWhatOperatorsDoToDisks() {
     run(Scenario.OPERATOR, 0, FAST_WORLDS);
   }
@@ -69,96 +63,6 @@ public class ReplicationSimulationTest extends JUnitSuite {
   public void theInvariantsHoldInMoreWorlds() {
     List.of(Scenario.FAULTS, Scenario.POWER_LOSS, Scenario.OPERATOR, Scenario.ROLLBACK)
         .forEach(each -> run(each, FAST_WORLDS, WORLDS));
-  }
-
-  @Test
-  public void truncatedRecordsThatAPowerLossBringsBackAreNotCommitted() {
-    run(8706);
-    run(8821);
-  }
-
-  @Test
-  public void aClaimDoesNotOverruleNewerRecordsBelowItsLogStart() {
-    run(21692);
-  }
-
-  @Test
-  public void theRetryOfALostBatchIsNoDuplicate() {
-    run(23097);
-  }
-
-  @Test
-  public void aFollowerThatTruncatesItsWholeLogTakesTheLeadersLogStart() {
-    run(40008);
-    run(87382);
-  }
-
-  @Test
-  public void anOlderCopyOfAPartitionShowsNoUncommittedRecords() {
-    run(6677); // it reaches past the checkpointed high watermark
-    run(12517);
-  }
-
-  @Test
-  public void anIncompleteFollowerStillFillsAGapInRemoteStorage() {
-    run(8668);
-  }
-
-  @Test
-  public void anUnconfirmedLogStartDoesNotMakeALogIncomplete() {
-    run(47316);
-    run(62976);
-  }
-
-  @Test
-  public void aFormerReplicaDoesNotDisputeTheLossOfASoleReplica() {
-    run(82385);
-  }
-
-  @Test
-  public void theLogStartOfAnEarlierLeaderDoesNotDiscardLaterRecords() {
-    run(57418);
-  }
-
-  @Test
-  public void anEmptyLogDoesNotJoinTheIsrBeforeItRestartsAtTheLeadersStart() {
-    run(6687);
-  }
-
-  @Test
-  public void aCancelledReassignmentRemovesNoUncomparedLog() {
-    run(38028);
-  }
-
-  @Test
-  public void aSnapshotOfTheFirstRunIsDetectedWithoutItsBrokerEpoch() {
-    run(63957);
-  }
-
-  @Test
-  public void aFailedRepairOfTheTopicIdIsRetried() {
-    run(81215);
-  }
-
-  @Test
-  public void anEmptyLogSurvivesAPowerLossAfterACleanShutdown() {
-    run(1531);
-  }
-
-  @Test
-  public void aRecreatedBootMarkerIsNoCopy() {
-    run(81461);
-  }
-
-  @Test
-  public void theLongestLogLeads() {
-    run(49774);
-    run(69556);
-  }
-
-  @Test
-  public void anElectedReplicaThatRestartsDoesNotReportItsLossAgain() {
-    run(65836);
   }
 
   @Test

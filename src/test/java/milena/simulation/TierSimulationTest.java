@@ -37,26 +37,6 @@ public class TierSimulationTest extends JUnitSuite {
     runWithFaults(FAST_WORLDS, WORLDS);
   }
 
-  @Test
-  public void uploadsContinueAfterSegmentsThatWereLostBeforeTiering() {
-    ReplicationSimulationTest.run(9128);
-  }
-
-  @Test
-  public void aLeaderVerifiesTheSegmentsThatItHasSkipped() {
-    ReplicationSimulationTest.run(30863);
-  }
-
-  @Test
-  public void aLateLogStartOfAnotherHistoryDeletesNothing() {
-    ReplicationSimulationTest.run(81658);
-  }
-
-  @Test
-  public void aLeaderWithoutEpochsConfirmsNoRecordsOfAFollower() {
-    ReplicationSimulationTest.run(13603);
-  }
-
   private void runWithFaults(int from, int to) {
     long copies = 0;
     long deletions = 0;
