@@ -20,7 +20,7 @@ import org.scalatestplus.junit.JUnitSuite;
  */
 public class ReplicationSimulationTest extends JUnitSuite {
   private static final int WORLDS = 200;
-  private static final int FAST_WORLDS = 30;
+  private static final int FAST_WORLDS = 5;
   private static final int BLACKOUT_WORLDS = 40;
 
   @Rule public final SeedRule seeds = new SeedRule();
@@ -37,15 +37,24 @@ public class ReplicationSimulationTest extends JUnitSuite {
 
   @Test
   public void withFsyncAPowerLossOfAllNodesLosesNoAcknowledgedRecord() {
+    runBlackouts(FAST_WORLDS);
+  }
+
+  @Test
+  @Category(Slow.class)
+  public void withFsyncNoAcknowledgedRecordIsLostInMoreWorlds() {
+    runBlackouts(BLACKOUT_WORLDS);
+  }
+
+  private void runBlackouts(int worlds) {
     long acknowledgements =
-        IntStream.range(0, 100 * BLACKOUT_WORLDS)
+        IntStream.range(0, 100 * worlds)
             .mapToLong(i -> Scenario.POWER_LOSS.seed(seeds.seed(), i))
             .filter(seed -> new ReplicationWorld(seed).hasBlackouts)
-            .limit(BLACKOUT_WORLDS)
+            .limit(worlds)
             .map(seed -> run(seed).acknowledgements())
             .sum();
-    assertTrue(
-        "records were acknowledged: " + acknowledgements, acknowledgements > BLACKOUT_WORLDS * 20L);
+    assertTrue("records were acknowledged: " + acknowledgements, acknowledgements > worlds * 20L);
   }
 
   @Test
@@ -67,7 +76,17 @@ public class ReplicationSimulationTest extends JUnitSuite {
 
   @Test
   public void aSeedRepeatsItsWorld() {
-    for (int i = 0; i < 8; i++) {
+    runTwice(2);
+  }
+
+  @Test
+  @Category(Slow.class)
+  public void aSeedRepeatsItsWorldInEveryScenario() {
+    runTwice(8);
+  }
+
+  private void runTwice(int worlds) {
+    for (int i = 0; i < worlds; i++) {
       assertEquals(
           run(seeds.seed() + i).random().nextLong(), run(seeds.seed() + i).random().nextLong());
     }

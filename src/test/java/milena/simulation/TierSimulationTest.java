@@ -19,7 +19,7 @@ import org.scalatestplus.junit.JUnitSuite;
  */
 public class TierSimulationTest extends JUnitSuite {
   private static final int WORLDS = 200;
-  private static final int FAST_WORLDS = 40;
+  private static final int FAST_WORLDS = 15;
 
   /** The search starts with a world that shows the rare {@link TierBug#NOTE_FOR_ALL_HISTORIES}. */
   private static final long FIRST_BUG_SEED = 199;
