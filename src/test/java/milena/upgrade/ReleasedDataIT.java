@@ -129,6 +129,26 @@ public class ReleasedDataIT extends JUnitSuite {
   }
 
   @Test
+  public void oneNodeOfRelease05ThatWasStopped() throws Exception {
+    opensWhole("0.5/1-stop.zip", 1);
+  }
+
+  @Test
+  public void oneNodeOfRelease05ThatLostPower() throws Exception {
+    opensWhole("0.5/1-kill.zip", 1);
+  }
+
+  @Test
+  public void threeNodesOfRelease05ThatWereStopped() throws Exception {
+    opensWhole("0.5/3-stop.zip", 3);
+  }
+
+  @Test
+  public void threeNodesOfRelease05ThatLostPower() throws Exception {
+    opensWhole("0.5/3-kill.zip", 3);
+  }
+
+  @Test
   public void aBackupOfRelease03IsRestored() throws Exception {
     restoresBackup("0.3/1-stop.zip");
   }
@@ -136,6 +156,11 @@ public class ReleasedDataIT extends JUnitSuite {
   @Test
   public void aBackupOfRelease04IsRestored() throws Exception {
     restoresBackup("0.4/1-stop.zip");
+  }
+
+  @Test
+  public void aBackupOfRelease05IsRestored() throws Exception {
+    restoresBackup("0.5/1-stop.zip");
   }
 
   private void restoresBackup(String archive) throws Exception {
@@ -194,12 +219,17 @@ public class ReleasedDataIT extends JUnitSuite {
     Path directory = folder.getRoot().toPath();
     unpack(archive, directory);
     String facts = Files.readString(directory.resolve(StoredCluster.FACTS)).strip();
+    boolean hasLostPower = Files.exists(directory.resolve("1/milena.journal.0"));
     boolean hasMirrors = Files.exists(directory.resolve(StoredMirrors.SOURCES));
     try (MilenaCluster source = hasMirrors ? StoredMirrors.startSource(directory) : null;
         MilenaCluster cluster = StoredCluster.plan(directory, nodes).start()) {
       String servers = cluster.bootstrapServers();
       assertEquals(facts, String.join("\n", withoutCompacted(StoredCluster.facts(servers), facts)));
       Await.allInSync(servers);
+      if (hasLostPower) {
+        // Since 0.5, a copy of crashed controllers counts as a rollback, which pauses retention.
+        StoredTiers.milena("cluster", "accept-rollback", "--yes", "-b", servers);
+      }
       StoredCluster.produce(servers, "none", "shortened", 10, 20);
       assertTrue(StoredCluster.facts(servers).contains("shortened-0 from 17 to 70"));
       if (Files.exists(directory.resolve(StoredFeatures.FACTS))) {
@@ -212,6 +242,9 @@ public class ReleasedDataIT extends JUnitSuite {
       if (hasMirrors) {
         continuesToMirror(source.bootstrapServers(), servers);
         servesTheSameSchemas(new RegistryNode(cluster.node(nodes)), directory);
+      }
+      if (facts.contains("topic " + StoredBalancer.TOPIC)) {
+        StoredBalancer.finishesWhenResumed(servers, nodes);
       }
     }
   }

@@ -19,12 +19,21 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import milena.common.CborSerializable;
+import milena.common.TopicIdPartition;
+import milena.metadata.BalancerState;
+import milena.metadata.BalancerState.Move;
+import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
 import milena.metadata.format.EventCodec;
+import milena.metadata.placement.MoveGoal;
+import org.apache.kafka.common.Uuid;
 import org.junit.Test;
+import org.pcollections.HashTreePMap;
+import org.pcollections.HashTreePSet;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
@@ -33,7 +42,8 @@ import org.scalatestplus.junit.JUnitSuite;
  */
 public class ReleasedFormatsTest extends JUnitSuite {
   /** 0.2-pre is a development build between 0.1 and 0.2. */
-  private static final List<String> RELEASES = List.of("0.1", "0.2-pre", "0.2", "0.3", "0.4");
+  private static final List<String> RELEASES =
+      List.of("0.1", "0.2-pre", "0.2", "0.3", "0.4", "0.5");
 
   /** The releases that brought new events. */
   private static final List<String> WITH_EVENTS = List.of("0.1", "0.2-pre", "0.3");
@@ -61,6 +71,31 @@ public class ReleasedFormatsTest extends JUnitSuite {
         assertEquals(release, events, EventCodec.decode(ByteBuffer.wrap(now)));
       }
     }
+  }
+
+  /** The file has one commit, with every kind of entry that the balancer stores. */
+  @Test
+  public void theBalancerStateOfRelease05IsRead() throws IOException {
+    byte[] commit = Base64.getDecoder().decode(lines("0.5", "balancer").get(0));
+    ClusterImage image = ClusterImage.EMPTY.applyAll(EventCodec.decode(ByteBuffer.wrap(commit)));
+
+    Uuid topic = new Uuid(1, 2);
+    Map<TopicIdPartition, Move> moves = new HashMap<>();
+    for (String goal :
+        List.of("REPLICATION", "RACKS", "DISK", "BYTES", "REPLICAS", "TOPIC", "LEADERS")) {
+      moves.put(
+          new TopicIdPartition(topic, moves.size()),
+          new Move(MoveGoal.valueOf(goal), List.of(3, 1)));
+    }
+    assertEquals(
+        new BalancerState(
+            true,
+            HashTreePSet.from(List.of(4, 5)),
+            1_000,
+            HashTreePMap.singleton(topic, 2),
+            HashTreePMap.singleton(topic, 2_000L),
+            HashTreePMap.from(moves)),
+        BalancerState.of(image));
   }
 
   private static ByteBuffer sorted(byte[] bytes) {

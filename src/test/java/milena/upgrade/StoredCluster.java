@@ -48,7 +48,7 @@ final class StoredCluster {
   private StoredCluster() {}
 
   /**
-   * Fills new directories.
+   * Fills new directories. Brokers store their working directory, so run it in a neutral one.
    *
    * @param args the directory, how many nodes, and {@code stop} or {@code kill}
    */
@@ -64,6 +64,8 @@ final class StoredCluster {
     RegistryNode registry = new RegistryNode(cluster.node(1));
     StoredSchemas.fill(registry);
     Files.write(directory.resolve(StoredSchemas.FACTS), StoredSchemas.facts(registry));
+    StoredBalancer.fill(cluster.bootstrapServers(), nodes);
+    StoredJournal journal = StoredJournal.fill(directory, cluster.bootstrapServers(), nodes);
     StoredFeatures.fill(cluster.bootstrapServers(), (short) nodes);
     Files.write(directory.resolve(FACTS), facts(cluster.bootstrapServers()));
     Files.write(
@@ -75,6 +77,8 @@ final class StoredCluster {
       cluster.nodeIds().parallelStream().forEach(cluster::stopNode);
       cluster.close();
       source.close();
+    } else {
+      journal.losePower();
     }
     Runtime.getRuntime().halt(0);
   }
