@@ -20,9 +20,14 @@ import javassist.bytecode.AnnotationDefaultAttribute;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** Programs that were written against a release still compile and link. */
+/**
+ * Programs that were written against a release still compile and link.
+ *
+ * <p>Only the classes in a release's {@code api.jar} are checked. It must have the public API
+ * ({@link ApiBoundaryTest}), and every public class below {@code milena.testkit}.
+ */
 public class PublicApiIT extends JUnitSuite {
-  private static final List<String> RELEASES = List.of("0.1", "0.2", "0.3", "0.4");
+  private static final List<String> RELEASES = List.of("0.1", "0.2", "0.3", "0.4", "0.5");
 
   @Test
   public void nothingPublicIsTakenAwayOrChanged() {
@@ -33,8 +38,7 @@ public class PublicApiIT extends JUnitSuite {
 
   private static void assertCompatible(File released) {
     Options options = Options.newDefault();
-    options.addIncludeFromArgument(
-        Optional.of("milena.node.MilenaNode;milena.testkit;milena.streams"), false);
+    options.addIncludeFromArgument(Optional.of("milena.node;milena.testkit;milena.streams"), false);
     options.addExcludeFromArgument(
         Optional.of("milena.streams.core;milena.streams.engine;milena.streams.link"), false);
     // The released jar has the public classes alone.
