@@ -3,6 +3,7 @@ package milena.log;
 import static milena.log.TestBatches.NOW;
 import static org.junit.Assert.assertArrayEquals;
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -243,6 +244,58 @@ public class JournalReplayTest extends JUnitSuite {
     JournalReplay.run(directory);
     assertArrayEquals(before, Files.readAllBytes(segment));
     assertEquals(List.of(JournalReplay.KEPT_FILE), journalFiles());
+  }
+
+  @Test
+  public void entriesAreRestoredInOrderAfterTheJournalHasReturnedToItsFirstFile()
+      throws IOException {
+    Path segment = segmentOf(joined());
+    for (int i = 0; i < 8; i++) {
+      commit("in the first file");
+    }
+    byte[] checkpointed = Files.readAllBytes(segment);
+    for (int i = 0; i < 8; i++) {
+      commit("in the second file");
+    }
+    journal.onCheckpointed();
+    assertEquals(1, commit("in the first file again"));
+    byte[] acknowledged = Files.readAllBytes(segment);
+    Files.write(segment, checkpointed);
+
+    JournalReplay.run(directory);
+
+    assertArrayEquals(acknowledged, Files.readAllBytes(segment));
+  }
+
+  @Test
+  public void aNewSegmentIsRestoredFromItsOwnFlushedSizeOn() throws IOException {
+    PartitionLog log = joined();
+    commit("in the first segment");
+    log.roll(NOW);
+    log.joinJournal(() -> 7);
+    append(log, "flushed");
+    log.flush(NOW);
+    Path segment = LogFiles.path(log.directory(), 2, LogFiles.LOG);
+    byte[] flushed = Files.readAllBytes(segment);
+    assertEquals(1, commit("longer than all the records of the first segment".repeat(5)));
+    byte[] acknowledged = Files.readAllBytes(segment);
+    Files.write(segment, flushed);
+
+    JournalReplay.run(directory);
+
+    assertArrayEquals(acknowledged, Files.readAllBytes(segment));
+  }
+
+  @Test
+  public void theFlushThatJoinsTheJournalMakesItsMarkDurable() throws IOException {
+    PartitionLog log = joined();
+    log.roll(NOW);
+    append(log, "flushed");
+    log.flush(NOW);
+    log.joinJournal(() -> 7);
+    LogFlush flush = log.startFlush();
+    flush.force();
+    assertTrue(flush.newFiles());
   }
 
   @Test

@@ -25,6 +25,7 @@ public class RecoveryPointTest extends JUnitSuite {
 
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
   private LogSegments segments;
+  private LeaderEpochCheckpoint epochs;
   private RecoveryPoint point;
 
   @Before
@@ -34,8 +35,7 @@ public class RecoveryPointTest extends JUnitSuite {
     segments =
         new LogSegments(
             directory, all, SegmentList.open(directory, SegmentList.Content.NONE, 0, all, false));
-    LeaderEpochCheckpoint epochs =
-        new LeaderEpochCheckpoint(directory, LeaderEpochs.EMPTY, LeaderEpochs.EMPTY, true);
+    epochs = new LeaderEpochCheckpoint(directory, LeaderEpochs.EMPTY, LeaderEpochs.EMPTY, true);
     point = new RecoveryPoint(directory, segments, epochs, TierMark.none(directory), 0, OPENED_MS);
   }
 
@@ -79,6 +79,29 @@ public class RecoveryPointTest extends JUnitSuite {
     point.flushed(later, OPENED_MS);
     point.flushed(earlier, OPENED_MS);
     assertEquals(8, point.offset());
+  }
+
+  @Test
+  public void aFlushIncludesNewEpochsAndFilesOnce() throws Exception {
+    epochs.note(LeaderEpochs.EMPTY.with(1, 0));
+    LogFlush first = flush(5);
+    assertEquals(epochs.current(), first.newEpochs());
+    assertTrue(first.newFiles() && first.isFirst());
+
+    LogFlush second = flush(8);
+    assertEquals(null, second.newEpochs());
+    assertFalse(second.newFiles() || second.isFirst());
+
+    segments.active().seal();
+    segments.begin(8);
+    assertTrue(flush(9).newFiles());
+  }
+
+  private LogFlush flush(long endOffset) throws Exception {
+    LogFlush flush = point.startFlush(endOffset);
+    flush.force();
+    point.flushed(flush, OPENED_MS);
+    return flush;
   }
 
   @Test
