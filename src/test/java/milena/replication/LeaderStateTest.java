@@ -61,6 +61,15 @@ public class LeaderStateTest extends JUnitSuite {
   }
 
   @Test
+  public void theLogStartOfTheIsrIgnoresOtherReplicas() {
+    LeaderState leader =
+        leader(0, new ReplicaMembership(0, List.of(1, 2, 3), List.of(1, 2)), 1, 8, 8);
+    leader.onFollowerFetched(2, 7, 8, NOW);
+    leader.onFollowerLogStart(2, 7, 4);
+    assertEquals(4, leader.inSyncLogStart(5));
+  }
+
+  @Test
   public void tellsHowFarTheFollowersAre() {
     LeaderState leader =
         leader(0, new ReplicaMembership(0, List.of(1, 2, 3), List.of(1, 2)), 1, 8, 8);

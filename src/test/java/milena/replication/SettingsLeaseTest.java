@@ -1,6 +1,8 @@
 package milena.replication;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertTrue;
 
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -26,6 +28,32 @@ public class SettingsLeaseTest extends JUnitSuite {
     assertEquals(-1, lease.confirmedMs(10_500));
     lease.onHeartbeat(11_000, 9, 7, LEASE_MS);
     assertEquals(10_000, lease.confirmedMs(11_000));
+  }
+
+  @Test
+  public void recordsDoNotExpireByAClockThatHasJumpedAhead() {
+    lease.onHeartbeat(10_000, 7, 7, LEASE_MS);
+    lease.ignoreClockJump(4_000);
+    assertEquals(6_000, lease.confirmedMs(10_000));
+  }
+
+  @Test
+  public void theLeaseIsSuspendedOnlyWhileTheClockIsFarAheadOfTheClusters() {
+    long nowMs = 10_000_000;
+    lease.onHeartbeat(nowMs, 7, 7, LEASE_MS);
+    lease.verify(false, nowMs, nowMs - SettingsLease.CLOCK_AHEAD_MAX_MS);
+    assertTrue(lease.permitsExpiry(nowMs));
+    lease.verify(false, nowMs, nowMs - 3_600_000);
+    assertFalse(lease.permitsExpiry(nowMs));
+    assertEquals(3_600_000, lease.clockAheadMs());
+  }
+
+  @Test
+  public void theLeaseLapsesWhenItsRenewalsStop() {
+    assertFalse(lease.hasLapsed(10_000));
+    lease.onHeartbeat(10_000, 7, 7, LEASE_MS);
+    assertFalse(lease.hasLapsed(13_000));
+    assertTrue(lease.hasLapsed(13_001));
   }
 
   @Test

@@ -56,6 +56,24 @@ public class ElectionTest extends JUnitSuite {
   }
 
   @Test
+  public void anEligibleReplicaStaysEligibleUntilAnUncleanElectionSucceeds() {
+    PartitionImage offline = p(List.of(), List.of(1), 1, -1, 5, 8);
+    assertEquals(Optional.empty(), Election.elect(offline, terms(2, NONE).withUnclean(true)));
+    assertBecomes(
+        p(List.of(2), List.of(), 2, 2, 6, 9),
+        Election.elect(offline, terms(2, broker -> broker == 2).withUnclean(true)));
+  }
+
+  @Test
+  public void thePreferredReplicaDoesNotDisplaceALeaderThatMayHaveMoreRecords() {
+    assertEquals(
+        Optional.empty(), Election.preferred(p(List.of(2), List.of(1), 2, 2, 5, 8), terms(2, ALL)));
+    assertBecomes(
+        p(List.of(3), List.of(), 3, 3, 6, 9),
+        Election.preferred(p(List.of(), List.of(3), 3, -1, 5, 8), terms(2, ALL)));
+  }
+
+  @Test
   public void aFollowerThatLeavesChangesNoEpoch() {
     assertBecomes(
         p(List.of(1, 2), List.of(), 1, 1, 5, 9),
