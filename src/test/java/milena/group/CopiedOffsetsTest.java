@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import milena.group.message.CommittedOffset;
 import milena.group.message.GroupEvent.OffsetStored;
+import milena.group.message.GroupRequest.CommitInTransaction;
 import milena.group.message.GroupRequest.CommitOffsets;
 import milena.group.message.GroupRequest.CommitOffsets.OffsetToCommit;
 import milena.group.message.GroupRequest.CopyOffsets;
@@ -29,6 +30,7 @@ public class CopiedOffsetsTest extends JUnitSuite {
     assertEquals(300, CopiedOffsets.capped(500, 300, -1));
     assertEquals(300, CopiedOffsets.capped(500, 310, 300));
     assertEquals(290, CopiedOffsets.capped(500, 290, 300));
+    assertEquals(0, CopiedOffsets.capped(500, 290, 0));
   }
 
   @Test
@@ -48,9 +50,35 @@ public class CopiedOffsetsTest extends JUnitSuite {
   }
 
   @Test
-  public void aCommitFromBeforeTheAdoptionIsReplaced() {
+  public void aGroupKeepsACommitThatIsPendingInATransaction() {
+    var offset = new OffsetToCommit(Uuid.ZERO_UUID, "t", 0, 80, -1, "");
+    var commit = new CommitOffsets("", null, -1, -1, List.of(offset), true);
+    group.send(new CommitInTransaction(7, (short) 0, null, commit));
+    assertEquals(CopiedOffsets.MOVED, copy(90));
+    group.end(7, true);
+    assertEquals(80, group.committed("t"));
+  }
+
+  @Test
+  public void aDeletionInTheSourceRemovesOnlyAnEarlierCopy() {
     group.commit("", -1, "t", 80);
     mirroredSinceMs = lastStoredMs() + 1;
+    assertEquals(Errors.NONE, copy(-1));
+    assertEquals(80, group.committed("t"));
+
+    copy(0);
+    assertEquals(CopiedOffsets.OVERTAKEN, copy("t", -1, lastStoredMs() - 1));
+    assertEquals(0, group.committed("t"));
+    copy("t", -1, lastStoredMs());
+    assertEquals(-1, group.committed("t"));
+  }
+
+  @Test
+  public void aCommitFromBeforeTheAdoptionIsReplaced() {
+    group.commit("", -1, "t", 80);
+    mirroredSinceMs = lastStoredMs();
+    assertEquals(CopiedOffsets.MOVED, copy(90));
+    mirroredSinceMs++;
     assertEquals(Errors.NONE, copy(90));
     assertEquals(90, group.committed("t"));
   }

@@ -134,6 +134,14 @@ final class GroupDriver {
     reject(turn);
   }
 
+  /** Sends a request whose events are being written until the result is run. */
+  Runnable sendUnwritten(GroupRequest request) {
+    GroupTurn<Integer> turn = newTurn();
+    group.decide(request, nextTicket++, turn);
+    group.writing(turn);
+    return () -> written(turn);
+  }
+
   /** The answer to a request; null if {@link #rejectNext} has kept its events from being stored. */
   GroupResponse ask(GroupRequest request) {
     int ticket = nextTicket++;
@@ -186,6 +194,10 @@ final class GroupDriver {
 
   private void finish(GroupTurn<Integer> turn) {
     group.writing(turn);
+    written(turn);
+  }
+
+  private void written(GroupTurn<Integer> turn) {
     group.written(turn, journal.size());
     journal.addAll(turn.events());
     for (GroupTurn.Reply<Integer> reply : turn.replies()) {

@@ -160,6 +160,75 @@ public class GroupOffsetsTest extends JUnitSuite {
   }
 
   @Test
+  public void anOffsetWithATopicIdIsDeletedOnlyIfThatTopicIsKnownToBeGone() {
+    g.topics.with("live", 1).with("deleted", 1).with("recreated", 1);
+    g.send(commitOf(g.topics.find("live").id(), "live", -1));
+    g.send(commitOf(g.topics.find("deleted").id(), "deleted", -1));
+    g.send(commitOf(new Uuid(8, 1), "recreated", -1));
+    g.send(commitOf(new Uuid(8, 2), "unknown", -1));
+    g.topics.delete("deleted");
+
+    g.topics.mayBeOutdated = true;
+    g.send(new TopicsDeleted(name -> true));
+    assertEquals(List.of("live", "recreated", "unknown"), topicsWithOffsets());
+
+    g.topics.mayBeOutdated = false;
+    g.send(new TopicsDeleted(name -> true));
+    assertEquals(List.of("live", "unknown"), topicsWithOffsets());
+  }
+
+  @Test
+  public void anOffsetDoesNotExpireWhileANewerCommitIsBeingWritten() {
+    g.commit("", -1, "t", 5);
+    g.pass(RETENTION_MS - 1);
+    Runnable write = g.sendUnwritten(commitOf(Uuid.ZERO_UUID, "t", -1));
+    g.pass(2 * CHECK_MS);
+    assertEquals(5, g.committed("t"));
+    write.run();
+    assertEquals(9, g.committed("t"));
+  }
+
+  @Test
+  public void deletingTheGroupDeletesWrittenAndUnwrittenCommits() {
+    g.commit("", -1, "a", 5);
+    Runnable commit = g.sendUnwritten(commitOf(Uuid.ZERO_UUID, "b", -1));
+    Runnable deletion = g.sendUnwritten(new Delete());
+    commit.run();
+    deletion.run();
+    assertEquals(List.of(), topicsWithOffsets());
+  }
+
+  @Test
+  public void aSkippedCheckExpiresNothing() {
+    g.commit("", -1, "t", 5);
+    g.nowMs += RETENTION_MS + CHECK_MS;
+    g.group().skipExpiry(g.nowMs);
+    g.pass(CHECK_MS - 1);
+    assertEquals(5, g.committed("t"));
+    g.pass(1);
+    assertEquals(-1, g.committed("t"));
+  }
+
+  @Test
+  public void anOffsetLastsForItsOwnRetentionHoweverLong() {
+    g.send(commitOf(Uuid.ZERO_UUID, "longer", 2 * RETENTION_MS));
+    g.send(commitOf(Uuid.ZERO_UUID, "longest", Long.MAX_VALUE));
+    g.pass(RETENTION_MS + CHECK_MS);
+    assertEquals(List.of("longer", "longest"), topicsWithOffsets());
+  }
+
+  private static CommitOffsets commitOf(Uuid topicId, String topic, long retentionMs) {
+    return new CommitOffsets(
+        "", null, -1, retentionMs, List.of(new OffsetToCommit(topicId, topic, 0, 9, -1, "")), true);
+  }
+
+  private List<String> topicsWithOffsets() {
+    return g.group().fetch(new FetchOffsets(null, false, null, -1)).offsets().stream()
+        .map(offset -> offset.topic())
+        .toList();
+  }
+
+  @Test
   public void withoutMembersRetentionStartsAtTheCommit() {
     g.commit("", -1, "old", 1);
     g.pass(RETENTION_MS / 2);
@@ -198,6 +267,30 @@ public class GroupOffsetsTest extends JUnitSuite {
     assertEquals(1, g.committed("t"));
     g.pass(RETENTION_MS);
     assertEquals(-1, g.committed("t"));
+  }
+
+  @Test
+  public void aConsumerGroupKeepsTheOffsetsOfItsSubscribedTopics() {
+    for (String topic : List.of("t", "deleted", "expired")) {
+      g.commit("", -1, topic, 5);
+    }
+    g.setWallClock(RETENTION_MS);
+    ConsumerScript group = new ConsumerScript(g).play("topic t 1", "a joins t -> 2 t0");
+
+    g.send(
+        new DeleteOffsets(List.of(new TopicPartition("t", 0), new TopicPartition("deleted", 0))));
+    assertEquals(List.of("expired", "t"), topicsWithOffsets());
+    group.play("pass 30000", "a at 2 -> 2", "pass 30000");
+    assertEquals(List.of("t"), topicsWithOffsets());
+  }
+
+  @Test
+  public void aToolCommitsToAConsumerGroupOnlyWhileItIsEmpty() {
+    ConsumerScript group = new ConsumerScript(g).play("topic t 1", "a joins t -> 2 t0");
+    assertEquals(Errors.UNKNOWN_MEMBER_ID, g.commit("", -1, "t", 5).error());
+    group.act("a leaves");
+    assertEquals(Errors.UNKNOWN_MEMBER_ID, g.commit("a", 0, "t", 5).error());
+    assertEquals(Errors.NONE, g.commit("", -1, "t", 5).error());
   }
 
   @Test

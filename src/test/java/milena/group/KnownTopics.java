@@ -17,6 +17,9 @@ public final class KnownTopics implements GroupTopics {
   private final Set<Uuid> deleted = new HashSet<>();
   private long version;
 
+  /** Whether the metadata was rolled back. */
+  boolean mayBeOutdated;
+
   /** Creates a topic, or gives it more partitions. */
   public KnownTopics with(String name, int partitions) {
     GroupTopic before = topics.get(name);
@@ -34,6 +37,11 @@ public final class KnownTopics implements GroupTopics {
   @Override
   public boolean wasDeleted(Uuid id) {
     return deleted.contains(id);
+  }
+
+  @Override
+  public boolean mayBeOutdated() {
+    return mayBeOutdated;
   }
 
   @Override
