@@ -62,6 +62,14 @@ public class SegmentGapsTest extends JUnitSuite {
   }
 
   @Test
+  public void aRefetchStartsBeforeTheWholeDamagedSegment() throws IOException {
+    try (PartitionLog log = open(12, 0)) {
+      assertEquals(5, SegmentGaps.before(log.view(), 7));
+      assertEquals(-1, SegmentGaps.before(log.view(), 2));
+    }
+  }
+
+  @Test
   public void ignoresGapsBelowTheLogStart() throws IOException {
     Files.delete(segment(3));
     try (PartitionLog log = open(12, 6)) {

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import milena.common.Outcome;
 import milena.common.TopicIdPartition;
 import milena.metadata.BrokerIdentity;
@@ -19,6 +20,8 @@ import milena.metadata.DirectoryHistory;
 import milena.metadata.FormatVersion;
 import milena.metadata.HiddenConfig;
 import milena.metadata.Images;
+import milena.metadata.InSyncChange;
+import milena.metadata.InSyncChange.Member;
 import milena.metadata.LogReport;
 import milena.metadata.LogReport.Kind;
 import milena.metadata.NodeVersion;
@@ -233,6 +236,25 @@ public class LogComparisonTest extends JUnitSuite {
     report(3, new LogReport(ID, partition().leaderEpoch(), Kind.CLAIM, 0, 5, 9));
     assertEquals(3, partition().leader());
     assertEquals(Set.of(1), note().get(Brokers.OVERRULED));
+  }
+
+  @Test
+  public void aLeaderStaysUnverifiedUntilAllReplicasHaveJoinedIt() {
+    offline(RecoveryNote.NONE.with(Epoch.UNVERIFIED, 2));
+    image = image.apply(new PartitionChanged(ID, partition().ledBy(1, List.of(1))));
+    expandIsrTo(1, 2);
+    assertEquals(2, note().get(Epoch.UNVERIFIED));
+    expandIsrTo(1, 2, 3);
+    assertEquals(RecoveryNote.NONE, note());
+  }
+
+  private void expandIsrTo(Integer... brokers) {
+    List<Member> members = Stream.of(brokers).map(id -> new Member(id, brokerEpoch(id))).toList();
+    var change =
+        new InSyncChange(ID, partition().leaderEpoch(), partition().partitionEpoch(), members);
+    image =
+        Images.after(
+            image, new InSyncDecisions(rules).alter(image, 1, brokerEpoch(1), List.of(change)));
   }
 
   /** Broker 3 claims the records from offset 5 on, which brokers 1 and 2 lack. */

@@ -141,6 +141,7 @@ public class ReplicaEvidenceTest extends JUnitSuite {
   public void aScanIsReportedIfItFindsDamageOrWasRequested() {
     assertEquals(Optional.of(Kind.DAMAGED), at(2).scanReport(true).map(LogReport::kind));
     assertEquals(Optional.empty(), at(2).scanReport(false));
+    assertEquals("it is out of sync", Optional.empty(), at(3).scanReport(true));
 
     note = RecoveryNote.NONE.plus(Brokers.DAMAGED, List.of(1));
     assertEquals(Optional.of(Kind.INTACT), at(2).scanReport(false).map(LogReport::kind));
