@@ -942,5 +942,68 @@
         <test.properties>-Dchaos.minutes=${chaos.minutes}</test.properties>
       </properties>
     </profile>
+    <profile>
+      <!-- Runs PIT on the decisions that protect records and committed offsets: mvn -Pmutation -->
+      <id>mutation</id>
+      <build>
+        <defaultGoal>test-compile pitest:mutationCoverage</defaultGoal>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>1.30.2</version>
+            <configuration>
+              <targetClasses>
+                <classes>milena.replication.*</classes>
+                <classes>milena.metadata.decision.DamageRepair*</classes>
+                <classes>milena.metadata.decision.*Election*</classes>
+                <classes>milena.metadata.decision.InSyncDecisions*</classes>
+                <classes>milena.metadata.decision.LeaderVerification*</classes>
+                <classes>milena.metadata.decision.LogEndWaits*</classes>
+                <classes>milena.metadata.decision.Recovery*</classes>
+                <classes>milena.metadata.decision.ReplicaEvidence*</classes>
+                <classes>milena.metadata.decision.ReturningReplicas*</classes>
+                <classes>milena.log.FoundLog*</classes>
+                <classes>milena.log.LogRecovery*</classes>
+                <classes>milena.log.LogTruncation*</classes>
+                <classes>milena.log.RecoveryPoint*</classes>
+                <classes>milena.log.SegmentGaps*</classes>
+                <classes>milena.log.journal.JournalReplay*</classes>
+                <classes>milena.log.segment.LeaderEpochs*</classes>
+                <classes>milena.log.segment.SegmentRecovery*</classes>
+                <classes>milena.broker.partition.FollowerRepair*</classes>
+                <classes>milena.broker.partition.PendingAppends*</classes>
+                <classes>milena.group.Group</classes>
+                <classes>milena.group.classic.*</classes>
+                <classes>milena.group.modern.*</classes>
+                <classes>milena.group.offsets.*</classes>
+              </targetClasses>
+              <targetTests>
+                <tests>milena.replication.*Test</tests>
+                <tests>milena.metadata.decision.*Test</tests>
+                <tests>milena.log.*Test</tests>
+                <tests>milena.broker.partition.FollowerRepairTest</tests>
+                <tests>milena.broker.partition.PendingAppendsTest</tests>
+                <tests>milena.group.*Test</tests>
+              </targetTests>
+              <!-- Random tests are slow, and what they detect changes with the code. -->
+              <excludedTestClasses>
+                <tests>*FuzzTest</tests>
+                <tests>*SimulationTest</tests>
+                <tests>*.Random*Test</tests>
+                <tests>*.CompactionTest</tests>
+                <tests>*.LargeRecordsTest</tests>
+              </excludedTestClasses>
+              <jvmArgs>
+                <arg>-Xmx1g</arg>
+                <arg>-XX:+UseSerialGC</arg>
+                <arg>-XX:TieredStopAtLevel=1</arg>
+              </jvmArgs>
+              <outputFormats><format>HTML</format><format>XML</format></outputFormats>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>
