@@ -117,7 +117,7 @@ public record CleanupChange(
   private String valueOf(Map<String, Effective> topic, String name, Supplier<String> otherwise) {
     Effective entry = topic.get(name);
     if (entry == null) {
-      return otherwise.get();
+      return set.containsKey(nameHere(name)) ? set.get(nameHere(name)) : otherwise.get();
     }
     int level = isOfTopic() ? 0 : resource.name().isEmpty() ? 2 : 1;
     int source = DYNAMIC.indexOf(entry.source());

@@ -6,7 +6,12 @@ import static org.junit.Assert.assertTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.net.URL;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,6 +39,7 @@ public class TieredToolsIT extends JUnitSuite {
     cluster =
         TieredOrders.cluster(FOLDER.newFolder("store").toPath())
             .config("milena.http.listener", "127.0.0.1:0")
+            .config("milena.http.write", "true")
             .start();
     TieredOrders.moveToTheStore(cluster);
   }
@@ -55,6 +61,20 @@ public class TieredToolsIT extends JUnitSuite {
       String shown = pages(from, "");
       assertTrue(from + ": " + shown, VALUES.stream().allMatch(shown::contains));
     }
+  }
+
+  @Test
+  public void theConsoleAsksBeforeItGivesThemUp() throws Exception {
+    int port = cluster.node(cluster.nodeIds().get(0)).httpAddress().orElseThrow().getPort();
+    String origin = "http://127.0.0.1:" + port;
+    String change = "{\"remote.storage.enable\":false,\"remote.log.delete.on.disable\":true}";
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(origin + "/api/topic/settings?name=orders"))
+            .header("Origin", origin)
+            .POST(BodyPublishers.ofString(change))
+            .build();
+    String response = HttpClient.newHttpClient().send(request, BodyHandlers.ofString()).body();
+    assertTrue(response, response.contains("of orders that only remote storage has are deleted"));
   }
 
   /** A search that takes long ends its page early. */
