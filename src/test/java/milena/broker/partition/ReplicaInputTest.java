@@ -115,7 +115,21 @@ public class ReplicaInputTest extends JUnitSuite {
     assertEquals(Errors.INVALID_RECORD, append(ByteBuffer.allocate(0), AppendOrigin.CLIENT));
     assertEquals(Errors.INVALID_REQUIRED_ACKS, append(batch(), 2, AppendOrigin.CLIENT, -1));
     assertEquals(Errors.FENCED_LEADER_EPOCH, append(copiedBatch(), new AppendOrigin.Mirror(0, 0)));
+    ByteBuffer backwards = batch().putInt(RecordBatch.LAST_OFFSET_DELTA, -1);
+    backwards.putInt(RecordBatch.CRC, (int) RecordBatch.at(backwards, 0).computeCrc());
+    ByteBuffer both = ByteBuffer.allocate(1024).put(batch()).put(backwards).flip();
+    assertEquals(Errors.INVALID_RECORD, append(both, new AppendOrigin.Coordinator(null)));
     assertEquals(0, log().logEndOffset());
+  }
+
+  @Test
+  public void aDeadlineMayBeAnyNumber() {
+    for (long deadlineNanos : EXTREMES) {
+      start(SELF, Map.of());
+      append(batch(), AppendOrigin.CLIENT);
+      deliver(new DeleteRecords(end(), deadlineNanos, deleted -> {}));
+    }
+    assertEquals(0, restarts);
   }
 
   @Test

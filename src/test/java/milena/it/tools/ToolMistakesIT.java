@@ -89,6 +89,17 @@ public class ToolMistakesIT extends JUnitSuite {
   }
 
   @Test
+  public void theFileOfClientSettingsNamesTheCluster() throws Exception {
+    run("", "topics", "create", "staged").succeeded();
+    Path settings = FILES.newFile().toPath();
+    Files.writeString(settings, "bootstrap.servers=" + node.bootstrapServers());
+    ToolProcess.milena("", "topics", "--client-config", settings.toString(), "list")
+        .printed("staged");
+    Files.writeString(settings, "bootstrap.controllers=" + node.bootstrapServers());
+    run("", "topics", "list", "--client-config", settings.toString()).printed("staged");
+  }
+
+  @Test
   public void aPortThatSpeaksHttpIsRecognised() {
     String http = "127.0.0.1:" + node.httpAddress().orElseThrow().getPort();
     for (String command : List.of("topics list", "produce t x", "consume t")) {
