@@ -10,7 +10,9 @@ import akka.persistence.typed.javadsl.SignalHandler;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -63,10 +65,17 @@ final class ControllerBehavior extends MetadataBehavior<Command> {
           "The request changes too much metadata for one commit: split the request.");
 
   private final ActorContext<Command> context;
+  private final TimerScheduler<Command> timers;
   private final ControllerTerm term;
   private final ControllerCounts counts;
 
   private final Runnable onTaken;
+
+  /**
+   * A timer restarts only when its message is handled. Otherwise its messages would pile up during
+   * a slow commit, and overflow the stack as {@link CommandQueue} explains.
+   */
+  private final Map<Internal, Duration> intervals = new EnumMap<>(Internal.class);
 
   /** The next commits of a decision that is too large for one. Other commands wait for them. */
   private final Queue<List<MetadataEvent>> rest = new ArrayDeque<>();
@@ -86,21 +95,17 @@ final class ControllerBehavior extends MetadataBehavior<Command> {
     super(raftTerm);
     context.setLoggerName(Controller.class);
     this.context = context;
+    this.timers = timers;
     this.term = term;
     this.counts = counts;
     this.onTaken = onTaken;
     ControllerSettings settings = term.settings;
-    Duration check = settings.session().dividedBy(CHECKS_PER_SESSION);
-    timers.startTimerWithFixedDelay(Internal.CHECK_SESSIONS, check);
-    settings
-        .node()
-        .leaderBalance()
-        .ifPresent(every -> timers.startTimerWithFixedDelay(Internal.BALANCE, every));
-    timers.startTimerWithFixedDelay(
-        Internal.EXPIRE_TOKENS, Duration.ofMillis(settings.node().tokens().checkMs()));
+    intervals.put(Internal.CHECK_SESSIONS, settings.session().dividedBy(CHECKS_PER_SESSION));
+    settings.node().leaderBalance().ifPresent(every -> intervals.put(Internal.BALANCE, every));
+    intervals.put(Internal.EXPIRE_TOKENS, Duration.ofMillis(settings.node().tokens().checkMs()));
     long graceCheckMs = Math.max(1_000, Math.min(60_000, settings.deletionGrace().periodMs() / 4));
-    timers.startTimerWithFixedDelay(
-        Internal.EXPIRE_DELETED_TOPICS, Duration.ofMillis(graceCheckMs));
+    intervals.put(Internal.EXPIRE_DELETED_TOPICS, Duration.ofMillis(graceCheckMs));
+    intervals.forEach(timers::startSingleTimer);
   }
 
   @Override
@@ -183,6 +188,9 @@ final class ControllerBehavior extends MetadataBehavior<Command> {
   }
 
   private Effect<MetadataEvent, ClusterImage> onInternal(ClusterImage image, Internal what) {
+    if (intervals.containsKey(what)) {
+      timers.startSingleTimer(what, intervals.get(what));
+    }
     return switch (what) {
       case NAME_CLUSTER -> onNameCluster(image);
       case COMMIT_REST -> Effect().none();

@@ -6,6 +6,8 @@ import static org.junit.Assert.assertFalse;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +44,7 @@ public abstract class ControllerFixture extends JUnitSuite {
   static final Duration SESSION = Duration.ofMillis(80);
   static final Uuid DIRECTORY = new Uuid(7, 7);
 
-  final ActorTestKit kit = ActorTestKit.create("shell", TestSystems.config());
+  final ActorTestKit kit;
   final InMemoryMetadataLog log = new InMemoryMetadataLog();
   final AtomicLong nowMs = new AtomicLong();
   final ControllerCounts counts = new ControllerCounts();
@@ -56,10 +58,16 @@ public abstract class ControllerFixture extends JUnitSuite {
   /** How far each reading advances the clock. */
   final AtomicLong stepMs = new AtomicLong();
 
-  final TestProbe<Long> started = kit.createTestProbe(Long.class);
+  final TestProbe<Long> started;
   final ActorRef<Controller.Command> gateway;
 
   ControllerFixture() {
+    this(ConfigFactory.empty());
+  }
+
+  ControllerFixture(Config overrides) {
+    kit = ActorTestKit.create("shell", overrides.withFallback(TestSystems.config()));
+    started = kit.createTestProbe(Long.class);
     MetadataLogs.provide(kit.system(), log);
     ControllerSettings settings =
         new ControllerSettings(

@@ -19,6 +19,7 @@ public final class InMemoryMetadataLog implements MetadataLog {
   private final Deque<Fate> fates = new ArrayDeque<>();
   private ClusterImage image = ClusterImage.EMPTY;
   private long term = -1;
+  private CompletableFuture<Runnable> hold;
 
   /** The outcome of a write. */
   public enum Fate {
@@ -41,6 +42,12 @@ public final class InMemoryMetadataLog implements MetadataLog {
   /** Sets the outcome of the next write. */
   public synchronized void nextWrite(Fate fate) {
     fates.add(fate);
+  }
+
+  /** Delays the result of the next write. The future yields the action that reports it. */
+  public synchronized CompletableFuture<Runnable> holdNextWrite() {
+    hold = new CompletableFuture<>();
+    return hold;
   }
 
   public synchronized void lead(long inTerm) {
@@ -68,6 +75,12 @@ public final class InMemoryMetadataLog implements MetadataLog {
     }
     commits.add(List.copyOf(events));
     observers.forEach(observer -> observer.onImage(image));
+    if (hold != null) {
+      CompletableFuture<Void> result = new CompletableFuture<>();
+      hold.complete(() -> result.complete(null));
+      hold = null;
+      return result;
+    }
     return fate == Fate.COMMITTED_UNKNOWN
         ? CompletableFuture.failedFuture(new IllegalStateException("nobody knows"))
         : CompletableFuture.completedFuture(null);
