@@ -19,6 +19,11 @@ public final class Amounts {
         + (items.size() > LISTED_MAX ? " and " + (items.size() - LISTED_MAX) + " more" : "");
   }
 
+  /** Formats a number as the English text around it needs: a German "1.500" would mislead. */
+  public static String count(long number) {
+    return String.format(Locale.ROOT, "%,d", number);
+  }
+
   /** Formats a size in the largest decimal unit that fits. */
   public static String bytes(double bytes) {
     int unit = 0;

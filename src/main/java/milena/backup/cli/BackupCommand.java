@@ -21,6 +21,7 @@ import milena.cli.client.CommandFailure;
 import milena.cli.client.Confirmation;
 import milena.cli.client.Progress;
 import milena.cli.client.UsageError;
+import milena.common.Amounts;
 import milena.encryption.cli.KeyOptions;
 import milena.log.disk.DurableFiles;
 import milena.log.disk.LogDirectory;
@@ -158,9 +159,9 @@ public final class BackupCommand extends ClientCommand {
             : " Old records that the cluster has deleted were removed from: %s."
                 .formatted(String.join(", ", previous.trimmed()));
     tell(
-        "Copied %,d new records; %d topics and %d groups are in %s.%s"
+        "Copied %s new records; %d topics and %d groups are in %s.%s"
             .formatted(
-                progress.count(),
+                Amounts.count(progress.count()),
                 metadata.image().topics().size(),
                 positions.size(),
                 directory,

@@ -106,10 +106,10 @@ public record BalancerStatus(
   public String summary() {
     return running + planned == 0
         ? "Nothing is moving."
-        : "Partitions: %,d moving, %,d planned. Left to copy: %s%s."
+        : "Partitions: %s moving, %s planned. Left to copy: %s%s."
             .formatted(
-                running,
-                planned,
+                Amounts.count(running),
+                Amounts.count(planned),
                 Amounts.bytes(bytesLeft),
                 secondsLeft == 0 ? "" : ", in at least " + Amounts.time(1000 * secondsLeft));
   }

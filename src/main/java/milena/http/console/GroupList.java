@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import milena.common.Amounts;
 import milena.lag.GroupLag;
 import milena.lag.GroupListing;
 import milena.lag.PartitionLag;
@@ -65,8 +66,8 @@ final class GroupList {
     boolean needsAll = Set.of("lag", "members").contains(query.text("sort", "name"));
     if (needsAll || !topic.isEmpty()) {
       throw HttpFailure.invalid(
-          "These are %,d groups. Filter them by name first: only up to %,d can be compared."
-              .formatted(all.size(), LAG_MAX));
+          "These are %s groups. Filter them by name first: only up to %s can be compared."
+              .formatted(Amounts.count(all.size()), Amounts.count(LAG_MAX)));
     }
     Map<Row, GroupListing> plain = new HashMap<>();
     all.forEach(group -> plain.put(row(group, null, null), group));

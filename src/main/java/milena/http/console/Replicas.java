@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import milena.common.Amounts;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
@@ -83,12 +84,12 @@ final class Replicas {
     if (distance == null) {
       return what + ".";
     } else if (distance.silentMs() > SILENT_MS) {
-      return "Broker %d has fetched nothing for %,d s, though it is up."
-          .formatted(id, distance.silentMs() / 1000);
+      return "Broker %d has fetched nothing for %s s, though it is up."
+          .formatted(id, Amounts.count(distance.silentMs() / 1000));
     }
     return distance.behind() < 0
         ? what + ", but has fetched nothing yet."
-        : "%s: %,d records to go.".formatted(what, distance.behind());
+        : "%s: %s records to go.".formatted(what, Amounts.count(distance.behind()));
   }
 
   private static boolean isFailed(Uuid directory, BrokerImage broker) {

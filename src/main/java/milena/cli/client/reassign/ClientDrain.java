@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -66,7 +67,8 @@ final class ClientDrain {
       if (System.nanoTime() - reportedNanos >= REPORT_NANOS) {
         reportedNanos = System.nanoTime();
         progress
-            .printf("Moving partitions off the brokers %s: %,d to go.%n", drained, left)
+            .printf(
+                Locale.ROOT, "Moving partitions off the brokers %s: %,d to go.%n", drained, left)
             .flush();
       }
       Thread.sleep(POLL_MS + left);

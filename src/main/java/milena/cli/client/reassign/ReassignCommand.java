@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -127,8 +128,10 @@ public final class ReassignCommand extends ClusterCommandGroup {
       }
       err()
           .printf(
+              Locale.ROOT,
               "The plan changes %,d partitions, and copies %s. Afterwards:%n",
-              changed.size(), Amounts.bytes(copiedBytes));
+              changed.size(),
+              Amounts.bytes(copiedBytes));
       ResultTable rows = new ResultTable("broker", "replicas", "leaders", "size");
       plan.totals(bytes)
           .forEach(

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -266,6 +267,7 @@ public final class LogCommand extends CommandGroup {
         }
         out()
             .printf(
+                Locale.ROOT,
                 "%,d segments, %,d records, %s: %s%n",
                 segments.size(),
                 records,
