@@ -55,6 +55,9 @@ public class CopiedOffsetsTest extends JUnitSuite {
     var commit = new CommitOffsets("", null, -1, -1, List.of(offset), true);
     group.send(new CommitInTransaction(7, (short) 0, null, commit));
     assertEquals(CopiedOffsets.MOVED, copy(90));
+    var other = new OffsetToCommit(Uuid.ZERO_UUID, "other", 0, 1, -1, "");
+    group.sendUnwritten(new CommitOffsets("", null, -1, -1, List.of(other), true));
+    assertEquals("also during another write", CopiedOffsets.MOVED, copy(90));
     group.end(7, true);
     assertEquals(80, group.committed("t"));
   }

@@ -2,11 +2,17 @@ package milena.replication;
 
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertNull;
 import static org.junit.Assert.assertTrue;
 
+import java.util.List;
 import milena.common.OffsetAndEpoch;
+import milena.common.OffsetRange;
+import milena.log.TieredHistory;
+import milena.log.segment.LeaderEpochs;
 import milena.replication.FollowerState.Response;
 import milena.replication.FollowerState.StartAt;
+import milena.replication.FollowerState.StartBehind;
 import milena.replication.FollowerState.Take;
 import milena.replication.FollowerState.TruncateTo;
 import org.junit.Test;
@@ -52,6 +58,19 @@ public class FollowerStateTest extends JUnitSuite {
   @Test
   public void truncatesToTheLeadersEndWhenItHasNoOlderEpoch() {
     assertEquals(new TruncateTo(3), diverging(0, 3));
+  }
+
+  @Test
+  public void keepsTheOnlyCopyOfRecordsThatRemoteStorageLacks() {
+    OffsetRange gap = new OffsetRange(20, 40);
+    TieredHistory history = new TieredHistory(0, 50, LeaderEpochs.EMPTY.with(0, 0), List.of());
+    Response moved = new Response(60, 0, null, false, 50, history, gap);
+
+    assertEquals(
+        new StartBehind(history), follower.onResponse(moved, 30, FollowerStateTest::endOfEpoch));
+    assertEquals("only committed records are uploaded", 30, follower.highWatermark());
+    assertEquals(gap, follower.gapToFill(39));
+    assertNull(follower.gapToFill(40));
   }
 
   @Test

@@ -56,6 +56,13 @@ public class ElectionTest extends JUnitSuite {
   }
 
   @Test
+  public void aReplicaThatStopsOutsideTheIsrDoesNotBecomeEligible() {
+    assertEquals(
+        Optional.empty(),
+        Election.withoutBroker(p(List.of(1), List.of(), 1, 1, 5, 8), 3, terms(2, ALL)));
+  }
+
+  @Test
   public void anEligibleReplicaStaysEligibleUntilAnUncleanElectionSucceeds() {
     PartitionImage offline = p(List.of(), List.of(1), 1, -1, 5, 8);
     assertEquals(Optional.empty(), Election.elect(offline, terms(2, NONE).withUnclean(true)));

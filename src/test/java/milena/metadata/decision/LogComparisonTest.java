@@ -33,6 +33,7 @@ import milena.metadata.RecoveryNote.Dispute;
 import milena.metadata.RecoveryNote.End;
 import milena.metadata.RecoveryNote.Epoch;
 import milena.metadata.TopicEvent.PartitionChanged;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.Test;
@@ -236,6 +237,21 @@ public class LogComparisonTest extends JUnitSuite {
     report(3, new LogReport(ID, partition().leaderEpoch(), Kind.CLAIM, 0, 5, 9));
     assertEquals(3, partition().leader());
     assertEquals(Set.of(1), note().get(Brokers.OVERRULED));
+  }
+
+  @Test
+  public void theLastLeadersElectionIsUncleanOnlyIfItPassesOverAnEligibleReplica() {
+    for (List<Integer> eligible : List.of(List.of(2), List.<Integer>of())) {
+      offline(RecoveryNote.NONE);
+      fence(2);
+      image = image.apply(new PartitionChanged(ID, partition().stopped(eligible, 1)));
+      image =
+          Images.after(
+              image,
+              new ElectionDecisions(rules).elect(image, ElectionType.UNCLEAN, Optional.empty()));
+      assertEquals(1, partition().leader());
+      assertEquals(eligible.isEmpty() ? -1 : partition().leaderEpoch(), note().get(Epoch.UNCLEAN));
+    }
   }
 
   @Test

@@ -8,6 +8,7 @@ import static org.junit.Assert.assertTrue;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import milena.common.TopicIdPartition;
 import milena.log.segment.LeaderEpochs;
 import milena.metadata.ClusterEvent.ProducerIdsAllocated;
@@ -71,6 +72,13 @@ public class ReplicaEvidenceTest extends JUnitSuite {
     assertEquals(Verdict.SET_ASIDE, at(3).judge(new Cut(2, 7, 3, 7, 8, false)));
     assertEquals(Verdict.SET_ASIDE, at(3).judge(new Cut(2, 7, 3, 7, 7, true)));
     assertEquals(Verdict.DELETE, at(3).judge(new Cut(2, 7, 4, 7, 7, false)));
+  }
+
+  @Test
+  public void bothKindsOfClaimedRecordsStayInTheLog() {
+    assertEquals(
+        List.of(Verdict.KEEP, Verdict.KEEP_IN_DOUBT),
+        Stream.of(Verdict.values()).filter(Verdict::keeps).toList());
   }
 
   @Test
