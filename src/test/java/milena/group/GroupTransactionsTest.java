@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupEvent.OffsetPending;
 import milena.group.message.GroupEvent.OffsetRemoved;
@@ -258,6 +259,18 @@ public class GroupTransactionsTest extends JUnitSuite {
 
   private static FetchedOffset unstable(String topic) {
     return new FetchedOffset(Errors.UNSTABLE_OFFSET_COMMIT, topic, 0, -1, -1, "");
+  }
+
+  @Test
+  public void aLaterCommitOfSeveralPartitionsWinsOverAPendingOffset() {
+    commit(PRODUCER, "t", 1);
+    List<OffsetToCommit> offsets =
+        Stream.of("a", "b", "t")
+            .map(topic -> new OffsetToCommit(Uuid.ZERO_UUID, topic, 0, 9, -1, ""))
+            .toList();
+    g.send(new CommitOffsets("", null, -1, -1, offsets, true));
+    g.end(PRODUCER, true);
+    assertEquals(9, g.committed("t"));
   }
 
   private Errors commit(long producerId, String topic, long offset) {

@@ -7,7 +7,11 @@ import static org.junit.Assert.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import milena.common.config.LogConfig;
+import milena.common.config.TestSettings;
+import milena.log.compaction.Compaction;
 import milena.log.disk.LogFiles;
 import milena.log.producer.AppendOutcome;
 import milena.log.segment.LeaderEpochs;
@@ -99,6 +103,21 @@ public class LogTruncationTest extends JUnitSuite {
     assertEquals(
         LeaderEpochs.EMPTY.with(1, 0),
         LeaderEpochs.read(directory.resolve(LogFiles.LEADER_EPOCHS)));
+  }
+
+  @Test
+  public void aCompactionOfTheEarlierSegmentsIsCancelled() throws Exception {
+    log.reconfigure(TestSettings.topic(Map.of("cleanup.policy", "compact")));
+    for (boolean isRestarted : List.of(false, true)) {
+      log.roll(NOW);
+      Compaction running = log.cleanup().planCompaction(NOW, log.logEndOffset()).orElseThrow();
+      if (isRestarted) {
+        log.truncateFullyAndStartAt(0);
+      } else {
+        log.truncateTo(2);
+      }
+      assertTrue(running.isCancelled());
+    }
   }
 
   @Test

@@ -53,6 +53,9 @@ public class FollowerStateTest extends JUnitSuite {
   public void goesBackToAnOlderEpochWhenOnlyTheLeaderHasThisOne() {
     assertEquals(new TruncateTo(20), diverging(3, 28));
     assertEquals(new TruncateTo(20), diverging(3, 18));
+    Response response = new Response(10, 0, new OffsetAndEpoch(28, 3), false);
+    assertEquals(
+        new TruncateTo(5), follower.onResponse(response, 30, epoch -> new OffsetAndEpoch(5, 0)));
   }
 
   @Test

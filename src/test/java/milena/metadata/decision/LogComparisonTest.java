@@ -156,6 +156,15 @@ public class LogComparisonTest extends JUnitSuite {
   }
 
   @Test
+  public void aReplicaOnALostDiskIsNotEligibleAlthoughTheBrokersOtherDiskRemains() {
+    offline(RecoveryNote.NONE);
+    register(1, usedLast(1, Images.directory(1)), new DirectoryHistory(NEW_DISK, -1, List.of()));
+    image = image.apply(new PartitionChanged(ID, partition().stopped(List.of(1), NO_LEADER)));
+    register(1, usedLast(1, NEW_DISK));
+    assertEquals(List.of(), partition().elr());
+  }
+
+  @Test
   public void aReplicaInAnUnknownDirectoryMayBeInTheRestoredOne() {
     offline(RecoveryNote.NONE);
     image = image.apply(new PartitionChanged(ID, partition().withDirectory(1, Uuid.ZERO_UUID)));
@@ -255,6 +264,15 @@ public class LogComparisonTest extends JUnitSuite {
   }
 
   @Test
+  public void aSoleReplicaThatHasLostRecordsOverrulesThoseAddedLater() {
+    image = Images.withTopic(Images.brokers(1), "t", Images.partition(1));
+    report(1, new LogReport(ID, 0, Kind.INCOMPLETE, 0, 5, 9));
+    image = Images.after(image, new ElectionDecisions(rules).electMissing(image));
+    assertEquals(1, partition().leader());
+    assertEquals(partition().leaderEpoch(), note().get(Epoch.UNCLEAN));
+  }
+
+  @Test
   public void aLeaderStaysUnverifiedUntilAllReplicasHaveJoinedIt() {
     offline(RecoveryNote.NONE.with(Epoch.UNVERIFIED, 2));
     image = image.apply(new PartitionChanged(ID, partition().ledBy(1, List.of(1))));
@@ -315,18 +333,22 @@ public class LogComparisonTest extends JUnitSuite {
     return new DirectoryHistory(Images.directory(broker), 50, List.of());
   }
 
-  private void register(int broker, DirectoryHistory disk) {
+  private DirectoryHistory usedLast(int broker, Uuid directory) {
+    return new DirectoryHistory(directory, brokerEpoch(broker), List.of());
+  }
+
+  private void register(int broker, DirectoryHistory... disks) {
     fence(broker);
     BrokerIdentity identity =
         new BrokerIdentity(
             broker,
-            new Uuid(4, broker),
+            new Uuid(4, brokerEpoch(broker)),
             Optional.empty(),
             Map.of(),
             Optional.empty(),
-            List.of(disk.directory()),
+            Stream.of(disks).map(DirectoryHistory::directory).toList(),
             PreviousStop.CLEAN,
-            List.of(disk));
+            List.of(disks));
     image = Images.after(image, new BrokerDecisions(rules).register(image, identity, false));
   }
 
