@@ -21,7 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
  * so it runs outside the actor, which can then interrupt it when it stops.
  */
 final class MirrorRounds extends AbstractBehavior<MirrorRounds.Command> {
-  private static final Duration INTERVAL = Duration.ofSeconds(5);
+  private static final String INTERVAL = "milena.mirror-round-interval";
   private static final String DISPATCHER = "milena.mirror-dispatcher";
 
   interface Job {
@@ -47,6 +47,7 @@ final class MirrorRounds extends AbstractBehavior<MirrorRounds.Command> {
 
   private final TimerScheduler<Command> timers;
   private final Job job;
+  private final Duration interval;
   private List<RunNow> waiting = new ArrayList<>();
   private List<RunNow> served = List.of();
 
@@ -55,16 +56,16 @@ final class MirrorRounds extends AbstractBehavior<MirrorRounds.Command> {
 
   static Behavior<Command> create(Job job, boolean startsNow) {
     return Behaviors.withTimers(
-        timers -> {
-          timers.startSingleTimer(Tick.INSTANCE, startsNow ? Duration.ZERO : INTERVAL);
-          return Behaviors.setup(context -> new MirrorRounds(context, timers, job));
-        });
+        timers -> Behaviors.setup(context -> new MirrorRounds(context, timers, job, startsNow)));
   }
 
-  private MirrorRounds(ActorContext<Command> context, TimerScheduler<Command> timers, Job job) {
+  private MirrorRounds(
+      ActorContext<Command> context, TimerScheduler<Command> timers, Job job, boolean startsNow) {
     super(context);
     this.timers = timers;
     this.job = job;
+    this.interval = context.getSystem().settings().config().getDuration(INTERVAL);
+    timers.startSingleTimer(Tick.INSTANCE, startsNow ? Duration.ZERO : interval);
   }
 
   @Override
@@ -125,7 +126,7 @@ final class MirrorRounds extends AbstractBehavior<MirrorRounds.Command> {
           .error(
               "A round of {} failed; retrying.", getContext().getSelf().path(), finished.failure());
     }
-    timers.startSingleTimer(Tick.INSTANCE, INTERVAL);
+    timers.startSingleTimer(Tick.INSTANCE, interval);
     return waiting.isEmpty() ? this : start();
   }
 

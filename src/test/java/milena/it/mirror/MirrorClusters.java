@@ -25,9 +25,12 @@ import org.junit.rules.TemporaryFolder;
 public final class MirrorClusters extends TemporaryFolder {
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
-  /** Starts Milena in this JVM. */
+  /** Starts Milena in this JVM, with quick mirror rounds. */
   public MilenaCluster milena(MilenaCluster.Builder builder) throws IOException {
-    return autoCreating(builder.config("auto.create.topics.enable", "false"));
+    return autoCreating(
+        builder
+            .config("auto.create.topics.enable", "false")
+            .config("milena.mirror-round-interval", "1s"));
   }
 
   MilenaCluster autoCreating(MilenaCluster.Builder builder) throws IOException {
