@@ -59,8 +59,14 @@
   </target>
 
   <!-- Lists the classes that a cluster loads, and makes this checkout's class-data archive. Without
-       them a node is only slower, so a build without loopback ports or bash still succeeds. -->
-  <condition property="skipClassArchive"><istrue value="${installOnly}"/></condition>
+       them a node is only slower, so a build without loopback ports or bash still succeeds. The fast
+       tests start too few nodes to gain what this costs. -->
+  <condition property="skipClassArchive">
+    <or>
+      <istrue value="${installOnly}"/>
+      <and><istrue value="${fastOnly}"/><isfalse value="${skipTests}"/></and>
+    </or>
+  </condition>
   <target name="class-archive" unless="skipClassArchive">
     <delete dir="${out}/class-list"/>
     <delete><fileset dir="${out}" includes="milena-*.jsa"/></delete>
@@ -142,8 +148,12 @@
     </copy>
   </target>
 
-  <!-- All artifacts are published with the sources and the public API's Javadoc. -->
-  <target name="for-ides">
+  <!-- All artifacts are published with the sources and the public API's Javadoc. The slow tests'
+       build makes them too, so that CI checks the Javadoc. -->
+  <condition property="publishes">
+    <or><matches string="${maven.goals}" pattern="install|deploy"/><isfalse value="${fastOnly}"/></or>
+  </condition>
+  <target name="for-ides" if="publishes">
     <jar destfile="${out}/artifacts/milena-sources.jar" modificationtime="${project.build.outputTimestamp}">
       <fileset dir="../src/main/java"/>
       <fileset dir="../src/main/resources"/>
@@ -159,16 +169,16 @@
     <attachartifact file="${out}/artifacts/milena-javadoc.jar" type="jar" classifier="javadoc"/>
   </target>
 
-  <!-- Kafka's tools and Connect, for bin/. They come first, since bin/milena takes milena.jar for a
-       complete build. -->
+  <!-- Kafka's tools and Connect, for bin/. The stamp tells bin/milena that they are complete. -->
   <target name="tools">
     <property name="skipTests" value="false"/>
-    <delete><fileset dir="${out}" includes="lib/tools/* lib/connect/* kafka-tools/*"/></delete>
+    <delete><fileset dir="${out}" includes="tools.stamp lib/tools/* lib/connect/* kafka-tools/*"/></delete>
     <resolve pom="libraries">
       <arg line="-Dkafka.version=${kafka.version} -Dconnect.version=${connect.version} -Dslf4j.version=${slf4j.version}"/>
       <arg line="-Dshared.libraries=${shared.libraries} -DskipTests=${skipTests}"/>
       <arg value="-Dout=${out}"/>
     </resolve>
+    <touch file="${out}/tools.stamp"/>
   </target>
 
   <!-- The Debian package adds these files to the archive. -->
