@@ -24,11 +24,15 @@
     <scala.binary>2.13</scala.binary>
     <!-- 2.8.5 exactly: later 2.8.x are still BSL, see NOTICE. -->
     <akka.version>2.8.5</akka.version>
-    <test.jvms>2</test.jvms>
-    <!-- Higher thresholds keep the C2 compiler for long-running tests, such as the simulation. -->
-    <test.jit>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</test.jit>
+    <!-- Tests wait for timers and fsyncs, so two cores need three JVMs to stay busy. -->
+    <test.jvms>3</test.jvms>
+    <!-- The C2 compiler costs most tests more than it saves. Only the slow unit tests, which simulate and
+         encrypt, gain from it, and high thresholds keep it to their loops. -->
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <unit.jit>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</unit.jit>
     <!-- Profiles pass system properties to the tests here. -->
     <test.properties/>
+    <test.agent/>
     <!-- By default only the fast tests run. The profiles below choose other JUnit categories. -->
     <fastOnly>true</fastOnly>
     <excludedGroups>milena.testing.Slow</excludedGroups>
@@ -38,6 +42,8 @@
     <skipAlone>${skipITs}</skipAlone>
     <!-- The archive and the Debian package are built for the slow tests, and by the profile "packages". -->
     <skipPackages>${fastOnly}</skipPackages>
+    <!-- bin/milena builds only the part of deploy/layout.xml that a command needs. -->
+    <layout.target>layout</layout.target>
     <!-- `mvn -DskipTests install` builds only what other projects need: see the execution install-only. -->
     <maven.test.skip>${installOnly}</maven.test.skip>
     <!-- `mvn deploy` publishes all artifacts here. The format is ID::URL. -->
@@ -642,8 +648,8 @@
           <forkCount>${test.jvms}</forkCount>
           <!-- The simulation takes longest, so it starts early. -->
           <runOrder>reversealphabetical</runOrder>
-          <properties><listener>milena.testing.TestLimits</listener></properties>
-          <argLine>-Xmx1g -XX:+UseSerialGC ${test.jit} ${test.properties} --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</argLine>
+          <properties><listener>milena.testing.TestLimits,milena.testing.ClassTimes</listener></properties>
+          <argLine>-Xmx1g -XX:+UseSerialGC ${unit.jit} @{test.agent} -DfastOnly=${fastOnly} ${test.properties} --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</argLine>
         </configuration>
       </plugin>
       <plugin>
@@ -679,12 +685,12 @@
         <configuration>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <runOrder>alphabetical</runOrder>
-          <properties><listener>milena.testing.TestLimits</listener></properties>
+          <properties><listener>milena.testing.TestLimits,milena.testing.ClassTimes</listener></properties>
           <systemPropertyVariables>
             <maven.home>${maven.home}</maven.home>
             <maven.settings>${session.request.userSettingsFile.path}</maven.settings>
           </systemPropertyVariables>
-          <argLine>-Xmx1g -XX:+UseSerialGC ${test.jit} ${test.properties}</argLine>
+          <argLine>-Xmx1g -XX:+UseSerialGC ${test.jit} @{test.agent} ${test.properties}</argLine>
         </configuration>
       </plugin>
       <plugin>
@@ -702,6 +708,7 @@
         <version>3.1.0</version>
         <executions>
           <execution>
+            <id>layout</id>
             <phase>package</phase>
             <goals><goal>run</goal></goals>
             <configuration>
@@ -710,7 +717,7 @@
                 <property name="maven.settings" value="${session.request.userSettingsFile.path}"/>
                 <property name="maven.global.settings" value="${session.request.globalSettingsFile.path}"/>
                 <property name="maven.offline" value="${session.request.offline}"/>
-                <ant dir="deploy" antfile="layout.xml" inheritRefs="true"/>
+                <ant dir="deploy" antfile="layout.xml" target="${layout.target}" inheritRefs="true"/>
               </target>
             </configuration>
           </execution>
@@ -719,7 +726,10 @@
             <phase>verify</phase>
             <goals><goal>run</goal></goals>
             <configuration>
-              <target><ant dir="deploy" antfile="layout.xml" target="for-ides" inheritRefs="true"/></target>
+              <target>
+                <property name="maven.goals" value="${session.goals}"/>
+                <ant dir="deploy" antfile="layout.xml" target="for-ides" inheritRefs="true"/>
+              </target>
             </configuration>
           </execution>
         </executions>
@@ -861,6 +871,14 @@
 
   <profiles>
     <profile>
+      <!-- Any other profile turns this one off. -->
+      <id>fast</id>
+      <activation><activeByDefault>true</activeByDefault></activation>
+      <properties>
+        <unit.jit>${test.jit}</unit.jit>
+      </properties>
+    </profile>
+    <profile>
       <!-- Runs the tests that `mvn verify` leaves out. -->
       <id>slow</id>
       <properties>
@@ -916,6 +934,26 @@
       </properties>
     </profile>
     <profile>
+      <!-- Reports the coverage of the tests' own JVMs in target/site/jacoco: mvn -Pcoverage verify -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.16</version>
+            <configuration>
+              <propertyName>test.agent</propertyName>
+              <includes><include>milena/**</include></includes>
+            </configuration>
+            <executions>
+              <execution><goals><goal>prepare-agent</goal><goal>report</goal></goals></execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Runs only the simulation, with any number of seeds: mvn -Psimulate -Dseeds=1000000 -->
       <id>simulate</id>
       <properties>
@@ -938,6 +976,7 @@
         <excludedGroups/>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
         <skipAlone>true</skipAlone>
+        <test.jit>${unit.jit}</test.jit>
         <chaos.minutes>10</chaos.minutes>
         <test.properties>-Dchaos.minutes=${chaos.minutes}</test.properties>
       </properties>

@@ -6,9 +6,7 @@ import static org.junit.Assert.assertFalse;
 import akka.actor.Actor;
 import akka.actor.typed.Behavior;
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,8 +18,10 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.BeforeClass;
+import milena.testing.ProductClasses;
+import milena.testing.Slow;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Checks the links of all Markdown files, and that the pages about the code match the code. */
@@ -40,13 +40,6 @@ public class DocumentsTest extends JUnitSuite {
           "ReferenceCountedOpenSslContext",
           "StandardAuthorizer");
 
-  private static JavaClasses product;
-
-  @BeforeClass
-  public static void readClasses() {
-    product = new ClassFileImporter().importPath("target/classes");
-  }
-
   private static String page(String name) throws IOException {
     return Files.readString(Path.of(name));
   }
@@ -64,6 +57,7 @@ public class DocumentsTest extends JUnitSuite {
   }
 
   @Test
+  @Category(Slow.class)
   public void theNamedClassesExist() throws IOException {
     Set<String> named =
         new TreeSet<>(
@@ -74,7 +68,7 @@ public class DocumentsTest extends JUnitSuite {
                     + page("docs/limits.md")
                     + page("docs/changing.md")));
     named.removeAll(OF_LIBRARIES);
-    product.forEach(type -> named.remove(type.getSimpleName()));
+    ProductClasses.get().forEach(type -> named.remove(type.getSimpleName()));
     try (var tests = Files.walk(Path.of("src/test/java"))) {
       tests.forEach(file -> named.remove(file.getFileName().toString().replace(".java", "")));
     }
@@ -82,10 +76,11 @@ public class DocumentsTest extends JUnitSuite {
   }
 
   @Test
+  @Category(Slow.class)
   public void everyActorIsListed() throws IOException {
     String actors = section(page("docs/actors.md"), "Actors");
     Set<String> missing =
-        product.stream()
+        ProductClasses.get().stream()
             .filter(DocumentsTest::isActor)
             .map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""))
             .filter(name -> !actors.contains("`" + name + "`"))
@@ -102,10 +97,11 @@ public class DocumentsTest extends JUnitSuite {
   }
 
   @Test
+  @Category(Slow.class)
   public void theLayersIncludeEveryPackage() throws IOException {
     String layers = section(page("docs/architecture.md"), "Layers");
     Set<String> missing =
-        product.stream()
+        ProductClasses.get().stream()
             .map(type -> "milena." + type.getPackageName().split("\\.")[1])
             .filter(name -> !layers.contains(Markdown.code(name)))
             .collect(Collectors.toSet());

@@ -3,7 +3,6 @@ package milena.docs;
 import static milena.docs.Markdown.code;
 
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -18,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import milena.metrics.Family;
+import milena.testing.ProductClasses;
 
 /**
  * Generates the tables of docs/metrics.md. A running node exports only the metrics of features that
@@ -39,7 +39,7 @@ final class MetricsTables {
   }
 
   private List<Family> families() throws IllegalAccessException {
-    for (JavaClass type : new ClassFileImporter().importPath("target/classes")) {
+    for (JavaClass type : ProductClasses.get()) {
       if (type.getMethodCallsFromSelf().stream()
           .anyMatch(call -> call.getTarget().getRawReturnType().isEquivalentTo(Family.class))) {
         visitFields(type.reflect(), null);

@@ -7,7 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import milena.testing.Slow;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Checks the generated tables of the reference pages against the code, or regenerates them. */
@@ -20,6 +22,7 @@ public class ReferencePagesTest extends JUnitSuite {
   }
 
   @Test
+  @Category(Slow.class)
   public void theMetricsReferenceIsUpToDate() throws Exception {
     check(Path.of("docs/metrics.md"), MetricsTables.all());
   }

@@ -19,6 +19,7 @@ import milena.group.message.GroupResponse.HeartbeatAccepted;
 import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.Synced;
+import milena.testing.Cases;
 import milena.testing.SeedRule;
 import org.apache.kafka.common.message.JoinGroupResponseData.JoinGroupResponseMember;
 import org.apache.kafka.common.protocol.Errors;
@@ -35,7 +36,7 @@ import org.scalatestplus.junit.JUnitSuite;
 public class GroupSimulationTest extends JUnitSuite {
   private static final int PARTITIONS = 6;
   private static final int STEPS = 4_000;
-  private static final int ROUNDS = 40;
+  private static final int ROUNDS = Cases.of(40);
 
   @Rule public final SeedRule seeds = new SeedRule();
 

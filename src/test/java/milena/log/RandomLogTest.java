@@ -20,6 +20,7 @@ import milena.log.producer.AppendOutcome;
 import milena.log.segment.BatchHeaders;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
+import milena.testing.Cases;
 import milena.testing.SeedRule;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -36,7 +37,7 @@ import org.scalatestplus.junit.JUnitSuite;
 public class RandomLogTest extends JUnitSuite {
   private static final TopicPartition NAME = new TopicPartition("t", 0);
   private static final long NOW = TestBatches.NOW;
-  private static final int ROUNDS = 60;
+  private static final int ROUNDS = Cases.of(60);
   private static final int STEPS = 120;
 
   @Rule public final SeedRule seeds = new SeedRule();

@@ -18,6 +18,7 @@ import milena.log.producer.AppendOutcome;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
 import milena.record.ControlRecord;
+import milena.testing.Cases;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -75,14 +76,14 @@ public class RandomTransactionsTest extends JUnitSuite {
 
   @Test
   public void consumersSeeExactlyTheCommittedRecords() throws Exception {
-    for (int seed = 0; seed < 15; seed++) {
+    for (int seed = 0; seed < Cases.of(15); seed++) {
       run(seed, false);
     }
   }
 
   @Test
   public void compactionKeepsTheLastCommittedValues() throws Exception {
-    for (int seed = 0; seed < 15; seed++) {
+    for (int seed = 0; seed < Cases.of(15); seed++) {
       run(seed, true);
     }
   }

@@ -11,6 +11,7 @@ import java.util.Random;
 import milena.common.TopicIdPartition;
 import milena.metadata.format.EventCodec;
 import milena.metadata.format.ImageCodec;
+import milena.testing.Cases;
 import milena.testing.SeedRule;
 import org.apache.kafka.common.Uuid;
 import org.junit.Assert;
@@ -25,7 +26,7 @@ public class ClusterImageTest extends JUnitSuite {
   @Test
   public void bytesAndSnapshotsAtAnyPointLeadToTheSameImage() {
     Random random = seeds.random();
-    for (int round = 0; round < 100; round++) {
+    for (int round = 0; round < Cases.of(100); round++) {
       EventWalk walk = new EventWalk(random);
       ClusterImage direct = ClusterImage.EMPTY;
       ClusterImage throughBytes = ClusterImage.EMPTY;

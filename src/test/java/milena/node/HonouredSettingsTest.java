@@ -8,8 +8,6 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.domain.JavaModifier;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,14 +29,18 @@ import milena.common.config.Setting.Support;
 import milena.common.config.SettingsException;
 import milena.common.config.ThrottleConfig;
 import milena.common.config.TierConfig;
+import milena.testing.ProductClasses;
+import milena.testing.Slow;
 import org.junit.BeforeClass;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
  * Holds the tables of settings to their word. A setting changes parts of the parsed configuration:
  * an honoured one a part that the product reads, an idle one none.
  */
+@Category(Slow.class)
 public class HonouredSettingsTest extends JUnitSuite {
   private static final Map<String, String> NODE =
       Map.of(
@@ -50,6 +52,8 @@ public class HonouredSettingsTest extends JUnitSuite {
           "controller.listener.names", "CONTROLLER",
           "controller.quorum.voters", "1@localhost:9093",
           "log.dirs", "/a");
+
+  private static final Map<String, Object> NODE_PARTS = parts(BrokerConfig.parse(NODE).config());
 
   private static final String TIER_PLUGIN = "remote.log.storage.manager.class.name";
 
@@ -143,10 +147,7 @@ public class HonouredSettingsTest extends JUnitSuite {
 
   @BeforeClass
   public static void findWhatIsRead() {
-    JavaClasses product =
-        new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages("milena");
+    JavaClasses product = ProductClasses.get();
     handOn(LogConfig.class);
     Set<JavaCodeUnit> following = new HashSet<>();
     for (JavaClass each : product) {
@@ -262,14 +263,13 @@ public class HonouredSettingsTest extends JUnitSuite {
   /** Under a listener's prefix a setting counts for that listener, or is warned of. */
   @Test
   public void settingsOfOneListenerCountOrAreWarnedOf() {
-    Map<String, Object> before = parts(BrokerConfig.parse(NODE).config());
     Set<String> count = new TreeSet<>();
     for (Setting setting : settings(Support.HONOURED)) {
       String name = "listener.name.plaintext." + setting.name();
       for (String value : values(setting)) {
         try {
           BrokerConfig.Parsed parsed = BrokerConfig.parse(with(Map.of(name, value)));
-          if (!parts(parsed.config()).equals(before)) {
+          if (!parts(parsed.config()).equals(NODE_PARTS)) {
             count.add(setting.name());
           } else if (parsed.warnings().isEmpty()) {
             count.add(name + " is silent");
@@ -316,7 +316,7 @@ public class HonouredSettingsTest extends JUnitSuite {
         changed.put(setting.name(), value);
         Map<String, Object> after = parts(BrokerConfig.parse(changed).config());
         Map<String, Object> before =
-            parts(BrokerConfig.parse(example == null || named ? NODE : base).config());
+            example == null || named ? NODE_PARTS : parts(BrokerConfig.parse(base).config());
         Set<String> parts = new TreeSet<>(after.keySet());
         parts.removeIf(part -> Objects.equals(after.get(part), before.get(part)));
         if (!parts.isEmpty()) {

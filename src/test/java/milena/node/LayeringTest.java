@@ -12,8 +12,6 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -26,18 +24,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import milena.client.CoordinatorLink;
 import milena.common.threads.Threads;
+import milena.testing.ProductClasses;
+import milena.testing.Slow;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.ResponseHeader;
 import org.junit.BeforeClass;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
  * The layers in docs/architecture.md: a package imports only from lower layers, or from neighbours
  * named here.
  */
+@Category(Slow.class)
 public class LayeringTest extends JUnitSuite {
 
   /**
@@ -87,10 +89,7 @@ public class LayeringTest extends JUnitSuite {
 
   @BeforeClass
   public static void readClasses() {
-    classes =
-        new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages("milena");
+    classes = ProductClasses.get();
   }
 
   @Test

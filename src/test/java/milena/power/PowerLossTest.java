@@ -24,6 +24,7 @@ import milena.log.SetAsideStory;
 import milena.log.TieredStory;
 import milena.log.disk.DurableFiles;
 import milena.power.Outage.Loss;
+import milena.testing.Cases;
 import milena.testing.SeedRule;
 import milena.testing.Slow;
 import milena.tiering.store.DirectoryStory;
@@ -94,7 +95,7 @@ public class PowerLossTest extends JUnitSuite {
 
   @Test
   public void aLogKeepsWhatWasFlushed() throws Exception {
-    for (int i = 0; i < 3 * EFFORT; i++) {
+    for (int i = 0; i < Cases.of(3 * EFFORT); i++) {
       check(steps(RETENTION, seeds.seed() + i), 120);
       check(steps(COMPACTION, seeds.seed() + i), 120);
       check(steps(FORMER_LEADER, seeds.seed() + i), 40);
@@ -105,14 +106,14 @@ public class PowerLossTest extends JUnitSuite {
   @Test
   public void deletedRecordsDoNotReturnWhileAFollowerStartsOver() throws Exception {
     Random random = seeds.random();
-    for (int i = 0; i < 4 * EFFORT; i++) {
+    for (int i = 0; i < Cases.of(4 * EFFORT); i++) {
       check(steps(LogStory::ofALaggingFollower, random.nextLong()), 60);
     }
   }
 
   @Test
   public void theJournalKeepsWhatWasCommittedAndNothingThatWasTruncated() throws Exception {
-    for (int i = 0; i < 2 * EFFORT; i++) {
+    for (int i = 0; i < Cases.of(2 * EFFORT); i++) {
       check(steps(JOURNALED, seeds.seed() + i), 120);
     }
     check(steps(DELETED, 0), 40);
@@ -203,7 +204,7 @@ public class PowerLossTest extends JUnitSuite {
       outages.add(new Outage(steps, step, "", Loss.ALL, random));
     }
     List<Loss> losses = List.of(Loss.BYTES, Loss.NAMES, Loss.ANY, Loss.ANY);
-    for (int i = 0; i < count; i++) {
+    for (int i = 0; i < Cases.of(count); i++) {
       outages.add(new Outage(steps, random.nextInt(steps.size()), "", losses.get(i % 4), random));
     }
     Set<Object> seen = new HashSet<>();

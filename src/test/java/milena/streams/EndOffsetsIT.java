@@ -28,6 +28,7 @@ import milena.streams.javadsl.PartitionAssignmentHandler;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.ReadRequest;
 import milena.streams.link.ReadResponse;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -40,6 +41,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.ClassRule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Sources that complete at the end offsets that their partitions had when they started. */
@@ -111,6 +113,7 @@ public class EndOffsetsIT extends JUnitSuite {
 
   /** Behind groupBy, a failure reaches the source as a cancellation, and the job is restarted. */
   @Test
+  @Category(Slow.class)
   public void aCancelledJobKeepsNoPartitionFromItsSuccessor() throws Exception {
     for (String protocol : List.of("classic", "consumer")) {
       String topic = STREAMS.topic(1);

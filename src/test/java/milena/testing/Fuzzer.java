@@ -60,7 +60,7 @@ public final class Fuzzer {
    */
   public Fuzzer(Random random, int rounds, Class<?>... declared) {
     this.random = random;
-    this.rounds = rounds * EFFORT;
+    this.rounds = Cases.of(rounds * EFFORT);
     this.declared = List.of(declared);
   }
 

@@ -26,6 +26,17 @@ public final class TestKeys {
   private static final String TYPE = "PKCS12";
   private static final String ALIAS = "own";
 
+  /** By default, each read of a store spends a tenth of a second on deriving keys. */
+  private static final List<String> ITERATION_COUNTS =
+      List.of(
+          "keystore.pkcs12.keyPbeIterationCount",
+          "keystore.pkcs12.certPbeIterationCount",
+          "keystore.pkcs12.macIterationCount");
+
+  static {
+    ITERATION_COUNTS.forEach(name -> System.setProperty(name, "1"));
+  }
+
   private final Path file;
 
   private TestKeys(Path file) {
@@ -46,6 +57,8 @@ public final class TestKeys {
         new ArrayList<>(
             List.of(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+                "-J-XX:TieredStopAtLevel=1",
+                "-J-XX:+UseSerialGC",
                 "-genkeypair",
                 "-alias",
                 ALIAS,
@@ -63,6 +76,7 @@ public final class TestKeys {
                 file.toString(),
                 "-storepass",
                 PASSWORD));
+    ITERATION_COUNTS.forEach(name -> command.add("-J-D" + name + "=1"));
     if (names.length > 0) {
       command.addAll(List.of("-ext", "san=" + String.join(",", names)));
     }

@@ -21,8 +21,11 @@ public final class TokenServer implements AutoCloseable {
   public static final String AUDIENCE = "kafka";
   public static final String ISSUER = "login-service";
 
+  /** RSA keys are slow to generate, so all servers start with the same. */
+  private static final RsaJsonWebKey FIRST_KEY = newKey("first");
+
   private final HttpServer server;
-  private volatile RsaJsonWebKey key = newKey("first");
+  private volatile RsaJsonWebKey key = FIRST_KEY;
 
   public TokenServer() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -21,6 +21,7 @@ import milena.metadata.BalancerState;
 import milena.metadata.BalancerStep.Start;
 import milena.metadata.Rollback;
 import milena.metadata.placement.MoveGoal;
+import milena.testing.Cases;
 import milena.testing.SeedRule;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.Rule;
@@ -227,7 +228,7 @@ public class BalancerSimulationTest extends JUnitSuite {
   @Test
   public void afterAnyFaultsItConvergesAndIsSilent() {
     Random seed = seeds.random();
-    for (int run = 0; run < Integer.getInteger("balancer.runs", 10); run++) {
+    for (int run = 0; run < Integer.getInteger("balancer.runs", Cases.of(10)); run++) {
       long own = seed.nextLong();
       try {
         runWithFaults(new Random(own));

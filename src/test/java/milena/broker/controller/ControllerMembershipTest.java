@@ -14,13 +14,16 @@ import milena.metadata.PartitionImage;
 import milena.metadata.PartitionImage.Reassignment;
 import milena.metadata.TopicEvent.PartitionChanged;
 import milena.metadata.TopicEvent.TopicCreated;
+import milena.testing.Slow;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 
 /** The controller fences, rejects and readmits nodes according to their sessions and probes. */
 public class ControllerMembershipTest extends ControllerFixture {
   @Test
+  @Category(Slow.class)
   public void aBrokerWithMoreReplicasThanFitOneCommitDiesComesBackAndStops() {
     long epoch = withBroker();
     List<PartitionImage> wide =

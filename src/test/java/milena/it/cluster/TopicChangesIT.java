@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import milena.it.fixture.Await;
 import milena.testing.Described;
+import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
@@ -28,9 +29,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Three replicas of topics that grow, shrink and go while they are written to. */
+@Category(Slow.class)
 public class TopicChangesIT extends JUnitSuite {
   private static final TopicPartition KEPT = new TopicPartition("kept", 0);
   private static final long LIMIT_SECONDS = Await.LIMIT.toSeconds();

@@ -7,15 +7,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.net.InetSocketAddress;
 import java.util.List;
 import milena.it.fixture.TestBroker;
+import milena.testing.Slow;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.After;
 import org.junit.AfterClass;
 import org.junit.Before;
 import org.junit.BeforeClass;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Kafka's responses in cases that {@link DifferentialIT} found. Check them with -Dbroker=kafka. */
+@Category(Slow.class)
 public class KafkaResponsesIT extends JUnitSuite {
   private static final Cluster CLUSTER = new Cluster();
   private static List<InetSocketAddress> addresses;

@@ -152,6 +152,7 @@ public class EncryptedTopicsIT extends JUnitSuite {
   }
 
   @Test
+  @Category(Slow.class)
   public void aNodeWithoutTheKeyReplicatesAndServesOnceItHasIt() throws Exception {
     String topic = create("parcels", "lost");
     send(topic, "first");
@@ -224,6 +225,7 @@ public class EncryptedTopicsIT extends JUnitSuite {
   }
 
   @Test
+  @Category(Slow.class)
   public void theLagOfAGroupHasTheAgeOfItsNextRecord() throws Exception {
     String topic = create("invoices", "shop");
     long nowMs = System.currentTimeMillis();

@@ -35,6 +35,7 @@ import milena.kafka.authentication.SecureListener;
 import milena.kafka.server.limits.Logins;
 import milena.metadata.ClusterImage;
 import milena.schemas.api.CheckedAppends;
+import milena.testing.Cases;
 import milena.testing.CombinedNode;
 import milena.testing.SeedRule;
 import milena.testing.TestKeys;
@@ -140,7 +141,7 @@ public class FrameFuzzTest extends JUnitSuite {
       SecureListener listener =
           new SecureListener(
               settings.of(protocol), false, CompletableFuture.completedFuture(new ImageBox()));
-      for (int i = 0; i < CONNECTIONS / 4; i++) {
+      for (int i = 0; i < Cases.of(CONNECTIONS / 4); i++) {
         EmbeddedWire wire =
             listener.tls() == null
                 ? EmbeddedWire.plain()

@@ -21,6 +21,7 @@ import milena.kafka.server.wire.RequestReader;
 import milena.testing.FilledRequests;
 import milena.testing.FilledRequests.Filled;
 import milena.testing.FilledRequests.Place;
+import milena.testing.Slow;
 import org.apache.kafka.common.message.ApiMessageType.ListenerType;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
@@ -45,6 +46,7 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.junit.Assert;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 
 /** Tests the limits on names and lists, which apply before any handler. */
 public class RequestLimitsTest extends SmallHeapFixture {
@@ -126,6 +128,7 @@ public class RequestLimitsTest extends SmallHeapFixture {
   }
 
   @Test
+  @Category(Slow.class)
   public void everyListOfEveryApiHasTheSameLimit() {
     for (Place place : places()) {
       Filled many = place.isList() ? place.filled(500, "x", i -> "n" + i) : null;

@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import milena.metadata.placement.ReplicaPlanner.Assignment;
 import milena.metadata.placement.ReplicaPlanner.Scope;
+import milena.testing.Cases;
 import milena.testing.SeedRule;
 import org.junit.Rule;
 import org.junit.Test;
@@ -50,7 +51,7 @@ public class ReplicaPlannerTest extends JUnitSuite {
   @Test
   public void disksBecomeEvenWithFewCopiesAndThenNothingMoves() {
     Random random = seeds.random();
-    for (int round = 0; round < 30; round++) {
+    for (int round = 0; round < Cases.of(30); round++) {
       int filled = 3 * (1 + random.nextInt(4));
       int kept =
           filled > 6 && random.nextBoolean() ? filled - 3 : filled + 3 * (1 + random.nextInt(2));

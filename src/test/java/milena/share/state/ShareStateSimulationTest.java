@@ -16,6 +16,7 @@ import milena.share.state.ShareStateRequest.Read;
 import milena.share.state.ShareStateRequest.StoreAgain;
 import milena.share.state.ShareStateRequest.Write;
 import milena.share.state.ShareStateResponse.Done;
+import milena.testing.Cases;
 import milena.testing.SeedRule;
 import org.apache.kafka.common.Uuid;
 import org.junit.Rule;
@@ -42,7 +43,7 @@ public class ShareStateSimulationTest extends JUnitSuite {
   @Test
   public void whatIsReadBackIsWhatWasThere() {
     Random random = seeds.random();
-    for (int run = 0; run < 200; run++) {
+    for (int run = 0; run < Cases.of(200); run++) {
       simulate(random);
     }
   }

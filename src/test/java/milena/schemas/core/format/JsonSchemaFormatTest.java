@@ -22,8 +22,10 @@ import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
+import milena.testing.Slow;
 import org.junit.Assert;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 public class JsonSchemaFormatTest extends JUnitSuite {
@@ -192,6 +194,7 @@ public class JsonSchemaFormatTest extends JUnitSuite {
   }
 
   @Test
+  @Category(Slow.class)
   public void deepAndExponentialSchemasAreLimited() {
     JSON.parse("{" + DRAFT_2020 + ",'not':" + "{'not':".repeat(99) + "{}" + "}".repeat(100));
     JSON.assertInvalid("{'not':".repeat(101) + "{}" + "}".repeat(101), "100 levels");
@@ -350,6 +353,7 @@ public class JsonSchemaFormatTest extends JUnitSuite {
   }
 
   @Test
+  @Category(Slow.class)
   public void annotationsAreLimitedOnlyWithinOneValue() {
     String closed = "{" + DRAFT_2020 + ",'unevaluatedProperties':false,";
     ParsedSchema rows =
