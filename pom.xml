@@ -26,10 +26,8 @@
     <akka.version>2.8.5</akka.version>
     <!-- Tests wait for timers and fsyncs, so two cores need three JVMs to stay busy. -->
     <test.jvms>3</test.jvms>
-    <!-- The C2 compiler costs most tests more than it saves. Only the slow unit tests, which simulate and
-         encrypt, gain from it, and high thresholds keep it to their loops. -->
+    <!-- The C2 compiler costs the tests more than it saves, except in long runs. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
-    <unit.jit>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</unit.jit>
     <!-- Profiles pass system properties to the tests here. -->
     <test.properties/>
     <test.agent/>
@@ -649,7 +647,7 @@
           <!-- The simulation takes longest, so it starts early. -->
           <runOrder>reversealphabetical</runOrder>
           <properties><listener>milena.testing.TestLimits,milena.testing.ClassTimes</listener></properties>
-          <argLine>-Xmx1g -XX:+UseSerialGC ${unit.jit} @{test.agent} -DfastOnly=${fastOnly} ${test.properties} --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</argLine>
+          <argLine>-Xmx1g -XX:+UseSerialGC ${test.jit} @{test.agent} -DfastOnly=${fastOnly} ${test.properties} --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</argLine>
         </configuration>
       </plugin>
       <plugin>
@@ -871,14 +869,6 @@
 
   <profiles>
     <profile>
-      <!-- Any other profile turns this one off. -->
-      <id>fast</id>
-      <activation><activeByDefault>true</activeByDefault></activation>
-      <properties>
-        <unit.jit>${test.jit}</unit.jit>
-      </properties>
-    </profile>
-    <profile>
       <!-- Runs the tests that `mvn verify` leaves out. -->
       <id>slow</id>
       <properties>
@@ -901,6 +891,7 @@
       <properties>
         <fastOnly>false</fastOnly>
         <excludedGroups/>
+        <test.jit/>
         <test.properties>-Dlong=true</test.properties>
       </properties>
     </profile>
@@ -976,7 +967,7 @@
         <excludedGroups/>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
         <skipAlone>true</skipAlone>
-        <test.jit>${unit.jit}</test.jit>
+        <test.jit/>
         <chaos.minutes>10</chaos.minutes>
         <test.properties>-Dchaos.minutes=${chaos.minutes}</test.properties>
       </properties>
