@@ -1,11 +1,13 @@
 package milena.retention;
 
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import milena.common.config.ConfigLayers.SourcedValue;
 import milena.retention.TopicSurvey.Effective;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
@@ -28,7 +30,10 @@ public record CleanupChange(
 
   /** The settings of topics and brokers that are read here. A survey may omit all others. */
   public static final List<String> SETTINGS_READ =
-      Stream.concat(NAMES.stream(), COARSE_RETENTION.stream()).toList();
+      Stream.concat(
+              NAMES.stream().flatMap(name -> Stream.of(name, "log." + name)),
+              COARSE_RETENTION.stream())
+          .toList();
 
   /** The sources of dynamic settings, highest precedence first. */
   private static final List<ConfigSource> DYNAMIC =
@@ -77,20 +82,44 @@ public record CleanupChange(
    */
   public static Cleanup before(Map<String, Effective> topic) {
     return new CleanupChange(new ConfigResource(ConfigResource.Type.TOPIC, ""), Map.of(), List.of())
-        .after(topic, Map::of);
+        .after(topic, Map.of());
+  }
+
+  /** Whether the topics on this broker get the change. */
+  boolean reaches(String brokerId) {
+    return isOfTopic() || resource.name().isEmpty() || resource.name().equals(brokerId);
+  }
+
+  /** A topic's settings as they apply on one broker, whose defaults may differ from another's. */
+  static Map<String, Effective> onBroker(
+      Map<String, Effective> topic, Map<String, Effective> broker) {
+    Map<String, Effective> settings = new HashMap<>(topic);
+    for (String name : NAMES) {
+      Effective inherited = broker.get("log." + name);
+      if (inherited == null) {
+        continue;
+      }
+      if (inherited.value() == null) { // only the retention may be set in another unit
+        inherited = new Effective(retentionMsOf(broker), ConfigSource.DEFAULT_CONFIG, List.of());
+      }
+      Effective own = topic.get(name);
+      boolean overrides = own != null && own.source() == ConfigSource.TOPIC_CONFIG;
+      var fallback = new SourcedValue(name, inherited.value(), inherited.source());
+      settings.put(
+          name,
+          overrides ? new Effective(own.value(), own.source(), List.of(fallback)) : inherited);
+    }
+    return settings;
   }
 
   /**
-   * @param broker supplies a broker's settings, which are rarely needed
    * @throws NumberFormatException when a new limit is not a number
    */
-  Cleanup after(Map<String, Effective> topic, Supplier<Map<String, Effective>> broker) {
+  Cleanup after(Map<String, Effective> topic, Map<String, Effective> broker) {
     String policy = valueOf(topic, POLICY, () -> "delete");
     boolean deletes = policy.contains("delete");
     return new Cleanup(
-        deletes
-            ? limit(valueOf(topic, RETENTION_MS, () -> retentionMsOf(broker.get())))
-            : Long.MAX_VALUE,
+        deletes ? limit(valueOf(topic, RETENTION_MS, () -> retentionMsOf(broker))) : Long.MAX_VALUE,
         deletes ? limit(valueOf(topic, RETENTION_BYTES, () -> "-1")) : Long.MAX_VALUE,
         policy.contains("compact"),
         Boolean.parseBoolean(valueOf(topic, TIERED, () -> "false")));

@@ -2,8 +2,10 @@ package milena.retention;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import milena.retention.CleanupChange.Cleanup;
@@ -19,9 +21,6 @@ public final class DataLossPreview {
   private final TopicSurvey survey;
   private final long nowMs;
 
-  /** Null until they are needed. */
-  private Map<String, Effective> brokerSettings;
-
   public DataLossPreview(TopicSurvey survey, long nowMs) {
     this.survey = survey;
     this.nowMs = nowMs;
@@ -36,25 +35,31 @@ public final class DataLossPreview {
     if (!change.matters()) {
       return List.of();
     }
+    Map<String, Map<String, Effective>> brokers;
+    try {
+      brokers = brokerSettings();
+    } catch (KafkaException e) {
+      return List.of("The change may delete records: a broker's settings can't be read now.");
+    }
+    brokers.keySet().removeIf(id -> !change.reaches(id));
+    // A user who may not see the brokers still gets one broker's defaults with each topic.
+    Set<Map<String, Effective>> defaults =
+        brokers.isEmpty() ? Set.of(Map.of()) : new LinkedHashSet<>(brokers.values());
     List<String> effects = new ArrayList<>();
     boolean hasMore = false;
     Collection<String> topics =
         change.isOfTopic() ? List.of(change.resource().name()) : survey.topics();
     for (var topic : settingsOf(topics).entrySet()) {
-      Cleanup before = CleanupChange.before(topic.getValue());
-      Cleanup after;
+      List<String> losses;
       try {
-        after = change.after(topic.getValue(), this::brokerSettings);
+        losses = of(change, topic.getKey(), topic.getValue(), defaults);
       } catch (NumberFormatException invalid) {
         return List.of();
       }
-      if (after.keepsLessThan(before)) {
-        List<String> losses = of(topic.getKey(), before, after);
-        if (isVisible.test(topic.getKey())) {
-          effects.addAll(losses);
-        } else {
-          hasMore |= !losses.isEmpty();
-        }
+      if (isVisible.test(topic.getKey())) {
+        effects.addAll(losses);
+      } else {
+        hasMore |= !losses.isEmpty();
       }
       if (effects.size() > EFFECTS_MAX) {
         hasMore = true;
@@ -67,6 +72,26 @@ public final class DataLossPreview {
     return effects;
   }
 
+  /** Any broker may lead the topic, now or later, so the defaults of each count. */
+  private List<String> of(
+      CleanupChange change,
+      String topic,
+      Map<String, Effective> settings,
+      Set<Map<String, Effective>> defaults) {
+    record Transition(Cleanup before, Cleanup after) {}
+    return defaults.stream()
+        .map(
+            broker -> {
+              Map<String, Effective> there = CleanupChange.onBroker(settings, broker);
+              return new Transition(CleanupChange.before(there), change.after(there, broker));
+            })
+        .distinct()
+        .filter(each -> each.after().keepsLessThan(each.before()))
+        .flatMap(each -> of(topic, each.before(), each.after()).stream())
+        .distinct()
+        .toList();
+  }
+
   /** The settings of these topics, sorted by topic. */
   public Map<String, Map<String, Effective>> settingsOf(Collection<String> topics) {
     return new TreeMap<>(
@@ -76,16 +101,13 @@ public final class DataLossPreview {
                 .toList()));
   }
 
-  /** The settings of one broker; none if the user may not see them. */
-  public Map<String, Effective> brokerSettings() {
-    if (brokerSettings == null) {
-      String id = Integer.toString(survey.anyBroker());
-      brokerSettings =
-          survey
-              .settings(List.of(new ConfigResource(ConfigResource.Type.BROKER, id)))
-              .getOrDefault(id, Map.of());
-    }
-    return brokerSettings;
+  /** The settings of the running brokers by id; none if the user may not see them. */
+  public Map<String, Map<String, Effective>> brokerSettings() {
+    return new TreeMap<>(
+        survey.settings(
+            survey.brokers().stream()
+                .map(id -> new ConfigResource(ConfigResource.Type.BROKER, id.toString()))
+                .toList()));
   }
 
   /** What one topic loses. A loss that can't be ruled out counts. */

@@ -18,8 +18,8 @@ public interface TopicSurvey {
   /** The names of all topics, also the internal ones. */
   Collection<String> topics();
 
-  /** The id of a running broker. */
-  int anyBroker();
+  /** The ids of the running brokers. */
+  Collection<Integer> brokers();
 
   /** The settings of each resource by its name, without unknown and forbidden resources. */
   Map<String, Map<String, Effective>> settings(List<ConfigResource> resources);

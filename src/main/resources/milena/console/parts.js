@@ -242,10 +242,11 @@ export async function set(event, form, app, params) {
 
 /** Asks whether records may be deleted. Cancel has the focus, so a second Enter deletes nothing. */
 function confirmLoss(effects) {
+  document.querySelector('dialog')?.close();
   const dialog = h(
     'dialog',
     { role: 'alertdialog', 'aria-labelledby': 'loss-title', 'aria-describedby': 'loss' },
-    h('h2', { id: 'loss-title' }, 'This change deletes records'),
+    h('h2', { id: 'loss-title' }, 'This change may delete records'),
     h(
       'div',
       { id: 'loss' },

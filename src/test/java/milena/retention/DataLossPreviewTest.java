@@ -20,6 +20,8 @@ public class DataLossPreviewTest extends JUnitSuite {
   private static final ConfigResource BROKER = new ConfigResource(ConfigResource.Type.BROKER, "1");
 
   private final Map<String, Effective> settings = new HashMap<>();
+  private final Map<String, Map<String, Effective>> ofBrokers =
+      Map.of("1", new HashMap<>(), "2", new HashMap<>());
   private boolean hasLeader = true;
 
   @Test
@@ -51,6 +53,30 @@ public class DataLossPreviewTest extends JUnitSuite {
         preview(ORDERS, "remote.storage.enable", "false", true));
   }
 
+  @Test
+  public void aResetIsPreviewedWithTheDefaultsOfEveryBroker() {
+    settings.put("retention.ms", new Effective("-1", ConfigSource.TOPIC_CONFIG, List.of()));
+    ofBrokers.get("1").put("log.retention.ms", dynamic("-1"));
+    ofBrokers.get("2").put("log.retention.ms", dynamic("1000"));
+    assertEquals(
+        List.of("With retention.ms=1000, up to 10 records of orders expire at once."),
+        new DataLossPreview(new OneTopic(), 1_000_000)
+            .of(new CleanupChange(ORDERS, Map.of(), List.of("retention.ms")), topic -> true));
+  }
+
+  @Test
+  public void aBrokersChangeIsComparedWithItsOwnValue() {
+    settings.put("retention.ms", dynamic("1000"));
+    ofBrokers.get("1").put("log.retention.ms", dynamic("9000"));
+    ofBrokers.get("2").put("log.retention.ms", dynamic("-1"));
+    assertEquals(1, preview(BROKER, "log.retention.ms", "5000", true).size());
+    assertEquals(List.of(), preview(BROKER, "log.retention.ms", "9500", true));
+  }
+
+  private static Effective dynamic(String value) {
+    return new Effective(value, ConfigSource.DYNAMIC_BROKER_CONFIG, List.of());
+  }
+
   private List<String> preview(ConfigResource of, String name, String value, boolean isVisible) {
     return new DataLossPreview(new OneTopic(), 1_000_000)
         .of(new CleanupChange(of, Map.of(name, value), List.of()), topic -> isVisible);
@@ -63,13 +89,16 @@ public class DataLossPreviewTest extends JUnitSuite {
     }
 
     @Override
-    public int anyBroker() {
-      return 1;
+    public Collection<Integer> brokers() {
+      return List.of(1, 2);
     }
 
     @Override
     public Map<String, Map<String, Effective>> settings(List<ConfigResource> resources) {
-      return resources.stream().collect(Collectors.toMap(ConfigResource::name, any -> settings));
+      return resources.stream()
+          .collect(
+              Collectors.toMap(
+                  ConfigResource::name, each -> ofBrokers.getOrDefault(each.name(), settings)));
     }
 
     @Override

@@ -115,8 +115,7 @@ final class ConsoleApi {
       ClusterAccess cluster, int broker, ConfigResource.Type type, Query query, JsonNode body) {
     CleanupChange change = TopicActions.change(type, query.text("name", ""), body);
     if (!query.flag("confirm")) {
-      var preview =
-          new DataLossPreview(new NodeTopicSurvey(everything, broker), clockMs.getAsLong());
+      var preview = new DataLossPreview(new NodeTopicSurvey(everything, self), clockMs.getAsLong());
       TopicActions.requireNoLoss(cluster, preview, change);
     }
     return TopicActions.configure(cluster, broker, change);

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import milena.common.config.ConfigLayers.SourcedValue;
 import milena.lag.ClusterOffsets;
 import milena.lag.TieredOffsets;
@@ -22,12 +23,8 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 
-/**
- * Surveys topics over the node's own links.
- *
- * @param anyBroker the broker that describes the settings, which include its own as defaults
- */
-record NodeTopicSurvey(ClusterAccess cluster, int anyBroker) implements TopicSurvey {
+/** Surveys topics over the node's own links. */
+record NodeTopicSurvey(ClusterAccess cluster, int self) implements TopicSurvey {
   private static final short DESCRIBE_VERSION = 4;
 
   @Override
@@ -36,7 +33,24 @@ record NodeTopicSurvey(ClusterAccess cluster, int anyBroker) implements TopicSur
   }
 
   @Override
+  public Collection<Integer> brokers() {
+    return BrokerQueries.live(cluster.image());
+  }
+
+  @Override
   public Map<String, Map<String, Effective>> settings(List<ConfigResource> resources) {
+    Map<String, Map<String, Effective>> settings = new HashMap<>();
+    resources.stream()
+        .collect(Collectors.groupingBy(this::brokerFor))
+        .forEach((broker, own) -> settings.putAll(describe(broker, own)));
+    return settings;
+  }
+
+  private int brokerFor(ConfigResource resource) {
+    return resource.type() == ConfigResource.Type.BROKER ? Integer.parseInt(resource.name()) : self;
+  }
+
+  private Map<String, Map<String, Effective>> describe(int broker, List<ConfigResource> resources) {
     DescribeConfigsRequestData request = new DescribeConfigsRequestData().setIncludeSynonyms(true);
     for (ConfigResource each : resources) {
       request
@@ -47,8 +61,12 @@ record NodeTopicSurvey(ClusterAccess cluster, int anyBroker) implements TopicSur
                   .setResourceName(each.name())
                   .setConfigurationKeys(CleanupChange.SETTINGS_READ));
     }
-    DescribeConfigsResponseData response =
-        BrokerQueries.one(cluster.call(anyBroker, request, DESCRIBE_VERSION));
+    DescribeConfigsResponseData response;
+    try {
+      response = BrokerQueries.one(cluster.call(broker, request, DESCRIBE_VERSION));
+    } catch (HttpFailure e) {
+      throw new KafkaException("Broker " + broker + " didn't respond", e);
+    }
     Map<String, Map<String, Effective>> settings = new HashMap<>();
     for (DescribeConfigsResult result : response.results()) {
       if (result.errorCode() != Errors.UNKNOWN_TOPIC_OR_PARTITION.code()) {

@@ -85,6 +85,10 @@ final class TopicActions {
     for (Map.Entry<String, JsonNode> each : body.properties()) {
       if (each.getValue().isNull()) {
         unset.add(each.getKey());
+      } else if (each.getValue().isContainerNode()) {
+        throw HttpFailure.invalid(
+            "The value of %s must be a string, such as \"a,b\" for a list."
+                .formatted(each.getKey()));
       } else {
         set.put(each.getKey(), each.getValue().asText());
       }

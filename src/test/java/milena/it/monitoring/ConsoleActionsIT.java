@@ -120,6 +120,7 @@ public class ConsoleActionsIT extends JUnitSuite {
     post(200, "topic/settings?name=young", "{'retention.ms':'7200000','retention.bytes':100000}");
     post(200, "topic/settings?name=young", "{'retention.ms':null,'max.message.bytes':5000}");
     post(400, "topic/settings?name=young", "{'retention.ms':'7d'}");
+    post(400, "topic/settings?name=young", "{'cleanup.policy':['compact']}");
     post(404, "topic/settings?name=missing", "{'retention.ms':'7'}");
     create("empty", Map.of());
     post(

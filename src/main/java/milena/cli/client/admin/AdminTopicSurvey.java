@@ -19,6 +19,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -34,8 +35,8 @@ record AdminTopicSurvey(Admin admin) implements TopicSurvey {
   }
 
   @Override
-  public int anyBroker() {
-    return await(admin.describeCluster().nodes()).iterator().next().id();
+  public Collection<Integer> brokers() {
+    return await(admin.describeCluster().nodes()).stream().map(Node::id).toList();
   }
 
   @Override

@@ -1,8 +1,9 @@
 package milena.cli.client.admin;
 
-
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.Confirmation;
@@ -89,8 +90,11 @@ final class DataLossPrompt {
   }
 
   private boolean mayHaveRemoteStorage() {
-    Effective enabled = preview.brokerSettings().get(TierConfig.ENABLE);
-    return enabled == null || Boolean.parseBoolean(enabled.value());
+    Collection<Map<String, Effective>> brokers = preview.brokerSettings().values();
+    return brokers.isEmpty()
+        || brokers.stream()
+            .map(settings -> settings.get(TierConfig.ENABLE))
+            .anyMatch(enabled -> enabled == null || Boolean.parseBoolean(enabled.value()));
   }
 
   private Optional<String> lostTiering(String topic) {
