@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import milena.common.TextInput;
 import picocli.CommandLine.ITypeConverter;
@@ -91,17 +92,20 @@ public class ClientOptions {
    * a conflict, because a forgotten variable would send the command to the wrong cluster.
    *
    * @param option the option that overrides both
+   * @param areSame tells whether two addresses without a common server lead to the same cluster
    * @return empty if neither is set
-   * @throws UsageError if both are set, and have no server in common
+   * @throws UsageError if both are set, and may lead to different clusters
    */
-  public Optional<String> address(String option, String variable, String setting) {
+  public Optional<String> address(
+      String option, String variable, String setting, BiPredicate<String, String> areSame) {
     String inEnvironment = environment.get(variable);
     String inFile = fileSettings().getProperty(setting);
     if (servers(inFile).isEmpty()) {
       return Optional.ofNullable(inEnvironment == null ? inFile : inEnvironment);
     }
     if (!servers(inEnvironment).isEmpty()
-        && Collections.disjoint(servers(inEnvironment), servers(inFile))) {
+        && Collections.disjoint(servers(inEnvironment), servers(inFile))
+        && !areSame.test(inEnvironment, inFile)) {
       throw new UsageError(
           "%s is %s, but %s in %s is %s. Choose with %s, or unset the variable."
               .formatted(
@@ -126,8 +130,15 @@ public class ClientOptions {
 
   /** Whether {@code --client-config} has the address of a cluster. */
   public boolean fileNamesCluster() {
-    Properties all = fileSettings();
-    return all.containsKey(SERVERS) || all.containsKey(CONTROLLERS);
+    return !addressSettings().isEmpty();
+  }
+
+  /** The file's settings that name a cluster, including librdkafka's and misspelt ones. */
+  List<String> addressSettings() {
+    return fileSettings().stringPropertyNames().stream()
+        .filter(name -> name.matches("bootstrap[._-]?(server|controller).*|metadata.broker.list"))
+        .sorted()
+        .toList();
   }
 
   /** Reads a file of client settings; null gives no settings. */

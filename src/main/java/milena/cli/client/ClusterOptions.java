@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Properties;
@@ -11,6 +12,7 @@ import milena.common.FileErrors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import picocli.CommandLine.Option;
@@ -42,15 +44,34 @@ public final class ClusterOptions extends ClientOptions {
    * @throws UsageError when it is unclear which cluster the user means
    */
   String bootstrap() {
-    if (bootstrap != null) {
-      return bootstrap;
+    if (bootstrap == null) {
+      if (fileNamesCluster() && !addressSettings().contains(SERVERS)) {
+        throw new UsageError(
+            "%s sets %s, but this command needs %s. Add that, or give --bootstrap."
+                .formatted(file, String.join(" and ", addressSettings()), SERVERS));
+      }
+      bootstrap =
+          address("--bootstrap", VARIABLE, SERVERS, this::isOneCluster).orElse("127.0.0.1:9092");
     }
-    if (fileNamesCluster() && !fileSettings().containsKey(SERVERS)) {
-      throw new UsageError(
-          "%s sets %s, but this command connects to brokers. Add %s, or give --bootstrap."
-              .formatted(file, CONTROLLERS, SERVERS));
+    return bootstrap;
+  }
+
+  /** Compares the cluster ids, since a cluster has many brokers, and a broker many names. */
+  private boolean isOneCluster(String servers, String otherServers) {
+    try {
+      return clusterId(servers).equals(clusterId(otherServers));
+    } catch (KafkaException e) {
+      return false;
     }
-    return address("--bootstrap", VARIABLE, SERVERS).orElse("127.0.0.1:9092");
+  }
+
+  private String clusterId(String servers) {
+    Admin admin = Admin.create(properties(servers));
+    try {
+      return Results.await(admin.describeCluster().clusterId());
+    } finally {
+      admin.close(Duration.ZERO);
+    }
   }
 
   /**
@@ -59,17 +80,22 @@ public final class ClusterOptions extends ClientOptions {
    * @throws CommandFailure when they, or the brokers' addresses, can't work
    */
   public Properties properties() {
+    Properties all = properties(bootstrap());
+    if (!isChecked) {
+      isChecked = true;
+      check(all);
+    }
+    return all;
+  }
+
+  private Properties properties(String servers) {
     Properties all = fileSettings();
-    all.put(SERVERS, bootstrap());
+    all.put(SERVERS, servers);
     all.remove(CONTROLLERS); // Kafka's admin client rejects the two together
     all.putIfAbsent("client.id", "milena-cli");
     String timeoutMs = Integer.toString(1000 * timeoutSeconds());
     all.putIfAbsent("default.api.timeout.ms", timeoutMs);
     all.putIfAbsent("request.timeout.ms", timeoutMs);
-    if (!isChecked) {
-      isChecked = true;
-      check(all);
-    }
     return all;
   }
 

@@ -30,7 +30,10 @@ public final class RegistryOption {
   Optional<String> url(ClientOptions client) {
     return Optional.ofNullable(url)
         .filter(not(String::isEmpty))
-        .or(() -> client.address("--registry", "MILENA_REGISTRY", "schema.registry.url"))
+        .or(
+            () ->
+                client.address(
+                    "--registry", "MILENA_REGISTRY", "schema.registry.url", (one, other) -> false))
         .filter(not(String::isBlank));
   }
 

@@ -11,14 +11,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import milena.node.FreePorts;
+import milena.testing.Slow;
+import milena.testkit.MilenaCluster;
 import org.junit.Assert;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 import picocli.CommandLine;
 
-/** Which cluster a command chooses. Nothing here connects. */
+/** Which cluster a command chooses. Only a conflict makes it connect, here to a closed port. */
 public class ClusterOptionsTest extends JUnitSuite {
   private static final String STAGING = "bootstrap.servers=staging:1, staging:2";
   private static final String CONTROLLERS = "bootstrap.controllers=staging:3";
@@ -47,18 +51,42 @@ public class ClusterOptionsTest extends JUnitSuite {
   }
 
   @Test
-  public void theFileAndTheVariableMustShareAServer() throws IOException {
-    String error =
-        Assert.assertThrows(UsageError.class, options(STAGING, PRODUCTION)::bootstrap).getMessage();
-    assertTrue(error, error.contains("production:1") && error.contains("staging:1,staging:2"));
+  public void aCommonServerSettlesAConflict() throws IOException {
     var same = Map.of("MILENA_BOOTSTRAP", "Staging:2");
     assertEquals("staging:1, staging:2", options(STAGING, same).bootstrap());
   }
 
   @Test
-  public void controllersInTheFileRuleOutOtherClusters() throws IOException {
-    Assert.assertThrows(UsageError.class, options(CONTROLLERS, Map.of())::bootstrap);
-    Assert.assertThrows(UsageError.class, options(CONTROLLERS, PRODUCTION)::bootstrap);
+  public void aConflictFailsIfTheClustersCannotBeCompared() throws IOException {
+    List<String> closed = FreePorts.some(2).stream().map(port -> "127.0.0.1:" + port).toList();
+    ClusterOptions options =
+        options(
+            "default.api.timeout.ms=100\nrequest.timeout.ms=100\nbootstrap.servers="
+                + closed.get(0),
+            Map.of("MILENA_BOOTSTRAP", closed.get(1)));
+    String error = Assert.assertThrows(UsageError.class, options::bootstrap).getMessage();
+    assertTrue(error, closed.stream().allMatch(error::contains));
+  }
+
+  @Test
+  @Category(Slow.class)
+  public void aConflictPassesOnlyIfTheClusterIdsAreEqual() throws IOException {
+    try (MilenaCluster one = MilenaCluster.builder().nodes(1).start();
+        MilenaCluster other = MilenaCluster.builder().nodes(1).start()) {
+      String file = "bootstrap.servers=" + one.bootstrapServers();
+      var anotherName = Map.of("MILENA_BOOTSTRAP", "PLAINTEXT://" + one.bootstrapServers());
+      assertEquals(one.bootstrapServers(), options(file, anotherName).bootstrap());
+      var anotherCluster = Map.of("MILENA_BOOTSTRAP", other.bootstrapServers());
+      Assert.assertThrows(UsageError.class, options(file, anotherCluster)::bootstrap);
+    }
+  }
+
+  @Test
+  public void anotherKindOfAddressInTheFileRulesOutOtherClusters() throws IOException {
+    for (String file : List.of(CONTROLLERS, "metadata.broker.list=a:1", "bootstrap.server=a:1")) {
+      Assert.assertThrows(UsageError.class, options(file, Map.of())::bootstrap);
+      Assert.assertThrows(UsageError.class, options(file, PRODUCTION)::bootstrap);
+    }
   }
 
   @Test
@@ -66,10 +94,11 @@ public class ClusterOptionsTest extends JUnitSuite {
     Map<String, String> variable = Map.of("URL", "http://ann:se,cret@staging:1/");
     assertEquals(
         Optional.of("http://staging:1"),
-        options("url=http://staging:1", variable).address("--url", "URL", "url"));
+        options("url=http://staging:1", variable).address("--url", "URL", "url", (a, b) -> false));
     ClusterOptions other = options("url=http://production:1", variable);
     String error =
-        Assert.assertThrows(UsageError.class, () -> other.address("--url", "URL", "url"))
+        Assert.assertThrows(
+                UsageError.class, () -> other.address("--url", "URL", "url", (a, b) -> false))
             .getMessage();
     assertFalse(error, error.contains("ann:") || error.contains("cret"));
   }
