@@ -26,8 +26,9 @@
     <akka.version>2.8.5</akka.version>
     <!-- Tests wait for timers and fsyncs, so two cores need three JVMs to stay busy. -->
     <test.jvms>3</test.jvms>
-    <!-- The C2 compiler costs the tests more than it saves, except in long runs. -->
-    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <!-- The C2 compiler costs the tests more than it saves, except in long runs. Without it, the
+         default code cache is too small. -->
+    <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m</test.jit>
     <!-- Profiles pass system properties to the tests here. -->
     <test.properties/>
     <test.agent/>

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import milena.it.fixture.Await;
 import milena.node.FreePorts;
+import milena.testing.ShortLivedNodes;
 import milena.testing.Slow;
 import org.junit.After;
 import org.junit.Rule;
@@ -263,8 +264,9 @@ public class CommandLineIT extends JUnitSuite {
   }
 
   private Process process(List<String> command) throws IOException {
-    Process process =
-        new ProcessBuilder(command).directory(folder.getRoot()).redirectErrorStream(true).start();
+    ProcessBuilder builder = new ProcessBuilder(command);
+    ShortLivedNodes.tune(builder);
+    Process process = builder.directory(folder.getRoot()).redirectErrorStream(true).start();
     started.add(process);
     readers.add(
         new BufferedReader(

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import milena.node.FreePorts;
+import milena.testing.ShortLivedNodes;
 import milena.testing.Slow;
 import org.junit.After;
 import org.junit.Before;
@@ -48,6 +49,7 @@ public class TutorialIT extends JUnitSuite {
         .environment()
         .keySet()
         .removeIf(name -> name.matches("(?i)(KAFKA|MILENA|JMX)_.*|.*_proxy"));
+    ShortLivedNodes.tune(builder);
     shell = builder.start();
     // With set -e, the shell would exit after a failure and orphan the nodes.
     run("set -o pipefail; trap 'echo " + FAILED + "' ERR");
