@@ -13,9 +13,14 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  all-tests:
+  tests:
+    name: .ci/run ${{ matrix.option }}
+    strategy:
+      fail-fast: false
+      matrix:
+        option: ["", --all]
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 120
     # .ci/run installs Debian's packages. The chaos and Kubernetes tests create namespaces and mounts.
     container:
       image: debian:12
@@ -34,9 +39,9 @@ jobs:
         with:
           path: /root/.m2/repository
           key: maven-${{ hashFiles('**/pom.xml') }}
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.option }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: test-reports
+          name: test-reports${{ matrix.option }}
           path: target/*-reports

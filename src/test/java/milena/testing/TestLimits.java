@@ -4,7 +4,6 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.Timer;
 import java.util.TimerTask;
@@ -76,7 +75,8 @@ public final class TestLimits extends RunListener {
     return type == null
         || Stream.of(test.getAnnotation(Category.class), type.getAnnotation(Category.class))
             .filter(Objects::nonNull)
-            .anyMatch(category -> List.of(category.value()).contains(Slow.class));
+            .flatMap(category -> Stream.of(category.value()))
+            .anyMatch(Slow.class::isAssignableFrom);
   }
 
   private static void exit(String reason) {

@@ -19,7 +19,7 @@ import milena.chaos.process.Namespaces;
 import milena.chaos.process.NodeProcess;
 import milena.chaos.process.Shell;
 import milena.it.fixture.Await;
-import milena.testing.Slow;
+import milena.testing.Extended;
 import org.junit.After;
 import org.junit.AfterClass;
 import org.junit.Before;
@@ -32,7 +32,7 @@ import org.scalatestplus.junit.JUnitSuite;
  * Runs the image and the chart under load, with Podman and Kubernetes' own controllers. {@code
  * deploy/helm/test} installs those, and includes the long cases.
  */
-@Category(Slow.class)
+@Category(Extended.class)
 public class KubernetesIT extends JUnitSuite {
   private static final String CHART = "deploy/helm/milena";
   private static final String RESTART = "podAnnotations.round=";

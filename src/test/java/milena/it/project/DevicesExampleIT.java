@@ -14,7 +14,7 @@ import milena.it.fixture.Await;
 import milena.it.fixture.Installed;
 import milena.it.fixture.StockTool;
 import milena.it.fixture.TestBroker;
-import milena.testing.Slow;
+import milena.testing.Extended;
 import org.junit.BeforeClass;
 import org.junit.Rule;
 import org.junit.Test;
@@ -23,7 +23,7 @@ import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** The example that bridges MQTT devices, with a real mosquitto. */
-@Category(Slow.class)
+@Category(Extended.class)
 public class DevicesExampleIT extends JUnitSuite {
   private static final String RUN = TestBroker.PROJECT.resolve("examples/run").toString();
   private static final Pattern ADDRESSES =

@@ -13,6 +13,7 @@ import java.util.List;
 import milena.it.fixture.Installed;
 import milena.it.fixture.StockTool;
 import milena.it.fixture.TestBroker;
+import milena.testing.Extended;
 import milena.testing.Slow;
 import milena.testkit.recipes.Recipes;
 import org.junit.Test;
@@ -34,6 +35,7 @@ public class ExamplesIT extends JUnitSuite {
   }
 
   @Test
+  @Category(Extended.class)
   public void entitiesFollowTheirPartitionsWhenANodeIsKilled() {
     run("accounts")
         .printed(
@@ -43,6 +45,7 @@ public class ExamplesIT extends JUnitSuite {
   }
 
   @Test
+  @Category(Extended.class)
   public void aProjectionStoresEachRecordOnce() {
     run("projection").printed("300 rows for 300 sales, after 6 failures.");
   }
@@ -53,6 +56,7 @@ public class ExamplesIT extends JUnitSuite {
   }
 
   @Test
+  @Category(Extended.class)
   public void aLogIsFollowedAndCounted() {
     run("weblog").printed("1000 lines counted.");
     StockTool nothing = run("weblog", "nowhere.log");
@@ -61,6 +65,7 @@ public class ExamplesIT extends JUnitSuite {
   }
 
   @Test
+  @Category(Extended.class)
   public void aFileOfYoursIsCountedUntilYouStopIt() throws IOException {
     Path file = Files.createTempFile("access", ".log");
     Files.writeString(file, "a GET / 200\n\nb GET / 404\nc GET / 200\n");
@@ -76,11 +81,13 @@ public class ExamplesIT extends JUnitSuite {
   }
 
   @Test
+  @Category(Extended.class)
   public void clicksAreCountedByWindow() {
     run("activity").printed("clicks counted in");
   }
 
   @Test
+  @Category(Extended.class)
   public void oldInvoicesAreReadAndAnIncompatibleSchemaIsRejected() {
     run("invoices")
         .printed("Release 3 is rejected", "/cents", "Cents by currency: {EUR=2000, USD=400}");

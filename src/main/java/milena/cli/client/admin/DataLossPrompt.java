@@ -90,7 +90,12 @@ final class DataLossPrompt {
   }
 
   private boolean mayHaveRemoteStorage() {
-    Collection<Map<String, Effective>> brokers = preview.brokerSettings().values();
+    Collection<Map<String, Effective>> brokers;
+    try {
+      brokers = preview.brokerSettings().values();
+    } catch (KafkaException e) {
+      return true;
+    }
     return brokers.isEmpty()
         || brokers.stream()
             .map(settings -> settings.get(TierConfig.ENABLE))
