@@ -15,6 +15,7 @@ import milena.it.fixture.Installed;
 import milena.it.fixture.StockTool;
 import milena.it.fixture.TestBroker;
 import milena.testing.Extended;
+import milena.testing.Programs;
 import org.junit.BeforeClass;
 import org.junit.Rule;
 import org.junit.Test;
@@ -49,7 +50,7 @@ public class DevicesExampleIT extends JUnitSuite {
     Installed.require("kcat", "-V");
     Path output = folder.newFile().toPath();
     Process example =
-        new ProcessBuilder(RUN, "devices", "--stay")
+        Programs.command(RUN, "devices", "--stay")
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();
