@@ -16,8 +16,7 @@ import java.util.Set;
 /**
  * Speeds up gossip while membership changes. Akka's intervals for gossip and leader actions are
  * fixed. A join takes several of each, and short intervals would burden idle nodes. So after each
- * change this actor triggers both itself, until all members are up and know it, or for five
- * seconds.
+ * change this actor triggers both itself for five seconds, unless all members are up and know it.
  *
  * <p>The triggers are internal messages of the Akka version that Milena is built with; a test
  * checks that they work.
@@ -70,9 +69,11 @@ public final class FastGossip extends AbstractActorWithTimers {
 
   private void step() {
     stepsLeft--;
-    if (stepsLeft == 0 || isSettled(cluster.state())) {
-      stepsLeft = 0;
+    if (stepsLeft == 0) {
       getTimers().cancel(Step.NEXT);
+    }
+    // The state may lag behind the event that started the steps, so a settled one ends nothing.
+    if (isSettled(cluster.state())) {
       return;
     }
     cluster.clusterCore().tell(InternalClusterAction.GossipTick$.MODULE$, ActorRef.noSender());
