@@ -2,6 +2,7 @@ package milena.tiering.store;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -52,6 +53,15 @@ final class S3Failures {
                 ? "its region is unknown (set milena.tier.s3.region)"
                 : "a request to %s has failed (%s)".formatted(server, words),
         failure);
+  }
+
+  /** Whether the connection broke, without a response or a more specific cause. */
+  static boolean isCutOff(RuntimeException failure) {
+    Throwable root = failure;
+    while (root.getCause() != null && !(root instanceof ContentStream.Failure)) {
+      root = root.getCause();
+    }
+    return root.getClass() == IOException.class || root.getClass() == SocketException.class;
   }
 
   /** Explains an unknown issuer, for which the JDK's message has only class names. */

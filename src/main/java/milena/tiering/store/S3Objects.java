@@ -70,7 +70,13 @@ public final class S3Objects implements ObjectStore {
                     RequestBody.fromContentProvider(
                         upload::open, content.sizeInBytes(), "application/octet-stream"));
               } catch (RuntimeException e) {
-                throw upload.explain(e);
+                RuntimeException failure = upload.explain(e);
+                if (S3Failures.isCutOff(failure)) {
+                  // A server may reject a PUT and close the connection without reading the body.
+                  // The JDK then drops the response, but a list mostly fails for the same reason.
+                  s3.listObjectsV2(list -> list.bucket(bucket.name()).prefix(name).maxKeys(1));
+                }
+                throw failure;
               }
             });
     // A proxy's page may come with 200, too. An S3 server returns an ETag.

@@ -38,6 +38,10 @@ import org.junit.function.ThrowingRunnable;
 @Category(Slow.class)
 public class S3ObjectsIT extends ObjectStoreContract {
   @ClassRule public static final S3Server SERVER = S3Server.withTls();
+
+  /** So many that the server closes the connection of a rejected PUT before they are sent. */
+  private static final long UNREAD_BYTES = 64 << 20;
+
   private static int buckets;
 
   private final String bucket = "bucket-" + ++buckets;
@@ -104,6 +108,7 @@ public class S3ObjectsIT extends ObjectStoreContract {
     assertFails(reason, () -> wrong.list(""));
     assertFails(reason, () -> wrong.get("a", 0, 1));
     assertFails("(create the bucket, or check its name)", () -> wrong.put("a", Content.of(BYTES)));
+    assertFails(reason, () -> wrong.put("a", zeros(UNREAD_BYTES)));
   }
 
   @Test
@@ -112,6 +117,7 @@ public class S3ObjectsIT extends ObjectStoreContract {
     try {
       assertFails("403 SignatureDoesNotMatch (check the credentials)", () -> store.list(""));
       assertFails("(check the credentials", () -> store.put("a", Content.of(BYTES)));
+      assertFails("(check the credentials", () -> store.put("a", zeros(UNREAD_BYTES)));
     } finally {
       S3Server.logIn();
     }
