@@ -205,6 +205,7 @@ public class ConsoleIT extends JUnitSuite {
     assertEquals("nobody took a partition", "b at here joined.", browser.value(happened).asText());
 
     browser.click("nav a");
+    browser.awaitText("Show internal topics"); // the previous page has such a field, too
     browser.type("input[name=q]", "nowhere");
     browser.awaitText("No topic has this in its name.");
     browser.click("nav a");
