@@ -213,7 +213,7 @@ launch() { # SYSTEM NODE...
     process[$1-$node]=$!
     disown
   done
-  pid[$1]=$(for node in $(seq "$nodes"); do echo "${process[$1-$node]}"; done | paste -sd' ')
+  pid[$1]=$(for node in $(seq "$nodes"); do echo "${process[$1-$node]:-}"; done | paste -sd' ')
 }
 
 stop() { # SIGNAL SYSTEM NODE...: returns when they have ended
@@ -228,7 +228,9 @@ stop() { # SIGNAL SYSTEM NODE...: returns when they have ended
 drop() { # SYSTEM: its processes and its data
   # The profiler writes its last graph when the JVM shuts down cleanly.
   [[ -z ${PROFILE:-} || $1 != milena ]] || stop TERM "$1" 1 2 3
-  stop KILL "$1" 1 2 3
+  local all
+  mapfile -t all < <(seq $((nodes > 3 ? nodes : 3)))
+  stop KILL "$1" "${all[@]}"
   pid[$1]=""
   rm -rf "$work/data-$1"
 }

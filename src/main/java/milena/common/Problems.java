@@ -1,6 +1,5 @@
 package milena.common;
 
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -8,6 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,6 +56,13 @@ public final class Problems {
   public synchronized void report(String key, Problem problem) {
     if (put(key, problem)) {
       log(problem);
+      listener.accept(own());
+    }
+  }
+
+  /** Like {@link #report}, but logs nothing, because other nodes do. */
+  public synchronized void record(String key, Problem problem) {
+    if (put(key, problem)) {
       listener.accept(own());
     }
   }
@@ -120,8 +128,19 @@ public final class Problems {
         log(each);
       }
     }
-    heard.put(node, kept);
-    publish();
+    if (!kept.equals(heard.put(node, kept))) {
+      publish();
+    }
+  }
+
+  /** Returns the most severe problems that these nodes have reported. */
+  public synchronized List<Problem> heardFrom(IntPredicate nodes) {
+    return sorted(
+            heard.entrySet().stream()
+                .filter(each -> nodes.test(each.getKey()))
+                .flatMap(each -> each.getValue().stream()))
+        .limit(MAX)
+        .toList();
   }
 
   /** Keeps only the failed disks of a node that has fallen silent: they may be the reason. */
@@ -131,13 +150,14 @@ public final class Problems {
   }
 
   private void publish() {
-    List<Problem> gathered = new ArrayList<>(own.values());
-    heard.values().forEach(gathered::addAll);
-    all =
-        gathered.stream()
-            .distinct()
-            .sorted(Comparator.comparing(Problem::kind).thenComparing(Problem::node))
-            .toList();
+    Stream<Problem> others = heard.values().stream().flatMap(List::stream);
+    all = sorted(Stream.concat(own.values().stream(), others)).toList();
+  }
+
+  private static Stream<Problem> sorted(Stream<Problem> problems) {
+    return problems
+        .distinct()
+        .sorted(Comparator.comparing(Problem::kind).thenComparing(Problem::node));
   }
 
   /** Registers a listener for changes of this node's problems. The listener must not block. */

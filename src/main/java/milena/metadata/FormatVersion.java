@@ -7,8 +7,8 @@ import org.apache.kafka.common.config.ConfigResource;
 /**
  * Lists the versions of Milena's metadata format. Each commit and snapshot is written with the
  * oldest version that can hold it, and a node rejects a version newer than its {@link #LATEST}.
- * Nodes also announce their latest version to show which features they support. These numbers are
- * unrelated to the levels of Kafka's {@code metadata.version} feature.
+ * Nodes also announce their latest version to show their release, so not every number has events of
+ * its own. These numbers are unrelated to the levels of Kafka's {@code metadata.version} feature.
  */
 public final class FormatVersion {
   /** Added partition reassignments. A node that announces no version reads this one. */
@@ -16,12 +16,6 @@ public final class FormatVersion {
 
   /** Added the {@link SecurityEvent}s and their commands, and transactions. */
   public static final int WITH_SECURITY = 3;
-
-  /** The first version that nodes announce. It added commands, but no events. */
-  public static final int FIRST_ANNOUNCED = 4;
-
-  /** Added consumer, share and streams groups, but no events. */
-  public static final int WITH_GROUP_PROTOCOLS = 5;
 
   /** Added dead-letter topics, and address ranges in ACLs. */
   public static final int WITH_KAFKA_4_4 = 6;
@@ -41,8 +35,8 @@ public final class FormatVersion {
   /** Added the schema registry, in the same release. */
   public static final int WITH_SCHEMAS = 9;
 
-  /** Added the commands and checks for recovery from lost metadata, but no events. */
-  public static final int WITH_RECOVERY = 10;
+  /** The latest version that release 0.5 reads. Nodes that read less can't run beside this one. */
+  public static final int OF_PREVIOUS_RELEASE = 10;
 
   /** The latest version that this release reads. */
   public static final int LATEST = 10;

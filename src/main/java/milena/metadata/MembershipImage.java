@@ -35,7 +35,11 @@ public record MembershipImage(long seedUid, PMap<Integer, MemberNode> nodes, PVe
 
   /** The nodes through which others can join: members and the seed. */
   public Collection<MemberNode> contactPoints() {
-    return nodes.values().stream().filter(node -> node.joined() || node.uid() == seedUid).toList();
+    return nodes.values().stream().filter(this::isContactPoint).toList();
+  }
+
+  public boolean isContactPoint(MemberNode node) {
+    return node.joined() || node.uid() == seedUid;
   }
 
   MembershipImage withSeed(long uid) {

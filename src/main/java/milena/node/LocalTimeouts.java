@@ -27,10 +27,7 @@ public record LocalTimeouts(boolean isOverloaded) {
           Map.entry(ELECTION, "5000"),
           Map.entry("controller.quorum.request.timeout.ms", "10000"),
           Map.entry("broker.session.timeout.ms", "9000"),
-          // No node can join while Akka takes a member for unreachable.
-          Map.entry("milena.akka.cluster.failure-detector.acceptable-heartbeat-pause", "15s"),
-          Map.entry("milena.akka.cluster.sharding.waiting-for-state-timeout", "5s"),
-          Map.entry("milena.akka.cluster.sharding.updating-state-timeout", "5s"));
+          Map.entry("milena.akka.cluster.failure-detector.acceptable-heartbeat-pause", "15s"));
 
   /** Measures how much of a core this thread gets. The load average lags, and Windows has none. */
   public static LocalTimeouts measure() {

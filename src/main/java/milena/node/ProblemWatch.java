@@ -1,12 +1,14 @@
 package milena.node;
 
+import akka.cluster.Cluster;
 import akka.cluster.Member;
-import akka.cluster.typed.Cluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +22,6 @@ import milena.common.config.TierConfig;
 import milena.kafka.interbroker.LinkCheck;
 import milena.kafka.server.limits.FailingClients;
 import milena.metadata.ClusterImage;
-import milena.metadata.MemberNode;
 import milena.metadata.TieredTopics;
 import milena.metadata.mirror.MirrorSource;
 import milena.node.actors.BrokerParts;
@@ -156,7 +157,7 @@ final class ProblemWatch {
 
   private void checkQuorum(ClusterImage image) {
     QuorumState quorum = core.log().quorum();
-    Set<Integer> silent = silent(image);
+    Set<Integer> silent = silent(image, quorum.leader());
     long stalledMs = core.log().stalledMs();
     broker.ifPresent(parts -> parts.registration().lease().setMetadataStalled(stalledMs > 0));
     voters.check(
@@ -201,14 +202,21 @@ final class ProblemWatch {
     }
   }
 
-  private Set<Integer> silent(ClusterImage image) {
+  private Set<Integer> silent(ClusterImage image, int leader) {
     Set<Integer> silent = new HashSet<>();
-    for (Member member : Cluster.get(core.system()).state().getUnreachable()) {
-      for (MemberNode node : image.membership().nodes().values()) {
-        if (node.uid() == member.uniqueAddress().longUid()) {
-          silent.add(node.id());
-        }
+    Map<Long, Integer> idsByUid = new HashMap<>();
+    image.membership().nodes().values().forEach(node -> idsByUid.put(node.uid(), node.id()));
+    Cluster cluster = Cluster.get(core.system());
+    for (Member member : cluster.state().getMembers()) {
+      Integer id = idsByUid.get(member.uniqueAddress().longUid());
+      if (id != null && !cluster.failureDetector().isAvailable(member.address())) {
+        silent.add(id);
       }
+    }
+    if (leader >= 0
+        && !core.config().isController()
+        && broker.orElseThrow().registration().isControllerSilent()) {
+      silent.add(leader);
     }
     return silent;
   }

@@ -3,6 +3,7 @@ package milena.node;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
+import akka.cluster.typed.Cluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import milena.broker.membership.ActorAddresses;
+import milena.broker.membership.ClusterMember;
 import milena.broker.raft.MetadataLog;
 import milena.broker.raft.RatisMetadataLog;
 import milena.broker.raft.StoredMetadata;
@@ -237,7 +239,12 @@ final class RunningNode implements NodeGuardian.EndListener {
     List<MetadataEvent> founding = BootstrapEvents.events(config, log.image(), nodes.founding());
     system.tell(new NodeGuardian.Begin(log, founding, endpoints));
     NodeGuardian.Up parts =
-        new StartupWait(settings, memberAddress(), log, config.problems()).await(up);
+        new StartupWait(
+                settings,
+                ClusterMember.runOf(settings.nodeId(), Cluster.get(system)),
+                log,
+                config.problems())
+            .await(up);
     core = parts.core();
     broker = parts.broker();
   }

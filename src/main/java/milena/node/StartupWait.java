@@ -3,8 +3,6 @@ package milena.node;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
-import java.time.Duration;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -14,75 +12,88 @@ import milena.broker.raft.MetadataLog;
 import milena.common.Problem;
 import milena.common.Problems;
 import milena.common.config.BrokerConfig;
+import milena.common.config.QuorumConfig.Address;
+import milena.metadata.MemberNode;
+import org.apache.kafka.common.utils.Time;
 
 /**
  * Waits until the cluster has accepted a node, and reports what is missing: a node started before
  * the others would otherwise wait silently.
  */
 final class StartupWait {
-  private static final Duration INTERVAL = Duration.ofSeconds(10);
+  private static final long CHECK_INTERVAL_MS = 1_000;
+  private static final int CHECKS_PER_REPORT = 10;
   private static final String KEY = "start";
 
   private final BrokerConfig config;
-  private final String remoting;
+  private final MemberNode run;
   private final MetadataLog log;
   private final Problems problems;
   private Problem reported;
 
   /**
-   * @param remoting the host and port at which other nodes connect to this one
+   * @param run this run, before it has joined
    */
-  StartupWait(BrokerConfig config, String remoting, MetadataLog log, Problems problems) {
+  StartupWait(BrokerConfig config, MemberNode run, MetadataLog log, Problems problems) {
     this.config = config;
-    this.remoting = remoting;
+    this.run = run;
     this.log = log;
     this.problems = problems;
   }
 
   /**
-   * A broker fails after {@code initial.broker.registration.timeout.ms}, as in Kafka. One that is
-   * also a controller keeps waiting, since the other controllers wait for it. Both fail after
-   * {@code server.max.startup.time.ms}.
+   * A broker fails after {@code initial.broker.registration.timeout.ms}, as in Kafka, not counting
+   * its wait for a silent member. One that is also a controller keeps waiting, since the other
+   * controllers wait for it. Both fail after {@code server.max.startup.time.ms}.
    *
    * @throws TimeoutException if the time is over
    */
   <T> T await(CompletableFuture<T> started)
       throws InterruptedException, ExecutionException, TimeoutException {
-    long began = System.nanoTime();
-    long registration =
+    long registrationMs =
         config.isBroker() && !config.isController()
             ? config.liveness().registrationTimeoutMs()
             : Long.MAX_VALUE;
-    Optional<Duration> limit =
-        Optional.of(Math.min(registration, config.liveness().startMs()))
-            .filter(most -> most < Long.MAX_VALUE)
-            .map(Duration::ofMillis);
-    while (true) {
-      Duration waited = Duration.ofNanos(System.nanoTime() - began);
-      Duration next =
-          limit.map(l -> l.minus(waited)).filter(l -> l.compareTo(INTERVAL) < 0).orElse(INTERVAL);
+    long startMs = config.liveness().startMs();
+    long beganMs = Time.SYSTEM.hiResClockMs();
+    long waitedMs = 0;
+    long joiningMs = 0;
+    for (int checks = 1; ; checks++) {
+      long leftMs = Math.min(registrationMs - (waitedMs - joiningMs), startMs - waitedMs);
       try {
-        T up = started.get(next.toMillis(), TimeUnit.MILLISECONDS);
+        T up = started.get(Math.min(leftMs, CHECK_INTERVAL_MS), TimeUnit.MILLISECONDS);
         problems.end(KEY, null);
         return up;
       } catch (TimeoutException e) {
-        if (next != INTERVAL) {
+        if (leftMs <= 0) {
           throw e;
         }
-        report(limit);
+      }
+      long stepMs = Time.SYSTEM.hiResClockMs() - beganMs - waitedMs;
+      waitedMs += stepMs;
+      joiningMs += isJoining() ? stepMs : 0;
+      if (checks % CHECKS_PER_REPORT == 0) {
+        report(Math.min(registrationMs, startMs));
       }
     }
   }
 
+  /** Whether the controller has accepted this run, which now waits for the other members. */
+  private boolean isJoining() {
+    MemberNode known = log.image().membership().nodes().get(run.id());
+    return run.equals(known);
+  }
+
   /** Reports the wait, unless another component has reported a more specific reason. */
-  private void report(Optional<Duration> limit) {
-    String until = limit.map(l -> "gives up after " + l.toSeconds() + " s").orElse("keeps waiting");
+  private void report(long limitMs) {
+    String until =
+        limitMs < Long.MAX_VALUE ? "gives up after " + limitMs / 1000 + " s" : "keeps waiting";
     Problem waiting =
         new Problem(
             Problem.Kind.STARTING,
             config.nodeId(),
             "Node %d waits for %s. It %s.".formatted(config.nodeId(), what(config, log), until)
-                + portAdvice(config, remoting));
+                + portAdvice(config, new Address(run.host(), run.port()).toString()));
     boolean isExplained =
         problems.own().stream()
             .anyMatch(each -> each.kind() == Problem.Kind.STARTING && !each.equals(reported));

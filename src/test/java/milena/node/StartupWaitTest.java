@@ -5,6 +5,7 @@ import java.util.concurrent.TimeoutException;
 import milena.broker.raft.FollowedMetadataLog;
 import milena.common.Problems;
 import milena.common.config.BrokerConfig;
+import milena.metadata.MemberNode;
 import milena.testing.CombinedNode;
 import org.junit.Assert;
 import org.junit.Test;
@@ -18,7 +19,10 @@ public class StartupWaitTest extends JUnitSuite {
     BrokerConfig node = CombinedNode.config("server.max.startup.time.ms=1");
     StartupWait admittance =
         new StartupWait(
-            node, "localhost:9093", new FollowedMetadataLog(failure -> {}), new Problems(1));
+            node,
+            new MemberNode(1, "localhost", 9093, 10, false),
+            new FollowedMetadataLog(failure -> {}),
+            new Problems(1));
     Assert.assertThrows(TimeoutException.class, () -> admittance.await(new CompletableFuture<>()));
   }
 }

@@ -6,16 +6,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import milena.common.Amounts;
-import milena.common.Outcome;
 import milena.common.TopicIdPartition;
 import milena.common.config.BalancerConfig;
 import milena.metadata.AnnouncedLogDirs;
 import milena.metadata.BalancerState;
 import milena.metadata.ClusterImage;
-import milena.metadata.FormatVersion;
 import milena.metadata.Rollback;
 import milena.metadata.TopicImage;
-import milena.metadata.decision.ReadableMetadata;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -76,7 +73,7 @@ record Situation(
     boolean isAutomatic = config.isEnabled() || isDryRun;
     String hold =
         isAutomatic
-            ? whyNotAutomatic(image, config, watch, down, isDryRun ? Long.MAX_VALUE / 2 : nowMs)
+            ? whyNotAutomatic(config, watch, down, isDryRun ? Long.MAX_VALUE / 2 : nowMs)
             : "";
     if (isAutomatic && hold.isEmpty()) {
       leaving.addAll(watch.downSince(nowMs - config.brokerDownMs()));
@@ -121,15 +118,14 @@ record Situation(
   }
 
   private static String whyNotAutomatic(
-      ClusterImage image, BalancerConfig config, BrokerWatch watch, Set<Integer> down, long nowMs) {
+      BalancerConfig config, BrokerWatch watch, Set<Integer> down, long nowMs) {
     if (down.size() >= watch.active().size()) {
       return "At least half of the brokers are down: %s. If they are lost, drain them."
           .formatted(Amounts.firstOf(down));
     } else if (nowMs - watch.changedMs() < settleMs(config)) {
       return "A broker has just started or stopped.";
     }
-    Outcome supported = ReadableMetadata.check(image, FormatVersion.WITH_RECOVERY);
-    return supported.ok() ? "" : supported.message();
+    return "";
   }
 
   private static String whyNotBalancing(

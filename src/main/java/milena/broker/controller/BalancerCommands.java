@@ -6,7 +6,6 @@ import milena.common.Outcome;
 import milena.metadata.BalancerChange;
 import milena.metadata.BalancerStep;
 import milena.metadata.ClusterImage;
-import milena.metadata.FormatVersion;
 import milena.metadata.decision.BalancerDecisions;
 import milena.metadata.decision.Proposal;
 
@@ -27,11 +26,6 @@ public final class BalancerCommands {
     @Override
     default void reject(Outcome outcome) {
       replyTo().tell(new BalancerChanged(outcome, 0));
-    }
-
-    @Override
-    default int since() {
-      return FormatVersion.WITH_RECOVERY;
     }
   }
 

@@ -16,6 +16,7 @@ import milena.broker.controller.Controller.BrokerHeartbeat;
 import milena.broker.controller.Controller.HeartbeatReply;
 import milena.broker.controller.Controller.RegisterBroker;
 import milena.broker.controller.Controller.Registered;
+import milena.common.Backoff;
 import milena.common.FormatLibraries;
 import milena.common.OutageLog;
 import milena.common.Outcome;
@@ -40,13 +41,15 @@ import org.apache.kafka.common.protocol.Errors;
  *        +---controller forgot it+
  * </pre>
  *
- * A registered broker sends one heartbeat at a time: after the interval, or at once while it is
- * still fenced. After a session without a response it considers itself fenced, as the controller
- * does; a stopping broker stops.
+ * A registered broker sends one heartbeat at a time: after the interval, or sooner while it waits
+ * to be unfenced or to stop. After a session without a response it considers itself fenced, as the
+ * controller does; a stopping broker stops. The session is the controller's, whatever this node's
+ * settings say.
  */
 public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Command> {
-  private static final Duration RETRY = Duration.ofMillis(100);
-  private static final Duration HURRY = Duration.ofMillis(10);
+  private static final Backoff RETRY_MS = new Backoff(100, 1_000);
+  private static final Backoff HURRY_MS = new Backoff(10, 200);
+  private static final int HEARTBEATS_PER_SESSION_MIN = 4;
   private static final long FROZEN_MIN_MS = 9_000;
 
   public sealed interface Command {}
@@ -59,6 +62,11 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
 
   /** Advertises these listeners from now on. */
   public record Advertise(Map<String, Endpoint> listeners) implements Command {}
+
+  /** Another node has become the controller, whose session may be shorter. */
+  public enum ControllerChanged implements Command {
+    INSTANCE
+  }
 
   private record RegisterResponse(Registered response) implements Command {}
 
@@ -80,6 +88,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   /**
    * Intervals and timeouts.
    *
+   * @param session applies until the controller reports its own
    * @param stop the timeout for handing over leadership
    */
   public record Timing(Duration heartbeat, Duration session, Duration stop) {}
@@ -97,6 +106,10 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   private Phase phase = Phase.REGISTERING;
   private Outcome lastOutcome = Outcome.SUCCESS;
   private ActorRef<Done> stopReplyTo;
+  private Duration session;
+
+  /** The last pause that was shorter than the interval; 0 after a regular one. */
+  private long pauseMs;
 
   /** When the oldest heartbeat without a response was sent; -1 for none. */
   private long pendingSinceMs = -1;
@@ -121,6 +134,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
     this.timers = timers;
     this.setup = setup;
     this.identity = setup.identity;
+    this.session = setup.timing.session();
     this.registerReplies = context.messageAdapter(Registered.class, RegisterResponse::new);
     this.heartbeatReplies = context.messageAdapter(HeartbeatReply.class, HeartbeatResponse::new);
     send();
@@ -134,6 +148,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
         .onMessage(RegisterResponse.class, response -> onRegistered(response.response()))
         .onMessage(DirectoryFailed.class, this::onDirectoryFailed)
         .onMessage(Advertise.class, this::onAdvertise)
+        .onMessage(ControllerChanged.class, changed -> onControllerChanged())
         .onMessage(Stop.class, this::onStop)
         .build();
   }
@@ -141,7 +156,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   /** Sends a registration or a heartbeat. */
   private void send() {
     timers.cancel(Due.NEXT);
-    timers.startSingleTimer(Due.ANSWER_OVERDUE, setup.timing.session().dividedBy(2));
+    timers.startSingleTimer(Due.ANSWER_OVERDUE, session.dividedBy(2));
     if (phase == Phase.REGISTERING || phase == Phase.REGISTERED && listenersChanged) {
       setup.controller.tell(
           new RegisterBroker(
@@ -177,16 +192,35 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
     timers.startSingleTimer(Due.NEXT, delay);
   }
 
+  private void sendSoon(Backoff backoff) {
+    pauseMs = Math.min(backoff.next(pauseMs), intervalMs());
+    sendIn(Duration.ofMillis(pauseMs));
+  }
+
+  private long intervalMs() {
+    long longestMs = session.toMillis() / HEARTBEATS_PER_SESSION_MIN;
+    return Math.max(1, Math.min(setup.timing.heartbeat().toMillis(), longestMs));
+  }
+
+  private Behavior<Command> onControllerChanged() {
+    pauseMs = 0;
+    if (timers.isTimerActive(Due.NEXT)) {
+      send();
+    }
+    return this;
+  }
+
   private Behavior<Command> onRegistered(Registered response) {
     if (phase == Phase.STOPPING || phase == Phase.REGISTERED && !listenersChanged) {
       return this;
     }
     report("register", response.outcome());
     if (!response.outcome().ok()) {
-      sendIn(RETRY);
+      sendSoon(RETRY_MS);
       return this;
     }
     listenersChanged = false;
+    pauseMs = 0;
     if (phase == Phase.REGISTERED) {
       send();
       return this;
@@ -203,21 +237,25 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
       return this;
     }
     report("send a heartbeat", response.outcome());
+    if (response.sessionMs() > 0) {
+      session = Duration.ofMillis(response.sessionMs());
+    }
     renewLease(response);
     Errors error = response.outcome().toError();
     if (error == Errors.STALE_BROKER_EPOCH || error == Errors.BROKER_ID_NOT_REGISTERED) {
       return onUnknown();
     }
     if (!response.outcome().ok()) {
-      sendIn(RETRY);
+      sendSoon(RETRY_MS);
       return this;
     }
-    timers.startSingleTimer(Due.SESSION_OVER, setup.timing.session());
+    timers.startSingleTimer(Due.SESSION_OVER, session);
+    setup.state.controllerSilent(false);
     if (phase == Phase.STOPPING) {
       if (response.mayShutDown()) {
         return stopped();
       }
-      sendIn(HURRY);
+      sendSoon(HURRY_MS);
       return this;
     }
     if (setup.state.fenced() != response.fenced()) {
@@ -230,7 +268,12 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
     }
     setup.state.fenced(response.fenced());
     checkMetadataProgress(response.sequence());
-    sendIn(response.fenced() && !isMetadataFrozen ? HURRY : setup.timing.heartbeat());
+    if (response.fenced() && !isMetadataFrozen) {
+      sendSoon(HURRY_MS);
+    } else {
+      pauseMs = 0;
+      sendIn(Duration.ofMillis(intervalMs()));
+    }
     return this;
   }
 
@@ -239,7 +282,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
     long applied = setup.images.current().lastSequence();
     long stalledMs =
         metadataStall.stalledMs(applied, controllerSequence, System.nanoTime() / 1_000_000);
-    boolean isFrozen = stalledMs >= Math.max(FROZEN_MIN_MS, setup.timing.session().toMillis());
+    boolean isFrozen = stalledMs >= Math.max(FROZEN_MIN_MS, session.toMillis());
     if (isFrozen && !isMetadataFrozen) {
       getContext()
           .getLog()
@@ -253,7 +296,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   private void renewLease(HeartbeatReply response) {
     if (response.outcome().ok() && pendingSinceMs >= 0) {
       ClusterImage image = setup.images.current();
-      long leaseMs = setup.timing.session().toMillis();
+      long leaseMs = session.toMillis();
       SettingsLease lease = setup.state.lease();
       lease.verify(Rollback.isPending(image), pendingSinceMs, response.clusterTimeMs());
       lease.onHeartbeat(pendingSinceMs, response.sequence(), image.lastSequence(), leaseMs);
@@ -268,7 +311,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
       return stopped();
     }
     phase = Phase.REGISTERING;
-    sendIn(RETRY);
+    sendSoon(RETRY_MS);
     return this;
   }
 
@@ -283,7 +326,8 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
         setup.outages.log(
             getContext().getLog(),
             "The controller has not responded for {}",
-            Seconds.text(setup.timing.session()));
+            Seconds.text(session));
+        setup.state.controllerSilent(true);
         setup.state.fenced(true);
       }
       case STOP_OVERDUE -> {
@@ -320,7 +364,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
     }
     phase = Phase.STOPPING;
     timers.startSingleTimer(Due.STOP_OVERDUE, setup.timing.stop());
-    timers.startSingleTimer(Due.SESSION_OVER, setup.timing.session());
+    timers.startSingleTimer(Due.SESSION_OVER, session);
     send();
     return this;
   }

@@ -9,7 +9,6 @@ import milena.common.CborSerializable;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
 import milena.metadata.DeletedTopic;
-import milena.metadata.FormatVersion;
 import milena.metadata.TieredTopics;
 import milena.metadata.decision.ControllerRegistrations;
 import milena.metadata.decision.CordonDecisions;
@@ -42,13 +41,6 @@ public final class ClusterCommands {
     }
 
     @Override
-    public int since() {
-      return levels.entrySet().stream()
-          .mapToInt(each -> FeatureLevels.knownSince(each.getKey(), each.getValue()))
-          .reduce(FormatVersion.WITH_GROUP_PROTOCOLS, Math::max);
-    }
-
-    @Override
     public Proposal<GroupProtocolsChanged> decide(ClusterImage image, ControllerTerm term) {
       return FeatureLevels.changeGroupProtocols(image, levels).map(GroupProtocolsChanged::new);
     }
@@ -68,11 +60,6 @@ public final class ClusterCommands {
     @Override
     public void reject(Outcome outcome) {
       replyTo.tell(new KeysAnnounced(outcome));
-    }
-
-    @Override
-    public int since() {
-      return FormatVersion.WITH_ENCRYPTION;
     }
 
     @Override
@@ -101,11 +88,6 @@ public final class ClusterCommands {
     }
 
     @Override
-    public int since() {
-      return FormatVersion.WITH_DATA_CHECKS;
-    }
-
-    @Override
     public Proposal<LogDirsAnnounced> decide(ClusterImage image, ControllerTerm term) {
       return CordonDecisions.announce(image, brokerId, brokerEpoch, announcement)
           .map(LogDirsAnnounced::new);
@@ -124,11 +106,6 @@ public final class ClusterCommands {
     @Override
     public void reject(Outcome outcome) {
       replyTo.tell(new StoreSealed(outcome, ""));
-    }
-
-    @Override
-    public int since() {
-      return FormatVersion.WITH_TIERING;
     }
 
     @Override
@@ -151,11 +128,6 @@ public final class ClusterCommands {
     }
 
     @Override
-    public int since() {
-      return FormatVersion.WITH_DATA_CHECKS;
-    }
-
-    @Override
     public Proposal<GracePeriodsEnded> decide(ClusterImage image, ControllerTerm term) {
       return DeletionGrace.expireTiered(image, deletedUpToMs).map(GracePeriodsEnded::new);
     }
@@ -167,11 +139,6 @@ public final class ClusterCommands {
     @Override
     public void reject(Outcome outcome) {
       replyTo.tell(new GracePeriodsEnded(outcome));
-    }
-
-    @Override
-    public int since() {
-      return FormatVersion.WITH_RECOVERY;
     }
 
     @Override
@@ -198,11 +165,6 @@ public final class ClusterCommands {
     @Override
     public void reject(Outcome outcome) {
       replyTo.tell(new VoterChanged(outcome));
-    }
-
-    @Override
-    public int since() {
-      return FormatVersion.WITH_GROUP_PROTOCOLS;
     }
   }
 
@@ -232,11 +194,6 @@ public final class ClusterCommands {
     }
 
     @Override
-    public int since() {
-      return FormatVersion.WITH_KAFKA_4_4;
-    }
-
-    @Override
     public Proposal<VoterChanged> decide(ClusterImage image, ControllerTerm term) {
       Proposal<Outcome> change =
           registered
@@ -255,11 +212,6 @@ public final class ClusterCommands {
     @Override
     public void reject(Outcome outcome) {
       replyTo.tell(new RollbackAccepted(outcome));
-    }
-
-    @Override
-    public int since() {
-      return FormatVersion.WITH_RECOVERY;
     }
 
     @Override

@@ -18,7 +18,6 @@ import milena.metadata.ClusterImage;
 import milena.metadata.ConfigChange;
 import milena.metadata.CreatedTopic;
 import milena.metadata.DirectoryHistory;
-import milena.metadata.FormatVersion;
 import milena.metadata.InSyncChange;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataEvent;
@@ -27,12 +26,10 @@ import milena.metadata.NewPartitions;
 import milena.metadata.NewReplicas;
 import milena.metadata.NewTopic;
 import milena.metadata.PreviousStop;
-import milena.metadata.Rollback;
 import milena.metadata.decision.BrokerDecisions.Heartbeat;
 import milena.metadata.decision.ElectionDecisions.Elected;
 import milena.metadata.decision.ElectionDecisions.Named;
 import milena.metadata.decision.FeatureLevels;
-import milena.metadata.decision.KeyDecisions;
 import milena.metadata.decision.MembershipDecisions;
 import milena.metadata.decision.ProducerIds;
 import milena.metadata.decision.Proposal;
@@ -63,11 +60,6 @@ public final class Controller {
 
     /** Replies with an error: the command was not carried out, or may not have been. */
     void reject(Outcome outcome);
-
-    /** The metadata version of the first release whose controller knows the command. */
-    default int since() {
-      return FormatVersion.OLDEST;
-    }
   }
 
   /**
@@ -159,7 +151,7 @@ public final class Controller {
 
     @Override
     public void reject(Outcome outcome) {
-      replyTo.tell(new HeartbeatReply(outcome, true, false, false, 0, 0));
+      replyTo.tell(new HeartbeatReply(outcome, true, false, false, 0, 0, 0));
     }
 
     @Override
@@ -172,9 +164,6 @@ public final class Controller {
       Heartbeat heartbeat =
           new Heartbeat(
               brokerId, brokerEpoch, appliedSequence, wantFence, wantShutDown, offlineDirectories);
-      // Release 0.4 knows no rollbacks, but deletes nothing while it seems to lack metadata.
-      long last =
-          applied == null && Rollback.isPending(image) ? Long.MAX_VALUE : image.lastSequence();
       long clusterTimeMs = term.clocks.clusterTimeMs(image, term.steadyMs());
       return term.liveness
           .heartbeat(image, heartbeat)
@@ -185,16 +174,18 @@ public final class Controller {
                       now.caughtUp(),
                       now.fenced(),
                       now.mayShutDown(),
-                      last,
-                      clusterTimeMs));
+                      image.lastSequence(),
+                      clusterTimeMs,
+                      term.settings.session().toMillis()));
     }
   }
 
   /**
    * The broker's state.
    *
-   * @param sequence the controller's last metadata event; 0 from earlier releases
-   * @param clusterTimeMs the result of {@code NodeClocks}; 0 from earlier releases
+   * @param sequence the controller's last metadata event
+   * @param clusterTimeMs the result of {@code NodeClocks}
+   * @param sessionMs the controller's session timeout; 0 from release 0.5
    */
   public record HeartbeatReply(
       Outcome outcome,
@@ -202,7 +193,8 @@ public final class Controller {
       boolean fenced,
       boolean mayShutDown,
       long sequence,
-      long clusterTimeMs)
+      long clusterTimeMs,
+      long sessionMs)
       implements CborSerializable {}
 
   /** Creates topics; one that fails doesn't affect the others. */
@@ -218,11 +210,6 @@ public final class Controller {
       replyTo.tell(
           new TopicsCreated(
               topics.stream().map(topic -> CreatedTopic.failed(topic.name(), outcome)).toList()));
-    }
-
-    @Override
-    public int since() {
-      return KeyDecisions.versionToCreate(topics);
     }
 
     @Override
@@ -321,11 +308,6 @@ public final class Controller {
     }
 
     @Override
-    public int since() {
-      return KeyDecisions.versionToAlter(changes);
-    }
-
-    @Override
     public Proposal<ConfigsAltered> decide(ClusterImage image, ControllerTerm term) {
       return term.configs.alter(image, changes).unless(validateOnly).map(ConfigsAltered::new);
     }
@@ -344,11 +326,6 @@ public final class Controller {
     @Override
     public void reject(Outcome outcome) {
       replyTo.tell(new TransactionVersionChanged(outcome));
-    }
-
-    @Override
-    public int since() {
-      return FormatVersion.WITH_SECURITY;
     }
 
     @Override
@@ -555,7 +532,7 @@ public final class Controller {
 
     @Override
     public void reject(Outcome outcome) {
-      replyTo.tell(new NodeAnnounced(outcome));
+      replyTo.tell(new NodeAnnounced(outcome, List.of()));
     }
 
     @Override
@@ -566,16 +543,20 @@ public final class Controller {
     @Override
     public Proposal<NodeAnnounced> decide(ClusterImage image, ControllerTerm term) {
       term.clocks.announced(node.id(), wallMs, term.steadyMs());
-      return term.liveness.announce(image, node, metadataVersion).map(NodeAnnounced::new);
+      return term.liveness
+          .announce(image, node, metadataVersion)
+          .map(outcome -> new NodeAnnounced(outcome, term.liveness.awaitedBy(image, node)));
     }
   }
 
   /**
-   * The result of {@link AnnounceNode}. DUPLICATE_BROKER_REGISTRATION means that another running
-   * node has this id, and POSITION_OUT_OF_RANGE that its metadata has forked; after any other error
-   * the run announces itself again.
+   * The result of {@link AnnounceNode}. DUPLICATE_BROKER_REGISTRATION means that the run must stop,
+   * as when another node has its id, and POSITION_OUT_OF_RANGE that its metadata has forked; after
+   * any other error the run announces itself again.
+   *
+   * @param awaited the silent members that keep the run from joining; null before release 0.6
    */
-  public record NodeAnnounced(Outcome outcome) implements CborSerializable {}
+  public record NodeAnnounced(Outcome outcome, List<Integer> awaited) implements CborSerializable {}
 
   /**
    * Reports that a node may be dead, and has no reply. The controller probes the node; the gateway
@@ -643,11 +624,6 @@ public final class Controller {
     }
 
     @Override
-    public int since() {
-      return FormatVersion.FIRST_ANNOUNCED;
-    }
-
-    @Override
     public Proposal<SettingsCompared> decide(ClusterImage image, ControllerTerm term) {
       Map<String, String> different = new HashMap<>(term.settings.shared());
       different.keySet().retainAll(settings.keySet());
@@ -680,11 +656,6 @@ public final class Controller {
     @Override
     public void reject(Outcome outcome) {
       replyTo.tell(new MutationsAdmitted(outcome, 0, 0));
-    }
-
-    @Override
-    public int since() {
-      return FormatVersion.WITH_SECURITY;
     }
 
     @Override

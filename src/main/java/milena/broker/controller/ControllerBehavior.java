@@ -28,7 +28,6 @@ import milena.metadata.MetadataHistory;
 import milena.metadata.decision.FeatureLevels;
 import milena.metadata.decision.Proposal;
 import milena.metadata.decision.RandomIds;
-import milena.metadata.decision.ReadableMetadata;
 import milena.metadata.decision.RiskyElection;
 import milena.metadata.decision.SecurityDecisions;
 import org.apache.kafka.common.protocol.Errors;
@@ -38,9 +37,6 @@ import org.apache.kafka.common.protocol.Errors;
  * replies. The actor's state is the cluster image, which it recovers from this node's image.
  */
 final class ControllerBehavior extends MetadataBehavior<Command> {
-
-  /** How many times a session expired sessions are looked for. */
-  private static final int CHECKS_PER_SESSION = 8;
 
   /** The most preferred leaders elected in one commit. */
   private static final int ELECTIONS_PER_COMMIT = 1000;
@@ -100,7 +96,7 @@ final class ControllerBehavior extends MetadataBehavior<Command> {
     this.counts = counts;
     this.onTaken = onTaken;
     ControllerSettings settings = term.settings;
-    intervals.put(Internal.CHECK_SESSIONS, settings.session().dividedBy(CHECKS_PER_SESSION));
+    intervals.put(Internal.CHECK_SESSIONS, settings.checkInterval());
     settings.node().leaderBalance().ifPresent(every -> intervals.put(Internal.BALANCE, every));
     intervals.put(Internal.EXPIRE_TOKENS, Duration.ofMillis(settings.node().tokens().checkMs()));
     long graceCheckMs = Math.max(1_000, Math.min(60_000, settings.deletionGrace().periodMs() / 4));
@@ -161,10 +157,9 @@ final class ControllerBehavior extends MetadataBehavior<Command> {
   private Effect<MetadataEvent, ClusterImage> decide(
       ClusterImage image, DecidingCommand<?> command) {
     Proposal<Runnable> proposal = term.decide(image, command);
-    Outcome allowed = ReadableMetadata.check(image, proposal.events());
     List<List<MetadataEvent>> commits = CommitParts.of(proposal.events());
-    if (!allowed.ok() || commits.isEmpty()) {
-      command.reject(allowed.ok() ? TOO_LARGE : allowed);
+    if (commits.isEmpty()) {
+      command.reject(TOO_LARGE);
       return Effect().none();
     }
     return persist(image, commits, proposal.reply());

@@ -21,7 +21,6 @@ import milena.broker.raft.MetadataLog;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberNode;
-import milena.metadata.decision.ReadableMetadata;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -185,15 +184,9 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
     to.accept(command);
   }
 
-  /** Sends a command to the controller's node, which can't read those of later releases. */
   private void forwardToLeader(Command command) {
-    Outcome known = ReadableMetadata.check(setup.log.image(), List.of(leader), command.since());
-    if (known.ok()) {
-      // The leader may have turned out to have another name than its address.
-      forward(command, setup.gateways.apply(leader).orElse(leaderGateway)::tell);
-    } else {
-      command.reject(known);
-    }
+    // The leader may have turned out to have another name than its address.
+    forward(command, setup.gateways.apply(leader).orElse(leaderGateway)::tell);
   }
 
   private void rejectForwarded() {

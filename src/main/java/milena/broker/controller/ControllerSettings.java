@@ -35,6 +35,8 @@ public record ControllerSettings(
    */
   private static final long DEAD_AFTER_MIN_MS = 15_000;
 
+  private static final int CHECKS_PER_SESSION = 12;
+
   public ControllerSettings {
     founding = List.copyOf(founding);
     shared = Map.copyOf(shared);
@@ -53,6 +55,11 @@ public record ControllerSettings(
   /** How long a broker may be silent. */
   Duration session() {
     return Duration.ofMillis(node.liveness().sessionMs());
+  }
+
+  /** The time between two checks for expired sessions. */
+  Duration checkInterval() {
+    return session().dividedBy(CHECKS_PER_SESSION);
   }
 
   /** After this silence the controller probes a node. */

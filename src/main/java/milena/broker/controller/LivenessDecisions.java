@@ -1,8 +1,12 @@
 package milena.broker.controller;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import milena.common.OutageLog;
 import milena.common.Outcome;
@@ -12,10 +16,11 @@ import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberNode;
 import milena.metadata.MembershipImage;
+import milena.metadata.MetadataEvent;
 import milena.metadata.decision.BrokerDecisions;
 import milena.metadata.decision.BrokerSessions;
-import milena.metadata.decision.FeatureLevels;
 import milena.metadata.decision.MembershipDecisions;
+import milena.metadata.decision.NodeReleases;
 import milena.metadata.decision.NodeSessions;
 import milena.metadata.decision.Proposal;
 import org.slf4j.Logger;
@@ -41,6 +46,7 @@ final class LivenessDecisions {
   private final int ownId;
   private final OutageLog outages;
   private final Duration session;
+  private final long deadAfterMs;
   private final LongSupplier clockMs;
   private final BrokerDecisions brokers;
   private final BrokerSessions sessions;
@@ -48,9 +54,14 @@ final class LivenessDecisions {
   private final ControllerCounts counts;
   private final QueuedHeartbeats queued;
   private final Consumer<MemberNode> prober;
+  private final LongPredicate isMember;
+
+  /** The runs of too old a release that this controller has heard, by node id. */
+  private final Map<Integer, Long> tooOld = new HashMap<>();
 
   /**
    * @param prober starts a probe, whose result must come to {@link #probed}
+   * @param isMember see {@link NodeSessions#dead}
    */
   LivenessDecisions(
       ControllerSettings settings,
@@ -58,23 +69,26 @@ final class LivenessDecisions {
       int formerLeader,
       ControllerCounts counts,
       QueuedHeartbeats queued,
-      Consumer<MemberNode> prober) {
+      Consumer<MemberNode> prober,
+      LongPredicate isMember) {
     this.ownId = settings.node().nodeId();
     this.outages = settings.outages();
     this.session = settings.session();
-    // There are several readings a session: half a session without one is a pause of our own.
-    this.clockMs = new PauseAwareClock(clockMs, session.toMillis() / 2);
+    this.deadAfterMs = settings.deadAfterMs();
+    // Whatever makes a check late would also have delayed the heartbeats.
+    this.clockMs = new PauseAwareClock(clockMs, settings.checkInterval().toMillis() * 3 / 2 + 1);
     this.brokers = new BrokerDecisions(settings.elections());
     this.sessions = new BrokerSessions(session.toMillis(), this.clockMs.getAsLong(), formerLeader);
     this.nodes =
         new NodeSessions(
             settings.probeAfterMs(),
             Math.max(session.toMillis(), SILENCE_MIN_MS),
-            settings.deadAfterMs(),
+            deadAfterMs,
             this.clockMs.getAsLong());
     this.counts = counts;
     this.queued = queued;
     this.prober = prober;
+    this.isMember = isMember;
   }
 
   Proposal<BrokerDecisions.Registration> register(ClusterImage image, BrokerIdentity candidate) {
@@ -89,7 +103,8 @@ final class LivenessDecisions {
     if (image.hasBroker(beat.id(), beat.epoch())) {
       sessions.heard(beat.id(), beat.epoch(), beat.appliedSequence(), clockMs.getAsLong());
     }
-    return brokers.heartbeat(image, beat, sessions.appliedByOthers(image, beat.id()));
+    long appliedByOthers = beat.wantShutDown() ? sessions.appliedByOthers(image, beat.id()) : -1;
+    return brokers.heartbeat(image, beat, appliedByOthers);
   }
 
   /** Announces a run of a node. Another run with the same id is probed at once. */
@@ -104,17 +119,31 @@ final class LivenessDecisions {
       }
       nodes.heard(node.uid(), nowMs);
     }
-    probe(image);
-    Proposal<Outcome> announced = MembershipDecisions.announce(image, node, metadataVersion, claim);
-    if (FeatureLevels.areOf44(image)
-        && !FeatureLevels.areOf44(image.applyAll(announced.events()))) {
-      LOG.warn(
-          "Node {} runs an earlier release, so the cluster returns to the feature levels of Kafka"
-              + " 4.3. When all nodes are upgraded, run kafka-features.sh upgrade"
-              + " --release-version 4.4",
-          node.id());
+    if (claim != NodeSessions.Claim.GRANTED) {
+      probe(image);
     }
-    return announced;
+    if (NodeReleases.isTooOld(metadataVersion) && known.isPresent(node.id(), node.uid())) {
+      tooOld.put(node.id(), node.uid());
+    }
+    Outcome supported =
+        NodeReleases.checkAnnouncement(
+            image,
+            node,
+            metadataVersion,
+            other -> tooOld.getOrDefault(other.id(), 0L) == other.uid());
+    return supported.ok()
+        ? MembershipDecisions.announce(image, node, metadataVersion, claim)
+        : Proposal.reply(supported);
+  }
+
+  /** The ids of the silent members that keep this run from joining. */
+  List<Integer> awaitedBy(ClusterImage image, MemberNode node) {
+    return node.joined()
+        ? List.of()
+        : nodes.awaited(image.membership(), isMember, clockMs.getAsLong()).stream()
+            .map(MemberNode::id)
+            .filter(id -> id != node.id())
+            .toList();
   }
 
   /** Another node suspects that this run is dead. */
@@ -123,13 +152,24 @@ final class LivenessDecisions {
     probe(image);
   }
 
-  /** Removes one dead node, or fences the silent brokers. */
+  /** Removes the dead nodes, or fences the silent brokers. */
   Proposal<Outcome> check(ClusterImage image) {
     queued.drain(sender -> renewSession(image, sender));
     probe(image);
-    List<MemberNode> dead = nodes.dead(image.membership(), clockMs.getAsLong());
-    if (!dead.isEmpty()) {
-      return removeNode(image, dead.get(0), "silent for too long and unreachable");
+    List<MetadataEvent> events = new ArrayList<>();
+    ClusterImage rest = image;
+    for (MemberNode node : nodes.dead(image.membership(), isMember, clockMs.getAsLong())) {
+      long silenceMs = nodes.silenceMs(node, clockMs.getAsLong());
+      String why =
+          silenceMs < deadAfterMs
+              ? "it is silent, and keeps other nodes from joining"
+              : "silent for too long and unreachable";
+      List<MetadataEvent> removal = removeNode(rest, node, why).events();
+      events.addAll(removal);
+      rest = rest.applyAll(removal);
+    }
+    if (!events.isEmpty()) {
+      return new Proposal<>(events, Outcome.SUCCESS);
     }
     List<BrokerImage> silent = sessions.expired(image, clockMs.getAsLong());
     return fence(image, silent, "silent for " + Seconds.text(session));

@@ -7,7 +7,6 @@ import java.util.Set;
 import milena.common.CborSerializable;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
-import milena.metadata.FormatVersion;
 import milena.metadata.MirrorOptions;
 import milena.metadata.PromotionOffsets;
 import milena.metadata.decision.MirrorDecisions;
@@ -26,11 +25,6 @@ public final class MirrorCommands {
     @Override
     default void reject(Outcome outcome) {
       replyTo().tell(new MirrorsChanged(outcome));
-    }
-
-    @Override
-    default int since() {
-      return FormatVersion.WITH_MIRRORS;
     }
   }
 
@@ -97,11 +91,6 @@ public final class MirrorCommands {
       ActorRef<MirrorsChanged> replyTo)
       implements MirrorCommand {
     @Override
-    public int since() {
-      return FormatVersion.WITH_RECOVERY;
-    }
-
-    @Override
     public Proposal<MirrorsChanged> decide(ClusterImage image, ControllerTerm term) {
       return new MirrorDecisions(term.topics)
           .recopy(image, source, topics, replaced, restoredMs, term.wallMs(), term.random)
@@ -133,11 +122,6 @@ public final class MirrorCommands {
   public record PauseSource(String source, boolean pauses, ActorRef<MirrorsChanged> replyTo)
       implements MirrorCommand {
     @Override
-    public int since() {
-      return FormatVersion.WITH_RECOVERY;
-    }
-
-    @Override
     public Proposal<MirrorsChanged> decide(ClusterImage image, ControllerTerm term) {
       return SourceDecisions.pause(image, source, pauses).map(MirrorsChanged::new);
     }
@@ -148,11 +132,6 @@ public final class MirrorCommands {
       String source, List<String> skipping, List<String> late, ActorRef<MirrorsChanged> replyTo)
       implements MirrorCommand {
     @Override
-    public int since() {
-      return FormatVersion.WITH_RECOVERY;
-    }
-
-    @Override
     public Proposal<MirrorsChanged> decide(ClusterImage image, ControllerTerm term) {
       return MirrorDecisions.noteLosses(image, source, skipping, late, term.wallMs())
           .map(MirrorsChanged::new);
@@ -162,11 +141,6 @@ public final class MirrorCommands {
   /** Stores where the copied records of promoted topics end. */
   public record NotePromotions(List<PromotionOffsets> topics, ActorRef<MirrorsChanged> replyTo)
       implements MirrorCommand {
-    @Override
-    public int since() {
-      return FormatVersion.WITH_RECOVERY;
-    }
-
     @Override
     public Proposal<MirrorsChanged> decide(ClusterImage image, ControllerTerm term) {
       return MirrorDecisions.notePromotions(image, topics).map(MirrorsChanged::new);

@@ -7,8 +7,6 @@ import milena.broker.raft.MetadataLog;
 import milena.broker.raft.QuorumState;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
-import milena.metadata.FormatVersion;
-import milena.metadata.decision.ReadableMetadata;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -77,9 +75,8 @@ public final class QuorumLeader {
           ? invalid("Controller %d is running. Stop it first.".formatted(nodeId))
           : Outcome.SUCCESS;
     }
-    // Nodes of earlier releases find only the controllers that are in their settings.
     return isRunning
-        ? ReadableMetadata.check(image, FormatVersion.WITH_GROUP_PROTOCOLS)
+        ? Outcome.SUCCESS
         : invalid("Controller %d is not running. Start it first.".formatted(nodeId));
   }
 

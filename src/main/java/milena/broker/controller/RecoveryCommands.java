@@ -5,7 +5,6 @@ import java.util.List;
 import milena.common.CborSerializable;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
-import milena.metadata.FormatVersion;
 import milena.metadata.LogReport;
 import milena.metadata.decision.Proposal;
 
@@ -24,11 +23,6 @@ public final class RecoveryCommands {
     @Override
     public void reject(Outcome outcome) {
       replyTo.tell(new LogsReported(reports.stream().map(report -> outcome).toList()));
-    }
-
-    @Override
-    public int since() {
-      return FormatVersion.WITH_DATA_CHECKS;
     }
 
     @Override

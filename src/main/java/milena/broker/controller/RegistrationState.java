@@ -15,6 +15,7 @@ public final class RegistrationState {
   private final SettingsLease lease = new SettingsLease();
   private volatile long epoch = NO_EPOCH;
   private volatile boolean fenced = true;
+  private volatile boolean isControllerSilent;
 
   /** The epoch of this incarnation, -1 before it is registered. */
   public long epoch() {
@@ -24,6 +25,11 @@ public final class RegistrationState {
   /** Whether the controller has fenced this broker or has not responded for a session. */
   public boolean fenced() {
     return fenced;
+  }
+
+  /** Whether the controller has not responded for a session. */
+  public boolean isControllerSilent() {
+    return isControllerSilent;
   }
 
   /** Renewed by this broker's heartbeats. */
@@ -39,6 +45,10 @@ public final class RegistrationState {
   void registered(long brokerEpoch) {
     epoch = brokerEpoch;
     fenced = true;
+  }
+
+  void controllerSilent(boolean now) {
+    isControllerSilent = now;
   }
 
   void fenced(boolean now) {

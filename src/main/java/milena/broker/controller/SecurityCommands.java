@@ -2,12 +2,10 @@ package milena.broker.controller;
 
 import akka.actor.typed.ActorRef;
 import java.util.List;
-import milena.common.AddressRange;
 import milena.common.CborSerializable;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
 import milena.metadata.DelegationToken;
-import milena.metadata.FormatVersion;
 import milena.metadata.decision.Proposal;
 import milena.metadata.decision.SecurityDecisions;
 import milena.metadata.decision.SecurityDecisions.QuotaChange;
@@ -28,16 +26,8 @@ public final class SecurityCommands {
 
   private SecurityCommands() {}
 
-  /** These commands came with one release. */
-  private interface SecurityCommand<R> extends DecidingCommand<R> {
-    @Override
-    default int since() {
-      return FormatVersion.WITH_SECURITY;
-    }
-  }
-
   /** A command whose reply has only outcomes. */
-  private interface Change extends SecurityCommand<Altered> {
+  private interface Change extends DecidingCommand<Altered> {
     @Override
     default void reject(Outcome outcome) {
       replyTo().tell(Altered.all(outcome));
@@ -52,13 +42,6 @@ public final class SecurityCommands {
 
     /** An earlier controller would store a range for nodes that ignore it. */
     @Override
-    public int since() {
-      return rules.stream().anyMatch(rule -> AddressRange.isMeant(rule.entry().host()))
-          ? FormatVersion.WITH_KAFKA_4_4
-          : Change.super.since();
-    }
-
-    @Override
     public Proposal<Altered> decide(ClusterImage image, ControllerTerm term) {
       return SecurityDecisions.createAcls(image, rules).map(Altered::all);
     }
@@ -66,7 +49,7 @@ public final class SecurityCommands {
 
   /** Removes the ACLs that the filters select. */
   public record DeleteAcls(List<AclBindingFilter> filters, ActorRef<AclsDeleted> replyTo)
-      implements SecurityCommand<AclsDeleted> {
+      implements DecidingCommand<AclsDeleted> {
     public DeleteAcls {
       filters = List.copyOf(filters);
     }

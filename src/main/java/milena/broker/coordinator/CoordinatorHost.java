@@ -8,7 +8,6 @@ import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
-import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.sharding.typed.ShardingEnvelope;
 import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
 import java.time.Duration;
@@ -17,7 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import milena.broker.partition.PartitionRegistry;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
@@ -31,19 +29,13 @@ import org.apache.kafka.common.utils.Time;
  * HostedPartition} for each partition of the internal topic that this node leads.
  */
 public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<CoordinatorHost.Command> {
+  /** Release 0.5 uses another name, so its shard coordinator never asks this one to hand over. */
   public static final EntityTypeKey<PartitionMessage> ENTITY_TYPE_KEY =
-      EntityTypeKey.create(PartitionMessage.class, "HostedPartition");
-
-  /** Sharding may drop a message while it learns that this broker has restarted. */
-  private static final Duration START_RETRY = Duration.ofSeconds(1);
+      EntityTypeKey.create(PartitionMessage.class, "CoordinatorPartition");
 
   public sealed interface Command {}
 
   private record Started(Hosted hosted, ActorRef<PartitionMessage> actor) implements Command {}
-
-  private enum RepeatStarts implements Command {
-    INSTANCE
-  }
 
   private record ImageChanged(ClusterImage old, ClusterImage now) implements Command {}
 
@@ -80,9 +72,8 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
   private final Map<Integer, Hosted> hosted = new HashMap<>();
 
   /** These are not replaced yet: a late start would displace its successor. */
-  private final Map<Hosted, PartitionMessage.Start> starting = new HashMap<>();
+  private final Set<Hosted> starting = new HashSet<>();
 
-  private final TimerScheduler<Command> timers;
   private final List<Runnable> endings;
   private ClusterImage image = ClusterImage.EMPTY;
   private long starts;
@@ -90,29 +81,18 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
   /** An entity stops unless its first message starts it. */
   public static Behavior<PartitionMessage> entity() {
     return Behaviors.receiveMessage(
-        message -> {
-          Behavior<PartitionMessage> started =
-              message instanceof PartitionMessage.Start start
-                  ? start.behavior().getAndSet(null)
-                  : null;
-          return started == null ? Behaviors.stopped() : started;
-        });
-  }
-
-  /** Makes sharding allocate a broker's shard before it is needed. */
-  public static ShardingEnvelope<PartitionMessage> startOfShard(int brokerId) {
-    return new ShardingEnvelope<>(brokerId + "/none", PartitionMessage.Signal.CLOSE);
+        message ->
+            message instanceof PartitionMessage.Start start
+                ? start.behavior()
+                : Behaviors.stopped());
   }
 
   public static <Q, R, V> Behavior<Command> create(Setup<Q, R, V> setup) {
-    return Behaviors.withTimers(
-        timers -> Behaviors.setup(context -> new CoordinatorHost<>(context, timers, setup)));
+    return Behaviors.setup(context -> new CoordinatorHost<>(context, setup));
   }
 
-  private CoordinatorHost(
-      ActorContext<Command> context, TimerScheduler<Command> timers, Setup<Q, R, V> setup) {
+  private CoordinatorHost(ActorContext<Command> context, Setup<Q, R, V> setup) {
     super(context);
-    this.timers = timers;
     this.setup = setup;
     ActorRef<Command> self = context.getSelf();
     String topic = setup.coordinators().topic();
@@ -135,7 +115,6 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
         .onMessage(ImageChanged.class, this::onImage)
         .onMessage(ReplicaStarted.class, this::onReplicaStarted)
         .onMessage(Started.class, this::onStarted)
-        .onMessageEquals(RepeatStarts.INSTANCE, this::onRepeatStarts)
         .onMessage(Stopped.class, this::onStopped)
         .onSignal(PostStop.class, this::onPostStop)
         .build();
@@ -172,7 +151,7 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
     int count = topic == null ? 0 : topic.partitions().size();
     setup.coordinators().partitionCount(count);
     for (Hosted each : List.copyOf(hosted.values())) {
-      if (!starting.containsKey(each) && (topic == null || !isStillLed(each, topic))) {
+      if (!starting.contains(each) && (topic == null || !isStillLed(each, topic))) {
         hosted.remove(each.id().partition());
         send(each, PartitionMessage.Signal.CLOSE);
       }
@@ -192,20 +171,16 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
   }
 
   private void host(TopicIdPartition id, int leaderEpoch) {
-    String entityId =
-        "%d/%s-%d/%d"
-            .formatted(setup.nodeId(), setup.coordinators().topic(), id.partition(), ++starts);
+    String entityId = "%s-%d/%d".formatted(setup.coordinators().topic(), id.partition(), ++starts);
     Hosted fresh = new Hosted(id, entityId);
     ActorRef<Command> self = getContext().getSelf();
     PartitionMessage.Start start =
         new PartitionMessage.Start(
-            new AtomicReference<>(
-                HostedPartition.create(
-                    id, leaderEpoch, setup, actor -> self.tell(new Started(fresh, actor)))));
+            HostedPartition.create(
+                id, leaderEpoch, setup, actor -> self.tell(new Started(fresh, actor))));
     hosted.put(id.partition(), fresh);
-    starting.put(fresh, start);
+    starting.add(fresh);
     send(fresh, start);
-    timers.startSingleTimer(RepeatStarts.INSTANCE, START_RETRY);
   }
 
   private void send(Hosted to, PartitionMessage message) {
@@ -216,14 +191,6 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
     starting.remove(started.hosted());
     getContext().watchWith(started.actor(), new Stopped(started.hosted()));
     follow();
-    return this;
-  }
-
-  private Behavior<Command> onRepeatStarts() {
-    if (!starting.isEmpty()) {
-      starting.forEach(this::send);
-      timers.startSingleTimer(RepeatStarts.INSTANCE, START_RETRY);
-    }
     return this;
   }
 

@@ -3,17 +3,12 @@ package milena.broker.coordinator;
 import akka.actor.typed.Behavior;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The messages of a {@link HostedPartition}. */
 public sealed interface PartitionMessage {
-  /**
-   * The first message of the sharded entity.
-   *
-   * @param behavior is taken out, so that a repeated message starts nothing
-   */
-  record Start(AtomicReference<Behavior<PartitionMessage>> behavior) implements PartitionMessage {}
+  /** The first message of the sharded entity. */
+  record Start(Behavior<PartitionMessage> behavior) implements PartitionMessage {}
 
   /** A request to the coordinator with this id. */
   record Route(String id, CoordinatorMessage.Request<?, ?> request) implements PartitionMessage {}

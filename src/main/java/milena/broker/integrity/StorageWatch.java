@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.ReplicaDirectory;
@@ -15,17 +16,20 @@ import milena.log.segment.StrayBatches;
 import milena.metadata.ClusterImage;
 
 /**
- * Reports a broker's full disks and its unreadable and set-aside records as problems, until they
- * are repaired or removed. This class is not thread-safe.
+ * Reports a broker's full disks, its unopened leaders and its unreadable and set-aside records as
+ * problems, until they are repaired or removed. This class is not thread-safe.
  */
 public final class StorageWatch {
   private static final int ROUNDS_PER_CLEANUP = 30;
+  private static final int ROUNDS_PER_LEADER_CHECK = 5;
 
   private final List<ReplicaDirectory> directories;
   private final Problems problems;
   private final int brokerId;
   private final LogScans scans;
   private final List<SetAsideCleanup> cleanups;
+  private final UnopenedLeaders leaders;
+  private Optional<Problem> unopened = Optional.empty();
   private List<Path> overdue = List.of();
   private long round;
 
@@ -38,6 +42,7 @@ public final class StorageWatch {
     this.problems = problems;
     this.brokerId = problems.nodeId();
     this.scans = new LogScans(replicas);
+    this.leaders = new UnopenedLeaders(brokerId, id -> replicas.find(id) != null);
     this.cleanups = directories.stream().map(each -> new SetAsideCleanup(replicas, each)).toList();
   }
 
@@ -47,6 +52,10 @@ public final class StorageWatch {
     Map<String, Problem> now = new HashMap<>();
     scans.flaws().forEach((replica, flaw) -> now.put("damage " + replica, of(replica, flaw)));
     scans.strays().forEach((replica, files) -> now.put("cut " + replica, of(replica, files)));
+    if (unopened.isPresent() || round % ROUNDS_PER_LEADER_CHECK == 0) {
+      unopened = leaders.check(image);
+    }
+    unopened.ifPresent(problem -> now.put("unopened", problem));
     if (round++ % ROUNDS_PER_CLEANUP == 0) {
       overdue = cleanups.stream().flatMap(each -> each.run(image, nowMs).stream()).toList();
     }

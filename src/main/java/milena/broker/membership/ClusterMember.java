@@ -21,13 +21,18 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import milena.broker.controller.Controller;
 import milena.broker.controller.Controller.NodeAnnounced;
+import milena.common.Backoff;
 import milena.common.Outcome;
+import milena.common.Problem;
+import milena.common.Problems;
 import milena.common.config.QuorumConfig.Address;
-import milena.metadata.ImageSource;
+import milena.metadata.ClusterImage;
 import milena.metadata.MemberNode;
 import milena.metadata.MembershipImage;
+import milena.metadata.decision.NodeReleases;
 import milena.metadata.decision.RollbackDecisions;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -37,7 +42,7 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * <pre>
  *   ANNOUNCED --is the seed, or joins through a member--> UP
- *   (any) --removed from the cluster, or another node has this id--> (tells the listener, and ends)
+ *   (any) --removed from the cluster, or rejected--> (tells the listener, and ends)
  * </pre>
  */
 public final class ClusterMember extends AbstractBehavior<ClusterMember.Command> {
@@ -48,23 +53,14 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
 
   private record Responded(NodeAnnounced response) implements Command {}
 
-  private record Changed(MembershipImage membership) implements Command {}
-
   /** The node at a contact's address has responded, and is that run unless it says otherwise. */
   private record Identified(MemberNode contact, boolean isStranger) implements Command {}
 
   private enum Due implements Command {
     ANNOUNCE,
-    JOIN
+    JOIN,
+    CHANGED
   }
-
-  /**
-   * Intervals.
-   *
-   * @param sign between announcements of a member
-   * @param join between attempts to join, and announcements until then
-   */
-  public record Timing(Duration sign, Duration join) {}
 
   /** Each method is called at most once. */
   public interface Listener {
@@ -75,19 +71,24 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
     void onRemoved();
 
     /**
-     * Another node has this id. This run must end, and the node must not restart.
+     * Another node has this id, or runs too old a release. This run must end, and the node must not
+     * restart.
      *
-     * @param why an error message with the id and the other node's address
+     * @param why an error message
      */
     void onRejected(String why);
   }
 
-  /** The interval while the controller checks whether an earlier run is alive. */
-  private static final Duration RETRY = Duration.ofMillis(100);
+  private static final Duration ANNOUNCE_INTERVAL = Duration.ofSeconds(1);
+
+  /** Between announcements until this run has joined, and between attempts to join. */
+  private static final Backoff RETRY_MS = new Backoff(100, 500);
+
+  private static final String WAITING = "join";
 
   private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Starts the name of a child that shows this run's uid to others. Earlier releases have none. */
+  /** Starts the name of a child that shows this run's uid to others. */
   private static final String RUN = "run-";
 
   private final TimerScheduler<Command> timers;
@@ -97,6 +98,7 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
   private MemberNode self;
   private MembershipImage membership = MembershipImage.EMPTY;
   private int attempts;
+  private long announcePauseMs;
 
   /** The uids of the members that this run has asked to let it join. */
   private final Set<Long> asked = new HashSet<>();
@@ -106,9 +108,9 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
    */
   public record Setup(
       int nodeId,
-      Timing timing,
       ActorRef<Controller.Command> controller,
-      ImageSource images,
+      GossipHub hub,
+      Problems problems,
       Listener listener,
       KnownHistory history) {}
 
@@ -137,38 +139,37 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
         .tell(Subscribe.create(context.messageAdapter(SelfUp.class, up -> new Up()), SelfUp.class));
     context.spawn(Behaviors.ignore(), RUN + self.uid());
     ActorRef<Command> here = context.getSelf();
-    setup.images.subscribe(
-        (old, now) -> {
-          if (!now.membership().equals(old.membership())) {
-            here.tell(new Changed(now.membership()));
-          }
-        });
+    setup.hub.onChange(() -> here.tell(Due.CHANGED));
     announce();
   }
 
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
-        .onMessage(Due.class, this::onDue)
+        .onMessageEquals(Due.ANNOUNCE, this::announce)
+        .onMessageEquals(Due.JOIN, this::onJoinDue)
+        .onMessageEquals(Due.CHANGED, this::onChanged)
         .onMessage(Responded.class, this::onResponded)
-        .onMessage(Changed.class, this::onChanged)
         .onMessage(Identified.class, this::onIdentified)
         .onMessage(Up.class, up -> onUp())
         .build();
   }
 
-  private void announce() {
-    if (setup.history.isSettled()) {
-      setup.controller.tell(setup.history.announcement(self, setup.images.current(), responses));
-    }
-    timers.startSingleTimer(
-        Due.ANNOUNCE, self.joined() ? setup.timing.sign() : setup.timing.join());
+  private ClusterImage image() {
+    return setup.hub.log().image();
   }
 
-  private Behavior<Command> onDue(Due what) {
-    if (what == Due.ANNOUNCE) {
-      announce();
-    } else if (isOrphaned()) {
+  private Behavior<Command> announce() {
+    if (setup.history.isSettled()) {
+      setup.controller.tell(setup.history.announcement(self, image(), responses));
+    }
+    timers.startSingleTimer(
+        Due.ANNOUNCE, self.joined() ? ANNOUNCE_INTERVAL : Duration.ofMillis(RETRY_MS.max()));
+    return this;
+  }
+
+  private Behavior<Command> onJoinDue() {
+    if (isOrphaned()) {
       return restart();
     } else if (!self.joined()) {
       join();
@@ -176,26 +177,46 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
     return this;
   }
 
-  /** Handles errors only: images show the result of a successful announcement. */
+  /** Handles only errors and delays: images show the result of a successful announcement. */
   private Behavior<Command> onResponded(Responded responded) throws IOException {
     Outcome outcome = responded.response().outcome();
+    List<Integer> awaited = responded.response().awaited();
+    if (outcome.ok() && awaited == null && membership.isPresent(self.id(), self.uid())) {
+      // This controller has not been upgraded, so the cluster was not stopped for the upgrade.
+      outcome = NodeReleases.checkRunning(image(), self, node -> true);
+    }
     if (outcome.toError() == Errors.DUPLICATE_BROKER_REGISTRATION) {
       setup.listener.onRejected(outcome.message());
       return Behaviors.ignore();
     }
     if (outcome.toError() == RollbackDecisions.FORKED) {
-      setup.history.onForked(setup.images.current());
+      setup.history.onForked(image());
       return Behaviors.ignore();
     }
     if (outcome.toError() == Errors.BROKER_NOT_AVAILABLE) {
-      timers.startSingleTimer(Due.ANNOUNCE, RETRY);
+      // The controller is checking whether an earlier run is alive.
+      announcePauseMs = RETRY_MS.next(announcePauseMs);
+      timers.startSingleTimer(Due.ANNOUNCE, Duration.ofMillis(announcePauseMs));
+    }
+    if (!self.joined() && awaited != null && !awaited.isEmpty()) {
+      reportWait(awaited);
     }
     return this;
   }
 
-  private Behavior<Command> onChanged(Changed changed) {
-    boolean clusterStarted = !hasMember(membership) && hasMember(changed.membership());
-    membership = changed.membership();
+  private void reportWait(List<Integer> awaited) {
+    String text =
+        "Node %d waits to join, because these nodes are silent: %s. The controller removes them"
+            + " after broker.session.timeout.ms.";
+    String ids = awaited.stream().map(String::valueOf).collect(Collectors.joining(", "));
+    setup.problems.update(
+        WAITING, new Problem(Problem.Kind.STARTING, self.id(), text.formatted(self.id(), ids)));
+  }
+
+  private Behavior<Command> onChanged() {
+    MembershipImage now = image().membership();
+    boolean clusterStarted = !hasMember(membership) && hasMember(now);
+    membership = now;
     if (membership.isGone(self.uid())) {
       getContext().getLog().warn("The cluster has removed this incarnation of the node");
       setup.listener.onRemoved();
@@ -216,9 +237,11 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
    * ignore this run's gossip, and Akka lets a run join only once.
    */
   private boolean isOrphaned() {
-    return !self.joined()
-        && cluster.selfMember().status() != MemberStatus.removed()
-        && asked.stream().anyMatch(membership::isGone);
+    return !self.joined() && isWelcomed() && asked.stream().anyMatch(membership::isGone);
+  }
+
+  private boolean isWelcomed() {
+    return cluster.selfMember().status() != MemberStatus.removed();
   }
 
   private Behavior<Command> restart() {
@@ -231,9 +254,9 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
     return membership.nodes().values().stream().anyMatch(MemberNode::joined);
   }
 
-  /** Starts the cluster if this run is the seed; otherwise asks the next member to join. */
+  /** Starts the cluster if this run is the seed; otherwise asks a member to let it join. */
   private void join() {
-    if (!membership.isPresent(self.id(), self.uid())) {
+    if (!membership.isPresent(self.id(), self.uid()) || NodeReleases.hasTooOld(image())) {
       return;
     }
     if (membership.seedUid() == self.uid()) {
@@ -245,9 +268,10 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
     List<MemberNode> contacts =
         membership.contactPoints().stream().filter(node -> node.id() != self.id()).toList();
     if (!contacts.isEmpty()) {
-      MemberNode contact = contacts.get(attempts++ % contacts.size());
-      identify(contact);
-      timers.startSingleTimer(Due.JOIN, setup.timing.join());
+      if (!isWelcomed()) {
+        identify(setup.hub.controller().orElse(contacts.get(attempts % contacts.size())));
+      }
+      timers.startSingleTimer(Due.JOIN, Duration.ofMillis(RETRY_MS.afterFailures(++attempts)));
     }
   }
 
@@ -267,7 +291,10 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
   }
 
   private Behavior<Command> onIdentified(Identified identified) {
-    if (!identified.isStranger() && !self.joined() && membership.seedUid() != self.uid()) {
+    if (!identified.isStranger()
+        && !isWelcomed()
+        && !membership.isGone(identified.contact().uid())
+        && membership.seedUid() != self.uid()) {
       asked.add(identified.contact().uid());
       cluster.manager().tell(Join.create(addressOf(identified.contact())));
     }
@@ -281,6 +308,7 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
   private Behavior<Command> onUp() {
     self = self.asJoined();
     timers.cancel(Due.JOIN);
+    setup.problems.end(WAITING, null);
     announce();
     setup.listener.onUp();
     return this;

@@ -11,47 +11,60 @@ import akka.cluster.InternalClusterAction;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.StreamSupport;
+import milena.common.Backoff;
+import milena.metadata.MemberNode;
 
 /**
- * Speeds up gossip while membership changes. Akka's intervals for gossip and leader actions are
- * fixed. A join takes several of each, and short intervals would burden idle nodes. So after each
- * change this actor triggers both itself for five seconds, unless all members are up and know it.
+ * Distributes changes of the Akka cluster through the {@link GossipHub}. A member sends the hub a
+ * state that it has not seen, and the hub sends it to each member that has not. When all have, the
+ * hub tells Akka's leader, which acts at once. A change therefore costs a few messages per member
+ * and needs no link between brokers. Akka's own gossip is only a slow fallback.
  *
  * <p>The triggers are internal messages of the Akka version that Milena is built with; a test
  * checks that they work.
  */
 public final class FastGossip extends AbstractActorWithTimers {
-  private static final Duration STEP = Duration.ofMillis(50);
+  /** The first pause collects simultaneous changes. Slow members get fewer messages, not more. */
+  private static final Backoff PAUSE_MS = new Backoff(20, 2_000);
 
-  /** Five seconds of steps. */
-  private static final int STEPS = 100;
-
-  private enum Step {
-    NEXT
+  private enum Due {
+    HUB_CHANGED,
+    SEND
   }
 
   private final Cluster cluster = Cluster.get(getContext().getSystem());
-  private int stepsLeft;
+  private final GossipHub hub;
+  private long pauseMs;
 
-  /** Each member of the Akka cluster runs one. */
-  public static Props props() {
-    return Props.create(FastGossip.class, FastGossip::new);
+  /** Each node runs one. */
+  public static Props props(GossipHub hub) {
+    return Props.create(FastGossip.class, () -> new FastGossip(hub));
   }
 
-  private FastGossip() {
+  private FastGossip(GossipHub hub) {
+    this.hub = hub;
+    ActorRef self = getSelf();
+    hub.onChange(() -> self.tell(Due.HUB_CHANGED, ActorRef.noSender()));
     cluster.subscribe(
-        getSelf(),
+        self,
         ClusterEvent.initialStateAsEvents(),
         ClusterEvent.MemberEvent.class,
-        ClusterEvent.ReachabilityEvent.class);
+        ClusterEvent.ReachabilityEvent.class,
+        ClusterEvent.SeenChanged.class);
   }
 
   @Override
   public Receive createReceive() {
     return receiveBuilder()
-        .matchEquals(Step.NEXT, next -> step())
-        .match(ClusterEvent.ClusterDomainEvent.class, change -> speedUp())
+        .matchEquals(Due.SEND, due -> cluster.sendCurrentClusterState(getSelf()))
+        .matchEquals(Due.HUB_CHANGED, changed -> sendSoon())
+        .match(CurrentClusterState.class, this::send)
+        .match(ClusterEvent.SeenChanged.class, this::onSeen)
+        .match(ClusterEvent.ClusterDomainEvent.class, change -> sendSoon())
         .build();
   }
 
@@ -60,36 +73,71 @@ public final class FastGossip extends AbstractActorWithTimers {
     cluster.unsubscribe(getSelf());
   }
 
-  private void speedUp() {
-    if (stepsLeft == 0) {
-      getTimers().startTimerWithFixedDelay(Step.NEXT, Step.NEXT, STEP);
+  private void onSeen(ClusterEvent.SeenChanged seen) {
+    if (seen.convergence()) {
+      tellAkka(InternalClusterAction.LeaderActionsTick$.MODULE$);
+      sendSoon();
+    } else if (!getTimers().isTimerActive(Due.SEND)) {
+      sendSoon(); // merging two states makes a new one without another event
     }
-    stepsLeft = STEPS;
   }
 
-  private void step() {
-    stepsLeft--;
-    if (stepsLeft == 0) {
-      getTimers().cancel(Step.NEXT);
+  private void sendSoon() {
+    if (pauseMs != PAUSE_MS.initial() || !getTimers().isTimerActive(Due.SEND)) {
+      sendIn(PAUSE_MS.initial());
     }
-    // The state may lag behind the event that started the steps, so a settled one ends nothing.
-    if (isSettled(cluster.state())) {
-      return;
-    }
-    cluster.clusterCore().tell(InternalClusterAction.GossipTick$.MODULE$, ActorRef.noSender());
-    cluster
-        .clusterCore()
-        .tell(InternalClusterAction.LeaderActionsTick$.MODULE$, ActorRef.noSender());
   }
 
-  /** Whether all members are up and know it. */
-  static boolean isSettled(CurrentClusterState state) {
+  private void sendIn(long delayMs) {
+    pauseMs = delayMs;
+    getTimers().startSingleTimer(Due.SEND, Due.SEND, Duration.ofMillis(delayMs));
+  }
+
+  private void send(CurrentClusterState state) {
+    tellAkka(InternalClusterAction.LeaderActionsTick$.MODULE$);
+    Set<Address> recipients = recipients(state);
+    recipients.forEach(to -> tellAkka(new InternalClusterAction.SendGossipTo(to)));
+    if (!recipients.isEmpty()) {
+      // A member needs longer to respond in a large cluster, since the hub handles all responses.
+      sendIn(PAUSE_MS.next(pauseMs + recipients.size()));
+    }
+  }
+
+  private Set<Address> recipients(CurrentClusterState state) {
+    Address self = cluster.selfAddress();
+    Address center = hubIn(state).or(() -> Optional.ofNullable(state.getLeader())).orElse(self);
     Set<Address> seenBy = state.getSeenBy();
+    if (!center.equals(self)) {
+      return seenBy.contains(center) ? Set.of() : Set.of(center);
+    }
+    Set<Address> recipients = new HashSet<>();
+    boolean needsLeader = false;
     for (Member member : state.getMembers()) {
-      if (member.status() != MemberStatus.up() || !seenBy.contains(member.address())) {
-        return false;
+      needsLeader |= member.status() != MemberStatus.up();
+      if (member.status() != MemberStatus.down() && !seenBy.contains(member.address())) {
+        recipients.add(member.address());
       }
     }
-    return state.getUnreachable().isEmpty();
+    // A client can be the leader, too. It has no such actor, but responds with a newer state.
+    if (needsLeader && state.getLeader() != null) {
+      recipients.add(state.getLeader());
+    }
+    recipients.remove(self);
+    return recipients;
+  }
+
+  private Optional<Address> hubIn(CurrentClusterState state) {
+    return hub.current()
+        .map(MemberNode::uid)
+        .flatMap(
+            uid ->
+                StreamSupport.stream(state.getMembers().spliterator(), false)
+                    .filter(member -> member.uniqueAddress().longUid() == uid)
+                    .findAny())
+        .map(Member::address);
+  }
+
+  private void tellAkka(Object action) {
+    cluster.clusterCore().tell(action, ActorRef.noSender());
   }
 }

@@ -43,7 +43,7 @@ public final class NodeOutages {
    * Called every second.
    *
    * @param leader the leader of the metadata log; negative if this node knows none
-   * @param silent the nodes that don't respond to the actor cluster's heartbeats
+   * @param silent the nodes that don't respond to this one; only a voter watches all of them
    * @param refusing the brokers whose port refuses connections
    */
   public void check(ClusterImage image, int leader, Set<Integer> silent, Set<Integer> refusing) {
@@ -92,7 +92,8 @@ public final class NodeOutages {
       if (!absent.contains(node)) {
         checksWithout.remove(node);
         boolean isBack = image.membership().nodes().containsKey(node);
-        problems.end("node " + node, isBack ? "Node " + node + " is back." : null);
+        problems.end(
+            "node " + node, isBack && isLogged(node) ? "Node " + node + " is back." : null);
       }
     }
     for (int node : absent) {
@@ -100,10 +101,20 @@ public final class NodeOutages {
       checksWithout.put(node, looks);
       if (looks == CHECKS_WITHOUT_NODE) {
         boolean isBroker = image.brokers().containsKey(node);
-        problems.report(
-            "node " + node,
-            down.contains(node) ? Problem.down(node, isBroker) : Problem.silent(node, isBroker));
+        Problem problem =
+            down.contains(node) ? Problem.down(node, isBroker) : Problem.silent(node, isBroker);
+        if (isLogged(node)) {
+          problems.report("node " + node, problem);
+        } else {
+          problems.record("node " + node, problem);
+        }
       }
     }
+  }
+
+  /** If brokers logged each other's outages, the lines would grow with their square. */
+  private boolean isLogged(int node) {
+    Set<Integer> ids = voters.get();
+    return ids.contains(node) || ids.contains(problems.nodeId());
   }
 }

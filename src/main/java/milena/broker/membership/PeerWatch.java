@@ -11,8 +11,11 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import milena.broker.controller.Controller;
 import milena.common.Backoff;
 import milena.common.config.QuorumConfig.Address;
@@ -25,9 +28,8 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
  * Detects crashed brokers. It keeps an idle connection to every unfenced broker, which the
- * operating system closes when the process dies, long before a timeout. It then reports the broker
- * to the controller, repeatedly: the controller itself may have died. The controller decides what
- * follows.
+ * operating system closes when the process dies, long before a timeout. It then reports the broker,
+ * repeatedly: the controller itself may have died. The controller decides what follows.
  */
 public final class PeerWatch extends AbstractActor {
   /** A dying process closes its sockets one by one, so the first probe may find its port open. */
@@ -36,9 +38,12 @@ public final class PeerWatch extends AbstractActor {
   /** The kernel's connect timeout has the same exception type as a refusal, but takes longer. */
   private static final Duration REFUSAL_WITHIN = Duration.ofSeconds(2);
 
+  /** In a larger cluster only controllers watch, or the connections would grow quadratically. */
+  private static final int BROKERS_THAT_WATCH_MAX = 16;
+
   private final int nodeId;
   private final String listener;
-  private final akka.actor.typed.ActorRef<Controller.Command> controller;
+  private final Optional<Consumer<Controller.SuspectNode>> reports;
   private final Set<Integer> refusing;
   private final Map<Peer, ActorRef> connections = new HashMap<>();
 
@@ -48,27 +53,29 @@ public final class PeerWatch extends AbstractActor {
 
   /**
    * @param listener the name of the inter-broker listener
+   * @param reports is called on any thread; empty except on controllers, since the reports of all
+   *     brokers would delay the fencing that ends them
    * @param refusing keeps the ids of the brokers whose port refuses connections; thread-safe
    */
   public static Props props(
       int nodeId,
       String listener,
-      akka.actor.typed.ActorRef<Controller.Command> controller,
+      Optional<Consumer<Controller.SuspectNode>> reports,
       ImageSource images,
       Set<Integer> refusing) {
     return Props.create(
-        PeerWatch.class, () -> new PeerWatch(nodeId, listener, controller, images, refusing));
+        PeerWatch.class, () -> new PeerWatch(nodeId, listener, reports, images, refusing));
   }
 
   private PeerWatch(
       int nodeId,
       String listener,
-      akka.actor.typed.ActorRef<Controller.Command> controller,
+      Optional<Consumer<Controller.SuspectNode>> reports,
       ImageSource images,
       Set<Integer> refusing) {
     this.nodeId = nodeId;
     this.listener = listener;
-    this.controller = controller;
+    this.reports = reports;
     this.refusing = refusing;
     ActorRef self = getSelf();
     images.subscribe(
@@ -86,7 +93,8 @@ public final class PeerWatch extends AbstractActor {
 
   private void follow(ClusterImage image) {
     Set<Peer> wanted = new HashSet<>();
-    for (BrokerImage broker : image.brokers().values()) {
+    boolean watches = reports.isPresent() || image.brokers().size() <= BROKERS_THAT_WATCH_MAX;
+    for (BrokerImage broker : watches ? image.brokers().values() : List.<BrokerImage>of()) {
       MemberNode run = image.membership().nodes().get(broker.id());
       Endpoint endpoint = broker.listeners().get(listener);
       if (broker.id() != nodeId && broker.active() && run != null && endpoint != null) {
@@ -168,7 +176,7 @@ public final class PeerWatch extends AbstractActor {
     }
 
     private void onClosed() {
-      controller.tell(new Controller.SuspectNode(peer.id(), peer.uid()));
+      reports.ifPresent(to -> to.accept(new Controller.SuspectNode(peer.id(), peer.uid())));
       delayMs = RECONNECT_MS.next(delayMs);
       schedule(Due.CONNECT, delayMs);
     }

@@ -4,37 +4,66 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
+import java.nio.channels.SocketChannel;
+import java.nio.channels.UnresolvedAddressException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import milena.broker.controller.NodeProbe;
+import org.apache.kafka.common.utils.Utils;
 
 /**
- * Connects to a node's port, which works even if the process is busy or paused.
+ * Connects to a node's port, which works even if the process is busy or paused. It asks the kernel
+ * for the result at growing intervals, so a silent machine holds no thread, and a late thread here
+ * can't make a machine look silent.
  *
- * @param blocking runs what may block
+ * @param blocking resolves host names
  */
 public record PortProbe(Executor blocking) implements NodeProbe {
-  private static final int TIMEOUT_MS = 500;
+  private static final long TIMEOUT_MS = 500;
+  private static final long INTERVAL_MAX_MS = 50;
 
   @Override
   public CompletionStage<Finding> probe(String host, int port) {
-    return CompletableFuture.supplyAsync(() -> connect(host, port), blocking);
+    CompletableFuture<Finding> finding = new CompletableFuture<>();
+    blocking.execute(
+        () -> {
+          try {
+            SocketChannel channel = SocketChannel.open();
+            finding.thenRun(() -> Utils.closeQuietly(channel, "probe"));
+            channel.configureBlocking(false);
+            channel.connect(new InetSocketAddress(host, port));
+            poll(channel, 0, finding);
+          } catch (IOException | UnresolvedAddressException e) {
+            finding.complete(findingOf(e));
+          }
+        });
+    return finding;
   }
 
-  private static Finding connect(String host, int port) {
-    try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(host, port), TIMEOUT_MS);
-      return Finding.UNDECIDED;
-    } catch (SocketTimeoutException | NoRouteToHostException e) {
-      return Finding.UNREACHABLE;
-    } catch (ConnectException e) {
-      // The JDK's only other cause for this type is the kernel's timeout, which is far beyond ours.
-      return Finding.DEAD;
+  private static void poll(
+      SocketChannel channel, long waitedMs, CompletableFuture<Finding> finding) {
+    try {
+      if (channel.finishConnect()) {
+        finding.complete(Finding.UNDECIDED);
+      } else if (waitedMs >= TIMEOUT_MS) {
+        finding.complete(Finding.UNREACHABLE);
+      } else {
+        long pauseMs = Math.min(waitedMs + 1, INTERVAL_MAX_MS);
+        CompletableFuture.delayedExecutor(pauseMs, TimeUnit.MILLISECONDS, Runnable::run)
+            .execute(() -> poll(channel, waitedMs + pauseMs, finding));
+      }
     } catch (IOException e) {
-      return Finding.UNDECIDED;
+      finding.complete(findingOf(e));
     }
+  }
+
+  private static Finding findingOf(Exception failure) {
+    if (failure instanceof NoRouteToHostException) {
+      return Finding.UNREACHABLE;
+    }
+    // The JDK's only other cause for this type is the kernel's timeout, which is far beyond ours.
+    return failure instanceof ConnectException ? Finding.DEAD : Finding.UNDECIDED;
   }
 }

@@ -2,7 +2,6 @@ package milena.broker.partition;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.sharding.typed.ShardingEnvelope;
 import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -36,8 +35,9 @@ import org.slf4j.LoggerFactory;
  * and stops permanently after {@link Delete} or {@link Stop}.
  */
 public final class PartitionReplica {
+  /** Release 0.5 uses another name, so its shard coordinator never asks this one to hand over. */
   public static final EntityTypeKey<Command> ENTITY_TYPE_KEY =
-      EntityTypeKey.create(Command.class, "PartitionReplica");
+      EntityTypeKey.create(Command.class, "Replica");
 
   private static final Logger LOG = LoggerFactory.getLogger(PartitionReplica.class);
 
@@ -48,25 +48,11 @@ public final class PartitionReplica {
     return Behaviors.setup(context -> new ReplicaBehavior(context, id, host));
   }
 
-  /** The entity id of a broker's replica. */
-  public static String entityId(int brokerId, TopicIdPartition id) {
-    return brokerId + "/" + id;
-  }
-
-  /**
-   * Starts the shard of a broker's replicas before the first replica: addresses a placeholder that
-   * stops at once.
-   */
-  public static ShardingEnvelope<Command> startOfShard(int brokerId) {
-    TopicIdPartition placeholder = new TopicIdPartition(Uuid.ZERO_UUID, 0);
-    return new ShardingEnvelope<>(entityId(brokerId, placeholder), new Stop(true, stopped -> {}));
-  }
-
+  /** The partition of an entity, whose id is the partition's as text. */
   public static TopicIdPartition idOf(String entityId) {
-    int slash = entityId.indexOf('/');
     int dash = entityId.lastIndexOf('-');
     return new TopicIdPartition(
-        Uuid.fromString(entityId.substring(slash + 1, dash)),
+        Uuid.fromString(entityId.substring(0, dash)),
         Integer.parseInt(entityId.substring(dash + 1)));
   }
 

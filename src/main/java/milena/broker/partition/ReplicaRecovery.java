@@ -515,11 +515,6 @@ final class ReplicaRecovery {
   }
 
   private ReplicaEvidence evidence(PartitionImage image) {
-    return new ReplicaEvidence(
-        handle.id(),
-        host.brokerId(),
-        image,
-        host.replication().cluster(),
-        log.get().config().uncleanLeaderElection());
+    return new ReplicaEvidence(handle.id(), host.brokerId(), image, host.replication().cluster());
   }
 }

@@ -8,13 +8,12 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import milena.common.CborSerializable;
@@ -35,10 +34,14 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
   public static final String NAME = "metadata-feed";
 
   /** The longest wait for new events before an empty response. */
-  static final Duration MAX_WAIT = Duration.ofMillis(250);
+  static final Duration MAX_WAIT = Duration.ofMillis(500);
 
   private static final Duration SNAPSHOT_KEPT = Duration.ofSeconds(10);
-  private static final int EVENTS_KEPT = 4_096;
+
+  /** A follower that is further behind gets an image. */
+  static final int KEPT_BYTES = 8 << 20;
+
+  private static final int ENTRY_OVERHEAD_BYTES = 80;
   private static final int MAX_WAITING = 1_000;
 
   /** The size of a response. A single larger entry is sent alone; entries have at most 2 MiB. */
@@ -115,23 +118,20 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
   private record Expired(ActorRef<Answer> follower) {}
 
   private enum Due {
-    DROP_SNAPSHOT
-  }
-
-  /** An entry: its events are numbered from {@code last - events.size() + 1} on. */
-  private record Kept(long last, List<MetadataEvent> events) {
-    long first() {
-      return last - events.size() + 1;
-    }
+    DROP_SNAPSHOT,
+    LEADER_CHANGED
   }
 
   private final MetadataLog log;
   private final TimerScheduler<Object> timers;
   private final Executor blocking;
-  private final Deque<Kept> kept = new ArrayDeque<>();
+
+  /** The latest entries, encoded, by the number of their first event. */
+  private final TreeMap<Long, byte[]> kept = new TreeMap<>();
+
   private final Map<ActorRef<Answer>, Ask> waiting = new HashMap<>();
   private ClusterImage image = ClusterImage.EMPTY;
-  private int eventsKept;
+  private int keptBytes;
   private Encoded snapshot;
   private boolean encoding;
 
@@ -167,6 +167,16 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
           public void onEvents(List<MetadataEvent> events, ClusterImage now) {
             self.tell(new Applied(events, now));
           }
+
+          @Override
+          public void onLeaderReady(long term) {
+            self.tell(Due.LEADER_CHANGED);
+          }
+
+          @Override
+          public void onLeader(int nodeId) {
+            self.tell(Due.LEADER_CHANGED);
+          }
         });
   }
 
@@ -177,26 +187,32 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
         .onMessage(Ask.class, this::onAsk)
         .onMessage(Expired.class, this::onExpired)
         .onMessage(Encoded.class, this::onEncoded)
-        .onMessage(Due.class, due -> onDropSnapshot())
+        .onMessageEquals(Due.DROP_SNAPSHOT, this::onDropSnapshot)
+        .onMessageEquals(Due.LEADER_CHANGED, this::onLeaderChanged)
         .build();
   }
 
   private Behavior<Object> onApplied(Applied applied) {
-    image = applied.image();
-    Kept entry = new Kept(image.lastSequence(), applied.events());
-    boolean follows = !kept.isEmpty() && kept.getLast().last() == entry.first() - 1;
-    if (entry.events().isEmpty() || !follows) {
+    long first = applied.image().lastSequence() - applied.events().size() + 1;
+    if (applied.events().isEmpty() || first != image.lastSequence() + 1) {
       kept.clear();
-      eventsKept = 0;
+      keptBytes = 0;
     }
-    if (!entry.events().isEmpty()) {
-      kept.add(entry);
-      eventsKept += entry.events().size();
-      while (eventsKept > EVENTS_KEPT && kept.size() > 1) {
-        eventsKept -= kept.remove().events().size();
+    image = applied.image();
+    if (!applied.events().isEmpty()) {
+      byte[] entry = EventCodec.encode(applied.events());
+      kept.put(first, entry);
+      keptBytes += entry.length + ENTRY_OVERHEAD_BYTES;
+      while (keptBytes > KEPT_BYTES && kept.size() > 1) {
+        keptBytes -= kept.pollFirstEntry().getValue().length + ENTRY_OVERHEAD_BYTES;
       }
     }
     respondToWaiting();
+    return this;
+  }
+
+  private Behavior<Object> onLeaderChanged() {
+    List.copyOf(waiting.values()).forEach(this::tellNothing);
     return this;
   }
 
@@ -234,7 +250,7 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
   }
 
   private boolean isKept(long sequence) {
-    return !kept.isEmpty() && kept.peek().first() <= sequence;
+    return !kept.isEmpty() && kept.firstKey() <= sequence;
   }
 
   /** Whether the entries after this event are still in memory. */
@@ -246,13 +262,13 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
     List<byte[]> entries = new ArrayList<>();
     long first = -1;
     int bytes = 0;
-    for (Kept entry : kept) {
-      if (entry.first() > ask.after() && bytes < RESPONSE_BYTES) {
-        first = first < 0 ? entry.first() : first;
-        byte[] encoded = EventCodec.encode(entry.events());
-        bytes += encoded.length;
-        entries.add(encoded);
+    for (Map.Entry<Long, byte[]> entry : kept.tailMap(ask.after(), false).entrySet()) {
+      if (bytes >= RESPONSE_BYTES) {
+        break;
       }
+      first = first < 0 ? entry.getKey() : first;
+      bytes += entry.getValue().length;
+      entries.add(entry.getValue());
     }
     QuorumState quorum = log.quorum();
     tell(
@@ -286,10 +302,14 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
   private Behavior<Object> onExpired(Expired expired) {
     Ask ask = waiting.get(expired.follower());
     if (ask != null) {
-      QuorumState quorum = log.quorum();
-      tell(ask, new Nothing(ask.number(), quorum.leader(), quorum.term(), log.voters()));
+      tellNothing(ask);
     }
     return this;
+  }
+
+  private void tellNothing(Ask ask) {
+    QuorumState quorum = log.quorum();
+    tell(ask, new Nothing(ask.number(), quorum.leader(), quorum.term(), log.voters()));
   }
 
   private void encode() {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import milena.common.Backoff;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
 import milena.metadata.MetadataHistory;
@@ -30,7 +31,10 @@ public final class MetadataFollower extends AbstractBehavior<Object> {
   /** The actor's name; the configuration assigns it to the large-message stream. */
   public static final String NAME = "metadata-follower";
 
-  private static final Duration TIMEOUT = MetadataFeed.MAX_WAIT.multipliedBy(3);
+  /** It grows only when responses come late, so that a slow voter gets fewer requests. */
+  private static final Backoff TIMEOUT_MS =
+      new Backoff(MetadataFeed.MAX_WAIT.toMillis() + 250, 6_000);
+
   private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(5);
   private static final long NO_SNAPSHOT = -1;
   private static final int NO_LEADER = -1;
@@ -60,6 +64,7 @@ public final class MetadataFollower extends AbstractBehavior<Object> {
   private final Executor blocking;
   private int turn;
   private long number;
+  private long timeoutMs = TIMEOUT_MS.initial();
   private long snapshot = NO_SNAPSHOT;
   private ByteBuffer parts;
 
@@ -109,7 +114,8 @@ public final class MetadataFollower extends AbstractBehavior<Object> {
       return;
     }
     boolean inSnapshot = snapshot != NO_SNAPSHOT;
-    timers.startSingleTimer(Due.TIMED_OUT, inSnapshot ? SNAPSHOT_TIMEOUT : TIMEOUT);
+    timers.startSingleTimer(
+        Due.TIMED_OUT, inSnapshot ? SNAPSHOT_TIMEOUT : Duration.ofMillis(timeoutMs));
     QuorumTraffic.of(getContext().getSystem()).sent(0);
     feeds
         .next(turn)
@@ -155,6 +161,10 @@ public final class MetadataFollower extends AbstractBehavior<Object> {
 
   private Behavior<Object> onResponse(MetadataFeed.Answer response) {
     QuorumTraffic.of(getContext().getSystem()).responded(bytesOf(response));
+    timeoutMs =
+        response.number() == number
+            ? Math.max(TIMEOUT_MS.initial(), timeoutMs * 3 / 4)
+            : TIMEOUT_MS.next(timeoutMs);
     // On an overloaded node, every response may arrive after its timeout.
     boolean continuesLog =
         response instanceof MetadataFeed.Entries late

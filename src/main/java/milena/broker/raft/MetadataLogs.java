@@ -31,13 +31,8 @@ public final class MetadataLogs extends AbstractExtensionId<MetadataLogs.Holder>
     }
   }
 
-  /** The log of this actor system, if set. */
-  public static Optional<MetadataLog> find(ActorSystem system) {
-    return Optional.ofNullable(ID.get(system).log.get());
-  }
-
   static MetadataLog of(ActorSystem system) {
-    return find(system)
+    return Optional.ofNullable(ID.get(system).log.get())
         .orElseThrow(
             () -> new IllegalStateException("This actor system was given no metadata log"));
   }

@@ -17,12 +17,10 @@ import milena.common.Problems;
 import milena.common.config.QuorumConfig.Address;
 import milena.metadata.ClusterImage;
 import milena.metadata.EffectiveSettings;
-import milena.metadata.FormatVersion;
 import milena.metadata.ImageSource;
 import milena.metadata.NewPartitions;
 import milena.metadata.NewTopic;
 import milena.metadata.PartitionImage;
-import milena.metadata.decision.ReadableMetadata;
 import milena.schemas.core.SchemaImage;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -73,11 +71,9 @@ public record RegistryContext(
         .map(topic -> topic.partition(0));
   }
 
-  /** Brokers of earlier releases have no writer. */
   private Optional<ActorRef<SchemaWriter.Command>> writerOn(int broker) {
     ClusterImage image = images.current();
     return Optional.ofNullable(image.membership().nodes().get(broker))
-        .filter(node -> ReadableMetadata.readBy(image, node.id()) >= FormatVersion.WITH_SCHEMAS)
         .map(node -> ActorAddresses.of(new Address(node.host(), node.port())))
         .map(
             address ->

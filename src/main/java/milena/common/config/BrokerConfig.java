@@ -196,11 +196,9 @@ public record BrokerConfig(
   public record Liveness(int heartbeatMs, int sessionMs, int registrationTimeoutMs, long startMs) {}
 
   public Liveness liveness() {
-    int session = layers.integer("broker.session.timeout.ms");
-    int heartbeat = Math.min(layers.integer("broker.heartbeat.interval.ms"), session / 2);
     return new Liveness(
-        Math.max(1, heartbeat),
-        session,
+        layers.integer("broker.heartbeat.interval.ms"),
+        layers.integer("broker.session.timeout.ms"),
         layers.integer("initial.broker.registration.timeout.ms"),
         layers.wide("server.max.startup.time.ms"));
   }

@@ -109,13 +109,15 @@ final class NodeSettings {
             .idle("brokers and controllers exchange actor messages")
             .doc("The socket timeout between controller and brokers."),
         integer("broker.heartbeat.interval.ms", 500)
-            .doc("The interval of a broker's heartbeats to the controller."),
+            .doc(
+                "The interval of a broker's heartbeats to the controller; at most a quarter of the controller's session timeout is used."),
         integer("broker.session.timeout.ms", 3000)
-            .doc("How long a broker may miss heartbeats before the controller fences it."),
+            .doc(
+                "How long a broker may miss heartbeats before the controller fences it. The active controller's value applies."),
         integer("initial.broker.registration.timeout.ms", 60_000)
             .doc(
                 "How long a starting broker tries to register before it stops; a broker that is"
-                    + " also a controller keeps trying."),
+                    + " also a controller keeps trying. The wait for a silent member is not counted."),
         wide("server.max.startup.time.ms", Long.MAX_VALUE)
             .atLeast(0)
             .internal()

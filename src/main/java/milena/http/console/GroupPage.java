@@ -14,10 +14,8 @@ import milena.lag.GroupListing;
 import milena.lag.GroupSurvey;
 import milena.lag.PartitionLag;
 import milena.metadata.ClusterImage;
-import milena.metadata.FormatVersion;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
-import milena.metadata.decision.ReadableMetadata;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
@@ -146,14 +144,10 @@ record GroupPage(
                 .toList()));
   }
 
-  /** Earlier releases and older libraries know no descriptions. */
+  /** Older libraries know no descriptions. */
   private static List<Step> topology(ClusterAccess cluster, int coordinator, GroupListing group) {
     boolean isKnown =
-        group.type() == GroupType.STREAMS
-            && ApiSpec.STREAMS_GROUP_DESCRIBE.maxVersion() >= 1
-            && ReadableMetadata.check(
-                    cluster.image(), List.of(coordinator), FormatVersion.WITH_KAFKA_4_4)
-                .ok();
+        group.type() == GroupType.STREAMS && ApiSpec.STREAMS_GROUP_DESCRIBE.maxVersion() >= 1;
     return isKnown ? TopologySteps.of(cluster, coordinator, group.name()) : List.of();
   }
 

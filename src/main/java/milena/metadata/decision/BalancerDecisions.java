@@ -22,7 +22,6 @@ import milena.metadata.BalancerState.Move;
 import milena.metadata.BalancerStep;
 import milena.metadata.BalancerStep.Start;
 import milena.metadata.ClusterImage;
-import milena.metadata.FormatVersion;
 import milena.metadata.HiddenConfig;
 import milena.metadata.NewReplicas;
 import milena.metadata.PartitionImage;
@@ -45,7 +44,6 @@ public record BalancerDecisions(ElectionRules rules) {
     return MetadataDelta.allOrNothing(
         image,
         delta -> {
-          ReadableMetadata.check(image, FormatVersion.WITH_RECOVERY).requireOk();
           delta.replaceConfig(
               HiddenConfig.BALANCER, changed(delta, BalancerState.of(image), change));
         });

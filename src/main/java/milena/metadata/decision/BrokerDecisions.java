@@ -219,7 +219,7 @@ public record BrokerDecisions(ElectionRules rules) {
     MetadataDelta delta = new MetadataDelta(image);
     leave(delta, id);
     delta.add(new BrokerUnregistered(id, broker.epoch()));
-    ReadableMetadata.forget(delta, id);
+    NodeReleases.forget(delta, id);
     delta.replaceConfig(HiddenConfig.brokerKeys(id), Map.of());
     delta.replaceConfig(HiddenConfig.logDirs(id), Map.of());
     delta.replaceConfig(HiddenConfig.missingLibraries(id), Map.of());

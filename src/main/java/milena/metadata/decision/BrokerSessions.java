@@ -13,6 +13,8 @@ import milena.metadata.ClusterImage;
  * has been silent for a while if it failed. All times are monotonic.
  */
 public final class BrokerSessions {
+  private static final long GRACE_MIN_MS = 3_000;
+
   private final long sessionMs;
   private final long startedMs;
   private final int formerLeader;
@@ -56,9 +58,15 @@ public final class BrokerSessions {
         && nowMs - session.lastHeardMs < sessionMs;
   }
 
-  /** Unfenced brokers whose session has expired. */
+  /**
+   * Unfenced brokers whose session has expired. If most brokers fall silent together, their
+   * heartbeats are probably stuck on the way through this node, so they get more time.
+   */
   public List<BrokerImage> expired(ClusterImage image, long nowMs) {
-    return silent(image, sessionMs, nowMs).toList();
+    long late = silent(image, sessionMs / 2, nowMs).count();
+    long unfenced = image.brokers().values().stream().filter(broker -> !broker.fenced()).count();
+    long graceMs = late > 1 && 2 * late > unfenced ? Math.max(sessionMs, GRACE_MIN_MS) : 0;
+    return silent(image, sessionMs + graceMs, nowMs).toList();
   }
 
   /** An unreachable node's broker, if it has been silent for a third of its session. */

@@ -44,9 +44,6 @@ public record ConfigDecisions(ConfigRules rules, ElectionRules elections, Polici
             ValidationSupport.check(before, before.config(change.resource()), verdict.settings());
       }
       if (outcome.ok()) {
-        outcome = ReadableMetadata.check(before, change.resource(), verdict.settings());
-      }
-      if (outcome.ok()) {
         outcome = policies.onAlteration(change.resource(), altered(change, verdict));
       }
       if (outcome.ok()) {

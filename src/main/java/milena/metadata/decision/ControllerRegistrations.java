@@ -33,7 +33,7 @@ public final class ControllerRegistrations {
     Set<Integer> former = new HashSet<>(HiddenConfig.FORMER_VOTERS.in(image));
     boolean hasVoted = former.remove(nodeId);
     boolean isOnlyController =
-        ReadableMetadata.hasAnnounced(image, nodeId) && !image.brokers().containsKey(nodeId);
+        NodeReleases.hasAnnounced(image, nodeId) && !image.brokers().containsKey(nodeId);
     if (!hasVoted && !isOnlyController) {
       return Proposal.reply(
           Outcome.of(
@@ -43,7 +43,7 @@ public final class ControllerRegistrations {
     MetadataDelta delta = new MetadataDelta(image);
     delta.replaceConfig(HiddenConfig.FORMER_VOTERS, former);
     if (isOnlyController && !image.membership().nodes().containsKey(nodeId)) {
-      ReadableMetadata.forget(delta, nodeId);
+      NodeReleases.forget(delta, nodeId);
     }
     return delta.propose(Outcome.SUCCESS);
   }

@@ -7,7 +7,6 @@ import java.util.stream.IntStream;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
 import milena.metadata.DeletedTopic;
-import milena.metadata.FormatVersion;
 import milena.metadata.MetadataEvent;
 import milena.metadata.Rollback;
 import milena.metadata.TopicEvent;
@@ -24,9 +23,7 @@ public record DeletionGrace(long periodMs, boolean hasRemoteGrace) {
 
   /** Adds the entries that are needed to undelete the topics of this deletion. */
   public <R> Proposal<R> begin(ClusterImage image, Proposal<R> deletion, long nowMs) {
-    // Earlier releases delete the files at once, and never remove such an entry.
-    boolean keepsFiles =
-        periodMs > 0 && ReadableMetadata.isReadByAll(image, FormatVersion.WITH_RECOVERY);
+    boolean keepsFiles = periodMs > 0;
     List<MetadataEvent> events = new ArrayList<>();
     for (MetadataEvent event : deletion.events()) {
       if (event instanceof TopicEvent.TopicDeleted deleted) {

@@ -22,10 +22,8 @@ import org.apache.kafka.common.config.ConfigResource;
  * how to use transactions, {@code metadata.version}, and those of the newer group protocols. They
  * are stored as {@link HiddenConfig}s, so that earlier releases can read the metadata.
  *
- * <p>A new cluster has the newest levels. In an upgraded cluster, an operator raises them once all
- * nodes support them. The levels of Kafka 4.4 become final ({@link Flag#FINAL_LEVELS}) when they
- * are raised or first used. Until then, a node of an earlier release lowers them, because a new
- * cluster can't tell which releases its nodes will run.
+ * <p>A new cluster has the newest levels. In an upgraded cluster, an operator raises them. The
+ * levels of Kafka 4.4 become final ({@link Flag#FINAL_LEVELS}) when they are raised or first used.
  */
 public final class FeatureLevels {
   public static final String TRANSACTION_VERSION = "transaction.version";
@@ -125,37 +123,21 @@ public final class FeatureLevels {
     return isOf44(SHARE_VERSION, groupProtocol(image, SHARE_VERSION));
   }
 
-  /** The version of the metadata that a node reads if it knows this level. */
-  public static int knownSince(String feature, short level) {
-    return isOf44(feature, level)
-        ? FormatVersion.WITH_KAFKA_4_4
-        : FormatVersion.WITH_GROUP_PROTOCOLS;
-  }
-
   private static boolean isOf44(String feature, short level) {
     return level > OF_4_3.getOrDefault(feature, Short.MAX_VALUE);
   }
 
-  /**
-   * Changes levels other than {@link #TRANSACTION_VERSION}, which have been checked before. Rejects
-   * to raise one that a node doesn't know.
-   */
+  /** Changes levels other than {@link #TRANSACTION_VERSION}, which have been checked before. */
   public static Proposal<Outcome> changeGroupProtocols(
       ClusterImage image, Map<String, Short> levels) {
-    int needed =
+    boolean raisesTo44 =
         levels.entrySet().stream()
             .filter(each -> each.getValue() > groupProtocol(image, each.getKey()))
-            .mapToInt(each -> knownSince(each.getKey(), each.getValue()))
-            .max()
-            .orElse(FormatVersion.OLDEST);
-    Outcome known = ReadableMetadata.check(image, needed);
-    if (!known.ok()) {
-      return Proposal.reply(known);
-    }
+            .anyMatch(each -> isOf44(each.getKey(), each.getValue()));
     Map<String, Short> stored = new HashMap<>(HiddenConfig.FEATURE_LEVELS.in(image));
     stored.putAll(levels);
     MetadataDelta delta = new MetadataDelta(image);
-    if (needed >= FormatVersion.WITH_KAFKA_4_4) {
+    if (raisesTo44) {
       delta.set(Flag.FINAL_LEVELS);
     }
     delta.replaceConfig(HiddenConfig.FEATURE_LEVELS, stored);
@@ -182,13 +164,6 @@ public final class FeatureLevels {
         && metadataVersion(delta.image()) >= WITH_ADDRESS_RANGES) {
       delta.set(Flag.FINAL_LEVELS);
     }
-  }
-
-  /** Returns to the levels of Kafka 4.3, for a node that knows no others. */
-  static void admitEarlierRelease(MetadataDelta delta) {
-    Map<String, Short> stored = new HashMap<>(HiddenConfig.FEATURE_LEVELS.in(delta.image()));
-    stored.replaceAll((feature, level) -> isOf44(feature, level) ? OF_4_3.get(feature) : level);
-    delta.replaceConfig(HiddenConfig.FEATURE_LEVELS, stored);
   }
 
   /** Gives a cluster that begins all group protocols, and the newest {@link #METADATA_VERSION}. */

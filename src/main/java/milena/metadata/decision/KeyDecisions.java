@@ -1,6 +1,5 @@
 package milena.metadata.decision;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -8,11 +7,8 @@ import milena.common.Outcome;
 import milena.common.config.LogConfig;
 import milena.metadata.AnnouncedKeys;
 import milena.metadata.ClusterImage;
-import milena.metadata.ConfigChange;
-import milena.metadata.FormatVersion;
 import milena.metadata.HiddenConfig;
 import milena.metadata.HiddenConfig.Flag;
-import milena.metadata.NewTopic;
 import milena.metadata.keys.KeyNames;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
@@ -27,7 +23,7 @@ public final class KeyDecisions {
    *
    * @param ids by name, and the other entries of {@link AnnouncedKeys#of}
    * @param begins whether the broker needs a key that no change of a setting has brought into use,
-   *     such as the default in its own file. Only that can be rejected
+   *     such as the default in its own file
    */
   public static Proposal<Outcome> announce(
       ClusterImage image, int brokerId, Map<String, String> ids, boolean begins) {
@@ -38,38 +34,11 @@ public final class KeyDecisions {
     // An earlier release has bound no names, and only its announcements show which keys it used.
     KeyBindings.update(delta);
     delta.replaceConfig(HiddenConfig.brokerKeys(brokerId), ids);
-    Outcome outcome = begins ? supported(image) : Outcome.SUCCESS;
-    if (begins && outcome.ok()) {
+    if (begins) {
       begin(delta);
     }
     KeyBindings.update(delta);
-    return delta.propose(outcome);
-  }
-
-  /** The format version that a controller must support to create these topics. */
-  public static int versionToCreate(List<NewTopic> topics) {
-    return topics.stream()
-        .flatMap(topic -> topic.configs().entrySet().stream())
-        .mapToInt(setting -> knownSince(setting.getKey(), setting.getValue()))
-        .reduce(FormatVersion.OLDEST, Math::max);
-  }
-
-  /** The format version that a controller must support to make these changes. */
-  public static int versionToAlter(List<ConfigChange> changes) {
-    return changes.stream()
-        .flatMap(change -> change.ops().stream())
-        .mapToInt(op -> knownSince(op.name(), op.value()))
-        .reduce(FormatVersion.OLDEST, Math::max);
-  }
-
-  /**
-   * The first metadata version whose controller knows this setting's value. Earlier ones would
-   * store a default key unchecked.
-   */
-  static int knownSince(String setting, String value) {
-    return setting.equals(LogConfig.ENCRYPTION_KEY) && value != null
-        ? FormatVersion.WITH_ENCRYPTION
-        : FormatVersion.OLDEST;
+    return delta.propose(Outcome.SUCCESS);
   }
 
   /** Judges a resource's next settings, if they name another key than its present ones. */
@@ -81,8 +50,7 @@ public final class KeyDecisions {
     if (resource.type() == ConfigResource.Type.TOPIC && Topic.isInternal(resource.name())) {
       return invalid(LogConfig.ENCRYPTION_KEY + " can't be set for an internal topic.");
     }
-    Outcome supported = supported(image);
-    return supported.ok() ? everywhere(image, name.get()) : supported;
+    return everywhere(image, name.get());
   }
 
   /** Call it before a resource gets settings that have passed {@link #check}. */
@@ -100,10 +68,6 @@ public final class KeyDecisions {
         .filter(name -> !name.equals(image.config(resource).get(LogConfig.ENCRYPTION_KEY)))
         .map(String::trim)
         .filter(name -> !name.isEmpty());
-  }
-
-  private static Outcome supported(ClusterImage image) {
-    return ReadableMetadata.check(image, FormatVersion.WITH_ENCRYPTION);
   }
 
   private static Outcome everywhere(ClusterImage image, String name) {

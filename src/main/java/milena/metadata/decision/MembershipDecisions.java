@@ -4,15 +4,11 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.TreeMap;
 import milena.common.Outcome;
-import milena.metadata.AnnouncedKeys;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
-import milena.metadata.FormatVersion;
-import milena.metadata.HiddenConfig.Flag;
 import milena.metadata.MemberEvent;
 import milena.metadata.MemberNode;
 import milena.metadata.MembershipImage;
-import milena.metadata.TieredTopics;
 import milena.metadata.format.EventCodec;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -32,7 +28,7 @@ import org.apache.kafka.common.protocol.Errors;
  * alive.
  */
 public final class MembershipDecisions {
-  /** Tells a process that it is gone, so its node must restart. Earlier releases ignore it. */
+  /** Tells a process that it is gone, so its node must restart. */
   public static final Errors REMOVED = Errors.STALE_BROKER_EPOCH;
 
   private MembershipDecisions() {}
@@ -61,15 +57,6 @@ public final class MembershipDecisions {
               "node.id %d is in use: the node at %s has it. Give this node an id of its own."
                   .formatted(node.id(), addressOf(image, node.id()))));
     }
-    boolean isEarlierRelease = metadataVersion < FormatVersion.WITH_KAFKA_4_4;
-    boolean cannotTier = metadataVersion < FormatVersion.WITH_TIERING;
-    if ((isEarlierRelease && (Flag.FINAL_LEVELS.isSet(image) || AnnouncedKeys.isInUse(image)))
-        || (cannotTier && TieredTopics.first(image).isPresent())) {
-      return Proposal.reply(
-          Outcome.of(
-              Errors.DUPLICATE_BROKER_REGISTRATION, // the only response at which such a node stops
-              "The cluster uses features of a later release: run that release on this node."));
-    }
     MetadataDelta delta = new MetadataDelta(image);
     MemberNode known = image.membership().nodes().get(node.id());
     boolean knownAsMember = known != null && known.uid() == node.uid() && known.joined();
@@ -77,10 +64,7 @@ public final class MembershipDecisions {
     if (!now.equals(known)) {
       delta.add(new MemberEvent.NodePresent(now));
     }
-    if (isEarlierRelease) {
-      FeatureLevels.admitEarlierRelease(delta);
-    }
-    ReadableMetadata.announced(delta, node, metadataVersion);
+    NodeReleases.announced(delta, node, metadataVersion);
     nameSeed(delta);
     return delta.propose(Outcome.SUCCESS);
   }
@@ -108,7 +92,7 @@ public final class MembershipDecisions {
 
   private static void nameSeed(MetadataDelta delta) {
     MembershipImage membership = delta.image().membership();
-    if (membership.contactPoints().isEmpty()) {
+    if (membership.nodes().values().stream().noneMatch(membership::isContactPoint)) {
       Optional<MemberNode> first =
           membership.nodes().values().stream().min(Comparator.comparingInt(MemberNode::id));
       first.ifPresent(node -> delta.add(new MemberEvent.SeedNamed(node.uid())));

@@ -20,7 +20,6 @@ import milena.common.config.MirrorConfig;
 import milena.common.config.MirrorConfig.StopReason;
 import milena.metadata.ClusterImage;
 import milena.metadata.DeletedTopic;
-import milena.metadata.FormatVersion;
 import milena.metadata.HiddenConfig;
 import milena.metadata.MirrorOptions;
 import milena.metadata.NewPartitions;
@@ -231,7 +230,6 @@ public record MirrorDecisions(TopicDecisions topics) {
     return MetadataDelta.allOrNothing(
         image,
         delta -> {
-          ReadableMetadata.check(image, FormatVersion.WITH_RECOVERY).requireOk();
           MirrorSource source = followAgain(delta, name, found);
           Map<String, Long> skippedMs = new HashMap<>(source.policy().skippedMs());
           found.forEach(topic -> skippedMs.remove(topic.name()));

@@ -1,11 +1,13 @@
 package milena.metadata.decision;
 
-import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 import milena.metadata.MemberNode;
 import milena.metadata.MembershipImage;
 
@@ -13,15 +15,19 @@ import milena.metadata.MembershipImage;
  * Tracks the nodes' sessions, in memory only, and the nodes being probed. All times are monotonic.
  *
  * <p>A node that has been silent for a while is probed. It is dead if its port refuses connections.
- * A node that can't be reached counts as dead only after a long time. That time is shorter if all
- * members of the actor cluster are silent and another node waits to join, because waiting nodes
- * can't serve clients. A new controller probes all nodes at once but waits the full time for those
- * that it can't reach.
+ * A node that can't be reached counts as dead only after a long time. That time is one session if
+ * it keeps another node from joining, because Akka needs every member to acknowledge a join. A new
+ * controller probes all nodes at once but waits the full time for those that it can't reach.
  *
  * <p>If two machines have the same node id, the first process keeps it while it is alive: see
  * {@link #claim}.
  */
 public final class NodeSessions {
+  /** A join usually takes less, even on a busy machine. */
+  private static final long JOIN_WAIT_MS = 3_000;
+
+  private static final long PROBE_INTERVAL_MS = 1_000;
+
   private final long probeAfterMs;
   private final long awaitedForMs;
   private final long deadAfterMs;
@@ -29,6 +35,13 @@ public final class NodeSessions {
   private final Map<Long, Long> heard = new HashMap<>();
   private final Set<Long> suspected = new HashSet<>();
   private final Set<Long> probing = new HashSet<>();
+  private final Map<Long, Long> probedMs = new HashMap<>();
+
+  /** When each process that has not joined was first heard. */
+  private final Map<Long, Long> joiningSinceMs = new HashMap<>();
+
+  /** A removed node restarts, and its join could remove the next slow one at once. */
+  private long nextEarlyRemovalMs;
 
   /** When each process first claimed the id of another one that may be alive. */
   private final Map<Long, Long> claims = new HashMap<>();
@@ -45,8 +58,7 @@ public final class NodeSessions {
 
   /**
    * @param probeAfterMs silence after which a node is probed
-   * @param awaitedForMs silence after which members count as dead if all are silent and another
-   *     node waits to join
+   * @param awaitedForMs silence after which a member counts as dead if another node waits to join
    * @param deadAfterMs silence after which any unreachable node counts as dead
    */
   public NodeSessions(long probeAfterMs, long awaitedForMs, long deadAfterMs, long nowMs) {
@@ -54,6 +66,7 @@ public final class NodeSessions {
     this.awaitedForMs = awaitedForMs;
     this.deadAfterMs = deadAfterMs;
     this.startedMs = nowMs;
+    this.nextEarlyRemovalMs = nowMs;
   }
 
   public void heard(long uid, long nowMs) {
@@ -93,11 +106,16 @@ public final class NodeSessions {
 
   /** The nodes to probe now; each stays marked until {@link #probed}. */
   public List<MemberNode> toProbe(MembershipImage membership, long nowMs) {
+    probedMs.values().removeIf(lastMs -> nowMs - lastMs >= PROBE_INTERVAL_MS);
     List<MemberNode> due =
         membership.nodes().values().stream()
-            .filter(node -> isSilent(node.uid(), nowMs) || suspected.contains(node.uid()))
+            .filter(
+                node ->
+                    suspected.contains(node.uid())
+                        || isSilent(node.uid(), nowMs) && !probedMs.containsKey(node.uid()))
             .filter(node -> probing.add(node.uid()))
             .toList();
+    due.forEach(node -> probedMs.put(node.uid(), nowMs));
     suspected.clear();
     // A new process is heard before the metadata has it.
     heard.values().removeIf(lastMs -> nowMs - lastMs >= deadAfterMs);
@@ -110,22 +128,51 @@ public final class NodeSessions {
     return last == null || nowMs - last >= probeAfterMs;
   }
 
-  private long silenceMs(MemberNode node, long nowMs) {
+  public long silenceMs(MemberNode node, long nowMs) {
     return nowMs - heard.getOrDefault(node.uid(), startedMs);
   }
 
-  /** The nodes that count as dead because of their silence. */
-  public List<MemberNode> dead(MembershipImage membership, long nowMs) {
-    Collection<MemberNode> contactPoints = membership.contactPoints();
-    boolean waiting =
-        membership.nodes().values().stream()
-            .anyMatch(node -> !contactPoints.contains(node) && !isSilent(node.uid(), nowMs));
-    boolean inVain =
-        waiting && contactPoints.stream().allMatch(node -> silenceMs(node, nowMs) >= awaitedForMs);
+  /** The silent members, for which a node that joins must wait. */
+  public List<MemberNode> awaited(MembershipImage membership, LongPredicate isMember, long nowMs) {
     return membership.nodes().values().stream()
-        .filter(
-            node ->
-                silenceMs(node, nowMs) >= deadAfterMs || (inVain && contactPoints.contains(node)))
+        .filter(node -> silenceMs(node, nowMs) >= Math.max(probeAfterMs, awaitedForMs / 2))
+        .filter(node -> membership.isContactPoint(node) || isMember.test(node.uid()))
+        .sorted(Comparator.comparingInt(MemberNode::id))
         .toList();
+  }
+
+  /**
+   * The nodes that count as dead because of their silence. The caller must remove them.
+   *
+   * @param isMember whether Akka has this uid as a member: a process can freeze before it says so
+   */
+  public List<MemberNode> dead(MembershipImage membership, LongPredicate isMember, long nowMs) {
+    if (hasLongJoin(membership, nowMs) && nowMs >= nextEarlyRemovalMs) {
+      List<MemberNode> blocking =
+          awaited(membership, isMember, nowMs).stream()
+              .filter(node -> silenceMs(node, nowMs) >= awaitedForMs)
+              .toList();
+      if (!blocking.isEmpty()) {
+        nextEarlyRemovalMs = nowMs + awaitedForMs / 2;
+        return blocking;
+      }
+    }
+    return membership.nodes().values().stream()
+        .filter(node -> silenceMs(node, nowMs) >= deadAfterMs)
+        .toList();
+  }
+
+  private boolean hasLongJoin(MembershipImage membership, long nowMs) {
+    Set<Long> joining =
+        membership.nodes().values().stream()
+            .filter(node -> !membership.isContactPoint(node))
+            .filter(
+                node -> heard.containsKey(node.uid()) && silenceMs(node, nowMs) < awaitedForMs / 2)
+            .map(MemberNode::uid)
+            .collect(Collectors.toSet());
+    joiningSinceMs.keySet().retainAll(joining);
+    joining.forEach(uid -> joiningSinceMs.putIfAbsent(uid, heard.get(uid)));
+    long waitMs = Math.min(JOIN_WAIT_MS, awaitedForMs);
+    return joiningSinceMs.values().stream().anyMatch(sinceMs -> nowMs - sinceMs >= waitMs);
   }
 }

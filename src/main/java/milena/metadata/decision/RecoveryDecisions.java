@@ -16,7 +16,6 @@ import milena.common.Outcome;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterEvent.ProducerIdsAllocated;
 import milena.metadata.ClusterImage;
-import milena.metadata.FormatVersion;
 import milena.metadata.LogReport;
 import milena.metadata.PartitionImage;
 import milena.metadata.RecoveryNote;
@@ -127,8 +126,7 @@ public record RecoveryDecisions(ElectionRules rules) {
         || now.hasLeader()
         || now.replicas().size() == 1
         || note.dispute().filter(Dispute::isCertain).isPresent()
-        || terms(delta, id).unclean()
-        || !ReadableMetadata.isReadByAll(delta.image(), FormatVersion.WITH_DATA_CHECKS)) {
+        || terms(delta, id).unclean()) {
       return;
     }
     if (now.lastKnownLeader() == broker || note.baseline(now).isEmpty()) {
@@ -313,7 +311,7 @@ public record RecoveryDecisions(ElectionRules rules) {
       compared = compared.with(Epoch.POWER_LOSS, epoch);
     }
     if (baseline != NO_LEADER || !silent.isEmpty()) {
-      // A late follower would otherwise delete its records; release 0.4 doesn't know POWER_LOSS.
+      // A late follower would otherwise delete its records.
       compared = compared.with(Epoch.UNVERIFIED, epoch);
     }
     if (mayHaveLost || baseline != NO_LEADER) {

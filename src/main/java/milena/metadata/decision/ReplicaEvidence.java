@@ -5,7 +5,6 @@ import java.util.stream.LongStream;
 import milena.common.TopicIdPartition;
 import milena.log.segment.LeaderEpochs;
 import milena.metadata.ClusterImage;
-import milena.metadata.FormatVersion;
 import milena.metadata.LogReport;
 import milena.metadata.LogReport.Kind;
 import milena.metadata.PartitionImage;
@@ -18,14 +17,9 @@ import milena.metadata.RecoveryNote.Epoch;
  * truncate, and what it reports.
  *
  * @param cluster at least as new as {@code partition}
- * @param unclean the topic's {@code unclean.leader.election.enable}
  */
 public record ReplicaEvidence(
-    TopicIdPartition id,
-    int self,
-    PartitionImage partition,
-    ClusterImage cluster,
-    boolean unclean) {
+    TopicIdPartition id, int self, PartitionImage partition, ClusterImage cluster) {
 
   /** A later epoch than this is damage: a batch's checksum doesn't cover its leader epoch. */
   private static final int EPOCHS_AHEAD_MAX = 1_000_000;
@@ -79,7 +73,7 @@ public record ReplicaEvidence(
     boolean isCommitted = cut.offset < cut.highWatermark;
     boolean isLeadersOwn = cut.lastEpoch == note.get(Epoch.AUTHORED);
     boolean isMissed = isCommitted || isLeadersOwn;
-    if (predatesUncleanElection(cut) || isMissed && mayLoseUnnoted()) {
+    if (predatesUncleanElection(cut)) {
       return isCommitted ? Verdict.SET_ASIDE_AS_LOST : Verdict.SET_ASIDE;
     }
     if (predatesPowerLoss(cut) || isCommitted && cut.mayBeOlderCopy && !isLeadersOwn) {
@@ -97,8 +91,7 @@ public record ReplicaEvidence(
     if (cut.lastEpoch >= note.get(Epoch.UNVERIFIED) || partition.isr().contains(self)) {
       return Verdict.DELETE;
     }
-    boolean canTakeOver =
-        cut.leadersHighWatermark <= cut.offset && !cut.mayBeOlderCopy && doAllReport();
+    boolean canTakeOver = cut.leadersHighWatermark <= cut.offset && !cut.mayBeOlderCopy;
     return canTakeOver ? Verdict.KEEP_IN_DOUBT : Verdict.SET_ASIDE;
   }
 
@@ -115,8 +108,7 @@ public record ReplicaEvidence(
   /**
    * Adjusts the report of a log end after a power loss. A former leader's uncommitted records may
    * have a later epoch than the baseline's committed ones, so a log that diverges from the
-   * baseline's reports the bitwise complements of its epoch and offset. A controller of release 0.4
-   * takes that for the shortest log.
+   * baseline's reports the bitwise complements of its epoch and offset.
    *
    * @return empty until the baseline has reported
    */
@@ -171,7 +163,7 @@ public record ReplicaEvidence(
             .orElse(-1);
     long epochsAhead = (long) lastEpoch - partition.leaderEpoch();
     int epoch = epochsAhead > 0 && epochsAhead <= EPOCHS_AHEAD_MAX ? lastEpoch : -1;
-    return (epoch >= 0 || producerId >= 0) && cluster.partition(id) != null && doAllReport()
+    return (epoch >= 0 || producerId >= 0) && cluster.partition(id) != null
         ? Optional.of(
             new LogReport(
                 id, partition.leaderEpoch(), Kind.OUTDATED_METADATA, epoch, producerId, 0))
@@ -193,7 +185,7 @@ public record ReplicaEvidence(
 
   /** Whether an elected replica leads although it has lost records. */
   public boolean mayLeadIncomplete() {
-    return partition.replicas().size() == 1 || isElectedWithLoss() || mayLoseUnnoted();
+    return partition.replicas().size() == 1 || isElectedWithLoss();
   }
 
   /** Whether this replica can only become a candidate again by catching up with a leader. */
@@ -219,7 +211,7 @@ public record ReplicaEvidence(
 
   /** The report of a scan of the log, if the controller needs it. */
   public Optional<LogReport> scanReport(boolean isDamaged) {
-    boolean isNeeded = isDamaged ? repair().awaitsDamageOf(self) && doAllReport() : mustScan();
+    boolean isNeeded = isDamaged ? repair().awaitsDamageOf(self) : mustScan();
     Kind kind = isDamaged ? Kind.DAMAGED : Kind.INTACT;
     return isNeeded
         ? Optional.of(new LogReport(id, partition.leaderEpoch(), kind, -1, -1, 0))
@@ -237,14 +229,5 @@ public record ReplicaEvidence(
 
   public RecoveryNote note() {
     return RecoveryNote.of(cluster, id);
-  }
-
-  /** A controller of an earlier release doesn't note its unclean elections. */
-  private boolean mayLoseUnnoted() {
-    return unclean && !doAllReport();
-  }
-
-  private boolean doAllReport() {
-    return ReadableMetadata.isReadByAll(cluster, FormatVersion.WITH_DATA_CHECKS);
   }
 }

@@ -29,7 +29,7 @@ record ReturningReplicas(ElectionRules rules, MetadataDelta delta, int broker) {
             .filter(history -> earlier != null && history.hasMissed(earlier))
             .filter(
                 history ->
-                    history.showsCopy() || !ReadableMetadata.leftNoRunMark(delta.image(), earlier))
+                    history.showsCopy() || !NodeReleases.leftNoRunMark(delta.image(), earlier))
             .toList();
     List<Uuid> restored =
         outdated.stream()

@@ -12,7 +12,6 @@ import milena.common.config.ConfigRules;
 import milena.common.config.MirrorConfig;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
-import milena.metadata.FormatVersion;
 import milena.metadata.HiddenConfig;
 import milena.metadata.MirrorOptions;
 import milena.metadata.MirrorPolicy;
@@ -43,10 +42,6 @@ public final class SourceDecisions {
     return MetadataDelta.allOrNothing(
         image,
         delta -> {
-          ReadableMetadata.check(image, FormatVersion.WITH_MIRRORS).requireOk();
-          if (options.deletionDelayMs() > 0) {
-            ReadableMetadata.check(image, FormatVersion.WITH_RECOVERY).requireOk();
-          }
           validate(image, rules, options);
           Optional<MirrorSource> known = MirrorSource.find(image, name);
           if (options.acls() && known.filter(source -> source.options().acls()).isEmpty()) {
@@ -90,7 +85,6 @@ public final class SourceDecisions {
     return MetadataDelta.allOrNothing(
         image,
         delta -> {
-          ReadableMetadata.check(image, FormatVersion.WITH_RECOVERY).requireOk();
           store(delta, name, MirrorSource.require(image, name).policy().paused(pauses));
         });
   }

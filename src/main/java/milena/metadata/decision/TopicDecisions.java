@@ -158,7 +158,6 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
     policies.onAlteration(resource, topic.configs()).requireOk();
     Map<String, String> settings = new HashMap<>(topic.configs());
     settings.values().removeIf(value -> value == null);
-    ReadableMetadata.check(image, resource, settings).requireOk();
     return settings;
   }
 

@@ -12,7 +12,6 @@ import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
 import milena.metadata.ClusterImage;
 import milena.metadata.DeletedTopic;
-import milena.metadata.FormatVersion;
 import milena.metadata.NewTopic;
 import milena.metadata.PartitionImage;
 import milena.metadata.RecoveryNote;
@@ -28,7 +27,6 @@ record Undeletion(DeletedTopic deleted, NewTopic request) {
 
   /** Throws one of Kafka's exceptions unless the request selects exactly one deleted topic. */
   static Undeletion of(ClusterImage image, NewTopic request) {
-    ReadableMetadata.check(image, FormatVersion.WITH_DATA_CHECKS).requireOk();
     String id = request.configs().get(DeletedTopic.UNDELETE);
     List<DeletedTopic> named =
         DeletedTopic.all(image).stream()
@@ -55,9 +53,6 @@ record Undeletion(DeletedTopic deleted, NewTopic request) {
       throw Errors.TOPIC_ALREADY_EXISTS.exception(
           "A newer topic is named '%s'. Stop its clients and delete it first."
               .formatted(request.name()));
-    }
-    if (found.get(0).assignment().isPresent()) {
-      ReadableMetadata.check(image, FormatVersion.WITH_RECOVERY).requireOk();
     }
     return new Undeletion(found.get(0), request);
   }

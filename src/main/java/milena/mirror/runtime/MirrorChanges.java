@@ -10,10 +10,8 @@ import java.util.concurrent.TimeUnit;
 import milena.broker.controller.MirrorCommands;
 import milena.common.Amounts;
 import milena.metadata.ClusterImage;
-import milena.metadata.FormatVersion;
 import milena.metadata.HiddenConfig;
 import milena.metadata.MirrorOptions;
-import milena.metadata.decision.ReadableMetadata;
 import milena.metadata.mirror.AclDifference;
 import milena.metadata.mirror.MirrorSource;
 import milena.metadata.mirror.SourceTopic;
@@ -67,7 +65,6 @@ record MirrorChanges(MirrorContext context, SourceFiles files, RunningSources so
   }
 
   private List<String> start(String name, MirrorOptions options, boolean isConfirmed) {
-    ReadableMetadata.check(context.image(), FormatVersion.WITH_MIRRORS).requireOk();
     if (options.acls() && !context.hasAuthorizer()) {
       throw Errors.SECURITY_DISABLED.exception(
           "--acls needs an authorizer in this cluster, or nothing would enforce them. Set authorizer.class.name.");

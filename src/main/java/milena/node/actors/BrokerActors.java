@@ -6,11 +6,11 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.cluster.sharding.typed.ShardingEnvelope;
-import akka.cluster.sharding.typed.javadsl.Entity;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import milena.broker.controller.BrokerLifecycle;
 import milena.broker.controller.LogDirsAnnouncer;
@@ -29,6 +29,7 @@ import milena.broker.partition.ReplicaGauges;
 import milena.broker.partition.ReplicaHost;
 import milena.broker.partition.ReplicationServices;
 import milena.broker.partition.UpkeepSettings;
+import milena.broker.raft.MetadataLog;
 import milena.broker.reconciler.DirectoryAssignment;
 import milena.broker.reconciler.ReplicaReconciler;
 import milena.broker.throttle.ReplicationThrottles;
@@ -40,7 +41,7 @@ import milena.encryption.runtime.NodeKeys;
 import milena.metadata.AnnouncedLogDirs;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
-import milena.node.network.NodeSystem;
+import milena.metadata.ClusterImage;
 import milena.node.settings.NodeConfig;
 import milena.node.storage.Directories;
 import milena.node.storage.DirectoryGauges;
@@ -73,8 +74,8 @@ public final class BrokerActors {
   private final UpkeepSettings upkeep;
   private final ReplicationThrottles throttles;
   private final ReplicaHost host;
-  private final ActorRef<ShardingEnvelope<PartitionReplica.Command>> replicas;
-  private final ActorRef<ShardingEnvelope<PartitionMessage>> coordinatorEntities;
+  private final LocalShard<PartitionReplica.Command> replicas;
+  private final LocalShard<PartitionMessage> coordinatorShard;
   private final RegistrationState registration = new RegistrationState();
   private final NodeKeys keys = new NodeKeys();
   private NodeCore core;
@@ -109,15 +110,18 @@ public final class BrokerActors {
             keys,
             setup.features().tierWork());
     this.replicas =
-        PinnedShards.init(
+        LocalShard.start(
             context.getSystem(),
-            NodeSystem.BROKER_ROLE,
-            Entity.of(
-                    PartitionReplica.ENTITY_TYPE_KEY,
-                    entity ->
-                        PartitionReplica.create(PartitionReplica.idOf(entity.getEntityId()), host))
-                .withEntityProps(replicaProps(broker)));
-    this.coordinatorEntities = CoordinatorActors.joinSharding(context.getSystem());
+            PartitionReplica.ENTITY_TYPE_KEY,
+            entityId -> PartitionReplica.create(PartitionReplica.idOf(entityId), host),
+            replicaProps(broker),
+            new PartitionReplica.Stop(true, stopped -> {}));
+    this.coordinatorShard = CoordinatorActors.startShard(context.getSystem());
+  }
+
+  /** Completes when this broker can open replicas and start coordinators. */
+  CompletionStage<Void> shardsStarted() {
+    return replicas.started().thenCompose(done -> coordinatorShard.started());
   }
 
   /** A single log directory has no other to be isolated from, so it saves the thread handoff. */
@@ -194,8 +198,6 @@ public final class BrokerActors {
             DirectoryAssignment.sender(broker.nodeId(), registration::epoch, core.controller()),
             "directory-assignments");
     spawn(LateAppends.create(), "late-appends");
-    // Allocates this node's shard now, before the shard coordinator can fail.
-    replicas.tell(PartitionReplica.startOfShard(broker.nodeId()));
     reconciler =
         spawn(
             ReplicaReconciler.create(
@@ -204,9 +206,7 @@ public final class BrokerActors {
                     read.directories(),
                     core.images(),
                     (id, command) ->
-                        replicas.tell(
-                            new ShardingEnvelope<>(
-                                PartitionReplica.entityId(broker.nodeId(), id), command)),
+                        replicas.region().tell(new ShardingEnvelope<>(id.toString(), command)),
                     core.settings()::topic,
                     image -> core.settings().broker(image).directories().cordoned(),
                     broker.upkeep(),
@@ -214,8 +214,7 @@ public final class BrokerActors {
                     (id, directory) -> assignments.tell(new DirectoryAssignment(id, directory)),
                     () -> self.tell(NodeGuardian.NoDirectoryLeft.INSTANCE))),
             "replicas");
-    coordinators.start(coordinatorEntities, this::spawn);
-    GroupShards.serveEarlierReleases(context.getSystem(), core.images(), core.blocking());
+    coordinators.start(coordinatorShard.region(), this::spawn);
   }
 
   private ReplicaFetchers.Setup fetching() {
@@ -261,6 +260,18 @@ public final class BrokerActors {
                     config.problems().outages())),
             "lifecycle",
             DispatcherSelector.fromConfig(NodeCore.HEARTBEATS));
+    ActorRef<BrokerLifecycle.Command> registered = lifecycle;
+    core.log()
+        .observe(
+            new MetadataLog.Observer() {
+              @Override
+              public void onImage(ClusterImage image) {}
+
+              @Override
+              public void onLeader(int nodeId) {
+                registered.tell(BrokerLifecycle.ControllerChanged.INSTANCE);
+              }
+            });
     spawn(
         LogDirsAnnouncer.create(announcing(incarnation)),
         "log-dirs",

@@ -5,7 +5,6 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.cluster.sharding.typed.ShardingEnvelope;
-import akka.cluster.sharding.typed.javadsl.Entity;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 import milena.broker.coordinator.CoordinatorHost;
@@ -31,12 +30,6 @@ public record CoordinatorActors(
     GroupCoordinators groups,
     TransactionCoordinators transactions,
     ShareStateCoordinators shareStates) {
-  /**
-   * The role of the brokers that shard their coordinators. Those of release 0.4 don't, so the shard
-   * coordinator must not be theirs to run.
-   */
-  static final String ROLE = "coordinator";
-
   private static final DispatcherSelector DISPATCHER =
       DispatcherSelector.fromConfig("milena.coordinator-dispatcher");
   private static final DispatcherSelector WAITING =
@@ -72,29 +65,25 @@ public record CoordinatorActors(
         new ShareStateCoordinators(Time.SYSTEM, config.shareState().updatesPerSnapshot()));
   }
 
-  /**
-   * Joins the sharding of coordinators. Call it before the node joins the cluster: the shard
-   * coordinator needs a majority of the members, including those that are still starting.
-   */
-  static ActorRef<ShardingEnvelope<PartitionMessage>> joinSharding(ActorSystem<?> system) {
-    return PinnedShards.init(
+  static LocalShard<PartitionMessage> startShard(ActorSystem<?> system) {
+    return LocalShard.start(
         system,
-        ROLE,
-        Entity.of(CoordinatorHost.ENTITY_TYPE_KEY, entity -> CoordinatorHost.entity())
-            .withEntityProps(DISPATCHER));
+        CoordinatorHost.ENTITY_TYPE_KEY,
+        entityId -> CoordinatorHost.entity(),
+        DISPATCHER,
+        PartitionMessage.Signal.CLOSE);
   }
 
   /**
    * Starts the actors.
    *
-   * @param entities from {@link #joinSharding}
+   * @param entities the region of {@link #startShard}
    * @param spawn starts an actor under a name
    */
   void start(
       ActorRef<ShardingEnvelope<PartitionMessage>> entities,
       BiConsumer<Behavior<CoordinatorHost.Command>, String> spawn) {
     BrokerConfig config = core.config();
-    entities.tell(CoordinatorHost.startOfShard(config.nodeId()));
     spawn.accept(host(entities, groups, config.offsetsTopic()), "groups");
     spawn.accept(host(entities, transactions, config.transactions().topic()), "transactions");
     spawn.accept(host(entities, shareStates, config.shareState().topic()), "share-states");

@@ -5,6 +5,8 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
+import akka.cluster.Cluster;
+import akka.cluster.MemberStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -14,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.LongPredicate;
 import milena.broker.controller.Controller;
 import milena.broker.controller.ControllerCounts;
 import milena.broker.controller.ControllerFactory;
@@ -47,6 +50,7 @@ import milena.metadata.ImageSource;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataEvent;
 import milena.metadata.MetadataHistory;
+import milena.metadata.decision.NodeReleases;
 import milena.metrics.Metrics;
 import milena.node.network.QuorumPeers;
 import milena.node.settings.SharedSettings;
@@ -208,10 +212,22 @@ final class MetadataActors {
                 () -> System.nanoTime() / 1_000_000,
                 new SecureRandom(),
                 probe,
+                isMember(Cluster.get(context.getSystem())),
                 counts),
             Duration.ofMillis(config.quorum().requestTimeoutMs()),
             voter -> peers.gateway(context.getSystem(), voter),
             probe));
+  }
+
+  private static LongPredicate isMember(Cluster cluster) {
+    return uid ->
+        cluster
+            .state()
+            .members()
+            .exists(
+                member ->
+                    member.uniqueAddress().longUid() == uid
+                        && member.status() == MemberStatus.up());
   }
 
   private Behavior<VoterAdmission.Ask> admission(RatisMetadataLog log, NodeCore core) {
@@ -259,8 +275,9 @@ final class MetadataActors {
   }
 
   /**
-   * Completes with the cluster's id when the metadata contains this run. Before that the cluster
-   * may reject the node, which must not change its directories yet.
+   * Completes with the cluster's id when the metadata contains this run, and none of too old a
+   * release. Before that the cluster may reject the node, which must not change its directories
+   * yet.
    */
   static CompletableFuture<String> clusterJoined(NodeCore core) {
     MemberNode run = core.run();
@@ -269,7 +286,8 @@ final class MetadataActors {
         core.images()
             .subscribe(
                 (old, now) -> {
-                  if (now.membership().isPresent(run.id(), run.uid())) {
+                  if (now.membership().isPresent(run.id(), run.uid())
+                      && !NodeReleases.hasTooOld(now)) {
                     now.clusterId().ifPresent(joined::complete);
                   }
                 });

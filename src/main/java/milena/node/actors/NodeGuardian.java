@@ -12,6 +12,8 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.remote.artery.ThisActorSystemQuarantinedEvent;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -23,7 +25,9 @@ import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import milena.broker.membership.ClusterMember;
+import milena.broker.membership.CommittedDowning;
 import milena.broker.membership.FastGossip;
+import milena.broker.membership.GossipHub;
 import milena.broker.membership.PeerWatch;
 import milena.broker.membership.UnreachablePorts;
 import milena.broker.partition.PartitionRegistry;
@@ -59,6 +63,7 @@ import milena.tiering.runtime.TierWork;
  *                    node joins the Akka cluster
  *   ClusterKnown     the metadata contains this run: the log directories are assigned to the
  *                    cluster and loaded
+ *   Joined           the node is a member and, on a broker, its shards run
  *   DirectoriesRead  and Joined, in any order: a broker registers, a controller is up
  *   Unfenced         the controller has unfenced the broker: replicas become what the image says
  * </pre>
@@ -66,9 +71,6 @@ import milena.tiering.runtime.TierWork;
 public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private static final DispatcherSelector BLOCKING =
       DispatcherSelector.fromConfig(NodeCore.BLOCKING);
-
-  private static final ClusterMember.Timing MEMBER_TIMING =
-      new ClusterMember.Timing(Duration.ofSeconds(1), Duration.ofMillis(500));
 
   public sealed interface Command {}
 
@@ -178,15 +180,19 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   public static ActorSystem<Command> start(Setup setup, Optional<NodePort> port) {
     NodeConfig node = setup.config();
     List<String> roles =
-        node.broker().isBroker()
-            ? List.of(
-                NodeSystem.BROKER_ROLE,
-                CoordinatorActors.ROLE,
-                PinnedShards.role(node.broker().nodeId()))
-            : List.of();
+        node.broker().isBroker() ? LocalShard.roles(node.broker().nodeId()) : List.of();
     Behavior<Command> guardian = Behaviors.setup(context -> new NodeGuardian(context, setup));
     return NodeSystem.start(
-        guardian, node.actors(), node.remoting(), roles, port, setup.peers().names());
+        guardian, watching(node), node.remoting(), roles, port, setup.peers().names());
+  }
+
+  /** Only controllers need to know which members respond, and Akka demands at least one. */
+  private static Config watching(NodeConfig node) {
+    int watched = node.broker().isController() ? Integer.MAX_VALUE : 1;
+    return node.actors()
+        .withValue(
+            "milena.akka.cluster.failure-detector.monitored-by-nr-of-members",
+            ConfigValueFactory.fromAnyRef(watched));
   }
 
   private NodeGuardian(ActorContext<Command> context, Setup setup) {
@@ -232,35 +238,48 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     begin.endpoints().ifPresent(endpoints -> broker.orElseThrow().begin(core, endpoints));
     metadata.replicate(core);
     spawn(ProblemExchange.create(core), ProblemExchange.NAME);
-    member = spawn(clusterMember(), "member");
+    GossipHub hub = new GossipHub(core.log());
+    member =
+        getContext()
+            .spawn(
+                clusterMember(hub), "member", DispatcherSelector.fromConfig(NodeCore.HEARTBEATS));
+    getContext().watch(member);
     Adapter.actorOf(
         getContext(),
         PeerWatch.props(
             config.nodeId(),
             config.listeners().interBroker(),
-            core.controller(),
+            config.isController() ? Optional.of(core.controller()::tell) : Optional.empty(),
             core.images(),
             core.refusing()),
         "peer-watch");
     Adapter.actorOf(getContext(), UnreachablePorts.props(core.problems()), "unreachable-ports");
-    Adapter.actorOf(getContext(), FastGossip.props(), "membership-pace");
+    Adapter.actorOf(getContext(), FastGossip.props(hub), "gossip");
+    Duration session = Duration.ofMillis(config.liveness().sessionMs());
+    Adapter.actorOf(
+        getContext(),
+        CommittedDowning.props(hub, session, core.controller(), core.problems().outages()),
+        "downing");
     ActorRef<Command> self = getContext().getSelf();
     MetadataActors.clusterJoined(core).thenAccept(id -> self.tell(new ClusterKnown(id)));
     return this;
   }
 
-  private Behavior<ClusterMember.Command> clusterMember() {
+  private Behavior<ClusterMember.Command> clusterMember(GossipHub hub) {
     ActorRef<Command> self = getContext().getSelf();
     return ClusterMember.create(
         new ClusterMember.Setup(
             config.nodeId(),
-            MEMBER_TIMING,
             core.controller(),
-            core.images(),
+            hub,
+            core.problems(),
             new ClusterMember.Listener() {
               @Override
               public void onUp() {
-                self.tell(Joined.INSTANCE);
+                broker
+                    .map(BrokerActors::shardsStarted)
+                    .orElseGet(() -> CompletableFuture.completedFuture(null))
+                    .thenRun(() -> self.tell(Joined.INSTANCE));
               }
 
               @Override

@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.IntPredicate;
 import milena.broker.membership.ActorAddresses;
 import milena.common.Problem;
 import milena.common.Problems;
@@ -17,11 +19,12 @@ import milena.common.config.QuorumConfig.Address;
 import milena.metadata.MemberNode;
 
 /**
- * Sends this node's problems to the other nodes every second, and receives theirs. Each node
- * therefore knows all problems without a controller, and a healthy cluster sends nothing.
+ * Exchanges problems with the other nodes every second, so that each node knows all of them without
+ * a controller. A voter tells every node; other nodes tell only the voters, which relay that. The
+ * number of messages is therefore linear in the nodes, and a healthy cluster sends none.
  *
- * <p>A message is a string: the sender's id on the first line, then {@link Problem#encode}. Nodes
- * of earlier releases can deserialize that type, and drop the message silently.
+ * <p>A message is a string: its source on the first line, then {@link Problem#encode}. The source
+ * is the sender's id or, for relayed problems, the unsigned complement of that id.
  */
 final class ProblemExchange extends AbstractBehavior<Object> {
   static final String NAME = "problems";
@@ -37,8 +40,11 @@ final class ProblemExchange extends AbstractBehavior<Object> {
   private final Problems problems;
   private final akka.actor.ActorSystem system;
 
-  /** The intervals since each node's last message. */
+  /** The intervals since each source's last message. */
   private final Map<Integer, Integer> silences = new HashMap<>();
+
+  private volatile List<Problem> told = List.of();
+  private List<Problem> relayed = List.of();
 
   static Behavior<Object> create(NodeCore core) {
     return Behaviors.withTimers(
@@ -54,7 +60,7 @@ final class ProblemExchange extends AbstractBehavior<Object> {
     this.problems = core.problems();
     this.system = Adapter.toClassic(context.getSystem());
     // On the reporter's thread, since a node whose last disk has failed ends at once.
-    problems.onChange(this::tell);
+    problems.onChange(this::onChange);
   }
 
   @Override
@@ -65,37 +71,54 @@ final class ProblemExchange extends AbstractBehavior<Object> {
         .build();
   }
 
+  private void onChange(List<Problem> own) {
+    List<Problem> shared = shared(own);
+    if (!shared.equals(told)) {
+      tell(shared);
+    }
+  }
+
+  /** Omits the nodes that are down, which every node finds in the metadata. */
+  private List<Problem> shared(List<Problem> own) {
+    return own.stream()
+        .filter(each -> each.kind() != Problem.Kind.NODE_DOWN || nodes().containsKey(each.node()))
+        .toList();
+  }
+
   private Behavior<Object> onHeard(String message) {
-    String sender = message.lines().findFirst().orElse("");
-    if (sender.matches("\\d{1,10}")) {
-      int node = (int) Long.parseLong(sender);
-      silences.put(node, 0);
-      problems.hear(node, Problem.decode(message));
+    String firstLine = message.lines().findFirst().orElse("");
+    if (firstLine.matches("\\d{1,10}")) {
+      int source = (int) Long.parseLong(firstLine);
+      silences.put(source, 0);
+      problems.hear(source, Problem.decode(message));
     }
     return this;
   }
 
   private Behavior<Object> onDue() {
-    List<Problem> own = problems.own();
+    List<Problem> own = shared(problems.own());
     if (!own.isEmpty()) {
       tell(own);
     }
-    silences.replaceAll((node, intervals) -> Math.min(intervals + 1, SILENT_INTERVALS));
+    silences.replaceAll((source, intervals) -> Math.min(intervals + 1, SILENT_INTERVALS));
     silences.forEach(
-        (node, intervals) -> {
+        (source, intervals) -> {
           if (intervals == SILENT_INTERVALS) {
-            forget(node);
+            forget(source);
           }
         });
     silences.keySet().removeIf(node -> silences.get(node) == SILENT_INTERVALS && !isAway(node));
+    if (!silences.isEmpty() || !relayed.isEmpty()) {
+      relay();
+    }
     return this;
   }
 
-  private void forget(int node) {
-    if (isAway(node)) {
-      problems.silent(node);
+  private void forget(int source) {
+    if (isAway(source)) {
+      problems.silent(source);
     } else {
-      problems.hear(node, List.of());
+      problems.hear(source, List.of());
     }
   }
 
@@ -106,14 +129,37 @@ final class ProblemExchange extends AbstractBehavior<Object> {
   }
 
   private void tell(List<Problem> own) {
-    String message = problems.nodeId() + "\n" + Problem.encode(own);
-    for (MemberNode node : core.images().current().membership().nodes().values()) {
-      if (node.id() != problems.nodeId()) {
+    told = own;
+    Set<Integer> voters = core.log().voters().keySet();
+    boolean isVoter = voters.contains(problems.nodeId());
+    send(problems.nodeId(), own, node -> isVoter || voters.contains(node));
+  }
+
+  private void relay() {
+    Set<Integer> voters = core.log().voters().keySet();
+    List<Problem> heard =
+        voters.contains(problems.nodeId())
+            ? problems.heardFrom(source -> source >= 0 && !voters.contains(source))
+            : List.of();
+    if (!heard.isEmpty() || !relayed.isEmpty()) {
+      send(~problems.nodeId(), heard, node -> !voters.contains(node));
+    }
+    relayed = heard;
+  }
+
+  private void send(int source, List<Problem> list, IntPredicate isRecipient) {
+    String message = Integer.toUnsignedString(source) + "\n" + Problem.encode(list);
+    for (MemberNode node : nodes().values()) {
+      if (node.id() != problems.nodeId() && isRecipient.test(node.id())) {
         system
             .actorSelection(
                 ActorAddresses.of(new Address(node.host(), node.port())) + "/user/" + NAME)
             .tell(message, akka.actor.ActorRef.noSender());
       }
     }
+  }
+
+  private Map<Integer, MemberNode> nodes() {
+    return core.images().current().membership().nodes();
   }
 }

@@ -25,9 +25,7 @@ public final class QuietOutages implements LoggingFilter {
           // This logger warns of each failed connection.
           "akka.stream.Materializer",
           // The node itself logs what a start waits for.
-          "akka.cluster.sharding.ShardRegion",
-          // This logger warns of each retry while a node is slow or has just died.
-          "akka.cluster.sharding.DDataShardCoordinator");
+          "akka.cluster.sharding.ShardRegion");
 
   /**
    * This logger warns after a node's own pause, which is worth knowing unless a test has ordered

@@ -23,9 +23,6 @@ import milena.node.settings.Remoting;
 public final class NodeSystem {
   public static final String NAME = ActorAddresses.SYSTEM;
 
-  /** The role of all brokers. Each has another, too, with its id. */
-  public static final String BROKER_ROLE = "broker";
-
   private static final ClassLoader CLASS_PATH = NodeSystem.class.getClassLoader();
 
   private NodeSystem() {}
@@ -97,12 +94,24 @@ public final class NodeSystem {
   private static Config forAkka(Config config, Remoting remoting, List<String> roles) {
     return ConfigFactory.parseMap(
             Map.of(
-                "akka.remote.artery.canonical.hostname", ActorAddresses.encode(remoting.host()),
-                "akka.remote.artery.canonical.port", remoting.port(),
-                "akka.remote.artery.bind.hostname", remoting.bindHost(),
-                "akka.remote.artery.bind.port", remoting.bindPort(),
-                "akka.remote.artery.transport", "tcp",
-                "akka.cluster.roles", roles),
+                "akka.remote.artery.canonical.hostname",
+                ActorAddresses.encode(remoting.host()),
+                "akka.remote.artery.canonical.port",
+                remoting.port(),
+                "akka.remote.artery.bind.hostname",
+                remoting.bindHost(),
+                "akka.remote.artery.bind.port",
+                remoting.bindPort(),
+                "akka.remote.artery.transport",
+                "tcp",
+                "akka.cluster.roles",
+                roles,
+                // Only the controller judges nodes. A mark in the gossip would block all joins.
+                "akka.cluster.unreachable-nodes-reaper-interval",
+                "36500d",
+                // FastGossip distributes changes. Random gossip opens links between brokers.
+                "akka.cluster.gossip-interval",
+                "60s"),
             "this node's place")
         .withFallback(config.getConfig("milena").withOnlyPath("akka"))
         .withFallback(config.withOnlyPath("milena"))

@@ -23,12 +23,9 @@ import milena.metadata.BalancerStep.Start;
 import milena.metadata.BrokerEvent;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
-import milena.metadata.FormatVersion;
-import milena.metadata.HiddenConfig;
 import milena.metadata.Images;
 import milena.metadata.InSyncChange;
 import milena.metadata.NewReplicas;
-import milena.metadata.NodeVersion;
 import milena.metadata.PartitionImage;
 import milena.metadata.decision.BalancerDecisions;
 import milena.metadata.decision.BrokerDecisions;
@@ -76,14 +73,8 @@ final class BalancedCluster {
   int addBroker(int racks) {
     int id = image.brokers().size() + 1;
     image =
-        image
-            .apply(
-                new BrokerEvent.BrokerRegistered(
-                    Images.broker(id, Optional.of("rack" + id % racks))))
-            .apply(
-                HiddenConfig.nodeVersion(id)
-                    .replacedBy(
-                        Optional.of(new NodeVersion(FormatVersion.LATEST, 0, Optional.empty()))));
+        image.apply(
+            new BrokerEvent.BrokerRegistered(Images.broker(id, Optional.of("rack" + id % racks))));
     return id;
   }
 

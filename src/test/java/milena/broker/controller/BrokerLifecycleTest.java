@@ -134,11 +134,11 @@ public class BrokerLifecycleTest extends JUnitSuite {
   }
 
   private static HeartbeatReply in() {
-    return new HeartbeatReply(Outcome.SUCCESS, true, false, false, 0, 0);
+    return new HeartbeatReply(Outcome.SUCCESS, true, false, false, 0, 0, 0);
   }
 
   private static HeartbeatReply out() {
-    return new HeartbeatReply(Outcome.SUCCESS, true, true, false, 0, 0);
+    return new HeartbeatReply(Outcome.SUCCESS, true, true, false, 0, 0, 0);
   }
 
   private void letIn() {
@@ -199,7 +199,7 @@ public class BrokerLifecycleTest extends JUnitSuite {
     letIn();
     time.timePasses(Duration.ofMillis(500));
     Outcome unknown = Outcome.of(Errors.BROKER_ID_NOT_REGISTERED);
-    respond(expectHeartbeat(), new HeartbeatReply(unknown, false, true, false, 0, 0));
+    respond(expectHeartbeat(), new HeartbeatReply(unknown, false, true, false, 0, 0, 0));
     assertTrue(standing.fenced());
     time.timePasses(Duration.ofMillis(100));
     respond(expectRegistration(), Outcome.SUCCESS, 9);
@@ -229,7 +229,7 @@ public class BrokerLifecycleTest extends JUnitSuite {
     assertTrue(last.wantShutDown());
     respond(last, in());
     time.timePasses(Duration.ofMillis(10));
-    respond(expectHeartbeat(), new HeartbeatReply(Outcome.SUCCESS, true, true, true, 0, 0));
+    respond(expectHeartbeat(), new HeartbeatReply(Outcome.SUCCESS, true, true, true, 0, 0, 0));
     done.expectMessage(Done.getInstance());
     done.expectTerminated(lifecycle);
   }
@@ -242,5 +242,24 @@ public class BrokerLifecycleTest extends JUnitSuite {
     expectHeartbeat();
     time.timePasses(Duration.ofSeconds(10));
     done.expectMessage(Done.getInstance());
+  }
+
+  @Test
+  public void theControllersSessionDecidesTheInterval() {
+    respond(expectRegistration(), Outcome.SUCCESS, 5);
+    respond(expectHeartbeat(), new HeartbeatReply(Outcome.SUCCESS, true, false, false, 0, 0, 400));
+    time.expectNoMessageFor(Duration.ofMillis(99), controller);
+    time.timePasses(Duration.ofMillis(1));
+    expectHeartbeat();
+  }
+
+  @Test
+  public void aBrokerThatStaysFencedAsksLessAndLessOften() {
+    respond(expectRegistration(), Outcome.SUCCESS, 5);
+    for (long pauseMs : List.of(10L, 20L, 40L, 80L, 160L, 200L, 200L)) {
+      respond(expectHeartbeat(), out());
+      time.expectNoMessageFor(Duration.ofMillis(pauseMs - 1), controller);
+      time.timePasses(Duration.ofMillis(1));
+    }
   }
 }

@@ -89,6 +89,7 @@ public class ControlPlaneTest extends JUnitSuite {
                       new Random(1),
                       (host, port) ->
                           CompletableFuture.completedFuture(NodeProbe.Finding.UNDECIDED),
+                      uid -> false,
                       new ControllerCounts()),
                   TIMEOUT));
       lifecycle =

@@ -91,6 +91,7 @@ public abstract class ControllerFixture extends JUnitSuite {
             () -> nowMs.addAndGet(stepMs.get()),
             new Random(1),
             (host, port) -> CompletableFuture.completedFuture(finding),
+            uid -> false,
             counts);
     gateway =
         kit.spawn(

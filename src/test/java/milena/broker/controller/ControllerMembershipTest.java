@@ -93,6 +93,14 @@ public class ControllerMembershipTest extends ControllerFixture {
     await(now -> now.topic("t").partition(0).hasLeader());
   }
 
+  /** In steps that the controller notices, since it takes a jump for a pause of its own. */
+  private void passHalfASession() {
+    for (int step = 0; step < 5; step++) {
+      nowMs.addAndGet(SESSION.toMillis() / 10);
+      announce(9, 90, 9);
+    }
+  }
+
   private long led() {
     return log.image().topic("t").partitions().stream().filter(PartitionImage::hasLeader).count();
   }
@@ -106,8 +114,8 @@ public class ControllerMembershipTest extends ControllerFixture {
     withBroker();
     announce(1, 10, 1);
     assertEquals(Errors.NONE, create("t", 1, false));
-    nowMs.addAndGet(SESSION.toMillis() / 2);
     finding = NodeProbe.Finding.UNREACHABLE;
+    passHalfASession();
     awaitFence();
     assertFalse(log.image().topic("t").partition(0).hasLeader());
   }
@@ -117,7 +125,7 @@ public class ControllerMembershipTest extends ControllerFixture {
     log.lead(1);
     assertTrue(announce(10, 1).ok());
     assertFalse(announce(11, 2).ok());
-    nowMs.addAndGet(SESSION.toMillis() / 2);
+    passHalfASession();
     assertTrue(announce(10, 1).ok());
     assertEquals(Errors.DUPLICATE_BROKER_REGISTRATION, announce(11, 2).toError());
     assertEquals(10, log.image().membership().nodes().get(2).uid());

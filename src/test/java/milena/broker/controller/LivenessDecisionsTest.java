@@ -7,17 +7,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import milena.common.OutageLog;
 import milena.common.config.TestSettings;
-import milena.metadata.BrokerEvent.BrokerStateChanged;
-import milena.metadata.BrokerIdentity;
-import milena.metadata.ClusterEvent.ClusterNamed;
 import milena.metadata.ClusterImage;
+import milena.metadata.FormatVersion;
+import milena.metadata.Images;
 import milena.metadata.MemberEvent.NodePresent;
 import milena.metadata.MemberNode;
-import milena.metadata.PreviousStop;
+import milena.metadata.decision.BrokerDecisions.Heartbeat;
 import milena.metadata.decision.Policies;
-import org.apache.kafka.common.Uuid;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -40,7 +39,8 @@ public class LivenessDecisionsTest extends JUnitSuite {
           -1,
           new ControllerCounts(),
           queued,
-          node -> {});
+          node -> {},
+          uid -> false);
 
   @Test
   public void aShortSessionDoesNotRemoveANodeThatIsBusyStarting() {
@@ -48,10 +48,10 @@ public class LivenessDecisionsTest extends JUnitSuite {
     MemberNode starting = new MemberNode(2, "host", 2, 20, false);
     ClusterImage image =
         ClusterImage.EMPTY.apply(new NodePresent(member)).apply(new NodePresent(starting));
-    liveness.announce(image, starting, 0);
+    liveness.announce(image, starting, FormatVersion.LATEST);
     for (int ms = 0; ms <= 15_000; ms += 100) {
       nowMs.set(ms);
-      liveness.announce(image, member, 0);
+      liveness.announce(image, member, FormatVersion.LATEST);
       boolean isRemoved = image.applyAll(liveness.check(image).events()).membership().isGone(20);
       assertEquals("after " + ms + " ms", ms == 15_000, isRemoved);
     }
@@ -73,22 +73,10 @@ public class LivenessDecisionsTest extends JUnitSuite {
 
   @Test
   public void aBrokerWhoseHeartbeatsWaitInTheQueueIsFencedOnlyWhenTheyStop() {
-    BrokerIdentity identity =
-        new BrokerIdentity(
-            1,
-            new Uuid(1, 1),
-            Optional.empty(),
-            Map.of(),
-            Optional.empty(),
-            List.of(new Uuid(7, 7)),
-            PreviousStop.CLEAN,
-            List.of());
-    ClusterImage image = ClusterImage.EMPTY.apply(new ClusterNamed("name"));
-    image = image.applyAll(liveness.register(image, identity).events());
+    ClusterImage image = Images.brokers(1);
     long epoch = image.brokers().get(1).epoch();
-    image = image.apply(new BrokerStateChanged(1, epoch, false, false));
 
-    for (int ms = 0; ms <= 4_800; ms += 400) {
+    for (int ms = 0; ms <= 4_800; ms += 100) {
       nowMs.set(ms);
       long sentEpoch = ms <= 4_000 ? epoch : epoch - 1;
       queued.arrived(
@@ -110,13 +98,45 @@ public class LivenessDecisionsTest extends JUnitSuite {
     for (int ms = 0; ms < 5_000; ms += 100) {
       nowMs.set(ms);
       if (ms % 1_000 == 0) {
-        liveness.announce(image, one, 0);
-        liveness.announce(image, two, 0);
+        liveness.announce(image, one, FormatVersion.LATEST);
+        liveness.announce(image, two, FormatVersion.LATEST);
       }
       if (ms % 500 == 0) {
-        liveness.announce(image, waiting, 0);
+        liveness.announce(image, waiting, FormatVersion.LATEST);
       }
       assertEquals("after " + ms + " ms", List.of(), liveness.check(image).events());
     }
+  }
+
+  @Test
+  public void aControllerThatChecksLateDoesNotCountItsDelayAsSilence() {
+    ClusterImage image = Images.brokers(1);
+    for (int check = 0; check < 7; check++) {
+      nowMs.addAndGet(SESSION.toMillis() / 2);
+      assertEquals("check " + check, List.of(), liveness.check(image).events());
+    }
+  }
+
+  @Test
+  public void brokersThatFallSilentTogetherGetMoreTimeThanOneAlone() {
+    assertEquals(SESSION.toMillis(), msUntilFencing(1, 2));
+    assertEquals(SESSION.toMillis() + 3_000, msUntilFencing(1));
+  }
+
+  /** All three brokers send a heartbeat; then only these do. */
+  private long msUntilFencing(int... live) {
+    ClusterImage image = Images.brokers(3);
+    long beganMs = nowMs.get();
+    IntStream.rangeClosed(1, 3).forEach(broker -> heartbeat(image, broker));
+    while (liveness.check(image).events().isEmpty()) {
+      nowMs.addAndGet(50);
+      IntStream.of(live).forEach(broker -> heartbeat(image, broker));
+    }
+    return nowMs.get() - beganMs;
+  }
+
+  private void heartbeat(ClusterImage image, int broker) {
+    long epoch = image.brokers().get(broker).epoch();
+    liveness.heartbeat(image, new Heartbeat(broker, epoch, epoch, false, false, List.of()));
   }
 }

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import milena.broker.raft.FollowedMetadataLog;
 import org.junit.After;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -47,7 +48,7 @@ public class FastGossipTest extends JUnitSuite {
   private Cluster member() {
     ActorSystem system = ActorSystem.create("pace", SLOW);
     systems.add(system);
-    system.actorOf(FastGossip.props());
+    system.actorOf(FastGossip.props(new GossipHub(new FollowedMetadataLog(failure -> {}))));
     return Cluster.get(system);
   }
 
@@ -74,6 +75,6 @@ public class FastGossipTest extends JUnitSuite {
     clusters.get(0).leave(clusters.get(2).selfAddress());
     List<Cluster> staying = clusters.subList(0, 2);
     await(() -> staying.stream().allMatch(each -> upSeenBy(each) == 2));
-    await(() -> staying.stream().allMatch(each -> FastGossip.isSettled(each.state())));
+    await(() -> staying.stream().allMatch(each -> each.state().members().size() == 2));
   }
 }

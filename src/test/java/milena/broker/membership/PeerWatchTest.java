@@ -53,13 +53,7 @@ public class PeerWatchTest extends JUnitSuite {
         Endpoint endpoint = new Endpoint(host, kafka.getLocalPort(), protocol);
         ImageBox images =
             broker(new Endpoint(host, kafka.getLocalPort(), protocol), remoting.getLocalPort());
-        system.actorOf(
-            PeerWatch.props(
-                1,
-                "IT",
-                typed.<Controller.Command>createTestProbe().getRef(),
-                images,
-                new HashSet<>()));
+        system.actorOf(PeerWatch.props(1, "IT", Optional.empty(), images, new HashSet<>()));
         ServerSocket watched = protocol.equals("PLAINTEXT") ? kafka : remoting;
         watched.setSoTimeout(20_000);
         try (Socket connection = watched.accept()) {
@@ -93,7 +87,8 @@ public class PeerWatchTest extends JUnitSuite {
     ServerSocket port = new ServerSocket(0, 5, here);
     Endpoint endpoint = new Endpoint(here.getHostAddress(), port.getLocalPort(), "PLAINTEXT");
     ImageBox images = broker(endpoint, 1);
-    system.actorOf(PeerWatch.props(1, "IT", controller.getRef(), images, refusing));
+    system.actorOf(
+        PeerWatch.props(1, "IT", Optional.of(controller.getRef()::tell), images, refusing));
     port.accept().close();
     port.close();
     controller.awaitAssert(LIMIT, () -> assertSet(Set.of(2), refusing));

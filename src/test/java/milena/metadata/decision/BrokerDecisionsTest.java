@@ -272,6 +272,7 @@ public class BrokerDecisionsTest extends JUnitSuite {
   @Test
   public void thePreviousControllerHasHalfASession() {
     BrokerSessions sessions = new BrokerSessions(3_000, 10_000, 2);
+    sessions.heard(1, 101, 5, 11_000);
     assertEquals(List.of(), sessions.expired(two, 11_499));
     assertEquals(List.of(two.brokers().get(2)), sessions.expired(two, 11_500));
     sessions.heard(2, 102, 5, 11_500);

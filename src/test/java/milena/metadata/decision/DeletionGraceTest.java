@@ -35,12 +35,6 @@ public class DeletionGraceTest extends JUnitSuite {
   }
 
   @Test
-  public void nothingIsPromisedWhileAnEarlierReleaseRuns() {
-    delete(FormatVersion.WITH_DATA_CHECKS);
-    assertEquals(List.of(), DeletedTopic.all(image));
-  }
-
-  @Test
   public void theOldestOfTooManyTopicsGoesEarly() {
     delete(FormatVersion.LATEST);
     var assignment = DeletedTopic.all(image).get(0).assignment();

@@ -6,28 +6,21 @@ import static org.junit.Assert.assertTrue;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import milena.common.Outcome;
 import milena.common.config.GroupDefaults;
-import milena.metadata.BrokerEvent.BrokerRegistered;
-import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.ConfigChange;
 import milena.metadata.ConfigChange.Kind;
 import milena.metadata.ConfigChange.Op;
 import milena.metadata.FormatVersion;
 import milena.metadata.HiddenConfig.Flag;
-import milena.metadata.MemberNode;
 import milena.metadata.MetadataEvent;
 import milena.metadata.format.EventCodec;
 import milena.metadata.format.ImageCodec;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -37,7 +30,8 @@ import org.scalatestplus.junit.JUnitSuite;
 public class FeatureLevelsTest extends JUnitSuite {
   private static final ClusterImage NEW =
       ClusterImage.EMPTY.apply(FeatureLevels.withGroupProtocols());
-  private static final ClusterImage OF_4_3 = announce(NEW, 2, FormatVersion.WITH_GROUP_PROTOCOLS);
+  private static final ClusterImage OF_4_3 =
+      set(set(NEW, FeatureLevels.METADATA_VERSION, 30), FeatureLevels.SHARE_VERSION, 1);
 
   @Test
   public void aChangedLevelIsStored() {
@@ -57,42 +51,9 @@ public class FeatureLevelsTest extends JUnitSuite {
     assertTrue(FeatureLevels.changeTransactionVersion(changed, (short) 0).events().isEmpty());
   }
 
-  /** A node of an earlier release might coordinate a group whose members it can't serve. */
-  @Test
-  public void groupProtocolsAreTurnedOnWhenAllNodesKnowThem() {
-    BrokerImage broker =
-        new BrokerImage(1, 1, new Uuid(1, 2), Map.of(), Optional.empty(), List.of(), false, false);
-    ClusterImage old = ClusterImage.EMPTY.apply(new BrokerRegistered(broker));
-    Map<String, Short> on = Map.of(FeatureLevels.GROUP_VERSION, (short) 1);
-    Proposal<Outcome> rejected = FeatureLevels.changeGroupProtocols(old, on);
-    assertEquals(Errors.UNSUPPORTED_VERSION, rejected.reply().toError());
-    assertTrue(rejected.events().isEmpty());
-    ClusterImage fresh = ClusterImage.EMPTY.apply(FeatureLevels.withGroupProtocols());
-    assertEquals(1, FeatureLevels.groupProtocol(fresh, FeatureLevels.GROUP_VERSION));
-    Map<String, Short> off = Map.of(FeatureLevels.GROUP_VERSION, (short) 0);
-    assertEquals(
-        1,
-        FeatureLevels.changeGroupProtocols(fresh.apply(new BrokerRegistered(broker)), off)
-            .events()
-            .size());
-  }
-
-  @Test
-  public void aNodeOfAnEarlierReleaseTakesTheClusterBackToTheLevelsThatItKnows() {
-    ClusterImage image = ClusterImage.EMPTY.apply(FeatureLevels.withGroupProtocols());
-    image = announce(image, 1, FormatVersion.WITH_KAFKA_4_4);
-    assertEquals(33, FeatureLevels.metadataVersion(image));
-    assertTrue(FeatureLevels.allowsDeadLetters(image));
-    for (int version : List.of(FormatVersion.WITH_GROUP_PROTOCOLS, FormatVersion.LATEST)) {
-      image = announce(image, 2, version);
-      assertEquals(30, FeatureLevels.metadataVersion(image));
-      assertEquals(1, FeatureLevels.groupProtocol(image, FeatureLevels.SHARE_VERSION));
-    }
-  }
-
   @Test
   public void raisedLevelsAreFinal() {
-    ClusterImage upgraded = announce(OF_4_3, 2, FormatVersion.LATEST);
+    ClusterImage upgraded = OF_4_3;
     assertAdmitsEarlierRelease(true, upgraded);
     assertAdmitsEarlierRelease(true, set(upgraded, FeatureLevels.SHARE_VERSION, 1));
     assertAdmitsEarlierRelease(false, set(upgraded, FeatureLevels.METADATA_VERSION, 33));
@@ -120,14 +81,9 @@ public class FeatureLevelsTest extends JUnitSuite {
     assertAdmitsEarlierRelease(false, NEW.apply(Flag.ENCRYPTION.event()));
   }
 
-  /** Such a node may also be the controller, so the metadata itself must stop it. */
+  /** Release 0.2 rejects metadata of a later format version. */
   private static void assertAdmitsEarlierRelease(boolean admits, ClusterImage image) {
-    int earlier = FormatVersion.WITH_GROUP_PROTOCOLS;
-    assertEquals(admits, FormatVersion.of(ImageCodec.events(image)) <= earlier);
-    Proposal<Outcome> announced = announcement(image, 3, earlier);
-    assertEquals(admits, announced.reply().ok());
-    assertEquals(admits, !announced.events().isEmpty());
-    assertTrue(announcement(image, 3, FormatVersion.LATEST).reply().ok());
+    assertEquals(admits, FormatVersion.of(ImageCodec.events(image)) < FormatVersion.WITH_KAFKA_4_4);
   }
 
   private static ClusterImage set(ClusterImage image, String feature, int level) {
@@ -152,14 +108,5 @@ public class FeatureLevelsTest extends JUnitSuite {
     ConfigDecisions configs =
         new ConfigDecisions(KeyDecisionsTest.RULES, new ElectionRules(1, false), Policies.NONE);
     return image.applyAll(configs.alter(image, List.of(change)).events());
-  }
-
-  private static ClusterImage announce(ClusterImage image, int nodeId, int version) {
-    return image.applyAll(announcement(image, nodeId, version).events());
-  }
-
-  private static Proposal<Outcome> announcement(ClusterImage image, int nodeId, int version) {
-    MemberNode node = new MemberNode(nodeId, "localhost", 9093, 10L * nodeId + version, false);
-    return MembershipDecisions.announce(image, node, version, NodeSessions.Claim.GRANTED);
   }
 }

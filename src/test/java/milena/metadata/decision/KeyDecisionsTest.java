@@ -72,18 +72,8 @@ public class KeyDecisionsTest extends JUnitSuite {
   }
 
   @Test
-  public void aNodeOfAnEarlierReleaseIsNamed() {
-    run(2, FormatVersion.WITH_GROUP_PROTOCOLS);
-    announce(2, Map.of(), false);
-    assertRejectedEverywhere(Errors.UNSUPPORTED_VERSION, "first: 2.");
-  }
-
-  @Test
-  public void theDefaultInANodesFileWaitsForEarlierReleases() {
-    run(2, FormatVersion.WITH_GROUP_PROTOCOLS);
-    assertEquals(Errors.UNSUPPORTED_VERSION, announce(1, SHOP, true).toError());
+  public void theDefaultInANodesFileBringsKeysIntoUse() {
     assertFalse(AnnouncedKeys.isInUse(image));
-    run(2, FormatVersion.LATEST);
     assertTrue(announce(1, SHOP, true).ok());
     assertTrue(AnnouncedKeys.isInUse(image));
   }

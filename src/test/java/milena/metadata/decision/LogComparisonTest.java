@@ -17,14 +17,12 @@ import milena.common.TopicIdPartition;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.ClusterImage;
 import milena.metadata.DirectoryHistory;
-import milena.metadata.FormatVersion;
 import milena.metadata.HiddenConfig;
 import milena.metadata.Images;
 import milena.metadata.InSyncChange;
 import milena.metadata.InSyncChange.Member;
 import milena.metadata.LogReport;
 import milena.metadata.LogReport.Kind;
-import milena.metadata.NodeVersion;
 import milena.metadata.PartitionImage;
 import milena.metadata.PreviousStop;
 import milena.metadata.RecoveryNote;
@@ -317,10 +315,6 @@ public class LogComparisonTest extends JUnitSuite {
     image =
         Images.withTopic(Images.brokers(4), "t", stopped)
             .apply(HiddenConfig.recovery(ID).replacedBy(note));
-    NodeVersion latest = new NodeVersion(FormatVersion.LATEST, 0, Optional.empty());
-    for (int node : image.brokers().keySet()) {
-      image = image.apply(HiddenConfig.nodeVersion(node).replacedBy(Optional.of(latest)));
-    }
   }
 
   private void fence(int broker) {

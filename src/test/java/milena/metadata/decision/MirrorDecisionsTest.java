@@ -80,10 +80,7 @@ public class MirrorDecisionsTest extends JUnitSuite {
   }
 
   @Test
-  public void earlierReleasesPreventASourceAndAreLockedOutByOne() {
-    announce(2, FormatVersion.WITH_TIERING);
-    assertEquals(Errors.UNSUPPORTED_VERSION, start(false, Map.of()));
-    announce(2, FormatVersion.LATEST);
+  public void aSourceLocksOutEarlierReleases() {
     assertEquals(Errors.NONE, start(false, Map.of()));
     assertEquals(FormatVersion.WITH_MIRRORS, FormatVersion.of(ImageCodec.events(image)));
     assertEquals(START_MS, image.nextProducerId());

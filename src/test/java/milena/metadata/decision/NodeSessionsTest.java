@@ -2,7 +2,9 @@ package milena.metadata.decision;
 
 import static org.junit.Assert.assertEquals;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberEvent.NodePresent;
@@ -16,6 +18,9 @@ import org.scalatestplus.junit.JUnitSuite;
 public class NodeSessionsTest extends JUnitSuite {
   private static final MemberNode ONE = new MemberNode(1, "host", 1, 10, true);
   private static final MemberNode TWO = new MemberNode(2, "host", 2, 20, true);
+
+  private static final MemberNode JOINING = new MemberNode(3, "host", 3, 30, false);
+  private static final LongPredicate NO_MEMBER = uid -> false;
 
   private final MembershipImage both = present(ONE, TWO);
   private final NodeSessions sessions = new NodeSessions(100, 200, 1_000, 0);
@@ -33,13 +38,13 @@ public class NodeSessionsTest extends JUnitSuite {
   }
 
   @Test
-  public void aNodeIsProbedOnceAtATime() {
-    sessions.heard(10, 0);
-    sessions.heard(20, 50);
-    assertEquals(List.of(ONE), sessions.toProbe(both, 120));
-    assertEquals(List.of(), sessions.toProbe(both, 130));
+  public void aSilentNodeIsProbedOnceASecond() {
+    MembershipImage one = present(ONE);
+    assertEquals(List.of(ONE), sessions.toProbe(one, 120));
     sessions.probed(10);
-    assertEquals(List.of(ONE), sessions.toProbe(both, 140));
+    assertEquals(List.of(), sessions.toProbe(one, 1_119));
+    assertEquals(List.of(ONE), sessions.toProbe(one, 1_120));
+    assertEquals("that probe has not ended", List.of(), sessions.toProbe(one, 3_000));
   }
 
   @Test
@@ -53,17 +58,50 @@ public class NodeSessionsTest extends JUnitSuite {
   }
 
   @Test
-  public void silentMembersAreDeadSoonerWhenOthersWaitToJoin() {
-    MembershipImage waiting = present(ONE, TWO, new MemberNode(3, "host", 3, 30, false));
-    sessions.heard(10, 0);
-    sessions.heard(20, 0);
-    sessions.heard(30, 199);
-    assertEquals(List.of(), sessions.dead(waiting, 199));
-    assertEquals("both are silent", List.of(ONE, TWO), sessions.dead(waiting, 200));
-    assertEquals("nobody waits any more", List.of(), sessions.dead(waiting, 300));
-    sessions.heard(10, 250);
-    sessions.heard(30, 299);
-    assertEquals("one of them lives", List.of(), sessions.dead(waiting, 300));
+  public void aSilentMemberIsDeadAfterASessionIfAnotherNodeHasWaitedForIt() {
+    MembershipImage image = present(ONE, TWO, JOINING);
+    assertEquals(List.of(), deadWhileHearing(image, NO_MEMBER, 0, 300, ONE));
+    assertEquals(List.of(TWO), sessions.awaited(image, NO_MEMBER, 300));
+    assertEquals(List.of(), deadWhileHearing(image, NO_MEMBER, 310, 500, ONE, JOINING));
+    assertEquals(List.of(TWO), deadWhileHearing(image, NO_MEMBER, 510, 510, ONE, JOINING));
+  }
+
+  @Test
+  public void afterAFullStopAllSilentMembersAreDeadTogether() {
+    assertEquals(
+        List.of(ONE, TWO),
+        deadWhileHearing(present(ONE, TWO, JOINING), NO_MEMBER, 0, 200, JOINING));
+  }
+
+  @Test
+  public void aNodeThatFreezesWhileJoiningBlocksOthersOnlyOnceAkkaHasAdmittedIt() {
+    MemberNode frozen = new MemberNode(2, "host", 2, 20, false);
+    MembershipImage image = present(ONE, frozen, JOINING);
+    assertEquals(List.of(), deadWhileHearing(image, NO_MEMBER, 0, 400, ONE, JOINING));
+    assertEquals(List.of(frozen), deadWhileHearing(image, uid -> true, 410, 410, ONE, JOINING));
+  }
+
+  @Test
+  public void oneRemovalIsNotFollowedByTheNextAtOnce() {
+    sessions.heard(10, 10);
+    assertEquals(
+        List.of(TWO), deadWhileHearing(present(ONE, TWO, JOINING), NO_MEMBER, 0, 200, JOINING));
+    MembershipImage rest = present(ONE, JOINING);
+    assertEquals(List.of(), deadWhileHearing(rest, NO_MEMBER, 210, 290, JOINING));
+    assertEquals(List.of(ONE), deadWhileHearing(rest, NO_MEMBER, 300, 300, JOINING));
+  }
+
+  /** Checks every 10 ms, and returns all that was found. */
+  private List<MemberNode> deadWhileHearing(
+      MembershipImage image, LongPredicate isMember, long fromMs, long toMs, MemberNode... live) {
+    List<MemberNode> dead = new ArrayList<>();
+    for (long nowMs = fromMs; nowMs <= toMs; nowMs += 10) {
+      for (MemberNode node : live) {
+        sessions.heard(node.uid(), nowMs);
+      }
+      dead.addAll(sessions.dead(image, isMember, nowMs));
+    }
+    return dead;
   }
 
   @Test
@@ -99,14 +137,14 @@ public class NodeSessionsTest extends JUnitSuite {
     sessions.heard(10, 5_000);
     sessions.heard(20, 5_000);
     sessions.toProbe(present(ONE), 5_000);
-    assertEquals(List.of(), sessions.dead(both, 5_000));
+    assertEquals(List.of(), sessions.dead(both, NO_MEMBER, 5_000));
   }
 
   @Test
   public void anUnreachableNodeIsDeadAfterALongSilence() {
     sessions.heard(10, 200);
-    assertEquals(List.of(), sessions.dead(both, 999));
-    assertEquals(List.of(TWO), sessions.dead(both, 1_000));
-    assertEquals(List.of(ONE, TWO), sessions.dead(both, 1_200));
+    assertEquals(List.of(), sessions.dead(both, NO_MEMBER, 999));
+    assertEquals(List.of(TWO), sessions.dead(both, NO_MEMBER, 1_000));
+    assertEquals(List.of(ONE, TWO), sessions.dead(both, NO_MEMBER, 1_200));
   }
 }

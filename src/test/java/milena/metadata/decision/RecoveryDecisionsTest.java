@@ -23,7 +23,6 @@ import milena.metadata.LogReport;
 import milena.metadata.LogReport.Kind;
 import milena.metadata.MemberNode;
 import milena.metadata.NewReplicas;
-import milena.metadata.NodeVersion;
 import milena.metadata.PartitionImage;
 import milena.metadata.PreviousStop;
 import milena.metadata.RecoveryNote;
@@ -429,13 +428,6 @@ public class RecoveryDecisionsTest extends JUnitSuite {
 
   /** Broker 1 has led last. */
   private void losePowerAndRestart(int... brokers) {
-    for (int node : image.brokers().keySet()) {
-      image =
-          image.apply(
-              HiddenConfig.nodeVersion(node)
-                  .replacedBy(
-                      Optional.of(new NodeVersion(FormatVersion.LATEST, 0, Optional.empty()))));
-    }
     stop(3, 2, 1);
     for (int broker : brokers) {
       restart(broker, Images.directory(broker), -1, PreviousStop.LOSSY);
@@ -457,7 +449,7 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   }
 
   private ReplicaEvidence evidence(int broker) {
-    return new ReplicaEvidence(ID, broker, partition(), image, false);
+    return new ReplicaEvidence(ID, broker, partition(), image);
   }
 
   private void apply(Proposal<?> proposal) {

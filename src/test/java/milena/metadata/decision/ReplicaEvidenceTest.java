@@ -13,12 +13,10 @@ import milena.common.TopicIdPartition;
 import milena.log.segment.LeaderEpochs;
 import milena.metadata.ClusterEvent.ProducerIdsAllocated;
 import milena.metadata.ClusterImage;
-import milena.metadata.FormatVersion;
 import milena.metadata.HiddenConfig;
 import milena.metadata.Images;
 import milena.metadata.LogReport;
 import milena.metadata.LogReport.Kind;
-import milena.metadata.NodeVersion;
 import milena.metadata.PartitionImage;
 import milena.metadata.RecoveryNote;
 import milena.metadata.RecoveryNote.Brokers;
@@ -42,8 +40,6 @@ public class ReplicaEvidenceTest extends JUnitSuite {
   private PartitionImage partition =
       Images.partition(1, 2, 3).ledBy(1, List.of(1, 2)).withLeaderEpoch(5);
   private RecoveryNote note = RecoveryNote.NONE;
-  private int metadataVersion = FormatVersion.LATEST;
-  private boolean allowsUnclean;
 
   @Test
   public void committedRecordsAreGivenUpOnlyForAnElectionAfterTheirEpoch() {
@@ -51,18 +47,6 @@ public class ReplicaEvidenceTest extends JUnitSuite {
     assertEquals(Verdict.KEEP, at(3).judge(COMMITTED));
     note = note.with(Epoch.UNCLEAN, 4);
     assertEquals(Verdict.SET_ASIDE_AS_LOST, at(3).judge(COMMITTED));
-  }
-
-  @Test
-  public void onlyAnEarlierReleaseMayHaveElectedUncleanlyWithoutANote() {
-    allowsUnclean = true;
-    assertEquals(Verdict.KEEP, at(3).judge(COMMITTED));
-    assertFalse(at(1).mayLeadIncomplete());
-
-    metadataVersion = FormatVersion.WITH_TIERING;
-    assertEquals(Verdict.SET_ASIDE_AS_LOST, at(3).judge(COMMITTED));
-    assertEquals(Verdict.DELETE, at(3).judge(ABOVE_HIGH_WATERMARK));
-    assertTrue(at(1).mayLeadIncomplete());
   }
 
   @Test
@@ -164,10 +148,6 @@ public class ReplicaEvidenceTest extends JUnitSuite {
         Images.withTopic(Images.brokers(3), "t", partition)
             .apply(new ProducerIdsAllocated(NEXT_PRODUCER_ID))
             .apply(HiddenConfig.recovery(ID).replacedBy(note));
-    NodeVersion version = new NodeVersion(metadataVersion, 0, Optional.empty());
-    for (int node : image.brokers().keySet()) {
-      image = image.apply(HiddenConfig.nodeVersion(node).replacedBy(Optional.of(version)));
-    }
-    return new ReplicaEvidence(ID, broker, partition, image, allowsUnclean);
+    return new ReplicaEvidence(ID, broker, partition, image);
   }
 }

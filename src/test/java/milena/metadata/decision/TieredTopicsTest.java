@@ -115,20 +115,16 @@ public class TieredTopicsTest extends JUnitSuite {
   }
 
   @Test
-  public void aNodeOfAnEarlierReleaseIsNamed() {
-    run(2, BEFORE_TIERING);
-    assertRejected(Errors.UNSUPPORTED_VERSION, "first: 2.", create("new", ON));
-    assertRejected(Errors.UNSUPPORTED_VERSION, "first: 2.", alter(TOPIC, false, ON));
+  public void settingsWithoutTieringKeepTheOldestFormat() {
     assertTrue(alter(TOPIC, false, "remote.storage.enable=false local.retention.ms=5").ok());
     assertEquals(FormatVersion.OLDEST, FormatVersion.of(ImageCodec.events(image)));
   }
 
   @Test
-  public void earlierReleasesCanNeitherReadNorJoinOnceATopicIsTiered() {
+  public void earlierReleasesCannotReadTheMetadataOnceATopicIsTiered() {
     assertTrue(alter(TOPIC, false, "remote.storage.enable=TRUE").ok());
     ClusterImage stored = ImageCodec.decode(ImageCodec.encode(image));
     assertEquals(8, FormatVersion.of(ImageCodec.events(stored)));
-    assertRejected(Errors.DUPLICATE_BROKER_REGISTRATION, "a later release", run(2, BEFORE_TIERING));
   }
 
   @Test
@@ -146,8 +142,7 @@ public class TieredTopicsTest extends JUnitSuite {
     assertTrue(create("t", DeletedTopic.UNDELETE + "=").ok());
     TopicImage topic = image.topic("t");
     ReplicaEvidence returning =
-        new ReplicaEvidence(
-            new TopicIdPartition(topic.id(), 0), 2, topic.partition(0), image, false);
+        new ReplicaEvidence(new TopicIdPartition(topic.id(), 0), 2, topic.partition(0), image);
     Cut neverUploaded = new Cut(oldEpoch, 300, oldEpoch, 350, 1_000_000_300, false);
     assertEquals(Verdict.SET_ASIDE_AS_LOST, returning.judge(neverUploaded));
   }

@@ -10,10 +10,8 @@ import milena.common.Outcome;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.ImageWaits;
 import milena.kafka.api.admin.topic.TopicReadiness;
-import milena.metadata.FormatVersion;
 import milena.metadata.NewTopic;
 import milena.metadata.TopicImage;
-import milena.metadata.decision.ReadableMetadata;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -76,20 +74,10 @@ public final class CoordinatorTopic {
   }
 
   private CompletionStage<Outcome> askController() {
-    Outcome supported =
-        isForGroups()
-            ? Outcome.SUCCESS
-            : ReadableMetadata.check(images.current(), FormatVersion.WITH_SECURITY);
-    return supported.ok()
-        ? controller
-            .<Controller.TopicsCreated>ask(
-                TIMEOUT_MS, replyTo -> new Controller.CreateTopics(List.of(topic), false, replyTo))
-            .thenApply(made -> made.topics().get(0).outcome())
-        : CompletableFuture.completedFuture(supported);
-  }
-
-  private boolean isForGroups() {
-    return topic.name().equals(Topic.GROUP_METADATA_TOPIC_NAME);
+    return controller
+        .<Controller.TopicsCreated>ask(
+            TIMEOUT_MS, replyTo -> new Controller.CreateTopics(List.of(topic), false, replyTo))
+        .thenApply(made -> made.topics().get(0).outcome());
   }
 
   private String obstacle(Outcome outcome) {

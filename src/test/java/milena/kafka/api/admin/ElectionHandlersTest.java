@@ -9,13 +9,10 @@ import java.util.List;
 import java.util.Map;
 import milena.kafka.api.ServedFeatures;
 import milena.metadata.BrokerEvent;
-import milena.metadata.ClusterEvent;
-import milena.metadata.FormatVersion;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicEvent;
 import milena.metadata.decision.FeatureLevels;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
@@ -196,19 +193,8 @@ public class ElectionHandlersTest extends JUnitSuite {
     }
   }
 
-  /** Without this, a node counts as one of an earlier release. */
-  private void allNodesRead(int version) {
-    for (int node = 1; node <= 3; node++) {
-      admin.images.apply(
-          new ClusterEvent.ConfigsReplaced(
-              new ConfigResource(ConfigResource.Type.UNKNOWN, "node-" + node),
-              Map.of("metadata.version", Integer.toString(version), "run", "1")));
-    }
-  }
-
   @Test
   public void anOperatorTurnsGroupProtocolsOnAndOff() {
-    allNodesRead(FormatVersion.WITH_GROUP_PROTOCOLS);
     assertEquals(Errors.INVALID_UPDATE_VERSION, updated(2, "group.version", 2));
     assertEquals(Errors.NONE, updated(2, "group.version", 1));
     assertEquals(
@@ -219,12 +205,8 @@ public class ElectionHandlersTest extends JUnitSuite {
   }
 
   @Test
-  public void theLevelsOfKafka44WaitUntilAllNodesKnowThem() {
-    allNodesRead(FormatVersion.WITH_GROUP_PROTOCOLS);
+  public void anOperatorRaisesTheLevelsToKafka44() {
     assertEquals(Errors.NONE, updated(2, "share.version", 1));
-    assertEquals(Errors.INVALID_UPDATE_VERSION, updated(2, "share.version", 2));
-    assertEquals(Errors.INVALID_UPDATE_VERSION, updated(2, "metadata.version", 33));
-    allNodesRead(FormatVersion.WITH_KAFKA_4_4);
     assertFalse(FeatureLevels.allowsDeadLetters(admin.images.current()));
     assertEquals(30, FeatureLevels.metadataVersion(admin.images.current()));
     assertEquals(Errors.NONE, updated(2, "share.version", 2));
@@ -235,7 +217,6 @@ public class ElectionHandlersTest extends JUnitSuite {
 
   @Test
   public void theMetadataVersionGoesDownOnlyWhereNothingCanBeLost() {
-    allNodesRead(FormatVersion.WITH_KAFKA_4_4);
     assertEquals(Errors.NONE, updated(2, "metadata.version", 31));
     assertEquals(Errors.INVALID_UPDATE_VERSION, updated(2, downgrade(2, "metadata.version", 29)));
     assertEquals(Errors.NONE, updated(2, downgrade(2, "metadata.version", 30)));
@@ -252,7 +233,6 @@ public class ElectionHandlersTest extends JUnitSuite {
   /** The request of {@code kafka-features upgrade --release-version 4.3}. */
   @Test
   public void theCurrentReleaseCanBeSetAsAWhole() {
-    allNodesRead(FormatVersion.WITH_GROUP_PROTOCOLS);
     FeatureUpdateKeyCollection updates = new FeatureUpdateKeyCollection();
     Map.of(
             "metadata.version", 30,

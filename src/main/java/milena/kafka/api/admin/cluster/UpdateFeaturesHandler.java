@@ -15,10 +15,8 @@ import milena.kafka.api.RequestContext;
 import milena.kafka.api.ServedFeatures;
 import milena.kafka.api.ServedFeatures.Feature;
 import milena.metadata.ClusterImage;
-import milena.metadata.FormatVersion;
 import milena.metadata.ImageSource;
 import milena.metadata.decision.FeatureLevels;
-import milena.metadata.decision.ReadableMetadata;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData.FeatureUpdateKey;
 import org.apache.kafka.common.message.UpdateFeaturesResponseData;
@@ -158,11 +156,11 @@ record UpdateFeaturesHandler(ImageSource images, ImageWaits waits, ControllerCli
               + " either safe or unsafe downgrade.");
     }
     return mayChange(feature.name())
-        ? checkStep(image, feature, update)
+        ? checkStep(feature, update)
         : invalid(update, "The level of this feature is fixed by the version of Milena.");
   }
 
-  private static Outcome checkStep(ClusterImage image, Feature feature, FeatureUpdateKey update) {
+  private static Outcome checkStep(Feature feature, FeatureUpdateKey update) {
     short level = update.maxVersionLevel();
     if (level < feature.finalizedLevel()) {
       // As in Kafka: of the levels that a cluster can have, only 31 brought no new metadata.
@@ -174,11 +172,7 @@ record UpdateFeaturesHandler(ImageSource images, ImageWaits waits, ControllerCli
           ? invalid(update, "Refusing the downgrade, because it might delete metadata information.")
           : Outcome.SUCCESS;
     }
-    int needed = FeatureLevels.knownSince(feature.name(), level);
-    Outcome known = ReadableMetadata.check(image, needed);
-    return known.ok() || needed < FormatVersion.WITH_KAFKA_4_4
-        ? Outcome.SUCCESS
-        : invalid(update, known.message());
+    return Outcome.SUCCESS;
   }
 
   private static Outcome invalid(FeatureUpdateKey update, String why) {
