@@ -133,13 +133,12 @@ public final class Problems {
     }
   }
 
-  /** Returns the most severe problems that these nodes have reported. */
+  /** Returns the problems that these nodes have reported. */
   public synchronized List<Problem> heardFrom(IntPredicate nodes) {
     return sorted(
             heard.entrySet().stream()
                 .filter(each -> nodes.test(each.getKey()))
                 .flatMap(each -> each.getValue().stream()))
-        .limit(MAX)
         .toList();
   }
 

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import milena.broker.controller.Controller.BrokerHeartbeat;
 import milena.broker.controller.Controller.HeartbeatReply;
 import milena.broker.controller.Controller.RegisterBroker;
@@ -49,6 +50,7 @@ import org.apache.kafka.common.protocol.Errors;
 public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Command> {
   private static final Backoff RETRY_MS = new Backoff(100, 1_000);
   private static final Backoff HURRY_MS = new Backoff(10, 200);
+  private static final int HEARTBEATS_PER_SESSION = 6;
   private static final int HEARTBEATS_PER_SESSION_MIN = 4;
   private static final long FROZEN_MIN_MS = 9_000;
 
@@ -88,10 +90,11 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   /**
    * Intervals and timeouts.
    *
+   * @param heartbeat empty for an interval that suits the session
    * @param session applies until the controller reports its own
    * @param stop the timeout for handing over leadership
    */
-  public record Timing(Duration heartbeat, Duration session, Duration stop) {}
+  public record Timing(Optional<Duration> heartbeat, Duration session, Duration stop) {}
 
   private final TimerScheduler<Command> timers;
   private final Setup setup;
@@ -198,8 +201,9 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   }
 
   private long intervalMs() {
-    long longestMs = session.toMillis() / HEARTBEATS_PER_SESSION_MIN;
-    return Math.max(1, Math.min(setup.timing.heartbeat().toMillis(), longestMs));
+    Duration wanted = setup.timing.heartbeat().orElse(session.dividedBy(HEARTBEATS_PER_SESSION));
+    return Math.max(
+        1, Math.min(wanted.toMillis(), session.toMillis() / HEARTBEATS_PER_SESSION_MIN));
   }
 
   private Behavior<Command> onControllerChanged() {

@@ -532,7 +532,7 @@ public final class Controller {
 
     @Override
     public void reject(Outcome outcome) {
-      replyTo.tell(new NodeAnnounced(outcome, List.of()));
+      replyTo.tell(new NodeAnnounced(outcome, List.of(), 0));
     }
 
     @Override
@@ -545,7 +545,12 @@ public final class Controller {
       term.clocks.announced(node.id(), wallMs, term.steadyMs());
       return term.liveness
           .announce(image, node, metadataVersion)
-          .map(outcome -> new NodeAnnounced(outcome, term.liveness.awaitedBy(image, node)));
+          .map(
+              outcome ->
+                  new NodeAnnounced(
+                      outcome,
+                      term.liveness.awaitedBy(image, node),
+                      term.settings.session().toMillis()));
     }
   }
 
@@ -555,8 +560,10 @@ public final class Controller {
    * any other error the run announces itself again.
    *
    * @param awaited the silent members that keep the run from joining; null before release 0.6
+   * @param sessionMs the controller's session timeout; 0 if unknown
    */
-  public record NodeAnnounced(Outcome outcome, List<Integer> awaited) implements CborSerializable {}
+  public record NodeAnnounced(Outcome outcome, List<Integer> awaited, long sessionMs)
+      implements CborSerializable {}
 
   /**
    * Reports that a node may be dead, and has no reply. The controller probes the node; the gateway

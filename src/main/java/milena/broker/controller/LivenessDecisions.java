@@ -34,7 +34,9 @@ final class LivenessDecisions {
   private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
   private static final Proposal<Outcome> NOTHING = Proposal.reply(Outcome.SUCCESS);
 
-  /** Nodes announce themselves once a second, also where the brokers' session is shorter. */
+  /**
+   * Nodes announce themselves once a second at most, also where the brokers' session is shorter.
+   */
   private static final long SILENCE_MIN_MS = 3_000;
 
   /** The result of probing a node, which the controller sends to itself. */

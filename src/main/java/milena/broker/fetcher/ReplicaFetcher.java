@@ -77,6 +77,9 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
   private boolean fetchScheduled;
   private int failures;
 
+  /** How long the leader may hold a fetch. It doubles with each response that has no news. */
+  private long maxWaitMs;
+
   private ReplicaFetcher(
       ActorContext<FetcherCommand> context,
       TimerScheduler<FetcherCommand> timers,
@@ -88,6 +91,7 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
     this.leader = leader;
     this.setup = setup;
     this.timers = timers;
+    this.maxWaitMs = setup.settings().maxWaitMs();
     this.partitions = new FetcherPartitions(setup.settings().backoffMs());
   }
 
@@ -116,7 +120,7 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
       long waitMs =
           (failures == 0 ? 5 : MIN_BETWEEN_DISCONNECTS.toMillis())
               + partitions.size() / PARTITIONS_PER_MS;
-      if (waitMs < setup.settings().maxWaitMs()) {
+      if (waitMs < maxWaitMs) {
         timers.startSingleTimer(Due.RECONNECT_EARLY, Duration.ofMillis(waitMs));
       }
     }
@@ -199,11 +203,14 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
     if (connection == null) {
       connection = setup.dialer().dial(endpoint.get());
     }
+    if (partitions.isAnyChanged()) {
+      maxWaitMs = setup.settings().maxWaitMs();
+    }
     FetchRequestData request =
         new FetchRequestData()
             .setReplicaState(
                 new ReplicaState().setReplicaId(setup.brokerId()).setReplicaEpoch(brokerEpoch))
-            .setMaxWaitMs((int) Math.min(setup.settings().maxWaitMs(), untilResumeMs))
+            .setMaxWaitMs((int) Math.min(maxWaitMs, untilResumeMs))
             .setMinBytes(setup.settings().minBytes())
             .setMaxBytes(setup.responseMaxBytes());
     partitions.fill(request, setup.settings().partitionMaxBytes());
@@ -243,6 +250,10 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
       return;
     }
     failures = 0;
+    maxWaitMs =
+        response.responses().isEmpty()
+            ? Math.min(2 * maxWaitMs, setup.idleWaitMs())
+            : setup.settings().maxWaitMs();
     partitions.responded(response);
     for (FetchableTopicResponse topic : response.responses()) {
       for (PartitionData data : topic.partitions()) {

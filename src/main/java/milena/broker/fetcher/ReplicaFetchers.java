@@ -68,6 +68,16 @@ public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
       return settings.responseMaxBytes() / fetchersPerLeader();
     }
 
+    /**
+     * The longest wait of a fetcher without news, which any record ends. It grows with the brokers,
+     * so that a broker's idle fetches don't.
+     */
+    long idleWaitMs() {
+      long waitMs = (long) settings.maxWaitMs() * images.current().brokers().size();
+      long limitMs = settings.minBytes() > 1 ? 0 : settings.idleWaitMaxMs();
+      return Math.max(settings.maxWaitMs(), Math.min(waitMs, limitMs));
+    }
+
     Optional<Endpoint> endpointOf(int broker) {
       BrokerImage image = images.current().brokers().get(broker);
       return image == null

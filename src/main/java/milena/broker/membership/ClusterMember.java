@@ -79,10 +79,13 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
     void onRejected(String why);
   }
 
-  private static final Duration ANNOUNCE_INTERVAL = Duration.ofSeconds(1);
+  private static final long ANNOUNCE_INTERVAL_MIN_MS = 1_000;
+  private static final int ANNOUNCEMENTS_PER_SESSION = 4;
 
-  /** Between announcements until this run has joined, and between attempts to join. */
-  private static final Backoff RETRY_MS = new Backoff(100, 500);
+  /** Between announcements until the controller accepts this run, unless they get no response. */
+  private static final long UNACCEPTED_INTERVAL_MS = 500;
+
+  private static final Backoff RETRY_MS = new Backoff(100, 4_000);
 
   private static final String WAITING = "join";
 
@@ -97,8 +100,12 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
   private final ActorRef<NodeAnnounced> responses;
   private MemberNode self;
   private MembershipImage membership = MembershipImage.EMPTY;
+  private int controllerId = -1;
   private int attempts;
+  private int unanswered;
+  private long joinPauseMs;
   private long announcePauseMs;
+  private long announceIntervalMs = ANNOUNCE_INTERVAL_MIN_MS;
 
   /** The uids of the members that this run has asked to let it join. */
   private final Set<Long> asked = new HashSet<>();
@@ -162,9 +169,13 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
   private Behavior<Command> announce() {
     if (setup.history.isSettled()) {
       setup.controller.tell(setup.history.announcement(self, image(), responses));
+      unanswered++;
     }
-    timers.startSingleTimer(
-        Due.ANNOUNCE, self.joined() ? ANNOUNCE_INTERVAL : Duration.ofMillis(RETRY_MS.max()));
+    long pauseMs =
+        membership.isPresent(self.id(), self.uid())
+            ? announceIntervalMs
+            : Math.max(UNACCEPTED_INTERVAL_MS, RETRY_MS.afterFailures(unanswered));
+    timers.startSingleTimer(Due.ANNOUNCE, Duration.ofMillis(pauseMs));
     return this;
   }
 
@@ -180,7 +191,11 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
   /** Handles only errors and delays: images show the result of a successful announcement. */
   private Behavior<Command> onResponded(Responded responded) throws IOException {
     Outcome outcome = responded.response().outcome();
+    unanswered = 0;
     List<Integer> awaited = responded.response().awaited();
+    announceIntervalMs =
+        Math.max(
+            ANNOUNCE_INTERVAL_MIN_MS, responded.response().sessionMs() / ANNOUNCEMENTS_PER_SESSION);
     if (outcome.ok() && awaited == null && membership.isPresent(self.id(), self.uid())) {
       // This controller has not been upgraded, so the cluster was not stopped for the upgrade.
       outcome = NodeReleases.checkRunning(image(), self, node -> true);
@@ -195,7 +210,7 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
     }
     if (outcome.toError() == Errors.BROKER_NOT_AVAILABLE) {
       // The controller is checking whether an earlier run is alive.
-      announcePauseMs = RETRY_MS.next(announcePauseMs);
+      announcePauseMs = Math.min(RETRY_MS.next(announcePauseMs), UNACCEPTED_INTERVAL_MS);
       timers.startSingleTimer(Due.ANNOUNCE, Duration.ofMillis(announcePauseMs));
     }
     if (!self.joined() && awaited != null && !awaited.isEmpty()) {
@@ -214,8 +229,17 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
   }
 
   private Behavior<Command> onChanged() {
+    int leader = setup.hub.log().quorum().leader();
+    if (leader != controllerId) {
+      controllerId = leader; // its session may be shorter
+      announceIntervalMs = ANNOUNCE_INTERVAL_MIN_MS;
+      announce();
+    }
     MembershipImage now = image().membership();
-    boolean clusterStarted = !hasMember(membership) && hasMember(now);
+    // The seed ignores join requests until it has started the cluster, and a member does while it
+    // knows an earlier run at this address.
+    boolean isUnblocked =
+        !hasMember(membership) && hasMember(now) || !now.gone().equals(membership.gone());
     membership = now;
     if (membership.isGone(self.uid())) {
       getContext().getLog().warn("The cluster has removed this incarnation of the node");
@@ -225,8 +249,8 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
     if (isOrphaned()) {
       return restart();
     }
-    // The seed ignores join requests until it has started the cluster.
-    if (!self.joined() && (clusterStarted || !timers.isTimerActive(Due.JOIN))) {
+    if (!self.joined() && (isUnblocked || !timers.isTimerActive(Due.JOIN))) {
+      joinPauseMs = 0;
       join();
     }
     return this;
@@ -269,9 +293,10 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
         membership.contactPoints().stream().filter(node -> node.id() != self.id()).toList();
     if (!contacts.isEmpty()) {
       if (!isWelcomed()) {
-        identify(setup.hub.controller().orElse(contacts.get(attempts % contacts.size())));
+        identify(setup.hub.controller().orElse(contacts.get(attempts++ % contacts.size())));
       }
-      timers.startSingleTimer(Due.JOIN, Duration.ofMillis(RETRY_MS.afterFailures(++attempts)));
+      joinPauseMs = RETRY_MS.next(joinPauseMs);
+      timers.startSingleTimer(Due.JOIN, Duration.ofMillis(joinPauseMs));
     }
   }
 

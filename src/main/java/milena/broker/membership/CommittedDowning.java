@@ -42,6 +42,7 @@ import scala.Option;
 public final class CommittedDowning extends AbstractActorWithTimers {
   private static final Logger LOG = LoggerFactory.getLogger(CommittedDowning.class);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration DOWNING_PAUSE_PER_MEMBER = Duration.ofMillis(200);
   private static final int CHECKS_MIN = 3;
 
   /** By then the controller has removed the nodes that are silent, and slow ones have responded. */
@@ -124,7 +125,8 @@ public final class CommittedDowning extends AbstractActorWithTimers {
         quarantine(member);
       } else if (mayDown && membership.isGone(member.uniqueAddress().longUid())) {
         cluster.down(member.address());
-        getTimers().startSingleTimer(Due.REMOVALS, Due.REMOVALS, CHECK_INTERVAL);
+        Duration pause = DOWNING_PAUSE_PER_MEMBER.multipliedBy(state.members().size());
+        getTimers().startSingleTimer(Due.REMOVALS, Due.REMOVALS, pause);
       }
     }
     boolean mayBeBlocked =

@@ -15,21 +15,26 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.StreamSupport;
-import milena.common.Backoff;
 import milena.metadata.MemberNode;
 
 /**
  * Distributes changes of the Akka cluster through the {@link GossipHub}. A member sends the hub a
  * state that it has not seen, and the hub sends it to each member that has not. When all have, the
  * hub tells Akka's leader, which acts at once. A change therefore costs a few messages per member
- * and needs no link between brokers. Akka's own gossip is only a slow fallback.
+ * and needs no link between brokers. Nodes hardly use Akka's own, random gossip.
  *
  * <p>The triggers are internal messages of the Akka version that Milena is built with; a test
  * checks that they work.
  */
 public final class FastGossip extends AbstractActorWithTimers {
-  /** The first pause collects simultaneous changes. Slow members get fewer messages, not more. */
-  private static final Backoff PAUSE_MS = new Backoff(20, 2_000);
+  /** Collects simultaneous changes. */
+  private static final long FIRST_PAUSE_MS = 20;
+
+  /** The hub handles every response, so each recipient makes a round longer. */
+  private static final long PAUSE_PER_RECIPIENT_MS = 10;
+
+  private static final long PAUSE_MAX_MS = 2_000;
+  private static final long PAUSE_MAX_PER_RECIPIENT_MS = 100;
 
   private enum Due {
     HUB_CHANGED,
@@ -61,10 +66,11 @@ public final class FastGossip extends AbstractActorWithTimers {
   public Receive createReceive() {
     return receiveBuilder()
         .matchEquals(Due.SEND, due -> cluster.sendCurrentClusterState(getSelf()))
-        .matchEquals(Due.HUB_CHANGED, changed -> sendSoon())
+        .matchEquals(Due.HUB_CHANGED, changed -> sendUnlessWaiting())
         .match(CurrentClusterState.class, this::send)
         .match(ClusterEvent.SeenChanged.class, this::onSeen)
-        .match(ClusterEvent.ClusterDomainEvent.class, change -> sendSoon())
+        .match(ClusterEvent.MemberDowned.class, unblocked -> sendSoon())
+        .match(ClusterEvent.ClusterDomainEvent.class, change -> sendUnlessWaiting())
         .build();
   }
 
@@ -77,14 +83,21 @@ public final class FastGossip extends AbstractActorWithTimers {
     if (seen.convergence()) {
       tellAkka(InternalClusterAction.LeaderActionsTick$.MODULE$);
       sendSoon();
-    } else if (!getTimers().isTimerActive(Due.SEND)) {
-      sendSoon(); // merging two states makes a new one without another event
+    } else {
+      sendUnlessWaiting(); // merging two states makes a new one without another event
+    }
+  }
+
+  /** While responses are outstanding, more gossip would only delay them. */
+  private void sendUnlessWaiting() {
+    if (!getTimers().isTimerActive(Due.SEND)) {
+      sendIn(FIRST_PAUSE_MS);
     }
   }
 
   private void sendSoon() {
-    if (pauseMs != PAUSE_MS.initial() || !getTimers().isTimerActive(Due.SEND)) {
-      sendIn(PAUSE_MS.initial());
+    if (pauseMs != FIRST_PAUSE_MS || !getTimers().isTimerActive(Due.SEND)) {
+      sendIn(FIRST_PAUSE_MS);
     }
   }
 
@@ -98,8 +111,8 @@ public final class FastGossip extends AbstractActorWithTimers {
     Set<Address> recipients = recipients(state);
     recipients.forEach(to -> tellAkka(new InternalClusterAction.SendGossipTo(to)));
     if (!recipients.isEmpty()) {
-      // A member needs longer to respond in a large cluster, since the hub handles all responses.
-      sendIn(PAUSE_MS.next(pauseMs + recipients.size()));
+      long longestMs = PAUSE_MAX_MS + PAUSE_MAX_PER_RECIPIENT_MS * recipients.size();
+      sendIn(Math.min(2 * pauseMs + PAUSE_PER_RECIPIENT_MS * recipients.size(), longestMs));
     }
   }
 
@@ -114,7 +127,9 @@ public final class FastGossip extends AbstractActorWithTimers {
     boolean needsLeader = false;
     for (Member member : state.getMembers()) {
       needsLeader |= member.status() != MemberStatus.up();
-      if (member.status() != MemberStatus.down() && !seenBy.contains(member.address())) {
+      boolean counts =
+          member.status() != MemberStatus.down() && member.status() != MemberStatus.joining();
+      if (counts && !seenBy.contains(member.address())) {
         recipients.add(member.address());
       }
     }

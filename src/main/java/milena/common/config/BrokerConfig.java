@@ -169,15 +169,27 @@ public record BrokerConfig(
 
   /** The fetches of followers. */
   public record Fetching(
-      int partitionMaxBytes, int responseMaxBytes, int minBytes, int maxWaitMs, int backoffMs) {
+      int partitionMaxBytes,
+      int responseMaxBytes,
+      int minBytes,
+      int maxWaitMs,
+      int backoffMs,
+      int idleWaitMaxMs) {
+    /** A follower's high watermark, and what it knows of remote storage, can be this old. */
+    private static final int IDLE_WAIT_MAX_MS = 5_000;
+
     private static Fetching of(ConfigLayers layers) {
       int responseMaxBytes = layers.integer("replica.fetch.response.max.bytes");
+      long timeoutMs =
+          Math.min(
+              layers.wide("replica.lag.time.max.ms"), layers.integer("replica.socket.timeout.ms"));
       return new Fetching(
           layers.integer("replica.fetch.max.bytes"),
           responseMaxBytes,
           Math.min(layers.integer("replica.fetch.min.bytes"), responseMaxBytes),
           layers.integer("replica.fetch.wait.max.ms"),
-          layers.integer("replica.fetch.backoff.ms"));
+          layers.integer("replica.fetch.backoff.ms"),
+          (int) Math.min(timeoutMs / 4, IDLE_WAIT_MAX_MS));
     }
   }
 
@@ -191,13 +203,18 @@ public record BrokerConfig(
   /**
    * Heartbeats and sessions of brokers.
    *
+   * @param heartbeatMs empty unless it is set
    * @param startMs timeout for a node's whole start
    */
-  public record Liveness(int heartbeatMs, int sessionMs, int registrationTimeoutMs, long startMs) {}
+  public record Liveness(
+      Optional<Long> heartbeatMs, int sessionMs, int registrationTimeoutMs, long startMs) {}
 
   public Liveness liveness() {
+    String heartbeat = "broker.heartbeat.interval.ms";
     return new Liveness(
-        layers.integer("broker.heartbeat.interval.ms"),
+        layers.given().containsKey(heartbeat)
+            ? Optional.of((long) layers.integer(heartbeat))
+            : Optional.empty(),
         layers.integer("broker.session.timeout.ms"),
         layers.integer("initial.broker.registration.timeout.ms"),
         layers.wide("server.max.startup.time.ms"));

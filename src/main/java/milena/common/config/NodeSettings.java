@@ -110,7 +110,7 @@ final class NodeSettings {
             .doc("The socket timeout between controller and brokers."),
         integer("broker.heartbeat.interval.ms", 500)
             .doc(
-                "The interval of a broker's heartbeats to the controller; at most a quarter of the controller's session timeout is used."),
+                "The interval of a broker's heartbeats to the controller. Unless it is set, it is a sixth of the controller's session timeout; it is never more than a quarter."),
         integer("broker.session.timeout.ms", 3000)
             .doc(
                 "How long a broker may miss heartbeats before the controller fences it. The active controller's value applies."),

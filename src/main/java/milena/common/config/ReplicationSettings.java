@@ -48,7 +48,9 @@ final class ReplicationSettings {
             .atLeast(0)
             .doc("The maximum total size of a follower's fetches from one leader."),
         integer("replica.fetch.min.bytes", 1).doc("The size for which a follower's fetch waits."),
-        integer("replica.fetch.wait.max.ms", 500).doc("The maximum wait of a follower's fetch."),
+        integer("replica.fetch.wait.max.ms", 500)
+            .doc(
+                "The maximum wait of a follower's fetch. While all its partitions are idle, the wait grows to this value times the number of brokers, but not beyond 5 s."),
         integer("replica.fetch.backoff.ms", 1000)
             .atLeast(0)
             .doc("The backoff after a follower's fetch has failed."),

@@ -251,7 +251,7 @@ public final class BrokerActors {
                         loaded.previousStop(),
                         directories.histories()),
                     new BrokerLifecycle.Timing(
-                        Duration.ofMillis(broker.liveness().heartbeatMs()),
+                        broker.liveness().heartbeatMs().map(Duration::ofMillis),
                         Duration.ofMillis(broker.liveness().sessionMs()),
                         config.stopTimeout().dividedBy(2)),
                     core.controller(),

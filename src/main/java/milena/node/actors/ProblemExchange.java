@@ -7,6 +7,7 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,9 @@ final class ProblemExchange extends AbstractBehavior<Object> {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final int SILENT_INTERVALS = 4;
 
+  /** Without a limit, problems on all nodes would cost the square of their number. */
+  private static final int BROADCAST_MAX = 20;
+
   private enum Due {
     TELL
   }
@@ -43,7 +47,11 @@ final class ProblemExchange extends AbstractBehavior<Object> {
   /** The intervals since each source's last message. */
   private final Map<Integer, Integer> silences = new HashMap<>();
 
+  /** Most messages repeat the last one, and need no decoding. */
+  private final Map<Integer, String> lastMessages = new HashMap<>();
+
   private volatile List<Problem> told = List.of();
+  private boolean hasBroadcast;
   private List<Problem> relayed = List.of();
 
   static Behavior<Object> create(NodeCore core) {
@@ -74,7 +82,10 @@ final class ProblemExchange extends AbstractBehavior<Object> {
   private void onChange(List<Problem> own) {
     List<Problem> shared = shared(own);
     if (!shared.equals(told)) {
-      tell(shared);
+      boolean isUrgent =
+          shared.stream()
+              .anyMatch(each -> each.kind() == Problem.Kind.DISK_FAILED && !told.contains(each));
+      tell(shared, isUrgent);
     }
   }
 
@@ -90,16 +101,19 @@ final class ProblemExchange extends AbstractBehavior<Object> {
     if (firstLine.matches("\\d{1,10}")) {
       int source = (int) Long.parseLong(firstLine);
       silences.put(source, 0);
-      problems.hear(source, Problem.decode(message));
+      if (!message.equals(lastMessages.put(source, message))) {
+        problems.hear(source, Problem.decode(message));
+      }
     }
     return this;
   }
 
   private Behavior<Object> onDue() {
     List<Problem> own = shared(problems.own());
-    if (!own.isEmpty()) {
-      tell(own);
+    if (!own.isEmpty() || hasBroadcast) {
+      tell(own, true);
     }
+    hasBroadcast = !own.isEmpty();
     silences.replaceAll((source, intervals) -> Math.min(intervals + 1, SILENT_INTERVALS));
     silences.forEach(
         (source, intervals) -> {
@@ -115,6 +129,7 @@ final class ProblemExchange extends AbstractBehavior<Object> {
   }
 
   private void forget(int source) {
+    lastMessages.remove(source);
     if (isAway(source)) {
       problems.silent(source);
     } else {
@@ -128,18 +143,24 @@ final class ProblemExchange extends AbstractBehavior<Object> {
     return problems.isDown(node) || broker != null && broker.fenced();
   }
 
-  private void tell(List<Problem> own) {
+  private void tell(List<Problem> own, boolean mayBroadcast) {
     told = own;
     Set<Integer> voters = core.log().voters().keySet();
-    boolean isVoter = voters.contains(problems.nodeId());
-    send(problems.nodeId(), own, node -> isVoter || voters.contains(node));
+    send(problems.nodeId(), own, voters::contains);
+    if (mayBroadcast && voters.contains(problems.nodeId())) {
+      send(problems.nodeId(), mostSevere(own), node -> !voters.contains(node));
+    }
+  }
+
+  private static List<Problem> mostSevere(List<Problem> all) {
+    return all.stream().sorted(Comparator.comparing(Problem::kind)).limit(BROADCAST_MAX).toList();
   }
 
   private void relay() {
     Set<Integer> voters = core.log().voters().keySet();
     List<Problem> heard =
         voters.contains(problems.nodeId())
-            ? problems.heardFrom(source -> source >= 0 && !voters.contains(source))
+            ? mostSevere(problems.heardFrom(source -> source >= 0 && !voters.contains(source)))
             : List.of();
     if (!heard.isEmpty() || !relayed.isEmpty()) {
       send(~problems.nodeId(), heard, node -> !voters.contains(node));

@@ -111,6 +111,9 @@ public final class NodeSystem {
                 "36500d",
                 // FastGossip distributes changes. Random gossip opens links between brokers.
                 "akka.cluster.gossip-interval",
+                "10m",
+                // Gossip that a busy node dropped would have to be sent again.
+                "akka.cluster.gossip-time-to-live",
                 "60s"),
             "this node's place")
         .withFallback(config.getConfig("milena").withOnlyPath("akka"))

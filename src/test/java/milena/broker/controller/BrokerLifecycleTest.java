@@ -43,7 +43,8 @@ public class BrokerLifecycleTest extends JUnitSuite {
   private static final Uuid DIRECTORY = new Uuid(7, 7);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Timing TIMING =
-      new Timing(Duration.ofMillis(500), Duration.ofSeconds(3), Duration.ofSeconds(10));
+      new Timing(
+          Optional.of(Duration.ofMillis(500)), Duration.ofSeconds(3), Duration.ofSeconds(10));
 
   private ActorTestKit kit;
   private ManualTime time;

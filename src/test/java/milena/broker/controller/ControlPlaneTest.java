@@ -105,8 +105,7 @@ public class ControlPlaneTest extends JUnitSuite {
                           List.of(DIRECTORY),
                           previousStop,
                           List.of()),
-                      new BrokerLifecycle.Timing(
-                          Duration.ofMillis(500), Duration.ofSeconds(3), TIMEOUT),
+                      new BrokerLifecycle.Timing(Optional.empty(), Duration.ofSeconds(3), TIMEOUT),
                       gateway,
                       images,
                       standing,

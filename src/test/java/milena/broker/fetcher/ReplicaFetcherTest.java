@@ -51,6 +51,7 @@ import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterImage;
 import milena.metadata.ClusterImages;
 import milena.metadata.ImageSource;
+import milena.metadata.Images;
 import milena.metadata.TopicImage;
 import milena.replication.FollowerState.Response;
 import org.apache.kafka.common.Uuid;
@@ -130,6 +131,19 @@ public class ReplicaFetcherTest extends JUnitSuite {
     Requested third = next();
     assertEquals(List.of(), named(third));
     assertEquals(2, third.request.sessionEpoch());
+  }
+
+  @Test
+  public void anIdleFetcherWaitsLongerUntilThereIsNews() throws Exception {
+    follow(0, 10);
+    Requested first = settled("0@10");
+    assertEquals(500, first.request.maxWaitMs());
+    first.respond();
+    Requested idle = next();
+    assertEquals(1_000, idle.request.maxWaitMs());
+    idle.respond(data(0, 12));
+    processed(0, 15);
+    assertEquals(500, next().request.maxWaitMs());
   }
 
   @Test
@@ -441,17 +455,18 @@ public class ReplicaFetcherTest extends JUnitSuite {
   }
 
   private static ClusterImage cluster() {
-    return ClusterImage.EMPTY.apply(
-        new BrokerRegistered(
-            new BrokerImage(
-                LEADER,
-                40,
-                new Uuid(3, LEADER),
-                Map.of("INTERNAL", new Endpoint("leader", 9092, "PLAINTEXT")),
-                Optional.empty(),
-                List.of(new Uuid(5, LEADER)),
-                false,
-                false)));
+    return Images.brokers(3)
+        .apply(
+            new BrokerRegistered(
+                new BrokerImage(
+                    LEADER,
+                    40,
+                    new Uuid(3, LEADER),
+                    Map.of("INTERNAL", new Endpoint("leader", 9092, "PLAINTEXT")),
+                    Optional.empty(),
+                    List.of(new Uuid(5, LEADER)),
+                    false,
+                    false)));
   }
 
   private static final class Requested {

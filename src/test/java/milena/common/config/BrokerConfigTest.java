@@ -240,13 +240,11 @@ public class BrokerConfigTest extends JUnitSuite {
 
   /** Milena's sessions are shorter than Kafka's, whose heartbeat interval would be too long. */
   @Test
-  public void brokersSendAtLeastTwoHeartbeatsPerSession() {
-    assertEquals(1500, starts("broker.heartbeat.interval.ms=2000").liveness().heartbeatMs());
+  public void theHeartbeatIntervalIsLeftToTheControllersSessionUnlessItIsSet() {
     assertEquals(
-        2000,
-        starts("broker.heartbeat.interval.ms=2000", "broker.session.timeout.ms=9000")
-            .liveness()
-            .heartbeatMs());
+        Optional.empty(), starts("broker.session.timeout.ms=9000").liveness().heartbeatMs());
+    assertEquals(
+        Optional.of(2000L), starts("broker.heartbeat.interval.ms=2000").liveness().heartbeatMs());
   }
 
   @Test

@@ -1,0 +1,2 @@
+/** This program runs a large cluster in one JVM, for {@code bench/many-brokers.sh}. */
+package milena.bench.scale;
