@@ -295,6 +295,9 @@ public final class MilenaClient implements AutoCloseable {
                   port,
                   "akka.remote.artery.transport",
                   tls.isEmpty() ? "tcp" : "tls-tcp",
+                  // A client can't find the controller's node, which distributes the nodes' gossip.
+                  "akka.cluster.gossip-interval",
+                  "3s",
                   "akka.cluster.roles",
                   List.of(ClientGuardian.ROLE)),
               "this client's place")

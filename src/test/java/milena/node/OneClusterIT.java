@@ -157,8 +157,6 @@ public class OneClusterIT extends JUnitSuite {
       cluster.stopNode(1);
       Await.until("node 1 has left", () -> members(cluster.node(2)).size() == 2);
       cluster.cutNode(3);
-      Cluster second = Cluster.get(NodeRuns.runOf(cluster.node(2)).core().system());
-      Await.until("node 3 gets no gossip", () -> !second.state().getUnreachable().isEmpty());
       Starts first = new Starts(cluster, 1);
       Await.until(
           "node 1 is joining",

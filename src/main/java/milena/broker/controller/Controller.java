@@ -42,8 +42,8 @@ import org.apache.kafka.common.Uuid;
 /**
  * Defines the messages of the controller, which makes all changes to the cluster metadata. Any node
  * sends commands through its {@link ControllerGateway}, and each command decides itself. The reply
- * is sent after the events are committed. Nodes of different releases exchange these messages, so
- * class and field names never change, and a new field may be missing.
+ * is sent after the events are committed. Nodes of neighbouring releases exchange these messages,
+ * so class and field names never change, and a new field may be missing.
  */
 public final class Controller {
   private Controller() {}

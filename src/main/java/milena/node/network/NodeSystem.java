@@ -108,13 +108,7 @@ public final class NodeSystem {
                 roles,
                 // Only the controller judges nodes. A mark in the gossip would block all joins.
                 "akka.cluster.unreachable-nodes-reaper-interval",
-                "36500d",
-                // FastGossip distributes changes. Random gossip opens links between brokers.
-                "akka.cluster.gossip-interval",
-                "10m",
-                // Gossip that a busy node dropped would have to be sent again.
-                "akka.cluster.gossip-time-to-live",
-                "60s"),
+                "36500d"),
             "this node's place")
         .withFallback(config.getConfig("milena").withOnlyPath("akka"))
         .withFallback(config.withOnlyPath("milena"))
