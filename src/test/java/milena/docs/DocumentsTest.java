@@ -33,8 +33,6 @@ public class DocumentsTest extends JUnitSuite {
           "ConnectException",
           "EmbeddedKafkaCondition",
           "Exit",
-          "GossipTick",
-          "LeaderActionsTick",
           "LocalActorRefProvider",
           "NetworkClient",
           "ReferenceCountedOpenSslContext",

@@ -191,7 +191,7 @@ public class MessagesCrossNodesTest extends JUnitSuite {
             MetadataHistory.of(ClusterImage.EMPTY)),
         new ClusterCommands.AcceptRollback(7, ref(ClusterCommands.RollbackAccepted.class)),
         new ClusterCommands.RollbackAccepted(FAILED),
-        new Controller.HeartbeatReply(FAILED, true, false, true, 7, 0),
+        new Controller.HeartbeatReply(FAILED, true, false, true, 7, 0, 3_000),
         new Controller.CreateTopics(
             List.of(placed, byHand), true, ref(Controller.TopicsCreated.class)),
         new Controller.TopicsCreated(
@@ -273,7 +273,7 @@ public class MessagesCrossNodesTest extends JUnitSuite {
             MetadataHistory.of(ClusterImage.EMPTY),
             MetadataHistory.of(ClusterImage.EMPTY),
             0),
-        new Controller.NodeAnnounced(Outcome.SUCCESS),
+        new Controller.NodeAnnounced(Outcome.SUCCESS, List.of(2), 3_000),
         new Controller.SuspectNode(1, -7),
         new Controller.NodeEnds(1, -7, ref(Controller.NodeEnded.class)),
         new Controller.NodeEnded(FAILED),
