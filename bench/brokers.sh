@@ -41,7 +41,7 @@ is_in_sync() { [ "$(metadata "$1" | grep -cE 'isrs: [0-9]+,[0-9]+,[0-9]+')" = "$
 await() { # COMMAND...
   local began=$SECONDS
   until "$@"; do
-    ((SECONDS - began < ${AWAIT:-300})) || fail "Not within five minutes: $*"
+    ((SECONDS - began < 300)) || fail "Not within five minutes: $*"
     sleep 0.25
   done
 }

@@ -203,6 +203,10 @@ final class ProblemWatch {
   }
 
   private Set<Integer> silent(ClusterImage image, int leader) {
+    if (!core.config().isController()) {
+      boolean isSilent = leader >= 0 && broker.orElseThrow().registration().isControllerSilent();
+      return isSilent ? Set.of(leader) : Set.of();
+    }
     Set<Integer> silent = new HashSet<>();
     Map<Long, Integer> idsByUid = new HashMap<>();
     image.membership().nodes().values().forEach(node -> idsByUid.put(node.uid(), node.id()));
@@ -212,11 +216,6 @@ final class ProblemWatch {
       if (id != null && !cluster.failureDetector().isAvailable(member.address())) {
         silent.add(id);
       }
-    }
-    if (leader >= 0
-        && !core.config().isController()
-        && broker.orElseThrow().registration().isControllerSilent()) {
-      silent.add(leader);
     }
     return silent;
   }

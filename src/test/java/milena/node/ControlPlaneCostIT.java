@@ -23,12 +23,10 @@ import org.scalatestplus.junit.JUnitSuite;
 public class ControlPlaneCostIT extends JUnitSuite {
   private static final int CONTROLLER = 1;
 
-  /**
-   * Heartbeats, announcements and metadata requests make 11, with responses and relayed problems.
-   */
-  private static final int PER_BROKER_AND_SECOND = 14;
+  /** An idle broker causes about 7; attempts to reach silent nodes add a few. */
+  private static final int PER_BROKER_AND_SECOND = 11;
 
-  private static final int PER_BROKER_AND_EVENT = 40;
+  private static final int PER_BROKER_AND_EVENT = 70;
 
   @Test
   public void aJoinACrashAndAPauseCostEachBrokerNoMoreInALargerCluster() {

@@ -32,8 +32,8 @@ import scala.Option;
  * would create a conflicting version of the gossip.
  *
  * <p>A node is downed when the controller has committed its removal, and never otherwise. Clients
- * are not in the metadata. One is downed when it has been unreachable for a session, or has kept a
- * node from joining for that long.
+ * are not in the metadata. One is downed when it has been unreachable for a few seconds, or has
+ * kept a node from joining for that long.
  *
  * <p>The controller's own node joins through a broker, which may be cut off from other brokers.
  * That broker then asks the controller to remove the smaller side, whose nodes restart and join
@@ -44,6 +44,9 @@ public final class CommittedDowning extends AbstractActorWithTimers {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration DOWNING_PAUSE_PER_MEMBER = Duration.ofMillis(200);
   private static final int CHECKS_MIN = 3;
+
+  /** Long sessions rely on the probes that find a crashed node, and clients get none. */
+  private static final int CLIENT_CHECKS_MAX = 5;
 
   /** By then the controller has removed the nodes that are silent, and slow ones have responded. */
   private static final int SESSIONS_UNTIL_CUT_OFF = 4;
@@ -174,7 +177,8 @@ public final class CommittedDowning extends AbstractActorWithTimers {
       if (fails && member.status() != MemberStatus.down()) {
         long uid = member.uniqueAddress().longUid();
         failed.put(uid, failedChecks.getOrDefault(uid, 0) + 1);
-        if (member.hasRole(CLIENT) && failed.get(uid) >= checksPerSession) {
+        if (member.hasRole(CLIENT)
+            && failed.get(uid) >= Math.min(checksPerSession, CLIENT_CHECKS_MAX)) {
           outages.log(
               LOG,
               "Removing the client at {}: it is silent or can't reach all members, so no node could join",

@@ -336,12 +336,12 @@ final class ReplicaRecovery {
     } else if (image.leader() == host.brokerId()) {
       stopped(
           "%s is offline: broker %d was elected, but %s. %s"
-              .formatted(handle, host.brokerId(), shortfall(), adviceForOldController()));
+              .formatted(handle, host.brokerId(), shortfall(), adviceForWait()));
     }
     return report.isPresent() || image.awaitsLogEnds();
   }
 
-  /** A controller of an earlier release takes no report, and keeps the replica eligible. */
+  /** A leader has taken the replica back into the ISR, so it has caught up. */
   private boolean hasRejoined(PartitionImage image) {
     int self = host.brokerId();
     return wasOutOfSync && image.isr().contains(self) && image.leader() != self;
@@ -400,12 +400,7 @@ final class ReplicaRecovery {
       stopped(
           "Broker %d keeps offsets %d to %d of %s, which its leader, broker %d, lacks. %s"
               .formatted(
-                  host.brokerId(),
-                  cut.offset(),
-                  last,
-                  handle,
-                  image.leader(),
-                  adviceForOldController()));
+                  host.brokerId(), cut.offset(), last, handle, image.leader(), adviceForWait()));
       return false;
     }
     Optional<Path> kept =
@@ -488,8 +483,8 @@ final class ReplicaRecovery {
         .formatted(handle, silent.isEmpty() ? image.replicas() : silent, command);
   }
 
-  private static String adviceForOldController() {
-    return "If this lasts, upgrade the controllers. To give up the records instead, set"
+  private static String adviceForWait() {
+    return "If this lasts, check the controller's log. To give up the records instead, set"
         + " unclean.leader.election.enable=true for the topic.";
   }
 

@@ -13,12 +13,11 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.remote.artery.ThisActorSystemQuarantinedEvent;
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -187,22 +186,13 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         guardian, watching(node), node.remoting(), roles, port, setup.peers().names());
   }
 
-  /**
-   * Only controllers need to know which members respond, and Akka demands at least one. No member
-   * counts as silent within its session.
-   */
+  /** Only controllers need to know which members respond, and Akka demands at least one. */
   private static Config watching(NodeConfig node) {
-    String detector = "milena.akka.cluster.failure-detector.";
     int watched = node.broker().isController() ? Integer.MAX_VALUE : 1;
-    long pauseMs =
-        Math.max(
-            node.actors().getDuration(detector + "acceptable-heartbeat-pause").toMillis(),
-            node.broker().liveness().sessionMs());
-    return ConfigFactory.parseMap(
-            Map.of(
-                detector + "monitored-by-nr-of-members", watched,
-                detector + "acceptable-heartbeat-pause", pauseMs))
-        .withFallback(node.actors());
+    return node.actors()
+        .withValue(
+            "milena.akka.cluster.failure-detector.monitored-by-nr-of-members",
+            ConfigValueFactory.fromAnyRef(watched));
   }
 
   private NodeGuardian(ActorContext<Command> context, Setup setup) {

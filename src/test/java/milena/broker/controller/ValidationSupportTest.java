@@ -33,12 +33,6 @@ public class ValidationSupportTest extends ControllerFixture {
   }
 
   @Test
-  public void aBrokerOfAnEarlierReleasePreventsValidation() {
-    withBroker();
-    assertEquals(Errors.UNSUPPORTED_VERSION, createWith("id"));
-  }
-
-  @Test
   public void aBrokerWithoutAnyFormatPreventsValidation() {
     withBrokerLacking(Map.of("AVRO", "a", "JSON", "j", "PROTOBUF", "p"));
     assertEquals(Errors.INVALID_CONFIG, createWith("id"));

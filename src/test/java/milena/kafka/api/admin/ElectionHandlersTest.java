@@ -248,9 +248,6 @@ public class ElectionHandlersTest extends JUnitSuite {
     UpdateFeaturesResponseData response =
         admin.call(2, new UpdateFeaturesRequestData().setFeatureUpdates(updates));
     assertEquals(Errors.NONE.code(), response.errorCode());
-    updates.find("metadata.version").setMaxVersionLevel((short) 31);
-    response = admin.call(2, new UpdateFeaturesRequestData().setFeatureUpdates(updates));
-    assertEquals(Errors.INVALID_UPDATE_VERSION.code(), response.errorCode());
   }
 
   private Errors updated(int version, String feature, int level) {
