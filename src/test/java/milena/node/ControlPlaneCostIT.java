@@ -1,5 +1,9 @@
 package milena.node;
 
+import akka.remote.artery.ArteryTransport;
+import akka.actor.ExtendedActorSystem;
+import akka.remote.RemoteActorRefProvider;
+import akka.actor.typed.javadsl.Adapter;
 import static org.junit.Assert.assertTrue;
 
 import java.util.LinkedHashMap;
@@ -44,9 +48,24 @@ public class ControlPlaneCostIT extends JUnitSuite {
         events.put("a crash of a third", () -> crash(cluster, third, witness));
         events.put("a join", () -> cluster.startNode(third.get(0)));
         events.put("a pause of a third", () -> pause(cluster, next, witness));
+        List<Integer> survivors = IntStream.rangeClosed(2 + third.size(), witness).boxed().toList();
+        long peersBefore = peersOf(cluster, survivors);
         events.forEach((name, event) -> assertLinear(name, brokers, event));
+        long newPeers = peersOf(cluster, survivors) - peersBefore;
+        assertTrue("brokers have contacted " + newPeers + " more nodes", newPeers <= 2 * brokers);
       }
     }
+  }
+
+  /** Remoting keeps trying to connect to each node that it knows, even to a dead one. */
+  private static long peersOf(MilenaCluster cluster, List<Integer> nodes) {
+    long peers = 0;
+    for (int node : nodes) {
+      var system = Adapter.toClassic(NodeRuns.runOf(cluster.node(node)).core().system());
+      var remoting = (RemoteActorRefProvider) ((ExtendedActorSystem) system).provider();
+      peers += ((ArteryTransport) remoting.transport()).remoteAddresses().size();
+    }
+    return peers;
   }
 
   private static void crash(MilenaCluster cluster, List<Integer> victims, int witness) {

@@ -29,6 +29,7 @@ import milena.broker.membership.CommittedDowning;
 import milena.broker.membership.FastGossip;
 import milena.broker.membership.GossipHub;
 import milena.broker.membership.PeerWatch;
+import milena.broker.membership.RemovedMembers;
 import milena.broker.membership.UnreachablePorts;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.raft.MetadataLog;
@@ -255,6 +256,9 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         "peer-watch");
     Adapter.actorOf(getContext(), UnreachablePorts.props(core.problems()), "unreachable-ports");
     Adapter.actorOf(getContext(), FastGossip.props(hub), "gossip");
+    if (!config.isController()) {
+      Adapter.actorOf(getContext(), RemovedMembers.props(), "removed-members");
+    }
     Duration session = Duration.ofMillis(config.liveness().sessionMs());
     Adapter.actorOf(
         getContext(),

@@ -1,0 +1,52 @@
+package milena.broker.membership;
+
+import akka.actor.AbstractActor;
+import akka.actor.ExtendedActorSystem;
+import akka.actor.Props;
+import akka.cluster.Cluster;
+import akka.cluster.ClusterEvent.MemberRemoved;
+import akka.cluster.Member;
+import akka.remote.RemoteActorRefProvider;
+import akka.remote.artery.ArteryTransport;
+import scala.Option;
+
+/**
+ * Quarantines the removed members with which this broker has exchanged messages, so that they learn
+ * of their removal. It replaces Akka's remote watcher, which quarantines all of them. For one that
+ * is unknown here, remoting then tries to connect for 20 s, on every broker.
+ */
+public final class RemovedMembers extends AbstractActor {
+  private final Cluster cluster = Cluster.get(getContext().getSystem());
+  private final RemoteActorRefProvider remoting =
+      (RemoteActorRefProvider) ((ExtendedActorSystem) getContext().getSystem()).provider();
+
+  /** Each node that is not a controller runs one. */
+  public static Props props() {
+    return Props.create(RemovedMembers.class, RemovedMembers::new);
+  }
+
+  private RemovedMembers() {
+    cluster.unsubscribe(remoting.remoteWatcher().get());
+    cluster.subscribe(getSelf(), MemberRemoved.class);
+  }
+
+  @Override
+  public Receive createReceive() {
+    return receiveBuilder()
+        .match(MemberRemoved.class, removed -> quarantine(removed.member()))
+        .matchAny(initialState -> {})
+        .build();
+  }
+
+  @Override
+  public void postStop() {
+    cluster.unsubscribe(getSelf());
+  }
+
+  private void quarantine(Member removed) {
+    if (((ArteryTransport) remoting.transport()).remoteAddresses().contains(removed.address())) {
+      Object uid = removed.uniqueAddress().longUid();
+      remoting.quarantine(removed.address(), Option.apply(uid), "removed");
+    }
+  }
+}
