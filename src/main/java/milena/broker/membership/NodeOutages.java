@@ -100,7 +100,8 @@ public final class NodeOutages {
       int looks = Math.min(checksWithout.getOrDefault(node, 0) + 1, CHECKS_WITHOUT_NODE);
       checksWithout.put(node, looks);
       if (looks == CHECKS_WITHOUT_NODE) {
-        boolean isBroker = image.brokers().containsKey(node);
+        // A broker is not registered during its first start.
+        boolean isBroker = image.brokers().containsKey(node) || !voters.get().contains(node);
         Problem problem =
             down.contains(node) ? Problem.down(node, isBroker) : Problem.silent(node, isBroker);
         if (isLogged(node)) {
