@@ -1,11 +1,11 @@
 package milena.node;
 
-import akka.remote.artery.ArteryTransport;
-import akka.actor.ExtendedActorSystem;
-import akka.remote.RemoteActorRefProvider;
-import akka.actor.typed.javadsl.Adapter;
 import static org.junit.Assert.assertTrue;
 
+import akka.actor.ExtendedActorSystem;
+import akka.actor.typed.javadsl.Adapter;
+import akka.remote.RemoteActorRefProvider;
+import akka.remote.artery.ArteryTransport;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
