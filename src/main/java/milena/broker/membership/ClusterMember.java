@@ -196,7 +196,10 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
     announceIntervalMs =
         Math.max(
             ANNOUNCE_INTERVAL_MIN_MS, responded.response().sessionMs() / ANNOUNCEMENTS_PER_SESSION);
-    if (outcome.ok() && awaited == null && membership.isPresent(self.id(), self.uid())) {
+    if (outcome.ok()
+        && awaited == null
+        && !self.joined()
+        && membership.isPresent(self.id(), self.uid())) {
       // This controller has not been upgraded, so the cluster was not stopped for the upgrade.
       outcome = NodeReleases.checkRunning(image(), self, node -> true);
     }
