@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import milena.chaos.process.Loopback;
 import milena.chaos.process.NodeProcess;
 import milena.chaos.process.ProcessCluster;
+import milena.testing.EachBroker;
 import milena.testing.SeedRule;
 import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
@@ -87,9 +88,11 @@ public class PausedVoterIT extends JUnitSuite {
     }
     node.pause();
     long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(DEAD_AFTER_MS);
-    // An Admin that has asked a node which stands still may wait a minute before it asks another.
-    try (Admin awake = admin(cluster.bootstrapServersBut(node.id))) {
-      sendToAll(cluster.bootstrapServers(), number);
+    // A new Java client that learns of a paused broker can keep asking only that one for metadata.
+    String others = cluster.bootstrapServersBut(node.id);
+    EachBroker.awaitUnlisted(others, node.id);
+    try (Admin awake = admin(others)) {
+      sendToAll(others, number);
       String topic = "made-in-pause-" + number;
       create(awake, new NewTopic(topic, 1, (short) 2));
       QuorumInfo meanwhile = quorum(awake);

@@ -12,6 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
@@ -34,6 +35,17 @@ public final class EachBroker {
       long deadline = System.nanoTime() + LIMIT.toNanos();
       while (ask(server, topic).errorCode() != Errors.NONE.code()) {
         assertTrue(server + " never hears of " + topic, System.nanoTime() < deadline);
+        LockSupport.parkNanos(PAUSE_NANOS);
+      }
+    }
+  }
+
+  /** Waits until none of these servers lists a broker in its metadata. */
+  public static void awaitUnlisted(String servers, int broker) throws IOException {
+    for (String server : servers.split(",")) {
+      long deadline = System.nanoTime() + LIMIT.toNanos();
+      while (metadata(server, List.of()).brokers().find(broker) != null) {
+        assertTrue(server + " still lists broker " + broker, System.nanoTime() < deadline);
         LockSupport.parkNanos(PAUSE_NANOS);
       }
     }
@@ -64,20 +76,22 @@ public final class EachBroker {
   }
 
   private static MetadataResponseTopic ask(String server, String topic) throws IOException {
+    return metadata(server, List.of(new MetadataRequestTopic().setName(topic)))
+        .topics()
+        .iterator()
+        .next();
+  }
+
+  private static MetadataResponseData metadata(String server, List<MetadataRequestTopic> topics)
+      throws IOException {
     int colon = server.lastIndexOf(':');
     InetSocketAddress address =
         new InetSocketAddress(
             server.substring(0, colon), Integer.parseInt(server.substring(colon + 1)));
     MetadataRequestData request =
-        new MetadataRequestData()
-            .setAllowAutoTopicCreation(false)
-            .setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName(topic)));
+        new MetadataRequestData().setAllowAutoTopicCreation(false).setTopics(topics);
     try (WireClient client = new WireClient(address)) {
-      return client
-          .call(MetadataResponseData.class, request, METADATA_VERSION)
-          .topics()
-          .iterator()
-          .next();
+      return client.call(MetadataResponseData.class, request, METADATA_VERSION);
     }
   }
 }
