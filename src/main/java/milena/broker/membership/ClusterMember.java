@@ -102,6 +102,10 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
   private MembershipImage membership = MembershipImage.EMPTY;
   private int controllerId = -1;
   private int attempts;
+
+  /** A slow contact responds to several attempts at once, and each join request costs it much. */
+  private int attemptsAtLastRequest;
+
   private int unanswered;
   private long joinPauseMs;
   private long announcePauseMs;
@@ -288,7 +292,6 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
     }
     if (membership.seedUid() == self.uid()) {
       asked.clear(); // all are gone, and none has let this run in
-
       cluster.manager().tell(Join.create(cluster.selfMember().address()));
       return;
     }
@@ -320,9 +323,11 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
 
   private Behavior<Command> onIdentified(Identified identified) {
     if (!identified.isStranger()
+        && attempts > attemptsAtLastRequest
         && !isWelcomed()
         && !membership.isGone(identified.contact().uid())
         && membership.seedUid() != self.uid()) {
+      attemptsAtLastRequest = attempts;
       asked.add(identified.contact().uid());
       cluster.manager().tell(Join.create(addressOf(identified.contact())));
     }

@@ -1,5 +1,6 @@
 package milena.broker.membership;
 
+import akka.cluster.Cluster;
 import java.util.Comparator;
 import java.util.Optional;
 import milena.broker.raft.MetadataLog;
@@ -23,6 +24,24 @@ public record GossipHub(MetadataLog log) {
                 membership.nodes().values().stream()
                     .filter(MemberNode::joined)
                     .min(Comparator.comparingInt(MemberNode::id)));
+  }
+
+  /** Whether this node is the hub. */
+  boolean isAt(Cluster cluster) {
+    return current()
+        .filter(node -> node.uid() == cluster.selfUniqueAddress().longUid())
+        .isPresent();
+  }
+
+  /** Whether the controller has accepted a node that is not a member yet. */
+  boolean isNodeJoining() {
+    return log.image().membership().nodes().values().stream().anyMatch(node -> !node.joined());
+  }
+
+  /** False without a controller. */
+  boolean isControllerJoining() {
+    return log.image().membership().nodes().containsKey(log.quorum().leader())
+        && controller().isEmpty();
   }
 
   /** The controller's node, if it is a member. */

@@ -28,6 +28,7 @@ import milena.broker.membership.ClusterMember;
 import milena.broker.membership.CommittedDowning;
 import milena.broker.membership.FastGossip;
 import milena.broker.membership.GossipHub;
+import milena.broker.membership.JoinBlockers;
 import milena.broker.membership.PeerWatch;
 import milena.broker.membership.RemovedMembers;
 import milena.broker.membership.UnreachablePorts;
@@ -259,11 +260,12 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     if (!config.isController()) {
       Adapter.actorOf(getContext(), RemovedMembers.props(), "removed-members");
     }
+    Adapter.actorOf(getContext(), CommittedDowning.props(hub), "downing");
     Duration session = Duration.ofMillis(config.liveness().sessionMs());
     Adapter.actorOf(
         getContext(),
-        CommittedDowning.props(hub, session, core.controller(), core.problems().outages()),
-        "downing");
+        JoinBlockers.props(hub, session, core.controller(), core.problems().outages()),
+        "join-blockers");
     ActorRef<Command> self = getContext().getSelf();
     MetadataActors.clusterJoined(core).thenAccept(id -> self.tell(new ClusterKnown(id)));
     return this;

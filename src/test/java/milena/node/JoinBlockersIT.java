@@ -1,0 +1,118 @@
+package milena.node;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertTrue;
+
+import akka.actor.InternalActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.Adapter;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.Cluster;
+import akka.cluster.UniqueAddress;
+import akka.remote.artery.QuarantinedEvent;
+import java.lang.reflect.Field;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
+import milena.it.fixture.Await;
+import milena.streams.MilenaClient;
+import milena.testing.Slow;
+import milena.testkit.MilenaCluster;
+import org.junit.Test;
+import org.junit.experimental.categories.Category;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** A join needs every member to acknowledge the gossip, yet no member delays it for long. */
+@Category(Slow.class)
+public class JoinBlockersIT extends JUnitSuite {
+
+  @Test
+  public void aNodeThatIgnoresGossipIsRestartedAndNoOther() {
+    try (MilenaCluster cluster =
+        MilenaCluster.builder()
+            .controllers(1)
+            .brokers(3)
+            .config("broker.session.timeout.ms", "3000")
+            .start()) {
+      cluster.stopNode(4);
+      UniqueAddress stuck = runOf(cluster, 2);
+      UniqueAddress healthy = runOf(cluster, 3);
+      ignoreGossip(systemOf(cluster, 2));
+
+      cluster.startNode(4);
+
+      Await.until("node 2 has restarted", () -> !stuck.equals(runOf(cluster, 2)));
+      assertEquals(healthy, runOf(cluster, 3));
+    }
+  }
+
+  @Test
+  public void aClientThatIgnoresGossipDoesNotKeepAnotherOut() throws Exception {
+    try (MilenaCluster cluster = MilenaCluster.builder().nodes(1).start();
+        MilenaClient stuck = MilenaClient.join(cluster.memberAddresses())) {
+      Field field = MilenaClient.class.getDeclaredField("system");
+      field.setAccessible(true);
+      ActorSystem<?> system = (ActorSystem<?>) field.get(stuck);
+      ignoreGossip(system);
+
+      MilenaClient.join(cluster.memberAddresses()).close();
+
+      UniqueAddress client = Cluster.get(system).selfUniqueAddress();
+      assertFalse(
+          Cluster.get(systemOf(cluster, 1))
+              .state()
+              .members()
+              .exists(member -> member.uniqueAddress().equals(client)));
+    }
+  }
+
+  /**
+   * Each quarantine makes a new version of the gossip, which all members must acknowledge again.
+   */
+  @Test
+  public void aCrashedNodeIsQuarantinedOnce() {
+    try (MilenaCluster cluster = MilenaCluster.builder().controllers(1).brokers(4).start()) {
+      var hub = Adapter.toClassic(systemOf(cluster, 1));
+      Queue<QuarantinedEvent> events = new ConcurrentLinkedQueue<>();
+      Behavior<QuarantinedEvent> listener =
+          Behaviors.receiveMessage(
+              event -> {
+                events.add(event);
+                return Behaviors.same();
+              });
+      hub.eventStream()
+          .subscribe(
+              Adapter.toClassic(
+                  systemOf(cluster, 1).systemActorOf(listener, "listener", Props.empty())),
+              QuarantinedEvent.class);
+      cluster.pauseNode(2); // it keeps the downed members in the cluster
+      cluster.killNode(3);
+      cluster.killNode(4);
+
+      cluster.startNode(3);
+
+      // Remoting publishes an event of its own.
+      Map<QuarantinedEvent, Long> counts =
+          events.stream().collect(Collectors.groupingBy(event -> event, Collectors.counting()));
+      assertEquals(3, counts.size());
+      assertTrue(counts.toString(), Collections.max(counts.values()) <= 2);
+    }
+  }
+
+  private static void ignoreGossip(ActorSystem<?> system) {
+    ((InternalActorRef) Cluster.get(system).clusterCore()).suspend();
+  }
+
+  private static UniqueAddress runOf(MilenaCluster cluster, int node) {
+    return Cluster.get(systemOf(cluster, node)).selfUniqueAddress();
+  }
+
+  private static ActorSystem<?> systemOf(MilenaCluster cluster, int node) {
+    return NodeRuns.runOf(cluster.node(node)).core().system();
+  }
+}
