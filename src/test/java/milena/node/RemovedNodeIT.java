@@ -2,6 +2,7 @@ package milena.node;
 
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertNotEquals;
+import static org.junit.Assert.assertSame;
 
 import akka.actor.Address;
 import akka.actor.ExtendedActorSystem;
@@ -9,10 +10,14 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.typed.Cluster;
 import akka.remote.RemoteActorRefProvider;
+import akka.remote.UniqueAddress;
+import akka.remote.artery.ThisActorSystemQuarantinedEvent;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import milena.broker.controller.Controller;
 import milena.broker.membership.ClusterMember;
+import milena.it.fixture.Await;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberNode;
 import milena.node.actors.NodeCore;
@@ -70,6 +75,50 @@ public class RemovedNodeIT extends JUnitSuite {
         admin.createTopics(List.of(new NewTopic("on-all", 3, (short) 3))).all().get();
       }
     }
+  }
+
+  /** Akka then reports all members as removed, while the node still runs for a moment. */
+  @Test
+  public void aBrokerWhoseMembershipEndsRestartsNoOtherNode() throws Exception {
+    try (MilenaCluster cluster = MilenaCluster.builder().controllers(1).brokers(1).start();
+        Admin admin = Admin.create(cluster.clientProperties())) {
+      RunningNode controller = NodeRuns.runOf(cluster.node(1));
+      NodeCore broker = NodeRuns.runOf(cluster.node(2)).core();
+
+      var membership = akka.cluster.Cluster.get(broker.system());
+      membership.shutdown();
+      Await.until("it has no members", () -> membership.state().members().isEmpty());
+
+      admin
+          .createTopics(List.of(new NewTopic("after", 1, (short) 1)))
+          .all()
+          .get(30, TimeUnit.SECONDS);
+      assertSame(controller, NodeRuns.runOf(cluster.node(1)));
+      cluster.killNode(2);
+    }
+  }
+
+  @Test
+  public void aQuarantineByARemovedNodeIsIgnored() throws Exception {
+    try (MilenaCluster cluster = MilenaCluster.builder().controllers(1).brokers(1).start()) {
+      RunningNode controller = NodeRuns.runOf(cluster.node(1));
+      UniqueAddress removed = remotingAddressOf(NodeRuns.runOf(cluster.node(2)).core());
+      cluster.stopNode(2);
+      NodeCore core = controller.core();
+      ImageWait.until(core.images(), now -> now.membership().isGone(removed.uid()));
+
+      Adapter.toClassic(core.system())
+          .eventStream()
+          .publish(new ThisActorSystemQuarantinedEvent(remotingAddressOf(core), removed));
+
+      cluster.startNode(2);
+      assertSame(controller, NodeRuns.runOf(cluster.node(1)));
+    }
+  }
+
+  private static UniqueAddress remotingAddressOf(NodeCore node) {
+    var member = Cluster.get(node.system()).selfMember().uniqueAddress();
+    return new UniqueAddress(member.address(), member.longUid());
   }
 
   /** What Akka's remoting does when it gives up a system message. */

@@ -6,6 +6,7 @@ import akka.actor.Props;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent.MemberRemoved;
 import akka.cluster.Member;
+import akka.cluster.MemberStatus;
 import akka.remote.RemoteActorRefProvider;
 import akka.remote.artery.ArteryTransport;
 import scala.Option;
@@ -33,7 +34,8 @@ public final class RemovedMembers extends AbstractActor {
   @Override
   public Receive createReceive() {
     return receiveBuilder()
-        .match(MemberRemoved.class, removed -> quarantine(removed.member()))
+        .match(
+            MemberRemoved.class, RemovedMembers::hasLeft, removed -> quarantine(removed.member()))
         .matchAny(initialState -> {})
         .build();
   }
@@ -41,6 +43,12 @@ public final class RemovedMembers extends AbstractActor {
   @Override
   public void postStop() {
     cluster.unsubscribe(getSelf());
+  }
+
+  /** When this node's own membership ends, Akka reports the live members as removed, too. */
+  private static boolean hasLeft(MemberRemoved removed) {
+    return removed.previousStatus() == MemberStatus.down()
+        || removed.previousStatus() == MemberStatus.exiting();
   }
 
   private void quarantine(Member removed) {

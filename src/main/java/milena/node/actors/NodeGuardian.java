@@ -11,6 +11,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
+import akka.remote.UniqueAddress;
 import akka.remote.artery.ThisActorSystemQuarantinedEvent;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
@@ -98,7 +99,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   private record Failed(Throwable cause) implements Command {}
 
-  private record Quarantined(String by) implements Command {}
+  private record Quarantined(UniqueAddress by) implements Command {}
 
   /** Called from an actor's thread when a run ends on its own. */
   public interface EndListener {
@@ -135,7 +136,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private final Executor blocking;
   private final Optional<BrokerActors> broker;
   private NodeCore core;
-  private final Set<String> quarantinedBy = new HashSet<>();
+  private final Set<UniqueAddress> quarantinedBy = new HashSet<>();
   private boolean isEnding;
   private ActorRef<ClusterMember.Command> member;
   private boolean joined;
@@ -215,7 +216,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
                 ThisActorSystemQuarantinedEvent.class,
                 context.messageAdapter(
                     ThisActorSystemQuarantinedEvent.class,
-                    event -> new Quarantined(event.remoteAddress().address().toString()))));
+                    event -> new Quarantined(event.remoteAddress()))));
   }
 
   @Override
@@ -377,11 +378,16 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   /**
    * Another node accepts no more messages from this run, and says so after each. A node that stops
-   * has left the cluster by then.
+   * has left the cluster by then. What a removed node accepts doesn't matter.
    */
   private Behavior<Command> onQuarantined(Quarantined quarantined) {
+    if (core != null && core.images().current().membership().isGone(quarantined.by().uid())) {
+      return this;
+    }
     if (!isEnding && quarantinedBy.add(quarantined.by())) {
-      getContext().getLog().warn("The node at {} has quarantined this one", quarantined.by());
+      getContext()
+          .getLog()
+          .warn("The node at {} has quarantined this one", quarantined.by().address());
     }
     setup.endListener().removed();
     return this;
