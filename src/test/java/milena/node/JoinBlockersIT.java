@@ -60,7 +60,7 @@ public class JoinBlockersIT extends JUnitSuite {
       ActorSystem<?> system = (ActorSystem<?>) field.get(stuck);
       ignoreGossip(system);
 
-      MilenaClient.join(cluster.memberAddresses()).close();
+      MilenaClient.builder().members(cluster.memberAddresses()).timeout(Await.LIMIT).join().close();
 
       UniqueAddress client = Cluster.get(system).selfUniqueAddress();
       assertFalse(

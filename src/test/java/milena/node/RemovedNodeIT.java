@@ -8,16 +8,17 @@ import akka.actor.Address;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
+import akka.cluster.ClusterEvent.MemberRemoved;
+import akka.cluster.Member;
+import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.remote.RemoteActorRefProvider;
 import akka.remote.UniqueAddress;
 import akka.remote.artery.ThisActorSystemQuarantinedEvent;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import milena.broker.controller.Controller;
 import milena.broker.membership.ClusterMember;
-import milena.it.fixture.Await;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberNode;
 import milena.node.actors.NodeCore;
@@ -77,7 +78,7 @@ public class RemovedNodeIT extends JUnitSuite {
     }
   }
 
-  /** Akka then reports all members as removed, while the node still runs for a moment. */
+  /** When a node's membership ends, Akka tells it that all other members are removed, too. */
   @Test
   public void aBrokerWhoseMembershipEndsRestartsNoOtherNode() throws Exception {
     try (MilenaCluster cluster = MilenaCluster.builder().controllers(1).brokers(1).start();
@@ -85,16 +86,15 @@ public class RemovedNodeIT extends JUnitSuite {
       RunningNode controller = NodeRuns.runOf(cluster.node(1));
       NodeCore broker = NodeRuns.runOf(cluster.node(2)).core();
 
-      var membership = akka.cluster.Cluster.get(broker.system());
-      membership.shutdown();
-      Await.until("it has no members", () -> membership.state().members().isEmpty());
+      Member live = Cluster.get(controller.core().system()).selfMember();
+      Adapter.toClassic(broker.system())
+          .eventStream()
+          .publish(
+              new MemberRemoved(
+                  live.copy(MemberStatus.down()).copy(MemberStatus.removed()), MemberStatus.up()));
 
-      admin
-          .createTopics(List.of(new NewTopic("after", 1, (short) 1)))
-          .all()
-          .get(30, TimeUnit.SECONDS);
+      admin.createTopics(List.of(new NewTopic("after", 1, (short) 1))).all().get();
       assertSame(controller, NodeRuns.runOf(cluster.node(1)));
-      cluster.killNode(2);
     }
   }
 

@@ -43,7 +43,7 @@ public final class JoinBlockers extends AbstractActorWithTimers {
   private static final int CLIENT_CHECKS_MAX = 5;
 
   /** By then the controller has removed the nodes that are silent, and slow ones have responded. */
-  private static final int NODE_SESSIONS = 4;
+  private static final int SESSIONS_MAX = 4;
 
   private static final String CLIENT = "client";
 
@@ -135,7 +135,7 @@ public final class JoinBlockers extends AbstractActorWithTimers {
       }
     }
     failedChecks = failed;
-    downClients(members);
+    downClients(members, state);
     removeNodes();
     checkSoon();
   }
@@ -163,9 +163,14 @@ public final class JoinBlockers extends AbstractActorWithTimers {
     return cluster.failureDetector().isAvailable(member.address());
   }
 
-  private void downClients(List<Member> members) {
-    long limit = Math.min(checksPerSession, CLIENT_CHECKS_MAX);
+  /** A client that is merely slow gets as long as a node, unless a node waits for it. */
+  private void downClients(List<Member> members, CurrentClusterState state) {
+    boolean isNodeJoining = hub.isNodeJoining();
     for (Member member : members) {
+      long limit =
+          isNodeJoining || isUnreachable(member, state)
+              ? Math.min(checksPerSession, CLIENT_CHECKS_MAX)
+              : SESSIONS_MAX * checksPerSession;
       if (member.hasRole(CLIENT) && failedChecks.getOrDefault(uidOf(member), 0) >= limit) {
         outages.log(
             LOG,
@@ -184,8 +189,7 @@ public final class JoinBlockers extends AbstractActorWithTimers {
     List<MemberNode> blockers =
         nodes.stream()
             .filter(
-                node ->
-                    failedChecks.getOrDefault(node.uid(), 0) >= NODE_SESSIONS * checksPerSession)
+                node -> failedChecks.getOrDefault(node.uid(), 0) >= SESSIONS_MAX * checksPerSession)
             .toList();
     if (blockers.isEmpty()) {
       return;
