@@ -27,8 +27,9 @@ import org.slf4j.LoggerFactory;
  * GossipHub}. A join needs every member to have seen it, and none to report another as unreachable.
  * The controller finds silent nodes by itself; this actor finds the rest.
  *
- * <p>A client is not in the metadata, and is downed after a few seconds. A node is removed through
- * the controller after a few sessions, and restarts.
+ * <p>A node is removed through the controller after a few sessions, and restarts. A client is not
+ * in the metadata, and is downed directly: after a few seconds if it is unreachable or a node
+ * waits.
  *
  * <p>If most nodes have not seen the gossip, the hub is slow, and restarts would make that worse.
  * The exception is a broker that stands in as the hub: it may be cut off from the others, and
