@@ -116,9 +116,11 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
         return;
       }
       reader.heard();
+      // In this order, because another thread may close the feed with a failure at any time.
+      boolean isOver = feed.isClosed() || feed.isAtEnd();
       if (feed.failure() != null) {
         failStage(feed.failure());
-      } else if (feed.isClosed() || feed.isAtEnd()) {
+      } else if (isOver) {
         feed.close();
         completeStage();
       } else if (isAvailable(out)) {
