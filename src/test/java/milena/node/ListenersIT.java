@@ -4,7 +4,7 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
 import java.io.IOException;
-import java.net.ConnectException;
+import java.net.SocketException;
 import java.net.Socket;
 import java.util.Collection;
 import java.util.List;
@@ -109,8 +109,8 @@ public class ListenersIT extends JUnitSuite {
   private static boolean accepts(int port) throws IOException {
     try (Socket socket = new Socket(HOST, port)) {
       return socket.isConnected();
-    } catch (ConnectException rejected) {
-      return false;
+    } catch (SocketException rejected) {
+      return false; // refused, or reset because the port closed during the handshake
     }
   }
 
