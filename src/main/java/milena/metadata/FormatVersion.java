@@ -38,8 +38,11 @@ public final class FormatVersion {
   /** The latest version that release 0.5 reads. Nodes that read less can't run beside this one. */
   public static final int OF_PREVIOUS_RELEASE = 10;
 
+  /** Added leaders that keep degraded replicas out of the ISR, but no events. */
+  public static final int WITH_DEGRADATION = 11;
+
   /** The latest version that this release reads. */
-  public static final int LATEST = 10;
+  public static final int LATEST = 11;
 
   private FormatVersion() {}
 

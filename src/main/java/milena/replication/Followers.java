@@ -93,7 +93,8 @@ final class Followers {
       FollowerProgress progress = follower.getValue();
       if (progress.end() < smallest
           && (members.contains(follower.getKey())
-              || isAboutToJoin(follower.getKey(), progress, lagMaxMs, nowMs))) {
+              || isAboutToJoin(follower.getKey(), progress, lagMaxMs, nowMs)
+                  && !brokers.isExcluded(follower.getKey(), members))) {
         smallest = progress.end();
       }
     }
@@ -154,12 +155,23 @@ final class Followers {
     return lagging;
   }
 
+  /** One member that is degraded and not needed, if there is one. */
+  Set<Integer> excluded(Set<Integer> members) {
+    for (int follower : followers.keySet()) {
+      if (members.contains(follower) && brokers.isExcluded(follower, members)) {
+        return Set.of(follower);
+      }
+    }
+    return Set.of();
+  }
+
   /** A follower outside the ISR that has reached {@code offset} and may be proposed. */
   Optional<Integer> joining(Set<Integer> members, long offset, long nowMs) {
     for (Map.Entry<Integer, FollowerProgress> follower : followers.entrySet()) {
       if (!members.contains(follower.getKey())
           && follower.getValue().end() >= offset
-          && follower.getValue().mayPropose(nowMs)) {
+          && follower.getValue().mayPropose(nowMs)
+          && !brokers.isExcluded(follower.getKey(), members)) {
         return Optional.of(follower.getKey());
       }
     }

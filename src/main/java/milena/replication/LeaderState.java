@@ -18,7 +18,8 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * <p>The leader proposes to add a follower that has reached the high watermark and the start of
  * this leader epoch, and so has all records committed under earlier leaders. It proposes to remove
- * one that has not caught up for {@code replica.lag.time.max.ms}. One change at a time:
+ * one that has not caught up for {@code replica.lag.time.max.ms}, or that is degraded. One change
+ * at a time:
  *
  * <pre>
  *              propose                        onDecided: the controller's decision
@@ -216,18 +217,19 @@ public final class LeaderState {
     if (!inSync.isPending()) {
       Set<Integer> lagging =
           followers.lagging(inSync.committed(), logEnd, limits.lagMaxMs(), nowMs);
+      Set<Integer> leaving = lagging.isEmpty() ? followers.excluded(inSync.committed()) : lagging;
       Optional<Integer> joining =
           followers.joining(inSync.committed(), Math.max(highWatermark, epochStart), nowMs);
-      if (lagging.isEmpty() && joining.isEmpty()) {
+      if (leaving.isEmpty() && joining.isEmpty()) {
         return Optional.empty();
       }
-      if (lagging.isEmpty()) {
+      if (leaving.isEmpty()) {
         int follower = joining.get();
         inSync =
             new InSyncReplicas.PendingExpand(
                 inSync.committed(), follower, followers.brokerEpoch(follower), false);
       } else {
-        inSync = new InSyncReplicas.PendingShrink(inSync.committed(), lagging);
+        inSync = new InSyncReplicas.PendingShrink(inSync.committed(), leaving);
       }
       pendingRequests = 0;
     } else if (nowMs < retryAtMs) {

@@ -11,6 +11,7 @@ import milena.common.config.BalancerConfig;
 import milena.metadata.AnnouncedLogDirs;
 import milena.metadata.BalancerState;
 import milena.metadata.ClusterImage;
+import milena.metadata.Degradation;
 import milena.metadata.Rollback;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.Uuid;
@@ -56,6 +57,7 @@ record Situation(
     receivers.removeIf(
         id ->
             usage.of(id).capacityBytes() == 0
+                || Degradation.affects(image, id)
                 || AnnouncedLogDirs.isCordoned(image, image.brokers().get(id)));
     Set<Integer> nearlyFull =
         receivers.stream().filter(id -> usage.of(id).isNearlyFull()).collect(Collectors.toSet());

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import milena.broker.controller.Controller.BrokerHeartbeat;
 import milena.broker.controller.Controller.HeartbeatReply;
 import milena.broker.controller.Controller.RegisterBroker;
@@ -26,6 +27,7 @@ import milena.common.StallTimer;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterImage;
+import milena.metadata.Complaints;
 import milena.metadata.ImageSource;
 import milena.metadata.MetadataHistory;
 import milena.metadata.Rollback;
@@ -123,7 +125,8 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
       ActorRef<Controller.Command> controller,
       ImageSource images,
       RegistrationState state,
-      OutageLog outages) {}
+      OutageLog outages,
+      Supplier<List<Uuid>> fullDirectories) {}
 
   public static Behavior<Command> create(Setup setup) {
     return Behaviors.setup(
@@ -186,8 +189,14 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
               phase == Phase.STOPPING,
               failedDirectories,
               heartbeatReplies,
-              MetadataHistory.endOf(setup.images.current())));
+              MetadataHistory.endOf(setup.images.current()),
+              complaints()));
     }
+  }
+
+  private Complaints complaints() {
+    Complaints complaints = new Complaints(setup.fullDirectories.get());
+    return complaints.equals(Complaints.NONE) ? null : complaints;
   }
 
   private void sendIn(Duration delay) {

@@ -15,6 +15,7 @@ import milena.metadata.AssignedReplica;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterImage;
+import milena.metadata.Complaints;
 import milena.metadata.ConfigChange;
 import milena.metadata.CreatedTopic;
 import milena.metadata.DirectoryHistory;
@@ -128,6 +129,7 @@ public final class Controller {
    * @param wantShutDown whether it wants to hand over its leaderships and stop
    * @param offlineDirectories log directories that failed since it registered
    * @param applied identifies its metadata; null from earlier releases
+   * @param complaints null if it has none, and before release 0.6
    */
   public record BrokerHeartbeat(
       int brokerId,
@@ -137,7 +139,8 @@ public final class Controller {
       boolean wantShutDown,
       List<Uuid> offlineDirectories,
       ActorRef<HeartbeatReply> replyTo,
-      MetadataHistory applied)
+      MetadataHistory applied,
+      Complaints complaints)
       implements DecidingCommand<HeartbeatReply> {
     public BrokerHeartbeat {
       offlineDirectories = List.copyOf(offlineDirectories);
@@ -164,6 +167,9 @@ public final class Controller {
       Heartbeat heartbeat =
           new Heartbeat(
               brokerId, brokerEpoch, appliedSequence, wantFence, wantShutDown, offlineDirectories);
+      if (image.hasBroker(brokerId, brokerEpoch)) {
+        term.degradation.heard(brokerId, complaints == null ? Complaints.NONE : complaints);
+      }
       long clusterTimeMs = term.clocks.clusterTimeMs(image, term.steadyMs());
       return term.liveness
           .heartbeat(image, heartbeat)

@@ -190,12 +190,20 @@ final class ControllerBehavior extends MetadataBehavior<Command> {
       case NAME_CLUSTER -> onNameCluster(image);
       case COMMIT_REST -> Effect().none();
       case ELECT_MISSING -> persist(image, term.elections.electMissing(image));
-      case CHECK_SESSIONS -> persist(image, term.liveness.check(image));
+      case CHECK_SESSIONS -> onCheckSessions(image);
       case BALANCE -> onBalance(image);
       case EXPIRE_DELETED_TOPICS ->
           persist(image, term.settings.deletionGrace().expire(image, System.currentTimeMillis()));
       case EXPIRE_TOKENS -> onExpireTokens(image);
     };
+  }
+
+  private Effect<MetadataEvent, ClusterImage> onCheckSessions(ClusterImage image) {
+    List<MetadataEvent> events = term.liveness.check(image).events();
+    if (events.isEmpty()) {
+      events = term.degradation.check(image, term.steadyMs(), term.wallMs());
+    }
+    return persist(image, CommitParts.of(events), () -> {});
   }
 
   private Effect<MetadataEvent, ClusterImage> onNameCluster(ClusterImage image) {

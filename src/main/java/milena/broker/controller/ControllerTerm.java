@@ -30,6 +30,7 @@ public final class ControllerTerm {
   final ControllerSettings settings;
   final RandomGenerator random;
   final LivenessDecisions liveness;
+  final DegradationChecks degradation;
   final BrokerDecisions brokers;
   final TopicDecisions topics;
   final ConfigDecisions configs;
@@ -53,6 +54,7 @@ public final class ControllerTerm {
     this.clockMs = clockMs;
     this.random = random;
     this.liveness = liveness;
+    this.degradation = new DegradationChecks(settings);
     this.clocks = new NodeClocks(clockMs.getAsLong());
     ElectionRules electionRules = settings.elections();
     BrokerConfig.Topics defaults = settings.node().topics();

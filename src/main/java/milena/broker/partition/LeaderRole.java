@@ -122,7 +122,7 @@ final class LeaderRole extends ReplicaRole {
     this.state =
         new LeaderState(
             host.brokerId(),
-            host.replication(),
+            new FollowersInImage(this),
             epoch,
             members(),
             limits(),

@@ -4,18 +4,16 @@ import java.util.function.Supplier;
 import milena.common.Problem;
 import milena.common.Problems;
 import milena.common.TopicIdPartition;
-import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.LogReport;
-import milena.replication.FollowerBrokers;
 import milena.replication.InSyncProposal;
 
 /**
  * Connects a node's replicas to replication: followers to the fetchers, leaders to the sender of
- * their proposals and the brokers' states. Until {@link #connect}, replicas neither fetch nor
+ * their proposals and the cluster's metadata. Until {@link #connect}, replicas neither fetch nor
  * propose.
  */
-public final class ReplicationServices implements FollowerBrokers {
+public final class ReplicationServices {
   private final long lagMaxMs;
   private volatile Recipient<FetcherCommand> fetchers;
   private volatile Recipient<LeaderProposal> proposals;
@@ -61,18 +59,6 @@ public final class ReplicationServices implements FollowerBrokers {
     if (to != null) {
       to.tell(new PendingLogReport(report));
     }
-  }
-
-  @Override
-  public boolean isAlive(int broker) {
-    BrokerImage image = images.get().brokers().get(broker);
-    return image != null && !image.fenced();
-  }
-
-  @Override
-  public boolean mayJoin(int broker, long brokerEpoch) {
-    BrokerImage image = images.get().brokers().get(broker);
-    return image != null && image.active() && image.epoch() == brokerEpoch;
   }
 
   long lagMaxMs() {

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.partition.ReplicaHost;
 import milena.common.TopicIdPartition;
@@ -16,8 +17,8 @@ import org.apache.kafka.common.Uuid;
 /**
  * Chooses the log directory for a new replica: where its data already is, where an operator asked
  * for it, or the directory with the fewest replicas. Among equals it takes the one that the
- * controller assigned, which saves a change of the metadata. A cordoned directory gets a new
- * replica only if no other is online.
+ * controller assigned, which saves a change of the metadata. Full and degraded directories are
+ * avoided, and a cordoned one gets a new replica only if no other is online.
  */
 final class DirectoryChoice {
   private final int brokerId;
@@ -46,7 +47,11 @@ final class DirectoryChoice {
    * @param cordoned the paths of the cordoned directories
    */
   Optional<ReplicaDirectory> of(
-      TopicIdPartition id, TopicPartition name, PartitionImage partition, List<Path> cordoned) {
+      TopicIdPartition id,
+      TopicPartition name,
+      PartitionImage partition,
+      List<Path> cordoned,
+      Predicate<ReplicaDirectory> degraded) {
     Uuid assigned = partition.directoryOf(brokerId);
     Optional<ReplicaDirectory> onDisk = found.take(id);
     if (onDisk.isPresent()) {
@@ -58,6 +63,7 @@ final class DirectoryChoice {
     }
     Comparator<ReplicaDirectory> order =
         Comparator.<ReplicaDirectory, Boolean>comparing(each -> cordoned.contains(each.path()))
+            .thenComparing(each -> each.space().isFull() || degraded.test(each))
             .thenComparingInt(ReplicaDirectory::replicas)
             .thenComparing(each -> !each.id().equals(assigned));
     ReplicaDirectory emptiest = null;

@@ -44,6 +44,7 @@ import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.Degradation;
 import milena.metadata.DeletedTopic;
 import milena.metadata.ImageSource;
 import milena.metadata.PartitionImage;
@@ -221,7 +222,7 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
         return; // the replica that has the name must stop first
       }
       Optional<ReplicaDirectory> directory =
-          placement.of(id, name, partition, setup.cordoned().apply(image));
+          placement.of(id, name, partition, setup.cordoned().apply(image), this::isDegraded);
       if (directory.isEmpty()) {
         names.release(name, id);
         return; // no directory is online, so the node is about to stop
@@ -241,6 +242,12 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
         sendDecision(id, local);
       }
     }
+  }
+
+  private boolean isDegraded(ReplicaDirectory directory) {
+    return Degradation.of(image, setup.host().brokerId())
+        .getOrDefault(directory.id(), Degradation.NONE)
+        .isInForce();
   }
 
   /** Starts a replica; called by the opening queue. */

@@ -9,7 +9,11 @@ import org.apache.kafka.common.protocol.Errors;
 final class DynamicRules {
   /** The controller uses these, and sees only the settings of all brokers and of topics. */
   private static final Set<String> NOT_FOR_ONE =
-      Set.of("min.insync.replicas", "unclean.leader.election.enable", LogConfig.ENCRYPTION_KEY);
+      Set.of(
+          "min.insync.replicas",
+          "unclean.leader.election.enable",
+          LogConfig.ENCRYPTION_KEY,
+          NodeSettings.DEGRADATION);
 
   /** These limits must not be 0, or no client could connect, not even to undo the change. */
   private static final Set<String> NEVER_ZERO =

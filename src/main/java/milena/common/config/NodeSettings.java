@@ -12,6 +12,8 @@ import org.apache.kafka.common.config.ConfigDef.ValidList;
 
 /** Defines the settings for a node's identity, listeners, metadata quorum and directories. */
 final class NodeSettings {
+  static final String DEGRADATION = "milena.degradation.enable";
+
   private static final String RAFT = "Ratis stores the metadata log and has its own limits";
 
   private NodeSettings() {}
@@ -114,6 +116,11 @@ final class NodeSettings {
         integer("broker.session.timeout.ms", 3000)
             .doc(
                 "How long a broker may miss heartbeats before the controller fences it. The active controller's value applies."),
+        flag(DEGRADATION, true)
+            .clusterWide()
+            .internal()
+            .doc(
+                "Whether the controller takes leadership and ISR membership from a broker that is running, but stalls writes."),
         integer("initial.broker.registration.timeout.ms", 60_000)
             .doc(
                 "How long a starting broker tries to register before it stops; a broker that is"

@@ -1,8 +1,10 @@
 package milena.metadata.decision;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import milena.metadata.Degradation;
 import milena.metadata.PartitionImage;
 import milena.metadata.decision.ElectionRules.Terms;
 
@@ -13,6 +15,8 @@ import milena.metadata.decision.ElectionRules.Terms;
  * from the ELR. If both are empty, the last known leader may lead again, unless {@link
  * RecoveryDecisions} compares the logs first. Any other replica leads only if unclean elections are
  * allowed, because committed records may be lost.
+ *
+ * <p>Among equally complete replicas, the least {@linkplain Degradation degraded} one leads.
  *
  * <p>A reassignment ends with the first change after which all wanted replicas are in sync. That
  * change also increases the leader epoch, because a removed replica may return without the records
@@ -43,6 +47,22 @@ final class Election {
     return change.settle(terms.without(broker));
   }
 
+  /** Takes degraded replicas out of leadership and the ISR, as far as others can do their work. */
+  static Optional<PartitionImage> withoutDegraded(PartitionImage partition, Terms terms) {
+    if (!partition.hasLeader()) {
+      return Optional.empty();
+    }
+    Change change = new Change(partition);
+    int next = change.leader(terms);
+    for (int member : partition.isr()) {
+      if (member != next
+          && Degradation.excludes(member, change.isr, terms.minInSync(), terms.degradation())) {
+        change.isr = minus(change.isr, member);
+      }
+    }
+    return change.settle(terms);
+  }
+
   /** Elects a leader if there is none, after a replica's return or a change of settings. */
   static Optional<PartitionImage> elect(PartitionImage partition, Terms terms) {
     return new Change(partition).settle(terms);
@@ -52,7 +72,9 @@ final class Election {
   static Optional<PartitionImage> preferred(PartitionImage partition, Terms terms) {
     int first = partition.replicas().get(0);
     Change change = new Change(partition);
-    if (change.holdsAll(first) && terms.canLead().test(first)) {
+    if (change.holdsAll(first)
+        && terms.canLead().test(first)
+        && !terms.degradation().apply(first).isInForce()) {
       change.favourite = first;
     }
     return change.settle(terms.withUnclean(false));
@@ -165,36 +187,43 @@ final class Election {
       }
     }
 
-    private int leader(Terms terms) {
+    int leader(Terms terms) {
       if (favourite != PartitionImage.NO_LEADER) {
         return favourite;
       }
       boolean mayStay =
           old.hasLeader() && isr.contains(old.leader()) && terms.canLead().test(old.leader());
-      if (mayStay) {
+      int best = bestOf(isr, terms);
+      if (mayStay && !isBetter(best, old.leader(), terms)) {
         return old.leader();
       }
-      int best = firstOf(isr, terms);
       if (best == PartitionImage.NO_LEADER && isr.isEmpty()) {
-        best = firstOf(elr, terms);
+        best = bestOf(elr, terms);
       }
       if (best == PartitionImage.NO_LEADER && isr.isEmpty() && elr.isEmpty()) {
-        best = firstOf(List.of(old.lastKnownLeader()), terms);
+        best = bestOf(List.of(old.lastKnownLeader()), terms);
       }
       if (best == PartitionImage.NO_LEADER && terms.unclean()) {
-        best = firstOf(plan.replicas(), terms);
+        best = bestOf(plan.replicas(), terms);
         elr = best == PartitionImage.NO_LEADER ? elr : List.of();
       }
       return best;
     }
 
-    private int firstOf(List<Integer> candidates, Terms terms) {
-      for (int broker : plan.replicas()) {
-        if (candidates.contains(broker) && terms.canLead().test(broker)) {
-          return broker;
-        }
-      }
-      return PartitionImage.NO_LEADER;
+    /** Whether a candidate should replace the leader. Probation is no reason. */
+    private boolean isBetter(int candidate, int leader, Terms terms) {
+      Degradation its = terms.degradation().apply(leader);
+      return its.isInForce()
+          && candidate != PartitionImage.NO_LEADER
+          && its.isWorseThan(terms.degradation().apply(candidate));
+    }
+
+    /** The first of the least degraded candidates that can lead. */
+    private int bestOf(List<Integer> candidates, Terms terms) {
+      return plan.replicas().stream()
+          .filter(broker -> candidates.contains(broker) && terms.canLead().test(broker))
+          .min(Comparator.comparing(broker -> terms.degradation().apply(broker).stage()))
+          .orElse(PartitionImage.NO_LEADER);
     }
   }
 

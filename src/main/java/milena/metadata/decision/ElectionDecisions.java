@@ -6,6 +6,7 @@ import java.util.Optional;
 import milena.common.Outcome;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
+import milena.metadata.Degradation;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 import milena.metadata.decision.ElectionRules.Terms;
@@ -93,7 +94,7 @@ public record ElectionDecisions(ElectionRules rules) {
     PartitionSweep sweep = new PartitionSweep(rules, delta);
     for (TopicImage topic : image.topics().values()) {
       for (int i = 0; i < topic.partitions().size() && delta.size() < most; i++) {
-        if (!isBalanced(topic.partition(i))) {
+        if (!isBalanced(topic.partition(i)) && isPreferredHealthy(image, topic.partition(i))) {
           sweep.one(new TopicIdPartition(topic.id(), i), Election::preferred);
         }
       }
@@ -113,5 +114,10 @@ public record ElectionDecisions(ElectionRules rules) {
 
   private static boolean isBalanced(PartitionImage partition) {
     return partition.leader() == partition.replicas().get(0);
+  }
+
+  private static boolean isPreferredHealthy(ClusterImage image, PartitionImage partition) {
+    Degradation its = Degradation.ofReplicas(image, partition).apply(partition.replicas().get(0));
+    return its.stage() == Degradation.Stage.HEALTHY;
   }
 }

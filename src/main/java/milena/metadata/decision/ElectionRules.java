@@ -1,8 +1,10 @@
 package milena.metadata.decision;
 
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.Degradation;
 import milena.metadata.PartitionImage;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -26,14 +28,20 @@ public record ElectionRules(int minInSyncDefault, boolean uncleanDefault) {
    * @param unclean whether a replica that may lack committed records can become leader as a last
    *     resort
    * @param canLead the brokers that can lead the partition
+   * @param degradation that of each broker's replica
    */
-  record Terms(int minInSync, boolean unclean, IntPredicate canLead) {
+  record Terms(
+      int minInSync, boolean unclean, IntPredicate canLead, IntFunction<Degradation> degradation) {
     Terms withUnclean(boolean allowed) {
-      return new Terms(minInSync, allowed, canLead);
+      return new Terms(minInSync, allowed, canLead, degradation);
     }
 
     Terms without(int broker) {
-      return new Terms(minInSync, unclean, other -> other != broker && canLead.test(other));
+      return among(other -> other != broker);
+    }
+
+    Terms among(IntPredicate candidates) {
+      return new Terms(minInSync, unclean, canLead.and(candidates), degradation);
     }
   }
 
@@ -41,7 +49,8 @@ public record ElectionRules(int minInSyncDefault, boolean uncleanDefault) {
     return new Terms(
         minInSync(image, topic),
         unclean(image, topic),
-        broker -> canLead(image, partition, broker));
+        broker -> canLead(image, partition, broker),
+        Degradation.ofReplicas(image, partition));
   }
 
   int minInSync(ClusterImage image, String topic) {

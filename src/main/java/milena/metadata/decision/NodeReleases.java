@@ -38,6 +38,12 @@ public final class NodeReleases {
         .anyMatch(node -> isTooOld(readBy(image, node)));
   }
 
+  /** Whether all running nodes read this version. */
+  static boolean allRead(ClusterImage image, int version) {
+    return image.membership().nodes().values().stream()
+        .allMatch(node -> readBy(image, node) >= version);
+  }
+
   /**
    * Rejects a new run that doesn't fit the running ones.
    *

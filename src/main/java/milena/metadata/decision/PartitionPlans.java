@@ -1,11 +1,14 @@
 package milena.metadata.decision;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import milena.metadata.AnnouncedLogDirs;
 import milena.metadata.ClusterImage;
+import milena.metadata.Degradation;
 import milena.metadata.PartitionImage;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
@@ -53,7 +56,13 @@ final class PartitionPlans {
         isr.add(broker);
       }
     }
-    return new PartitionImage(replicas, directories, isr, List.of(), isr.get(0), 0, 0);
+    // The leader takes degraded followers out of the ISR.
+    int leader =
+        Collections.min(
+            isr,
+            Comparator.comparing(
+                id -> Degradation.of(image, id, directories.get(replicas.indexOf(id))).stage()));
+    return new PartitionImage(replicas, directories, isr, List.of(), leader, 0, 0);
   }
 
   private boolean active(int broker) {

@@ -342,7 +342,7 @@ public record RecoveryDecisions(ElectionRules rules) {
     }
     best.retainAll(image.partition(id).replicas());
     best.removeIf(broker -> !terms.canLead().test(broker));
-    return best.isEmpty() ? terms : new Terms(terms.minInSync(), terms.unclean(), best::contains);
+    return best.isEmpty() ? terms : terms.among(best::contains);
   }
 
   /**

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import milena.metadata.AnnouncedLogDirs;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.Degradation;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicTotals;
 import milena.metadata.placement.PlanBroker;
@@ -33,7 +34,9 @@ final class ReplicaPlacement {
   private final int start;
   private final List<Integer> active = new ArrayList<>();
 
-  /** The brokers that are fenced or shutting down, or nearly full while others aren't. */
+  /**
+   * The brokers that are fenced or shutting down, or degraded or nearly full while others aren't.
+   */
   private final Set<Integer> inactive = new TreeSet<>();
 
   private final Map<Integer, String> racks = new HashMap<>();
@@ -52,14 +55,18 @@ final class ReplicaPlacement {
    */
   ReplicaPlacement(ClusterImage image, int start) {
     cluster.addAll(image.totals());
-    List<Integer> full = new ArrayList<>();
+    List<Integer> avoided = new ArrayList<>();
     for (BrokerImage broker : image.brokers().values()) {
       AnnouncedLogDirs directories = new AnnouncedLogDirs(image, broker.id());
       List<Uuid> allowed = directories.uncordoned(broker.directories());
-      List<Uuid> withRoom = allowed.stream().filter(id -> !directories.isNearlyFull(id)).toList();
-      uncordoned.put(broker.id(), withRoom.isEmpty() ? allowed : withRoom);
-      if (withRoom.isEmpty() && !allowed.isEmpty() && broker.active()) {
-        full.add(broker.id());
+      List<Uuid> usable =
+          allowed.stream()
+              .filter(id -> !directories.isNearlyFull(id))
+              .filter(id -> !Degradation.of(image, broker.id(), id).isInForce())
+              .toList();
+      uncordoned.put(broker.id(), usable.isEmpty() ? allowed : usable);
+      if (usable.isEmpty() && !allowed.isEmpty() && broker.active()) {
+        avoided.add(broker.id());
       }
       if (AnnouncedLogDirs.isCordoned(image, broker)) {
         hasCordoned = true;
@@ -68,9 +75,9 @@ final class ReplicaPlacement {
         racks.put(broker.id(), broker.rack().orElse(""));
       }
     }
-    if (full.size() < active.size()) {
-      active.removeAll(full);
-      inactive.addAll(full);
+    if (avoided.size() < active.size()) {
+      active.removeAll(avoided);
+      inactive.addAll(avoided);
     }
     Collections.sort(active);
     this.start = Math.floorMod(start, Math.max(1, active.size()));

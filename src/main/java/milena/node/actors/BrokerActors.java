@@ -9,6 +9,7 @@ import akka.cluster.sharding.typed.ShardingEnvelope;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -257,7 +258,8 @@ public final class BrokerActors {
                     core.controller(),
                     core.images(),
                     registration,
-                    config.problems().outages())),
+                    config.problems().outages(),
+                    this::fullDirectories)),
             "lifecycle",
             DispatcherSelector.fromConfig(NodeCore.HEARTBEATS));
     ActorRef<BrokerLifecycle.Command> registered = lifecycle;
@@ -277,6 +279,13 @@ public final class BrokerActors {
         "log-dirs",
         DispatcherSelector.fromConfig(NodeCore.BLOCKING));
     registration.whenActive().thenAccept(epoch -> self.tell(new NodeGuardian.Unfenced(epoch)));
+  }
+
+  private List<Uuid> fullDirectories() {
+    return loaded.directories().stream()
+        .filter(each -> each.isOnline() && each.space().isFull())
+        .map(ReplicaDirectory::id)
+        .toList();
   }
 
   private LogDirsAnnouncer.Setup announcing(Uuid incarnation) {

@@ -80,7 +80,8 @@ public class BrokerLifecycleTest extends JUnitSuite {
                         controller.ref(),
                         images,
                         standing,
-                        OutageLog.WARNINGS))));
+                        OutageLog.WARNINGS,
+                        List::of))));
   }
 
   /** Reports each message after it was handled. */

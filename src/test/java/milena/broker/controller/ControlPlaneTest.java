@@ -109,7 +109,8 @@ public class ControlPlaneTest extends JUnitSuite {
                       gateway,
                       images,
                       standing,
-                      OutageLog.WARNINGS)));
+                      OutageLog.WARNINGS,
+                      List::of)));
       standing.whenActive().toCompletableFuture().get(30, TimeUnit.SECONDS);
     }
 

@@ -152,6 +152,7 @@ public abstract class ControllerFixture extends JUnitSuite {
                 wantShutDown,
                 List.of(),
                 replyTo,
+                null,
                 null));
   }
 

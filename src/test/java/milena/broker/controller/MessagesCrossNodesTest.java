@@ -35,6 +35,7 @@ import milena.metadata.BalancerChange;
 import milena.metadata.BalancerStep;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterImage;
+import milena.metadata.Complaints;
 import milena.metadata.ConfigChange;
 import milena.metadata.CreatedTopic;
 import milena.metadata.DelegationToken;
@@ -188,7 +189,8 @@ public class MessagesCrossNodesTest extends JUnitSuite {
             false,
             List.of(ID),
             ref(Controller.HeartbeatReply.class),
-            MetadataHistory.of(ClusterImage.EMPTY)),
+            MetadataHistory.of(ClusterImage.EMPTY),
+            new Complaints(List.of(ID))),
         new ClusterCommands.AcceptRollback(7, ref(ClusterCommands.RollbackAccepted.class)),
         new ClusterCommands.RollbackAccepted(FAILED),
         new Controller.HeartbeatReply(FAILED, true, false, true, 7, 0, 3_000),

@@ -233,7 +233,12 @@ public class DirectoryChoiceTest extends JUnitSuite {
                 .applyAll(history)
                 .apply(new TopicEvent.TopicCreated(TOPIC, "t", List.of(image))));
     return choice
-        .of(new TopicIdPartition(TOPIC, 0), new TopicPartition("t", 0), image, cordoned)
+        .of(
+            new TopicIdPartition(TOPIC, 0),
+            new TopicPartition("t", 0),
+            image,
+            cordoned,
+            any -> false)
         .map(ReplicaDirectory::id);
   }
 }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import milena.metadata.Degradation;
 import milena.metadata.Images;
 import milena.metadata.PartitionImage;
 import milena.metadata.PartitionImage.Reassignment;
@@ -26,7 +27,7 @@ public class ElectionTest extends JUnitSuite {
   @Rule public final SeedRule seeds = new SeedRule();
 
   private static ElectionRules.Terms terms(int minInSync, IntPredicate canLead) {
-    return new ElectionRules.Terms(minInSync, false, canLead);
+    return new ElectionRules.Terms(minInSync, false, canLead, broker -> Degradation.NONE);
   }
 
   private static PartitionImage p(
@@ -141,7 +142,8 @@ public class ElectionTest extends JUnitSuite {
 
   @Test
   public void anUncleanElectionPicksAnyReplica() {
-    ElectionRules.Terms unclean = new ElectionRules.Terms(1, true, broker -> broker == 3);
+    ElectionRules.Terms unclean =
+        new ElectionRules.Terms(1, true, broker -> broker == 3, broker -> Degradation.NONE);
     assertBecomes(
         p(List.of(3), List.of(), 3, 3, 6, 9),
         Election.withoutBroker(p(List.of(1), List.of(2), 1, 1, 5, 8), 1, unclean));
@@ -149,7 +151,9 @@ public class ElectionTest extends JUnitSuite {
         "a replica with all records comes first",
         2,
         Election.withoutBroker(
-                p(List.of(1, 2), List.of(), 1, 1, 5, 8), 1, new ElectionRules.Terms(1, true, ALL))
+                p(List.of(1, 2), List.of(), 1, 1, 5, 8),
+                1,
+                new ElectionRules.Terms(1, true, ALL, id -> Degradation.NONE))
             .orElseThrow()
             .leader());
   }

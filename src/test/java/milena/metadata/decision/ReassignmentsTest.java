@@ -16,6 +16,7 @@ import milena.common.Outcome;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
+import milena.metadata.Degradation;
 import milena.metadata.Images;
 import milena.metadata.InSyncChange;
 import milena.metadata.InSyncChange.Member;
@@ -160,7 +161,8 @@ public class ReassignmentsTest extends JUnitSuite {
     assertEquals(Errors.NONE, cancel());
     assertPlan(List.of(2, 1), List.of(), List.of());
 
-    ElectionRules.Terms all = new ElectionRules.Terms(2, false, broker -> true);
+    ElectionRules.Terms all =
+        new ElectionRules.Terms(2, false, broker -> true, broker -> Degradation.NONE);
     PartitionImage crashed = Election.withoutReplica(partition(), 1, all).orElseThrow();
     assertEquals(1, Election.elect(crashed, all).orElse(crashed).leader());
   }

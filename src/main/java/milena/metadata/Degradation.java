@@ -1,0 +1,132 @@
+package milena.metadata;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Says why a running broker, or one of its log directories, is kept out of the write path. Its
+ * replicas keep fetching, but they lead and stay in the ISR only where no others can.
+ *
+ * <pre>
+ *              evidence              a time without evidence, doubled by each relapse
+ *   HEALTHY ------------> DEGRADED --------------------------------------------------> PROBATION
+ *      ^                     ^                      evidence                            |    |
+ *      |                     +----------------------------------------------------------+    |
+ *      +------------------------------ a longer time without evidence -----------------------+
+ * </pre>
+ *
+ * @param sinceMs when it was degraded, by the controller's system clock
+ * @param relapses how often it was degraded again during probation
+ * @param peers the brokers with which it had trouble
+ */
+public record Degradation(
+    Stage stage, Cause cause, long sinceMs, int relapses, List<Integer> peers) {
+  /** Stands for the whole broker in place of a directory's id. */
+  public static final Uuid WHOLE_BROKER = Uuid.ZERO_UUID;
+
+  public static final Degradation NONE =
+      new Degradation(Stage.HEALTHY, Cause.OPERATOR, 0, 0, List.of());
+
+  static final EntryCodec<Map<Uuid, Degradation>> CODEC =
+      new EntryCodec<>(
+          EntryCodec.ofMap(Uuid::fromString, Degradation::decode).decoder(), Degradation::encode);
+
+  /** From the best leader to the worst. The names are a stored format. */
+  public enum Stage {
+    HEALTHY,
+    /** It is in the ISR again, but leadership doesn't return to it yet. */
+    PROBATION,
+    /** As {@link #DEGRADED}, until the operator promotes it. */
+    DEMOTED,
+    DEGRADED
+  }
+
+  /** The names are a stored format, and part of heartbeats. */
+  public enum Cause {
+    DISK_FULL,
+    OPERATOR
+  }
+
+  public Degradation {
+    peers = List.copyOf(peers);
+  }
+
+  /** A broker's degradations, by directory id or {@link #WHOLE_BROKER}. */
+  public static Map<Uuid, Degradation> of(ClusterImage image, int broker) {
+    return HiddenConfig.degradations(broker).in(image);
+  }
+
+  /** The worse of the broker's degradation and that of its directory, which may be null. */
+  public static Degradation of(ClusterImage image, int broker, Uuid directory) {
+    Map<Uuid, Degradation> all = of(image, broker);
+    Degradation whole = all.getOrDefault(WHOLE_BROKER, NONE);
+    Degradation own = directory == null ? NONE : all.getOrDefault(directory, NONE);
+    return whole.isWorseThan(own) ? whole : own;
+  }
+
+  /** The degradation of each broker's replica of this partition. */
+  public static IntFunction<Degradation> ofReplicas(ClusterImage image, PartitionImage partition) {
+    return broker -> of(image, broker, partition.directoryOf(broker));
+  }
+
+  /** Whether the broker or one of its directories is degraded or demoted. */
+  public static boolean affects(ClusterImage image, int broker) {
+    return of(image, broker).values().stream().anyMatch(Degradation::isInForce);
+  }
+
+  /**
+   * Whether a replica belongs outside this ISR: it is degraded, and enough other members are no
+   * worse. Only a broker's own evidence may leave a single copy.
+   */
+  public static boolean excludes(
+      int broker, Collection<Integer> isr, int minInSync, IntFunction<Degradation> replicas) {
+    Degradation its = replicas.apply(broker);
+    return its.isInForce()
+        && isr.stream().filter(id -> id != broker && !replicas.apply(id).isWorseThan(its)).count()
+            >= Math.max(minInSync, its.isCertain() ? 1 : 2);
+  }
+
+  private boolean isCertain() {
+    return cause == Cause.DISK_FULL;
+  }
+
+  public boolean isInForce() {
+    return stage == Stage.DEGRADED || stage == Stage.DEMOTED;
+  }
+
+  public boolean isWorseThan(Degradation other) {
+    return stage.compareTo(other.stage) > 0;
+  }
+
+  public Degradation onProbation() {
+    return new Degradation(Stage.PROBATION, cause, sinceMs, relapses, peers);
+  }
+
+  private static Degradation decode(String text) {
+    String[] fields = text.split(" ");
+    return new Degradation(
+        Stage.valueOf(fields[0]),
+        Cause.valueOf(fields[1]),
+        Long.parseLong(fields[2]),
+        Integer.parseInt(fields[3]),
+        Stream.of(fields).skip(4).map(Integer::valueOf).toList());
+  }
+
+  private static Map<String, String> encode(Map<Uuid, Degradation> all) {
+    Map<String, String> entries = new HashMap<>();
+    all.forEach((directory, each) -> entries.put(directory.toString(), each.encode()));
+    return entries;
+  }
+
+  private String encode() {
+    return Stream.concat(Stream.<Object>of(stage, cause, sinceMs, relapses), peers.stream())
+        .map(String::valueOf)
+        .collect(Collectors.joining(" "));
+  }
+}

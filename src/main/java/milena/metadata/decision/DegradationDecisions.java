@@ -1,0 +1,161 @@
+package milena.metadata.decision;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import milena.metadata.BrokerImage;
+import milena.metadata.ClusterImage;
+import milena.metadata.Degradation;
+import milena.metadata.Degradation.Stage;
+import milena.metadata.FormatVersion;
+import milena.metadata.HiddenConfig;
+import milena.metadata.MetadataEvent;
+import milena.metadata.decision.Diagnosis.Finding;
+import milena.metadata.decision.Diagnosis.Subject;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Moves brokers and log directories through the stages of a {@link Degradation}. The times without
+ * evidence are kept in memory, so a new controller starts them again.
+ */
+public final class DegradationDecisions {
+  private static final int DEGRADED_UNITS = 3;
+  private static final int DEGRADED_UNITS_MAX = 200;
+  private static final int PROBATION_UNITS = 100;
+
+  private final ElectionRules rules;
+  private final long unitMs;
+
+  /** When each subject last had evidence against it, or entered its stage. */
+  private final Map<Subject, Long> quietSinceMs = new HashMap<>();
+
+  /**
+   * @param unitMs the session timeout, of which all times are multiples
+   */
+  public DegradationDecisions(ElectionRules rules, long unitMs) {
+    this.rules = rules;
+    this.unitMs = unitMs;
+  }
+
+  /** A leader of an earlier release would keep waiting for a follower that has left the ISR. */
+  public static boolean isSupported(ClusterImage image) {
+    return NodeReleases.allRead(image, FormatVersion.WITH_DEGRADATION);
+  }
+
+  /**
+   * Acts on the present findings.
+   *
+   * @param isEnabled false ends all degradations but the operator's
+   */
+  public List<MetadataEvent> decide(
+      ClusterImage image, List<Finding> findings, boolean isEnabled, long nowMs, long wallMs) {
+    Map<Subject, Degradation> present = all(image);
+    quietSinceMs.keySet().retainAll(present.keySet());
+    if (present.isEmpty() && findings.isEmpty()) {
+      return List.of();
+    }
+    MetadataDelta delta = new MetadataDelta(image);
+    if (!isSupported(image)) {
+      end(delta, present, any -> true);
+    } else if (!isEnabled) {
+      end(delta, present, each -> each.stage() != Stage.DEMOTED);
+    } else {
+      findings.forEach(each -> quietSinceMs.put(each.subject(), nowMs));
+      present.forEach((subject, each) -> recover(delta, subject, each, nowMs));
+      findings.stream()
+          .filter(Finding::isConfirmed)
+          .forEach(each -> degrade(delta, each, findings, wallMs));
+    }
+    return delta.propose(true).events();
+  }
+
+  private static Map<Subject, Degradation> all(ClusterImage image) {
+    Map<Subject, Degradation> all = new LinkedHashMap<>();
+    for (int broker : image.brokers().keySet()) {
+      Degradation.of(image, broker).entrySet().stream()
+          .sorted(Map.Entry.comparingByKey())
+          .forEach(each -> all.put(new Subject(broker, each.getKey()), each.getValue()));
+    }
+    return all;
+  }
+
+  private void end(
+      MetadataDelta delta, Map<Subject, Degradation> present, Predicate<Degradation> which) {
+    present.forEach(
+        (subject, each) -> {
+          if (which.test(each)) {
+            put(delta, subject, Degradation.NONE);
+          }
+        });
+  }
+
+  private void recover(MetadataDelta delta, Subject subject, Degradation now, long nowMs) {
+    long quietUnits = (nowMs - quietSinceMs.computeIfAbsent(subject, any -> nowMs)) / unitMs;
+    double backoffUnits =
+        Math.min(DEGRADED_UNITS * Math.pow(2, now.relapses()), DEGRADED_UNITS_MAX);
+    if (now.stage() == Stage.DEGRADED && quietUnits >= backoffUnits) {
+      quietSinceMs.put(subject, nowMs);
+      put(delta, subject, now.onProbation());
+    } else if (now.stage() == Stage.PROBATION && quietUnits >= PROBATION_UNITS) {
+      put(delta, subject, Degradation.NONE);
+    }
+  }
+
+  private void degrade(MetadataDelta delta, Finding finding, List<Finding> all, long wallMs) {
+    Subject subject = finding.subject();
+    Degradation before =
+        Degradation.of(delta.image(), subject.broker())
+            .getOrDefault(subject.directory(), Degradation.NONE);
+    if (!before.isInForce() && makeRoom(delta, subject.broker(), all)) {
+      int relapses = before.stage() == Stage.PROBATION ? before.relapses() + 1 : 0;
+      put(
+          delta,
+          subject,
+          new Degradation(Stage.DEGRADED, finding.cause(), wallMs, relapses, finding.peers()));
+    }
+  }
+
+  /**
+   * Returns whether this broker may be degraded, too. If not, one without present evidence against
+   * it makes way: it has recovered, or was the wrong end of a bad link. Each does so only once, so
+   * two brokers that fail in turn don't move leadership back and forth.
+   */
+  private boolean makeRoom(MetadataDelta delta, int broker, List<Finding> findings) {
+    Map<Subject, Degradation> degraded = all(delta.image());
+    degraded.values().removeIf(each -> each.stage() != Stage.DEGRADED);
+    Set<Integer> brokers = new TreeSet<>(Set.of(broker));
+    degraded.keySet().forEach(each -> brokers.add(each.broker()));
+    if (isMinority(delta.image(), brokers.size())) {
+      return true;
+    }
+    Set<Integer> cleared = new TreeSet<>(brokers);
+    findings.forEach(each -> cleared.remove(each.subject().broker()));
+    degraded.forEach(
+        (subject, each) -> cleared.removeIf(id -> id == subject.broker() && each.relapses() > 0));
+    if (cleared.isEmpty() || !isMinority(delta.image(), brokers.size() - 1)) {
+      return false;
+    }
+    int released = cleared.iterator().next();
+    degraded.keySet().removeIf(each -> each.broker() != released);
+    degraded.forEach((subject, each) -> put(delta, subject, each.onProbation()));
+    return true;
+  }
+
+  /** Whether so many brokers are fewer than half, and leave a running one. */
+  static boolean isMinority(ClusterImage image, int brokers) {
+    return 2 * brokers < image.brokers().size()
+        && brokers < image.brokers().values().stream().filter(BrokerImage::active).count();
+  }
+
+  private void put(MetadataDelta delta, Subject subject, Degradation next) {
+    Map<Uuid, Degradation> all = new HashMap<>(Degradation.of(delta.image(), subject.broker()));
+    all.put(subject.directory(), next);
+    all.values().remove(Degradation.NONE);
+    delta.replaceConfig(HiddenConfig.degradations(subject.broker()), all);
+    new PartitionSweep(rules, delta).onBroker(subject.broker(), Election::withoutDegraded);
+  }
+}
