@@ -110,7 +110,9 @@ public final class FastGossip extends AbstractActorWithTimers {
     tellAkka(InternalClusterAction.LeaderActionsTick$.MODULE$);
     Set<Address> recipients = recipients(state);
     recipients.forEach(to -> tellAkka(new InternalClusterAction.SendGossipTo(to)));
-    if (!recipients.isEmpty()) {
+    // No event says that an exiting member has confirmed its exit, which the leader waits for.
+    if (!recipients.isEmpty()
+        || state.members().exists(each -> each.status() == MemberStatus.exiting())) {
       long longestMs = PAUSE_MAX_MS + PAUSE_MAX_PER_RECIPIENT_MS * recipients.size();
       sendIn(Math.min(2 * pauseMs + PAUSE_PER_RECIPIENT_MS * recipients.size(), longestMs));
     }
