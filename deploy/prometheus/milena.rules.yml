@@ -16,6 +16,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} brokers have been fenced for 5 minutes."
+      - alert: MilenaBrokerDegraded
+        expr: max by (job, namespace, service, app_kubernetes_io_instance, broker) (milena_broker_degradation) == 3
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Broker {{ $labels.broker }} stalled writes, and is degraded: `milena cluster health` says why."
       - alert: MilenaNoActiveController
         expr: sum by (job, namespace, service, app_kubernetes_io_instance) (kafka_controller_kafkacontroller_activecontrollercount) != 1
         for: 1m

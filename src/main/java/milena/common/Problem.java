@@ -28,6 +28,8 @@ public record Problem(Kind kind, int node, String text) {
     DISK_FAILED("disk failed"),
     NO_LINK("no connection"),
     NODE_DOWN("node down"),
+    /** A broker or log directory that stalled writes is kept out of their path. */
+    DEGRADED("degraded"),
     /** A running controller does not keep up with the metadata log. */
     VOTER_LAG("controller lags"),
     STARTING("starting"),
@@ -39,6 +41,7 @@ public record Problem(Kind kind, int node, String text) {
     MIRROR("mirror"),
     /** Any other problem, including kinds that only later releases know. */
     OTHER("fault"),
+    DEMOTED("demoted"),
     DISK_LOW("disk nearly full"),
     KEY_WARNING("keys"),
     MIRROR_WARNING("mirror"),
@@ -55,9 +58,13 @@ public record Problem(Kind kind, int node, String text) {
       return title;
     }
 
+    public boolean isDegradation() {
+      return this == DEGRADED || this == DEMOTED;
+    }
+
     /** False for a warning: the cluster still does all that it should. */
     public boolean isError() {
-      return this != DISK_LOW && this != KEY_WARNING && this != MIRROR_WARNING && this != CLIENT;
+      return compareTo(OTHER) <= 0;
     }
   }
 

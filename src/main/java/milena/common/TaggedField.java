@@ -95,6 +95,11 @@ public enum TaggedField {
   BALANCER_CHANGE(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, 10_001),
 
   /**
+   * Request, two longs: a broker's id, and 1 to demote or 0 to promote it. Response, one long: how
+   * many partitions it leads afterwards.
+   */
+  DEMOTE(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, 10_002),
+  /**
    * Request, empty. Response: the first topic's count of invalid records, then the last one's time
    * and reason.
    */

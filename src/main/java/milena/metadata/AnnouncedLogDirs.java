@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import milena.common.Cordon;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -44,16 +43,17 @@ public final class AnnouncedLogDirs {
 
   /** The same announcement, with the log directories whose disks are nearly full. */
   public static Map<String, String> withFull(
-      Map<String, String> announcement, Predicate<Path> isNearlyFull) {
+      Map<String, String> announcement, List<Uuid> nearlyFull) {
     Map<String, String> settings = new HashMap<>(announcement);
-    EntryCodec.withPrefix(DIRECTORY, announcement)
-        .forEach(
-            (path, id) -> {
-              if (isNearlyFull.test(Path.of(path))) {
-                settings.put(FULL + id, "");
-              }
-            });
+    nearlyFull.forEach(id -> settings.put(FULL + id, ""));
     return settings;
+  }
+
+  public Optional<String> pathOf(Uuid directory) {
+    return EntryCodec.withPrefix(DIRECTORY, announced).entrySet().stream()
+        .filter(each -> each.getValue().equals(directory.toString()))
+        .map(Map.Entry::getKey)
+        .findAny();
   }
 
   public boolean isNearlyFull(Uuid directory) {

@@ -1,13 +1,45 @@
 package milena.metadata;
 
 import java.util.List;
+import milena.metadata.Degradation.Cause;
 import org.apache.kafka.common.Uuid;
 
-/** Holds what a broker reports in a heartbeat as evidence for a {@link Degradation}. */
-public record Complaints(List<Uuid> fullDirectories) {
-  public static final Complaints NONE = new Complaints(List.of());
+/**
+ * Holds what a broker reports in a heartbeat as evidence for a {@link Degradation}. Each heartbeat
+ * repeats the stalls of the last two {@linkplain #unitMs units}, so a new controller needs only
+ * one.
+ */
+public record Complaints(List<Uuid> fullDirectories, List<Stall> stalls) {
+  public static final Complaints NONE = new Complaints(List.of(), List.of());
+  public static final int NO_PEER = -1;
+
+  /** Short sessions are meant to speed up failover, not to degrade a broker for a hiccup. */
+  private static final long UNIT_MIN_MS = 3_000;
+
+  /**
+   * A time in which the broker waited for something that was overdue.
+   *
+   * @param peer the node at the other end, or {@link #NO_PEER}
+   * @param directory the log directory, or {@link Degradation#WHOLE_BROKER}
+   * @param endedMsAgo negative while it lasts
+   */
+  public record Stall(Cause cause, int peer, Uuid directory, long beganMsAgo, long endedMsAgo) {
+    public long lengthMs() {
+      return beganMsAgo - Math.max(0, endedMsAgo);
+    }
+
+    public boolean lastsFor(long ms) {
+      return endedMsAgo < 0 && beganMsAgo >= ms;
+    }
+  }
 
   public Complaints {
     fullDirectories = List.copyOf(fullDirectories);
+    stalls = List.copyOf(stalls);
+  }
+
+  /** How long stalls may take in all, within twice that time, before a broker is degraded. */
+  public static long unitMs(long sessionMs) {
+    return Math.max(sessionMs, UNIT_MIN_MS);
   }
 }

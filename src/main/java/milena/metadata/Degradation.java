@@ -1,6 +1,7 @@
 package milena.metadata;
 
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +51,18 @@ public record Degradation(
   /** The names are a stored format, and part of heartbeats. */
   public enum Cause {
     DISK_FULL,
-    OPERATOR
+    DISK_SLOW,
+    PAUSES,
+    /** Fetches between it and other brokers stall. */
+    NETWORK,
+    /** It is fenced repeatedly, or its metadata doesn't advance. */
+    CONTROLLER,
+    OPERATOR;
+
+    /** Whether the broker has observed the fault itself, so that no other node can be at fault. */
+    public boolean isOwn() {
+      return this == DISK_FULL || this == DISK_SLOW || this == PAUSES;
+    }
   }
 
   public Degradation {
@@ -77,7 +89,13 @@ public record Degradation(
 
   /** Whether the broker or one of its directories is degraded or demoted. */
   public static boolean affects(ClusterImage image, int broker) {
-    return of(image, broker).values().stream().anyMatch(Degradation::isInForce);
+    return worstOf(image, broker).isInForce();
+  }
+
+  public static Degradation worstOf(ClusterImage image, int broker) {
+    return of(image, broker).values().stream()
+        .max(Comparator.comparing(Degradation::stage))
+        .orElse(NONE);
   }
 
   /**
@@ -89,11 +107,12 @@ public record Degradation(
     Degradation its = replicas.apply(broker);
     return its.isInForce()
         && isr.stream().filter(id -> id != broker && !replicas.apply(id).isWorseThan(its)).count()
-            >= Math.max(minInSync, its.isCertain() ? 1 : 2);
+            >= Math.max(minInSync, its.cause.isOwn() ? 1 : 2);
   }
 
-  private boolean isCertain() {
-    return cause == Cause.DISK_FULL;
+  /** Whether a leader in this state may be unable to serve its followers. */
+  public boolean mayStrandFollowers() {
+    return stage == Stage.DEGRADED && cause != Cause.DISK_FULL;
   }
 
   public boolean isInForce() {

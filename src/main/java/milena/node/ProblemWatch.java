@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import milena.broker.integrity.StorageWatch;
 import milena.broker.membership.NodeOutages;
+import milena.broker.partition.ReplicaDirectory;
 import milena.broker.raft.QuorumState;
 import milena.broker.raft.QuorumWatch;
 import milena.common.Problem;
@@ -22,6 +23,9 @@ import milena.common.config.TierConfig;
 import milena.kafka.interbroker.LinkCheck;
 import milena.kafka.server.limits.FailingClients;
 import milena.metadata.ClusterImage;
+import milena.metadata.Complaints;
+import milena.metadata.Complaints.Stall;
+import milena.metadata.Degradation.Cause;
 import milena.metadata.TieredTopics;
 import milena.metadata.mirror.MirrorSource;
 import milena.node.actors.BrokerParts;
@@ -29,6 +33,7 @@ import milena.node.actors.NodeCore;
 import milena.node.actors.NodeFeature;
 import milena.node.network.NodePort;
 import milena.node.serving.BrokerNetwork;
+import milena.node.serving.ClientEviction;
 import milena.node.storage.ClockWatch;
 import milena.node.storage.DiskWatch;
 import org.apache.kafka.common.utils.Time;
@@ -52,11 +57,17 @@ final class ProblemWatch {
   private final QuorumWatch voters;
   private final Optional<LinkCheck> links;
   private final List<FailingClients> clients = new ArrayList<>();
+  private final Optional<ClientEviction> eviction;
+  private final DegradationReports degradations;
+  private final ControllerHandOver handOver;
   private final DiskWatch disks;
   private final ClockWatch clock;
   private final Optional<BrokerParts> broker;
   private final Optional<StorageWatch> storage;
-  private final Set<Path> directories = new HashSet<>();
+
+  /** Empty unless the metadata log has a directory to itself. */
+  private final Optional<Path> metadataDirectory;
+
   private CompletableFuture<Void> diskCheck = CompletableFuture.completedFuture(null);
   private Object checkedSettings;
   private boolean hasFailed;
@@ -80,6 +91,9 @@ final class ProblemWatch {
     this.links = network.map(each -> each.linkCheck(core.problems()));
     network.ifPresent(each -> clients.add(each.server().failingClients()));
     port.ifPresent(each -> clients.add(each.server().failingClients()));
+    this.eviction = network.map(BrokerNetwork::clientEviction);
+    this.degradations = new DegradationReports(core.problems(), core.config().isController());
+    this.handOver = new ControllerHandOver(core);
     this.disks = new DiskWatch(core.problems());
     this.clock =
         new ClockWatch(core.problems(), System.currentTimeMillis(), Time.SYSTEM.hiResClockMs());
@@ -87,12 +101,14 @@ final class ProblemWatch {
     this.storage =
         broker.map(
             parts -> new StorageWatch(parts.registry(), parts.directories(), core.problems()));
-    if (core.config().isBroker()) {
-      directories.addAll(core.config().directories().logs());
-    }
-    if (core.config().isController()) {
-      directories.add(core.config().directories().metadata());
-    }
+    this.metadataDirectory =
+        Optional.of(core.config().directories().metadata())
+            .filter(path -> core.config().isController())
+            .filter(path -> logDirectories().stream().noneMatch(each -> each.path().equals(path)));
+  }
+
+  private List<ReplicaDirectory> logDirectories() {
+    return broker.map(BrokerParts::directories).orElse(List.of());
   }
 
   void start() {
@@ -137,7 +153,10 @@ final class ProblemWatch {
                     clock.check(System.currentTimeMillis(), Time.SYSTEM.hiResClockMs())));
     broker.ifPresent(parts -> clock.reportAhead(parts.registration().lease().clockAheadMs()));
     ClusterImage image = core.images().current();
-    checkQuorum(image);
+    QuorumState quorum = core.log().quorum();
+    checkQuorum(image, quorum);
+    checkStalls(image, quorum.leader());
+    logDirectories().forEach(disks::checkSpace);
     links.ifPresent(each -> each.check(image));
     clients.forEach(each -> each.report(core.problems()));
     features.forEach(feature -> feature.check(image));
@@ -155,8 +174,22 @@ final class ProblemWatch {
     }
   }
 
-  private void checkQuorum(ClusterImage image) {
-    QuorumState quorum = core.log().quorum();
+  private void checkStalls(ClusterImage image, int leader) {
+    long unitMs = Complaints.unitMs(core.config().liveness().sessionMs());
+    List<Stall> stalls =
+        broker.map(parts -> parts.registration().stalls().within(0)).orElse(List.of());
+    // By then, a peer that is silent to all has been fenced.
+    degradations.check(
+        image, stalls.stream().filter(each -> each.lastsFor(4 * unitMs / 3)).toList());
+    boolean hasHungDisk =
+        stalls.stream()
+                .anyMatch(each -> each.cause() == Cause.DISK_SLOW && each.lastsFor(unitMs / 2))
+            && core.settings().broker(image).degradesBrokers();
+    handOver.check(image, leader, hasHungDisk, Time.SYSTEM.hiResClockMs());
+    eviction.ifPresent(each -> each.check(image, hasHungDisk, System.currentTimeMillis()));
+  }
+
+  private void checkQuorum(ClusterImage image, QuorumState quorum) {
     Set<Integer> silent = silent(image, quorum.leader());
     long stalledMs = core.log().stalledMs();
     broker.ifPresent(parts -> parts.registration().lease().setMetadataStalled(stalledMs > 0));
@@ -171,7 +204,8 @@ final class ProblemWatch {
   }
 
   private void checkDisks() {
-    disks.check(directories);
+    metadataDirectory.ifPresent(disks::checkSpace);
+    logDirectories().forEach(each -> disks.checkKeptJournal(each.path()));
     storage.ifPresent(watch -> watch.check(core.images().current(), System.currentTimeMillis()));
   }
 

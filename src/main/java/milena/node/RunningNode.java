@@ -373,7 +373,7 @@ final class RunningNode implements NodeGuardian.EndListener {
       shutdown.close("listeners", network.orElseThrow()::closeServer);
       shutdown.close("replicas", () -> shutdown.closeReplicas(parts()));
     }
-    shutdown.close("leadership of the metadata log", () -> metadataLog.get().handOver());
+    shutdown.close("leadership of the metadata log", () -> metadataLog.get().handOver(any -> true));
     shutdown.close("membership", () -> shutdown.leave(core));
     shutdown.close("metadata log", () -> metadataLog.get().close());
     closeTheRest();

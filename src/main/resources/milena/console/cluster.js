@@ -74,6 +74,7 @@ function row(broker, data) {
       'td',
       { class: isUp ? 'quiet' : 'bad' },
       broker.state,
+      broker.degradation && h('span', { class: 'warn' }, `, ${broker.degradation}`),
       broker.id === data.controller && ', controller',
       isUp &&
         broker.notInSync > 0 &&

@@ -67,6 +67,9 @@ final class Faults {
   /** No fault ends this node's process, so that its leaks add up; 0 for none. */
   private static final int SURVIVOR = Integer.getInteger("chaos.survivor", 0);
 
+  /** Makes the faults of single nodes last so many times longer. */
+  private static final int STRETCH = Integer.getInteger("chaos.stretch", 1);
+
   private record Active(Fault fault, long untilNanos, Runnable undo) {}
 
   private record Link(int from, int to) {}
@@ -129,7 +132,9 @@ final class Faults {
         return;
       }
       diary.accept(fault + " of node " + node);
-      long ms = random.nextInt(fault.hangsDisk() ? 25_000 : fault == Fault.PAUSE ? 15_000 : 10_000);
+      long ms =
+          STRETCH
+              * random.nextInt(fault.hangsDisk() ? 25_000 : fault == Fault.PAUSE ? 15_000 : 10_000);
       active.put(node, new Active(fault, System.nanoTime() + ms * 1_000_000L, begin(fault, node)));
     } else {
       mendAll();

@@ -35,6 +35,7 @@ public class TaggedFieldTest extends JUnitSuite {
             "AlterPartitionReassignments MIRROR_CHANGE 10000",
             "DescribeLogDirs BALANCER_QUERY 10030",
             "AlterPartitionReassignments BALANCER_CHANGE 10001",
+            "AlterPartitionReassignments DEMOTE 10002",
             "DescribeProducers VALIDATION_FAILURES 10000",
             "DescribeQuorum TEST_COMMIT 10000",
             "DescribeShareGroupOffsets LOST_DEAD_LETTERS 10000",

@@ -1,10 +1,14 @@
 package milena.simulation;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.function.Predicate;
+import milena.broker.controller.Stalls;
 import milena.broker.partition.FetcherCommand;
 import milena.broker.partition.GroupCommit;
 import milena.broker.partition.PartitionRegistry;
@@ -23,6 +27,8 @@ import milena.common.config.LogConfig;
 import milena.common.config.TestSettings;
 import milena.metadata.AssignedReplica;
 import milena.metadata.ClusterImage;
+import milena.metadata.Complaints;
+import milena.metadata.Degradation;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.HiddenConfig;
 import milena.metadata.ImageSource;
@@ -38,7 +44,6 @@ import org.apache.kafka.common.Uuid;
 
 /** Wires the production classes of one run of a broker to simulated time, threads and messages. */
 final class BrokerProcess implements ImageSource {
-  private static final long LAG_MAX_MS = 800;
   static final BrokerConfig CONFIG =
       TestSettings.broker(Map.of("producer.id.expiration.ms", Integer.MAX_VALUE));
   private static final EffectiveSettings SETTINGS = new EffectiveSettings(CONFIG, null);
@@ -48,6 +53,7 @@ final class BrokerProcess implements ImageSource {
   final ReplicaDirectory directory;
   final ReplicaHost host;
   final Problems problems;
+  final Stalls stalls;
 
   /** Null in a world without tiering. */
   final SimulatedCalls calls;
@@ -60,6 +66,11 @@ final class BrokerProcess implements ImageSource {
   private final SettingsLease lease = new SettingsLease();
   private ClusterImage image = ClusterImage.EMPTY;
   private LogConfig config;
+  private final Stalls.Wait writing;
+  private final Queue<Runnable> diskQueue = new ArrayDeque<>();
+  private final Map<Integer, Stalls.Wait> linkChecks = new HashMap<>();
+  private int diskDelayMs;
+  private long diskDueMs;
 
   BrokerProcess(SimulatedBroker broker, ReplicationWorld world) {
     this.broker = broker;
@@ -70,8 +81,11 @@ final class BrokerProcess implements ImageSource {
     this.previousStop = loaded.previousStop();
     this.directory = loaded.directories().get(0);
     this.problems = new Problems(broker.id);
+    this.stalls = new Stalls(broker::steadyMs);
+    this.writing = stalls.forDirectory(directory.id());
     this.calls = world.tiering == null ? null : new SimulatedCalls(world, broker);
-    ReplicationServices replication = new ReplicationServices(LAG_MAX_MS * world.clockSpeed());
+    ReplicationServices replication =
+        new ReplicationServices(world.patience.lagMaxMs() * world.clockSpeed());
     replication.connect(this::tellFetcher, broker::propose, this::imageForReplicas);
     replication.connectRecovery(pending -> broker.report(pending.report()), problems);
     this.host =
@@ -79,13 +93,13 @@ final class BrokerProcess implements ImageSource {
             broker.id,
             new PartitionRegistry(),
             broker::nowMs,
-            this::runBlocking,
+            any -> this::runBlocking,
             new UpkeepSettings(CONFIG.upkeep()),
             failed -> world.happenings.in(0, broker.alive(broker::onDirectoryFailed)),
             replication,
             KeySource.NONE,
             Optional.ofNullable(calls).map(store -> store.work(problems)));
-    this.upkeep = new UpkeepTasks(host, loaded.directories());
+    this.upkeep = new UpkeepTasks(host, directory);
     host.settings().follow(this, SETTINGS);
     // Small files are overwritten often.
     this.groupCommit = new GroupCommit(host, directory, 32 << 10, this::tellGroupCommit);
@@ -105,6 +119,57 @@ final class BrokerProcess implements ImageSource {
         host.settings().confirmBy(lease);
         broker.repeat(70, this::renewLease);
       }
+    }
+  }
+
+  /** What the next heartbeat reports. It also stands for the timers of the probes. */
+  Complaints complaints() {
+    checkLinks();
+    if (diskDelayMs > 0 && diskQueue.isEmpty()) {
+      onDisk(() -> {});
+    }
+    return new Complaints(
+        directory.space().isFull() ? List.of(directory.id()) : List.of(),
+        stalls.within(2 * world.patience.stallMs()));
+  }
+
+  /** Models {@code LinkCheck}. */
+  private void checkLinks() {
+    for (int peer : image.brokers().keySet()) {
+      Stalls.Wait wait = linkChecks.computeIfAbsent(peer, stalls::forPeer);
+      if (Degradation.of(image, peer, null).peers().contains(broker.id)) {
+        wait.begin(world.patience.stallMs() / 3);
+        world.network.send(broker.id, peer, () -> world.network.send(peer, broker.id, wait::end));
+      } else {
+        wait.end();
+      }
+    }
+  }
+
+  /** From now on, the replicas' messages wait this long for the disk. */
+  void delayDisk(int ms) {
+    diskDelayMs = ms;
+    diskDueMs = Math.min(diskDueMs, world.nowMs() + ms);
+    world.happenings.in(0, broker.alive(this::drainDisk));
+  }
+
+  /** Runs a replica's step, as soon as the disk lets it. */
+  void onDisk(Runnable step) {
+    if (diskDelayMs == 0 && diskQueue.isEmpty()) {
+      step.run();
+      return;
+    } else if (diskQueue.isEmpty()) {
+      writing.begin(0);
+      diskDueMs = world.nowMs() + diskDelayMs;
+      world.happenings.in(diskDelayMs, broker.alive(this::drainDisk));
+    }
+    diskQueue.add(step);
+  }
+
+  private void drainDisk() {
+    while (world.nowMs() >= diskDueMs && !diskQueue.isEmpty()) {
+      writing.end();
+      diskQueue.remove().run();
     }
   }
 
@@ -208,7 +273,7 @@ final class BrokerProcess implements ImageSource {
   void shutDown() {
     boolean isClean =
         broker.replicas().stream().map(ReplicaDriver::stop).reduce(true, Boolean::logicalAnd);
-    upkeep.finish(any -> isClean, broker.brokerEpoch());
+    upkeep.finish(isClean, broker.brokerEpoch());
   }
 
   /** Releases the open files, which the JVM tracks globally, without changing the disk. */

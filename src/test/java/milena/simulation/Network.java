@@ -2,15 +2,19 @@ package milena.simulation;
 
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.IntBinaryOperator;
 
 /** Delays, reorders, drops and repeats messages, and can be cut between any two places. */
 final class Network {
+  static final int LOST = -1;
+
   private record Link(int from, int to) {}
 
   private final Happenings happenings;
   private final int leastMs;
   private final Set<Link> cut = new HashSet<>();
   private boolean faulty = true;
+  private IntBinaryOperator delayMs = (from, to) -> 0;
 
   /**
    * @param leastMs what every message takes at least
@@ -31,11 +35,12 @@ final class Network {
 
   /** What is sent arrives once or never. */
   void send(int from, int to, Runnable arrives) {
-    if (isCut(from, to) || (faulty && happenings.random().nextInt(25) == 0)) {
+    int extraMs = delayMs.applyAsInt(from, to);
+    if (extraMs == LOST || isCut(from, to) || (faulty && happenings.random().nextInt(25) == 0)) {
       return;
     }
     boolean late = faulty && happenings.random().nextInt(20) == 0;
-    happenings.in(leastMs + happenings.random().nextInt(late ? 600 : 10), arrives);
+    happenings.in(leastMs + extraMs + happenings.random().nextInt(late ? 600 : 10), arrives);
   }
 
   /** What is sent arrives once or never, and may take so long that it is sent again meanwhile. */
@@ -56,6 +61,11 @@ final class Network {
   /** One way only, as broken networks do. */
   void cut(int from, int to) {
     cut.add(new Link(from, to));
+  }
+
+  /** Gives each message a further delay, or {@link #LOST}. */
+  void impair(IntBinaryOperator delayMs) {
+    this.delayMs = delayMs;
   }
 
   void heal() {

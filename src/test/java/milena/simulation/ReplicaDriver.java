@@ -66,7 +66,7 @@ final class ReplicaDriver {
           0,
           () -> {
             if (running == this) {
-              handle(message);
+              broker.process().onDisk(() -> handle(message));
             }
           });
     }

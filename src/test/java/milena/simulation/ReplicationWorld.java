@@ -43,6 +43,7 @@ final class ReplicationWorld {
   final Scenario scenario;
   final Bug bug;
   final int minInSync;
+  final Patience patience;
   final int fetchBytes;
   final boolean requiresFsync;
 
@@ -103,6 +104,7 @@ final class ReplicationWorld {
     this.scenario = scenario;
     this.bug = bug;
     this.isScripted = false;
+    this.patience = Patience.SHORT;
     // The first values of a Random are alike for consecutive seeds.
     Random random = new Random(new SplittableRandom(seed).nextLong());
     boolean isOperated = scenario == Scenario.OPERATOR;
@@ -168,14 +170,16 @@ final class ReplicationWorld {
   }
 
   /** Creates a world for a script: one partition on all brokers, and no clients or faults. */
-  ReplicationWorld(long seed, int brokerCount, Map<String, String> topicSettings) {
+  ReplicationWorld(
+      long seed, int brokerCount, Map<String, String> topicSettings, Patience patience) {
+    this.patience = patience;
     boolean isTiered = topicSettings.containsKey("remote.storage.enable");
     this.scenario = isTiered ? Scenario.TIERED : Scenario.FAULTS;
     this.bug = Bug.NONE;
     this.isScripted = true;
     this.faulty = false;
     this.scriptedSettings.putAll(topicSettings);
-    this.minInSync = 1;
+    this.minInSync = Integer.parseInt(topicSettings.getOrDefault("min.insync.replicas", "1"));
     this.segmentBytes = 1 << 20;
     this.requiresFsync = topicSettings.containsKey("flush.messages");
     this.hasBlackouts = false;

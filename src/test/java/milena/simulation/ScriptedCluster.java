@@ -61,7 +61,7 @@ final class ScriptedCluster extends ExternalResource {
 
   /** Starts the brokers and creates the topic. Only {@code remote.storage.enable} adds a store. */
   void create(int brokers, Map<String, String> topicSettings) {
-    world = new ReplicationWorld(seeds.seed(), brokers, topicSettings);
+    world = new ReplicationWorld(seeds.seed(), brokers, topicSettings, Patience.OF_SCRIPTS);
     log = new ProductLog(world);
     await("the topic", () -> world.replicas(0).stream().allMatch(each -> each.view() != null));
     awaitLeader(1);

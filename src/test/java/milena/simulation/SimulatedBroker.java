@@ -17,6 +17,7 @@ import milena.metadata.AssignedReplica;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.Complaints;
 import milena.metadata.InSyncChange;
 import milena.metadata.LogReport;
 import milena.metadata.PreviousStop;
@@ -111,6 +112,10 @@ final class SimulatedBroker {
 
   long nowMs() {
     return world.tiering == null ? clock.nowMs() : world.tiering.wallMs();
+  }
+
+  long steadyMs() {
+    return clock.nowMs();
   }
 
   long worldMs(long ownMs) {
@@ -360,12 +365,14 @@ final class SimulatedBroker {
     }
     long applied = image().lastSequence();
     long mine = life;
+    Complaints complaints = process.complaints();
     announce(
         there ->
             there.heartbeat(
                 id,
                 epoch,
                 applied,
+                complaints,
                 outcome -> {
                   if (mine == life) {
                     heard();

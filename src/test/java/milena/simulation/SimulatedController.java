@@ -14,6 +14,7 @@ import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
+import milena.metadata.Complaints;
 import milena.metadata.FormatVersion;
 import milena.metadata.InSyncChange;
 import milena.metadata.LogReport;
@@ -27,6 +28,8 @@ import milena.metadata.decision.BrokerDecisions;
 import milena.metadata.decision.BrokerDecisions.Heartbeat;
 import milena.metadata.decision.BrokerDecisions.Registration;
 import milena.metadata.decision.BrokerSessions;
+import milena.metadata.decision.DegradationDecisions;
+import milena.metadata.decision.Diagnosis;
 import milena.metadata.decision.DirectoryDecisions;
 import milena.metadata.decision.ElectionDecisions;
 import milena.metadata.decision.ElectionDecisions.Elected;
@@ -60,6 +63,8 @@ final class SimulatedController {
   private final ElectionDecisions elections;
   private final BrokerSessions sessions;
   private final LogEndWaits logEndWaits;
+  private final Diagnosis diagnosis;
+  private final DegradationDecisions degradations;
   private final Clock clock;
   private final Deque<Runnable> waiting = new ArrayDeque<>();
   private ClusterImage image;
@@ -81,6 +86,9 @@ final class SimulatedController {
     this.elections = new ElectionDecisions(rules);
     this.sessions = new BrokerSessions(SESSION_MS, clock.nowMs(), -1);
     this.logEndWaits = new LogEndWaits(SESSION_MS, clock::nowMs);
+    // The first controller's place is the id that stands for no peer.
+    this.diagnosis = new Diagnosis(Network.controller(voter) - 1, world.patience.stallMs());
+    this.degradations = new DegradationDecisions(rules, world.patience.stallMs());
     check();
   }
 
@@ -98,6 +106,7 @@ final class SimulatedController {
         () -> {
           if (isHere()) {
             fenceTheSilent();
+            degrade();
             check();
           }
         });
@@ -107,6 +116,18 @@ final class SimulatedController {
     List<BrokerImage> silent = sessions.expired(image, clock.nowMs());
     if (!silent.isEmpty() && !writing) {
       carryOut(() -> new Proposal<>(brokers.fence(image, silent).events(), true), 0, done -> {});
+    }
+  }
+
+  private void degrade() {
+    if (world.patience.stallMs() > 0 && !writing) {
+      long nowMs = clock.nowMs();
+      List<MetadataEvent> events =
+          degradations.decide(image, diagnosis.diagnose(image, nowMs).findings(), nowMs, 0);
+      if (!events.isEmpty()) {
+        world.trace("degrading: %s", events);
+        carryOut(() -> new Proposal<>(events, true), 0, done -> {});
+      }
     }
   }
 
@@ -168,10 +189,11 @@ final class SimulatedController {
     carryOut(() -> brokers.register(image, candidate, false), candidate.id(), reply);
   }
 
-  void heartbeat(int id, long epoch, long applied, Consumer<Outcome> reply) {
+  void heartbeat(int id, long epoch, long applied, Complaints complaints, Consumer<Outcome> reply) {
     BrokerImage broker = image.brokers().get(id);
     if (broker != null && broker.epoch() == epoch) {
       sessions.heard(id, epoch, applied, clock.nowMs());
+      diagnosis.heard(image, id, applied, complaints, clock.nowMs());
     }
     carryOut(
         () ->

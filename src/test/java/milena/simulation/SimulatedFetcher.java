@@ -2,6 +2,7 @@ package milena.simulation;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import milena.broker.controller.Stalls;
 import milena.broker.partition.FetcherCommand;
 import milena.broker.partition.FetcherCommand.Follow;
 import milena.broker.partition.FetcherCommand.Position;
@@ -42,6 +43,9 @@ final class SimulatedFetcher {
 
   private Response lastResponse;
 
+  /** Null before the replica first follows. */
+  private Stalls.Wait responding;
+
   SimulatedFetcher(ReplicaDriver follower, ReplicationWorld world) {
     this.follower = follower;
     this.world = world;
@@ -60,12 +64,22 @@ final class SimulatedFetcher {
   }
 
   void follow(Follow follow) {
+    endWait();
     leaderId = follow.leader();
+    responding = follower.broker.process().stalls.forPeer(leaderId);
     position = follow.position();
     fetch();
   }
 
+  private void endWait() {
+    if (responding != null) {
+      responding.end();
+      responding.close();
+    }
+  }
+
   void unfollow() {
+    endWait();
     position = null;
     pending = null;
     lastResponse = null;
@@ -96,6 +110,7 @@ final class SimulatedFetcher {
     retryLater(RETRY_MS);
     Request request = pending;
     ReplicaDriver leader = leader();
+    responding.begin(MAX_WAIT_MS);
     world.network.sendCarelessly(
         follower.id,
         leader.id,
@@ -112,6 +127,9 @@ final class SimulatedFetcher {
     Position at = request.position();
     PartitionView view = leader.view();
     if (!leader.leads() || view.leaderEpoch() != at.leaderEpoch()) {
+      if (leader.broker.isUp()) {
+        world.network.send(leader.id, follower.id, responding::end); // an error code
+      }
       return;
     }
     LogView log = view.log();
@@ -205,6 +223,7 @@ final class SimulatedFetcher {
         () -> {
           if (pending == request) {
             pending = null;
+            responding.end();
             Position at = request.position();
             ResponseMemory memory =
                 new ResponseMemory(() -> lastResponse = position == null ? null : response);

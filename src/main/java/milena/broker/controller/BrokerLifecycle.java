@@ -105,6 +105,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   private final ActorRef<HeartbeatReply> heartbeatReplies;
   private final List<Uuid> failedDirectories = new ArrayList<>();
   private final StallTimer metadataStall = new StallTimer();
+  private final Stalls.Wait timer;
   private boolean isMetadataFrozen;
   private BrokerIdentity identity;
   private boolean listenersChanged;
@@ -140,6 +141,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
     this.timers = timers;
     this.setup = setup;
     this.identity = setup.identity;
+    this.timer = setup.state.stalls().forTimer();
     this.session = setup.timing.session();
     this.registerReplies = context.messageAdapter(Registered.class, RegisterResponse::new);
     this.heartbeatReplies = context.messageAdapter(HeartbeatReply.class, HeartbeatResponse::new);
@@ -162,7 +164,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   /** Sends a registration or a heartbeat. */
   private void send() {
     timers.cancel(Due.NEXT);
-    timers.startSingleTimer(Due.ANSWER_OVERDUE, session.dividedBy(2));
+    schedule(Due.ANSWER_OVERDUE, session.dividedBy(2));
     if (phase == Phase.REGISTERING || phase == Phase.REGISTERED && listenersChanged) {
       setup.controller.tell(
           new RegisterBroker(
@@ -195,13 +197,23 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   }
 
   private Complaints complaints() {
-    Complaints complaints = new Complaints(setup.fullDirectories.get());
+    Complaints complaints =
+        new Complaints(
+            setup.fullDirectories.get(),
+            setup.state.stalls().within(2 * Complaints.unitMs(session.toMillis())));
     return complaints.equals(Complaints.NONE) ? null : complaints;
   }
 
   private void sendIn(Duration delay) {
     timers.cancel(Due.ANSWER_OVERDUE);
-    timers.startSingleTimer(Due.NEXT, delay);
+    schedule(Due.NEXT, delay);
+  }
+
+  /** One of these timers is always running, so its delays show the pauses of this process. */
+  private void schedule(Due what, Duration delay) {
+    timer.end();
+    timer.begin(delay.toMillis());
+    timers.startSingleTimer(what, delay);
   }
 
   private void sendSoon(Backoff backoff) {
@@ -383,6 +395,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   }
 
   private Behavior<Command> stopped() {
+    timer.close();
     setup.state.fenced(true);
     if (stopReplyTo != null) {
       stopReplyTo.tell(Done.getInstance());

@@ -22,7 +22,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Defines the controller's commands for feature levels, encryption keys, log directories, remote
- * storage and voters. As in {@link Controller}, their class and field names never change.
+ * storage, voters and demotions. As in {@link Controller}, their class and field names never
+ * change.
  */
 public final class ClusterCommands {
   private ClusterCommands() {}
@@ -222,4 +223,26 @@ public final class ClusterCommands {
 
   /** The result of {@link AcceptRollback}. */
   public record RollbackAccepted(Outcome outcome) implements CborSerializable {}
+
+  /** Takes a broker out of the write path, or puts it back. */
+  public record Demote(int brokerId, boolean demoted, ActorRef<Demoted> replyTo)
+      implements DecidingCommand<Demoted> {
+    @Override
+    public void reject(Outcome outcome) {
+      replyTo.tell(new Demoted(outcome, 0));
+    }
+
+    @Override
+    public Proposal<Demoted> decide(ClusterImage image, ControllerTerm term) {
+      Proposal<Outcome> proposal =
+          term.degradation.decisions.demote(image, brokerId, demoted, term.wallMs());
+      return proposal.map(
+          outcome -> new Demoted(outcome, image.lastSequence() + proposal.events().size()));
+    }
+  }
+
+  /**
+   * @param sequence an image with this event shows the change
+   */
+  public record Demoted(Outcome outcome, long sequence) implements CborSerializable {}
 }

@@ -168,7 +168,12 @@ public final class Controller {
           new Heartbeat(
               brokerId, brokerEpoch, appliedSequence, wantFence, wantShutDown, offlineDirectories);
       if (image.hasBroker(brokerId, brokerEpoch)) {
-        term.degradation.heard(brokerId, complaints == null ? Complaints.NONE : complaints);
+        term.degradation.diagnosis.heard(
+            image,
+            brokerId,
+            appliedSequence,
+            complaints == null ? Complaints.NONE : complaints,
+            term.steadyMs());
       }
       long clusterTimeMs = term.clocks.clusterTimeMs(image, term.steadyMs());
       return term.liveness

@@ -3,6 +3,7 @@ package milena.broker.controller;
 import milena.broker.raft.MetadataLog;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.Degradation;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 import milena.metrics.Family;
@@ -25,6 +26,12 @@ public final class ControllerGauges implements Metrics.Source {
       gauge("ActiveBrokerCount", "Registered brokers that are not fenced.");
   private static final Family STOPPING_BROKERS =
       gauge("ControlledShutdownBrokerCount", "Brokers in controlled shutdown.");
+  private static final Family DEGRADATION =
+      Family.own(
+          Family.Kind.GAUGE,
+          "milena_broker_degradation",
+          "The worst state of a broker or its log directories: 0 healthy, 1 on probation, 2 demoted, 3 degraded.",
+          "broker");
   private static final Family TOPICS = gauge("GlobalTopicCount", "Topics of the cluster.");
   private static final Family PARTITIONS =
       gauge("GlobalPartitionCount", "Partitions of the cluster.");
@@ -123,6 +130,8 @@ public final class ControllerGauges implements Metrics.Source {
     for (BrokerImage broker : image.brokers().values()) {
       fenced += broker.fenced() ? 1 : 0;
       stopping += broker.stopping() ? 1 : 0;
+      samples.add(
+          DEGRADATION, Degradation.worstOf(image, broker.id()).stage().ordinal(), "" + broker.id());
     }
     samples.add(FENCED_BROKERS, fenced);
     samples.add(ACTIVE_BROKERS, image.brokers().size() - fenced);

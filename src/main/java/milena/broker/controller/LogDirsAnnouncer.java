@@ -8,9 +8,10 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import milena.broker.controller.ClusterCommands.AnnounceLogDirs;
 import milena.broker.controller.ClusterCommands.LogDirsAnnounced;
 import milena.metadata.AnnouncedLogDirs;
@@ -24,14 +25,11 @@ import org.apache.kafka.common.Uuid;
  * Sends this broker's {@link AnnouncedLogDirs#announcement} to the controller while the metadata
  * lacks it. The announcement is not part of the registration, because a controller of an earlier
  * release would drop it there, and the broker doesn't register again when that controller is
- * upgraded. It asks for the free space, which may block.
+ * upgraded.
  */
 public final class LogDirsAnnouncer extends AbstractBehavior<LogDirsAnnouncer.Check> {
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final Duration DISK_CHECK = Duration.ofSeconds(10);
-
-  /** A disk with less than this part free gets new partitions only if they need it. */
-  private static final double LEAST_FREE = 0.1;
 
   /** Compares the announcement with the metadata. */
   public enum Check {
@@ -47,6 +45,7 @@ public final class LogDirsAnnouncer extends AbstractBehavior<LogDirsAnnouncer.Ch
       int brokerId,
       Uuid incarnation,
       Map<String, String> announcement,
+      Supplier<List<Uuid>> nearlyFull,
       ImageSource images,
       ActorRef<Controller.Command> controller) {}
 
@@ -94,7 +93,7 @@ public final class LogDirsAnnouncer extends AbstractBehavior<LogDirsAnnouncer.Ch
 
   private Behavior<Check> check() {
     Map<String, String> announcement =
-        AnnouncedLogDirs.withFull(setup.announcement(), LogDirsAnnouncer::isNearlyFull);
+        AnnouncedLogDirs.withFull(setup.announcement(), setup.nearlyFull().get());
     ClusterImage image = setup.images().current();
     BrokerImage broker = image.brokers().get(setup.brokerId());
     if (broker != null
@@ -106,9 +105,5 @@ public final class LogDirsAnnouncer extends AbstractBehavior<LogDirsAnnouncer.Ch
       timers.startSingleTimer(Check.NOW, RETRY);
     }
     return this;
-  }
-
-  private static boolean isNearlyFull(Path directory) {
-    return directory.toFile().getUsableSpace() < LEAST_FREE * directory.toFile().getTotalSpace();
   }
 }

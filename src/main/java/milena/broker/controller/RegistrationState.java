@@ -3,6 +3,7 @@ package milena.broker.controller;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import milena.replication.SettingsLease;
+import org.apache.kafka.common.utils.Time;
 
 /**
  * Holds this broker's epoch and fenced state, which are written by {@link BrokerLifecycle}.
@@ -13,6 +14,7 @@ public final class RegistrationState {
 
   private final CompletableFuture<Long> unfenced = new CompletableFuture<>();
   private final SettingsLease lease = new SettingsLease();
+  private final Stalls stalls = new Stalls(Time.SYSTEM::hiResClockMs);
   private volatile long epoch = NO_EPOCH;
   private volatile boolean fenced = true;
   private volatile boolean isControllerSilent;
@@ -35,6 +37,11 @@ public final class RegistrationState {
   /** Renewed by this broker's heartbeats. */
   public SettingsLease lease() {
     return lease;
+  }
+
+  /** Reported by this broker's heartbeats. */
+  public Stalls stalls() {
+    return stalls;
   }
 
   /** Completes with the epoch when the controller first unfences this broker. */

@@ -10,6 +10,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
+import milena.broker.controller.Stalls;
 import milena.broker.partition.FetcherCommand;
 import milena.broker.partition.FetcherCommand.Follow;
 import milena.broker.partition.FetcherCommand.Position;
@@ -24,6 +25,7 @@ import milena.common.TopicIdPartition;
 import milena.log.TieredHistory;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.replication.FollowerState.Response;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.ReplicaState;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -56,6 +58,9 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
    */
   private static final int PARTITIONS_PER_MS = 10;
 
+  /** Large responses take their time: 5 MB/s is no stall, on the network or on the disk. */
+  private static final int BYTES_PER_MS_MIN = 5_000;
+
   private record Responded(
       FetcherConnection by, FetcherConnection.Response reply, Throwable failure)
       implements FetcherCommand {}
@@ -71,6 +76,8 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
   private final ReplicaFetchers.Setup setup;
   private final TimerScheduler<FetcherCommand> timers;
   private final FetcherPartitions partitions;
+  private final Stalls.Wait responding;
+  private final Stalls.Wait writing;
   private FetcherConnection connection;
   private boolean requestPending;
   private boolean backingOff;
@@ -84,6 +91,7 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
       ActorContext<FetcherCommand> context,
       TimerScheduler<FetcherCommand> timers,
       int leader,
+      Uuid directory,
       ReplicaFetchers.Setup setup) {
     super(context);
     // Otherwise the first timer names the logger after a class of Akka, whose INFO lines are off.
@@ -91,14 +99,17 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
     this.leader = leader;
     this.setup = setup;
     this.timers = timers;
+    this.responding = setup.stalls().forPeer(leader);
+    this.writing = setup.stalls().forDirectory(directory);
     this.maxWaitMs = setup.settings().maxWaitMs();
     this.partitions = new FetcherPartitions(setup.settings().backoffMs());
   }
 
-  static Behavior<FetcherCommand> create(int leader, ReplicaFetchers.Setup setup) {
+  static Behavior<FetcherCommand> create(int leader, Uuid directory, ReplicaFetchers.Setup setup) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(timers -> new ReplicaFetcher(context, timers, leader, setup)));
+            Behaviors.withTimers(
+                timers -> new ReplicaFetcher(context, timers, leader, directory, setup)));
   }
 
   @Override
@@ -131,6 +142,7 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
   private Behavior<FetcherCommand> onUnfollow(Unfollow unfollow) {
     partitions.remove(unfollow.id());
     if (partitions.isEmpty()) {
+      responding.end();
       disconnect();
     }
     fetchSoon();
@@ -164,6 +176,7 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
       }
       case RECONNECT_EARLY -> {
         if (requestPending && partitions.isAnyChanged()) {
+          responding.end();
           disconnect();
           fetchNow();
         }
@@ -181,7 +194,11 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
   }
 
   private void fetchNow() {
-    if (requestPending || backingOff || partitions.isAnyProcessing()) {
+    if (partitions.isAnyProcessing()) {
+      return;
+    }
+    writing.end();
+    if (requestPending || backingOff) {
       return;
     }
     long nowNanos = System.nanoTime();
@@ -218,6 +235,7 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
       TierFields.skipCopied(request, setup.skipsCopied());
     }
     requestPending = true;
+    responding.begin(request.maxWaitMs());
     FetcherConnection by = connection;
     getContext()
         .pipeToSelf(by.fetch(request), (response, failure) -> new Responded(by, response, failure));
@@ -246,6 +264,8 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
           error == Errors.FETCH_SESSION_ID_NOT_FOUND || error == Errors.INVALID_FETCH_SESSION_EPOCH;
       if (!sessionLost || !partitions.sessionLost()) {
         failed("it returned " + error);
+      } else {
+        responding.end();
       }
       return;
     }
@@ -255,12 +275,26 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
             ? Math.min(2 * maxWaitMs, setup.idleWaitMs())
             : setup.settings().maxWaitMs();
     partitions.responded(response);
+    long expectedMs = expectedMs(response);
+    responding.end(expectedMs);
+    writing.begin(expectedMs);
     for (FetchableTopicResponse topic : response.responses()) {
       for (PartitionData data : topic.partitions()) {
         onPartition(
             new TopicIdPartition(topic.topicId(), data.partitionIndex()), data, reply.memory());
       }
     }
+  }
+
+  /** Each partition may take a millisecond, too. */
+  private static long expectedMs(FetchResponseData response) {
+    long ms = 0;
+    for (FetchableTopicResponse topic : response.responses()) {
+      for (PartitionData data : topic.partitions()) {
+        ms += 1 + (data.records() == null ? 0 : data.records().sizeInBytes() / BYTES_PER_MS_MIN);
+      }
+    }
+    return ms;
   }
 
   private void onPartition(TopicIdPartition id, PartitionData data, ResponseMemory memory) {
@@ -366,6 +400,8 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
   }
 
   private Behavior<FetcherCommand> onPostStop() {
+    responding.close();
+    writing.close();
     disconnect();
     return this;
   }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import milena.broker.controller.Stalls;
 import milena.broker.partition.FetcherCommand;
 import milena.broker.partition.FetcherCommand.Follow;
 import milena.broker.partition.FetcherCommand.Unfollow;
@@ -25,12 +26,14 @@ import milena.common.config.BrokerConfig.Fetching;
 import milena.metadata.BrokerImage;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ImageSource;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Utils;
 
 /**
  * Runs a node's {@link ReplicaFetcher}s, and assigns the followers to them. A fetcher's connection
  * uses one event loop on each side, so a node with many cores has several for each leading broker.
- * A fetcher waits for all its followers, so those that fsync have fetchers of their own.
+ * A fetcher waits for all its followers, so each log directory has its own fetchers, and so have
+ * the followers that fsync.
  */
 public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
   /** More fetchers send more and smaller requests, which costs CPU time under a light load. */
@@ -55,17 +58,21 @@ public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
       FetcherConnection.Dialer dialer,
       Fetching settings,
       int cores,
+      int directories,
+      Stalls stalls,
       ReplicationThrottles throttles,
       boolean hasStore,
       BooleanSupplier skipsCopied) {
 
-    int fetchersPerLeader() {
-      return Math.max(1, Math.min(cores / CORES_PER_FETCHER, FETCHERS_PER_LEADER_MAX));
+    /** For each leader. */
+    int fetchersPerDirectory() {
+      return Math.max(
+          1, Math.min(cores / CORES_PER_FETCHER, FETCHERS_PER_LEADER_MAX) / directories);
     }
 
     /** The fetchers of a leader share the limit, so more cores need no more memory. */
     int responseMaxBytes() {
-      return settings.responseMaxBytes() / fetchersPerLeader();
+      return settings.responseMaxBytes() / (directories * fetchersPerDirectory());
     }
 
     /**
@@ -86,7 +93,7 @@ public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
     }
   }
 
-  private record FetcherId(int leader, boolean fsyncs, int index) {}
+  private record FetcherId(int leader, Uuid directory, boolean fsyncs, int index) {}
 
   private final Setup setup;
   private final Map<FetcherId, ActorRef<FetcherCommand>> fetchers = new HashMap<>();
@@ -139,14 +146,18 @@ public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
   private FetcherId fetcherOf(Follow follow) {
     int hash = Utils.murmur2(Utils.utf8(follow.position().id().toString()));
     return new FetcherId(
-        follow.leader(), follow.fsyncs(), Math.floorMod(hash, setup.fetchersPerLeader()));
+        follow.leader(),
+        follow.directory(),
+        follow.fsyncs(),
+        Math.floorMod(hash, setup.fetchersPerDirectory()));
   }
 
   private ActorRef<FetcherCommand> start(FetcherId id) {
     ActorRef<FetcherCommand> fetcher =
         getContext()
             .spawnAnonymous(
-                ReplicaFetcher.create(id.leader(), setup), DispatcherSelector.sameAsParent());
+                ReplicaFetcher.create(id.leader(), id.directory(), setup),
+                DispatcherSelector.sameAsParent());
     getContext().watch(fetcher);
     return fetcher;
   }

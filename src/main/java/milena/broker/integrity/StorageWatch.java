@@ -16,8 +16,8 @@ import milena.log.segment.StrayBatches;
 import milena.metadata.ClusterImage;
 
 /**
- * Reports a broker's full disks, its unopened leaders and its unreadable and set-aside records as
- * problems, until they are repaired or removed. This class is not thread-safe.
+ * Reports a broker's unopened leaders, and its unreadable and set-aside records as problems, until
+ * they are repaired or removed. This class is not thread-safe.
  */
 public final class StorageWatch {
   private static final int ROUNDS_PER_CLEANUP = 30;
@@ -63,9 +63,6 @@ public final class StorageWatch {
       now.put("set aside", ofOverdue());
     }
     for (ReplicaDirectory directory : directories) {
-      if (directory.isOnline() && directory.space().isFull()) {
-        now.put("full " + directory, ofFullDisk(directory));
-      }
       List<Path> strays = directory.strays();
       if (!strays.isEmpty()) {
         now.put("strays " + directory, ofStrays(strays));
@@ -136,13 +133,5 @@ public final class StorageWatch {
             + " Read them with 'milena log show DIRECTORY --records', and delete the directory.";
     String more = overdue.size() == 1 ? "" : " and " + (overdue.size() - 1) + " more *-truncated";
     return new Problem(Kind.DATA_AT_RISK, brokerId, text.formatted(brokerId, overdue.get(0), more));
-  }
-
-  private Problem ofFullDisk(ReplicaDirectory directory) {
-    String text =
-        "The disk of node %d is full, so it rejects records for the partitions in %s. Lower the"
-            + " retention, delete records or topics, reassign partitions, or enlarge the disk."
-            + " Compaction may lack the room to free space. Writes resume without a restart.";
-    return new Problem(Kind.DISK_FAILED, brokerId, text.formatted(brokerId, directory));
   }
 }

@@ -19,10 +19,7 @@ import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Measures and frees the space of one log directory. It blocks; {@link DirectoryUpkeep} schedules
- * it.
- */
+/** Frees the space of one log directory. It blocks; {@link DirectoryUpkeep} schedules it. */
 public final class DirectoryTasks {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryTasks.class);
 
@@ -48,7 +45,6 @@ public final class DirectoryTasks {
       return;
     }
     DiskSpace space = directory.space();
-    space.measure();
     space.renewBallast();
     host.onDisk(directory, this::eraseDeletedSegments);
     host.onDisk(directory, this::eraseDeletedTopics);

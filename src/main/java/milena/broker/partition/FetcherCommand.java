@@ -1,6 +1,7 @@
 package milena.broker.partition;
 
 import milena.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 
 /** Marks the messages to a node's replica fetchers. Followers send the messages declared here. */
 public interface FetcherCommand {
@@ -16,10 +17,15 @@ public interface FetcherCommand {
   /**
    * A replica has become a follower of this broker, or replaces its position.
    *
+   * @param directory the id of its log directory
    * @param fsyncs whether it may fsync before it reports a position
    */
   record Follow(
-      int leader, boolean fsyncs, Position position, Recipient<PartitionReplica.Command> replica)
+      int leader,
+      Uuid directory,
+      boolean fsyncs,
+      Position position,
+      Recipient<PartitionReplica.Command> replica)
       implements FetcherCommand {}
 
   /** A replica is no longer a follower. */

@@ -177,7 +177,9 @@ final class FollowerRole extends ReplicaRole {
     } else if (hasLeader()) {
       fsyncs = log.get().config().flush().messages() < Long.MAX_VALUE;
       host.replication()
-          .tellFetchers(new Follow(state.leader(), fsyncs, position(), handle.replica()));
+          .tellFetchers(
+              new Follow(
+                  state.leader(), handle.directory().id(), fsyncs, position(), handle.replica()));
     }
   }
 

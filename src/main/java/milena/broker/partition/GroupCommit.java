@@ -90,7 +90,7 @@ public final class GroupCommit {
 
   /** After a failure, the file is kept for the next start. A second fsync could succeed falsely. */
   private void checkpoint(JournalCheckpoint checkpoint) {
-    host.blocking()
+    host.blocking(directory)
         .execute(
             () -> {
               if (directory.isOnline() && host.onDisk(directory, () -> checkpoint.force())) {

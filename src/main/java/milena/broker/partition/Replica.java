@@ -377,9 +377,13 @@ public final class Replica {
       return;
     }
     role.write();
+    ReplicaDirectory before = handle.directory();
     log.takeOver(offer, role.highWatermark(), role::publish).ifPresent(offer.replyTo()::tell);
     runtime.useDirectory(handle.directory().path());
     role.onForced(); // the copy is fsynced, and the old journal's reply no longer counts
+    if (handle.directory() != before) {
+      role.tellFetchers();
+    }
   }
 
   // Errors and stopping.

@@ -121,6 +121,7 @@ final class ReplicaCleanup {
     compaction = started;
     CompactionLimits limits = host.compactionLimits(started, handle);
     host.runBlocking(
+        handle.directory(),
         () -> started.run(limits),
         host.compactions()::took,
         failure -> {
@@ -195,6 +196,6 @@ final class ReplicaCleanup {
         .replica()
         .schedule(
             ReplicaTimers.delay(log.config().segments().deleteDelayMs()),
-            () -> host.blocking().execute(() -> host.onDisk(directory, segments::erase)));
+            () -> host.blocking(directory).execute(() -> host.onDisk(directory, segments::erase)));
   }
 }

@@ -60,7 +60,7 @@ final class ReplicaHandle implements PartitionHandle {
    * The view whose high watermark was last noted for the checkpoint; only for {@link
    * ReplicaUpkeep}.
    */
-  PartitionView checkpointed;
+  volatile PartitionView checkpointed;
 
   /**
    * Whether the log was opened incomplete, and has neither agreed with a leader's since nor led.

@@ -7,6 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import milena.common.FileErrors;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * @param brokerId this node's broker id
  * @param registry the replicas on this node
  * @param clock wall-clock milliseconds
- * @param blocking runs blocking disk work: flushes, deletions, compactions
+ * @param threads runs a directory's blocking work: flushes, deletions, compactions
  * @param directoryFailed called once for each directory that goes offline, on any thread
  * @param upkeep the current log maintenance settings
  * @param compactions limits concurrent compactions
@@ -48,7 +49,7 @@ public record ReplicaHost(
     int brokerId,
     PartitionRegistry registry,
     LongSupplier clock,
-    Executor blocking,
+    Function<ReplicaDirectory, Executor> threads,
     UpkeepSettings upkeep,
     Consumer<ReplicaDirectory> directoryFailed,
     CompactionSlots compactions,
@@ -78,7 +79,7 @@ public record ReplicaHost(
       int brokerId,
       PartitionRegistry registry,
       LongSupplier clock,
-      Executor blocking,
+      Function<ReplicaDirectory, Executor> threads,
       UpkeepSettings upkeep,
       Consumer<ReplicaDirectory> directoryFailed,
       ReplicationServices replication,
@@ -88,7 +89,7 @@ public record ReplicaHost(
         brokerId,
         registry,
         clock,
-        blocking,
+        threads,
         upkeep,
         directoryFailed,
         new CompactionSlots(() -> compactionsAtOnce(upkeep.current())),
@@ -104,6 +105,10 @@ public record ReplicaHost(
         new SecureRandom(),
         new ReplicaCounters(),
         ThreadLocal.withInitial(BatchValidator::new));
+  }
+
+  public Executor blocking(ReplicaDirectory directory) {
+    return threads.apply(directory);
   }
 
   /**
@@ -150,7 +155,8 @@ public record ReplicaHost(
                 .markDeleted(name, topicId, nowMs())
                 .ifPresent(
                     marked ->
-                        blocking.execute(() -> onDisk(directory, () -> directory.erase(marked)))));
+                        blocking(directory)
+                            .execute(() -> onDisk(directory, () -> directory.erase(marked)))));
   }
 
   /**
@@ -159,8 +165,9 @@ public record ReplicaHost(
    * @param took is told the nanoseconds of work that succeeds
    * @param ended is told the failure, or null
    */
-  void runBlocking(DiskWork work, LongConsumer took, Consumer<Throwable> ended) {
-    blocking.execute(() -> ended.accept(attempt(work, took)));
+  void runBlocking(
+      ReplicaDirectory directory, DiskWork work, LongConsumer took, Consumer<Throwable> ended) {
+    blocking(directory).execute(() -> ended.accept(attempt(work, took)));
   }
 
   /** The same on this thread; returns the failure, or null. */

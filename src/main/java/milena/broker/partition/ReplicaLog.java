@@ -304,7 +304,7 @@ final class ReplicaLog {
           confirmation.flush();
           directory.writeCheckpoint(Checkpoint.LOG_START);
         };
-    host.blocking()
+    host.blocking(directory)
         .execute(
             () -> {
               boolean saved = directory.isOnline() && host.onDisk(directory, write);
@@ -400,6 +400,7 @@ final class ReplicaLog {
       LogFlush started = log.startFlush();
       flush = started;
       host.runBlocking(
+          handle.directory(),
           () -> started.force(),
           host.counters()::flushed,
           failure -> handle.replica().tell(new Forced(started, failure)));

@@ -8,16 +8,14 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
-import java.util.List;
-import java.util.Set;
 import milena.broker.partition.UpkeepTasks.Task;
 import milena.common.config.BrokerConfig.Upkeep;
 
 /**
- * Schedules the {@link UpkeepTasks} of a node. It has one timer of each kind for all replicas, so
- * an idle replica costs nothing.
+ * Schedules the {@link UpkeepTasks} of a log directory, so a hung disk stops no other's. It has one
+ * timer of each kind for all replicas, so an idle replica costs nothing.
  *
- * <p>This actor blocks, so run it on the blocking dispatcher.
+ * <p>This actor blocks, so run it on its directory's dispatcher.
  */
 public final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command> {
   /** Each tick visits all replicas. Settings allow intervals that would flood the mailbox. */
@@ -26,17 +24,12 @@ public final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command>
   public sealed interface Command {}
 
   /**
-   * Writes all checkpoints and, at a clean shutdown, marks the directories as cleanly shut down.
+   * Writes all checkpoints.
    *
-   * @param unclean directories that don't get the mark
+   * @param clean whether to mark the directory as cleanly shut down
    */
-  public record Finish(
-      boolean clean, Set<ReplicaDirectory> unclean, long brokerEpoch, ActorRef<Finished> replyTo)
-      implements Command {
-    public Finish {
-      unclean = Set.copyOf(unclean);
-    }
-  }
+  public record Finish(boolean clean, long brokerEpoch, ActorRef<Finished> replyTo)
+      implements Command {}
 
   public record Finished() {}
 
@@ -52,11 +45,11 @@ public final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command>
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       ReplicaHost host,
-      List<ReplicaDirectory> directories,
+      ReplicaDirectory directory,
       Upkeep upkeep) {
     super(context);
     this.timers = timers;
-    this.tasks = new UpkeepTasks(host, directories);
+    this.tasks = new UpkeepTasks(host, directory);
     if (upkeep.cleaner().enabled()) {
       ActorRef<Command> self = context.getSelf();
       host.upkeep().onChange(() -> self.tell(new SettingsChanged()));
@@ -73,7 +66,7 @@ public final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command>
   }
 
   public static Behavior<Command> create(
-      ReplicaHost host, List<ReplicaDirectory> directories, Upkeep upkeep) {
+      ReplicaHost host, ReplicaDirectory directory, Upkeep upkeep) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
@@ -85,7 +78,7 @@ public final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command>
                   every(timers, upkeep.checkpoints().highWatermarkMs(), Task.HIGH_WATERMARKS);
                   every(timers, upkeep.checkpoints().logStartMs(), Task.LOG_STARTS);
                   every(timers, upkeep.checkpoints().recoveryPointMs(), Task.RECOVERY_POINTS);
-                  return new ReplicaUpkeep(context, timers, host, directories, upkeep);
+                  return new ReplicaUpkeep(context, timers, host, directory, upkeep);
                 }));
   }
 
@@ -118,7 +111,7 @@ public final class ReplicaUpkeep extends AbstractBehavior<ReplicaUpkeep.Command>
   }
 
   private Behavior<Command> onFinish(Finish finish) {
-    tasks.finish(each -> finish.clean() && !finish.unclean().contains(each), finish.brokerEpoch());
+    tasks.finish(finish.clean(), finish.brokerEpoch());
     finish.replyTo().tell(new Finished());
     return Behaviors.stopped();
   }

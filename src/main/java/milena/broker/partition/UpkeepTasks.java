@@ -1,6 +1,5 @@
 package milena.broker.partition;
 
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import milena.log.disk.LogDirectory.Checkpoint;
@@ -9,10 +8,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does the periodic work of all replicas on a node: sends them ticks, and writes the checkpoints
- * from their published state, without a message. It blocks; {@link ReplicaUpkeep} schedules it.
+ * Does the periodic work of the replicas in one log directory: sends them ticks, and writes the
+ * checkpoints from their published state, without a message. It blocks; {@link ReplicaUpkeep}
+ * schedules it.
  */
-public record UpkeepTasks(ReplicaHost host, List<ReplicaDirectory> directories) {
+public record UpkeepTasks(ReplicaHost host, ReplicaDirectory directory) {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaUpkeep.class);
 
   /** Limits one checkpoint's fsyncs, because all logs count as truncated after a crash. */
@@ -63,12 +63,14 @@ public record UpkeepTasks(ReplicaHost host, List<ReplicaDirectory> directories) 
   }
 
   private void tellAll(PartitionReplica.Tick tick) {
-    host.registry().all().forEach(handle -> handle.replica().tell(tick));
+    forEach(each -> true, each -> each.replica().tell(tick));
   }
 
   private void forEach(Predicate<ReplicaHandle> which, Consumer<ReplicaHandle> action) {
     for (PartitionHandle handle : host.registry().all()) {
-      if (handle instanceof ReplicaHandle replica && which.test(replica)) {
+      if (handle instanceof ReplicaHandle replica
+          && replica.directory() == directory
+          && which.test(replica)) {
         action.accept(replica);
       }
     }
@@ -80,23 +82,21 @@ public record UpkeepTasks(ReplicaHost host, List<ReplicaDirectory> directories) 
   }
 
   private void writeNoted(Checkpoint checkpoint) {
-    for (ReplicaDirectory directory : directories) {
-      onDisk(directory, () -> directory.writeCheckpoint(checkpoint));
-    }
+    onDisk(() -> directory.writeCheckpoint(checkpoint));
   }
 
   /** Truncated records that a power loss brings back must not lie below the checkpoint. */
   private void noteHighWatermark(ReplicaHandle replica, long flushUntilMs) {
     PartitionView view = replica.view();
-    ReplicaDirectory directory = replica.directory();
     if (view.log().hasUnflushedTruncation()
         && view.highWatermark() > directory.highWatermark(view.name())) {
       if (host.nowMs() < flushUntilMs) {
-        onDisk(directory, () -> view.log().flushTruncation());
+        onDisk(() -> view.log().flushTruncation());
       }
-      // The replica may also have been truncated again or deleted during the fsync.
+      // The replica may also have been truncated again, moved or deleted during the fsync.
       if (view.log().hasUnflushedTruncation()
           || host.registry().find(replica.id()) != replica
+          || replica.directory() != directory
           || replica.view().highWatermark() < view.highWatermark()) {
         return;
       }
@@ -106,9 +106,8 @@ public record UpkeepTasks(ReplicaHost host, List<ReplicaDirectory> directories) 
     replica.checkpointed = view;
   }
 
-  private static void note(ReplicaHandle replica, Checkpoint checkpoint) {
+  private void note(ReplicaHandle replica, Checkpoint checkpoint) {
     TopicPartition name = replica.view().name();
-    ReplicaDirectory directory = replica.directory();
     switch (checkpoint) {
       case LOG_START ->
           directory.note(checkpoint, name, () -> replica.view().log().logStartOffset());
@@ -117,23 +116,20 @@ public record UpkeepTasks(ReplicaHost host, List<ReplicaDirectory> directories) 
     }
   }
 
-  /** Writes all checkpoints after the replicas have stopped, and marks the clean directories. */
-  public void finish(Predicate<ReplicaDirectory> isClean, long brokerEpoch) {
-    for (ReplicaDirectory directory : directories) {
-      onDisk(
-          directory,
-          () -> {
-            for (Checkpoint checkpoint : Checkpoint.values()) {
-              directory.writeCheckpoint(checkpoint);
-            }
-            if (isClean.test(directory) && !directory.awaitsRecovery()) {
-              directory.markCleanStop(brokerEpoch);
-            }
-          });
-    }
+  /** Writes all checkpoints after the replicas have stopped, and marks a clean shutdown. */
+  public void finish(boolean isClean, long brokerEpoch) {
+    onDisk(
+        () -> {
+          for (Checkpoint checkpoint : Checkpoint.values()) {
+            directory.writeCheckpoint(checkpoint);
+          }
+          if (isClean && !directory.awaitsRecovery()) {
+            directory.markCleanStop(brokerEpoch);
+          }
+        });
   }
 
-  private void onDisk(ReplicaDirectory directory, DiskWork work) {
+  private void onDisk(DiskWork work) {
     if (directory.isOnline()) {
       host.onDisk(directory, work);
     }

@@ -2,6 +2,7 @@ package milena.broker.raft;
 
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntPredicate;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
@@ -34,21 +35,21 @@ final class EarlyElections {
   }
 
   /** See {@link MetadataLog#handOver}. */
-  void handOver() {
+  void handOver(IntPredicate successors) {
     try {
       RaftServer.Division division = server.getDivision(RatisMetadataLog.GROUP);
       if (!division.getInfo().isLeader()) {
         return;
       }
       for (RaftPeer peer : division.getRaftConf().getCurrentPeers()) {
-        if (!peer.getId().equals(server.getId()) && handOverTo(peer.getId())) {
+        if (!peer.getId().equals(server.getId())
+            && successors.test(RatisMetadataLog.idOf(peer.getId()))
+            && handOverTo(peer.getId())) {
           return;
         }
       }
     } catch (IOException e) {
-      LOG.info(
-          "Can't transfer leadership of the metadata log before stopping; the others will elect a leader: {}",
-          e.getMessage());
+      LOG.info("Can't transfer leadership of the metadata log: {}", e.getMessage());
     }
   }
 

@@ -3,6 +3,7 @@ package milena.broker.raft;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntPredicate;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
@@ -111,8 +112,8 @@ public record JoiningMetadataLog(RatisMetadataLog voter, FollowedMetadataLog fol
   }
 
   @Override
-  public void handOver() {
-    voter.handOver();
+  public void handOver(IntPredicate successors) {
+    voter.handOver(successors);
   }
 
   @Override

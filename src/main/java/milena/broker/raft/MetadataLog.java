@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntPredicate;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
@@ -79,8 +80,8 @@ public interface MetadataLog extends AutoCloseable {
     return CompletableFuture.completedFuture(Outcome.of(Errors.NOT_CONTROLLER));
   }
 
-  /** Transfers leadership to another voter if this one leads; waits for the result. */
-  default void handOver() {}
+  /** Transfers leadership to one of these voters if this one leads; waits for the result. */
+  default void handOver(IntPredicate successors) {}
 
   /**
    * Starts an election at once when the leader's process has died, without waiting for the timeout.

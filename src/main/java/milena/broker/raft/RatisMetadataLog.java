@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import milena.broker.raft.disk.DiskReserve;
 import milena.broker.raft.disk.ForkedLog;
 import milena.broker.raft.disk.ReceivedSnapshot;
@@ -419,8 +420,8 @@ public final class RatisMetadataLog implements MetadataLog {
   }
 
   @Override
-  public void handOver() {
-    elections.handOver();
+  public void handOver(IntPredicate successors) {
+    elections.handOver(successors);
   }
 
   @Override

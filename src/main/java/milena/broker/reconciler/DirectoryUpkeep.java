@@ -10,7 +10,7 @@ import milena.broker.partition.ReplicaHost;
 
 /**
  * Runs the {@link DirectoryTasks} of one log directory every second. Each directory has its own
- * actor, so that a slow disk doesn't delay the measurements of the others.
+ * actor, so that a slow disk doesn't delay the others.
  */
 final class DirectoryUpkeep {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -19,7 +19,7 @@ final class DirectoryUpkeep {
 
   private DirectoryUpkeep() {}
 
-  /** The actor blocks, so run it on the blocking dispatcher. */
+  /** The actor blocks, so run it on its directory's dispatcher. */
   static Behavior<?> create(ReplicaHost host, ReplicaDirectory directory) {
     DirectoryTasks tasks = new DirectoryTasks(host, directory);
     Behavior<Tick> ticking =

@@ -248,7 +248,7 @@ final class PartitionsOnDisk {
 
   private void dropCopy(TopicPartition name, Found copy) {
     ReplicaDirectory directory = copy.directory();
-    host.blocking().execute(() -> host.onDisk(directory, () -> directory.dropCopy(name)));
+    host.blocking(directory).execute(() -> host.onDisk(directory, () -> directory.dropCopy(name)));
   }
 
   private void delete(ReplicaDirectory directory, List<PartitionDirectory> strays) {

@@ -2,7 +2,6 @@ package milena.broker.reconciler;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -17,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import milena.broker.dispatch.DirectoryPools;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionReplica;
 import milena.broker.partition.PartitionReplica.BecomeReplica;
@@ -81,7 +81,7 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
   private static final int OPENING_AT_ONCE = 1_000;
 
   private final Setup setup;
-  private final ActorRef<ReplicaUpkeep.Command> upkeep;
+  private final Map<ReplicaDirectory, ActorRef<ReplicaUpkeep.Command>> upkeep = new HashMap<>();
   private final Recipient<Stopped> stoppedAdapter;
   private final DirectoryChoice placement;
   private final OpeningQueue openings = new OpeningQueue(OPENING_AT_ONCE, this::open);
@@ -101,6 +101,7 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
   private final Set<TopicIdPartition> missing = new HashSet<>();
 
   private StopAll stopping;
+  private int finishedDirectories;
 
   /** Directories with a replica that could not be closed cleanly. */
   private final Set<ReplicaDirectory> unclean = new HashSet<>();
@@ -120,11 +121,11 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
             .registry()
             .onEnter(handle -> context.getSelf().tell(new ReplicaEntered(handle.id())));
     this.stoppedAdapter = context.messageAdapter(Stopped.class, ReplicaStopped::new)::tell;
-    this.upkeep =
-        context.spawn(
-            ReplicaUpkeep.create(setup.host(), setup.directories(), setup.upkeep()),
-            "upkeep",
-            DispatcherSelector.fromConfig("milena.blocking-dispatcher"));
+    for (ReplicaDirectory directory : setup.directories()) {
+      upkeep.put(
+          directory,
+          spawnOn(directory, ReplicaUpkeep.create(setup.host(), directory, setup.upkeep())));
+    }
     ActorRef<Command> self = context.getSelf();
     this.subscription =
         setup
@@ -201,10 +202,12 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
 
   /** It deletes files by the image, so that must be up to date. */
   private void startUpkeep(ReplicaDirectory directory) {
-    getContext()
-        .spawnAnonymous(
-            DirectoryUpkeep.create(setup.host(), directory),
-            DispatcherSelector.fromConfig("milena.blocking-dispatcher"));
+    spawnOn(directory, DirectoryUpkeep.create(setup.host(), directory));
+  }
+
+  private <T> ActorRef<T> spawnOn(ReplicaDirectory directory, Behavior<T> blocking) {
+    return getContext()
+        .spawnAnonymous(blocking, DirectoryPools.of(getContext().getSystem(), directory.id()));
   }
 
   /** A partition that was created after this broker registered has had no election. */
@@ -454,11 +457,18 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
       ActorRef<ReplicaUpkeep.Finished> finished =
           getContext()
               .messageAdapter(ReplicaUpkeep.Finished.class, finish -> new UpkeepFinished(replyTo));
-      upkeep.tell(new ReplicaUpkeep.Finish(stopping.clean(), unclean, brokerEpoch, finished));
+      upkeep.forEach(
+          (directory, each) -> {
+            boolean isClean = stopping.clean() && !unclean.contains(directory);
+            each.tell(new ReplicaUpkeep.Finish(isClean, brokerEpoch, finished));
+          });
     }
   }
 
   private Behavior<Command> onUpkeepFinished(UpkeepFinished finished) {
+    if (++finishedDirectories < upkeep.size()) {
+      return this;
+    }
     finished.replyTo().tell(new AllStopped());
     return Behaviors.stopped();
   }

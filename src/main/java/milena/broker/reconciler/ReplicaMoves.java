@@ -5,6 +5,7 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.HashMap;
 import java.util.Map;
+import milena.broker.dispatch.DirectoryPools;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.partition.ReplicaMove;
 import milena.common.TopicIdPartition;
@@ -33,7 +34,7 @@ final class ReplicaMoves {
     Move before = moves.get(id);
     if (before == null || before.target() != plan.target()) {
       cancel(id);
-      DispatcherSelector blocking = DispatcherSelector.fromConfig("milena.blocking-dispatcher");
+      DispatcherSelector blocking = DirectoryPools.of(context.getSystem(), plan.target().id());
       moves.put(id, new Move(plan, context.spawnAnonymous(ReplicaMove.create(plan), blocking)));
     }
   }

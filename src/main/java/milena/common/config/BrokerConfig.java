@@ -207,15 +207,7 @@ public record BrokerConfig(
    * @param startMs timeout for a node's whole start
    */
   public record Liveness(
-      Optional<Long> heartbeatMs, int sessionMs, int registrationTimeoutMs, long startMs) {
-    /** Short sessions are meant to speed up failover, not to degrade a broker for a hiccup. */
-    private static final long STALL_MIN_MS = 3_000;
-
-    /** How long writes may stall before a broker is degraded. */
-    public long stallMs() {
-      return Math.max(sessionMs, STALL_MIN_MS);
-    }
-  }
+      Optional<Long> heartbeatMs, int sessionMs, int registrationTimeoutMs, long startMs) {}
 
   public boolean degradesBrokers() {
     return layers.flag(NodeSettings.DEGRADATION);

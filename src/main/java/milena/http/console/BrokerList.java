@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -12,6 +13,7 @@ import milena.common.Problem;
 import milena.kafka.api.admin.cluster.LogDirsQueries;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.Degradation;
 import milena.metadata.PartitionImage;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
@@ -38,6 +40,7 @@ record BrokerList(Integer controller, List<Voter> voters, List<Row> brokers) {
 
   /**
    * @param state up, stopping or down
+   * @param degradation degraded or demoted; null if neither
    * @param disks null if the broker doesn't respond or the user may not see them
    */
   record Row(
@@ -45,6 +48,7 @@ record BrokerList(Integer controller, List<Voter> voters, List<Row> brokers) {
       String address,
       String rack,
       String state,
+      String degradation,
       int leaders,
       int replicas,
       int notInSync,
@@ -76,12 +80,18 @@ record BrokerList(Integer controller, List<Voter> voters, List<Row> brokers) {
               address(cluster, broker),
               broker.rack().orElse(null),
               broker.fenced() ? "down" : broker.stopping() ? "stopping" : "up",
+              degradation(image, broker),
               its[0],
               its[1],
               its[2],
               disks == null ? null : disks(disks)));
     }
     return withQuorum(cluster, rows);
+  }
+
+  private static String degradation(ClusterImage image, BrokerImage broker) {
+    Degradation worst = Degradation.worstOf(image, broker.id());
+    return worst.isInForce() ? worst.stage().name().toLowerCase(Locale.ROOT) : null;
   }
 
   private static void count(PartitionImage partition, Map<Integer, int[]> counts) {

@@ -30,7 +30,7 @@ public final class BrokerConnections implements FetcherConnection.Dialer, AutoCl
    */
   private static final int LOGIN_THREADS = 4;
 
-  private final String clientId;
+  private final int brokerId;
   private final int connectTimeoutMs;
   private final int timeoutMs;
   private final int receiveBufferBytes;
@@ -56,7 +56,7 @@ public final class BrokerConnections implements FetcherConnection.Dialer, AutoCl
       int receiveBufferBytes,
       Supplier<InterBrokerSecurity> security) {
     this.security = security;
-    this.clientId = "broker-" + brokerId;
+    this.brokerId = brokerId;
     this.connectTimeoutMs = connectTimeoutMs;
     this.timeoutMs = timeoutMs;
     this.receiveBufferBytes = receiveBufferBytes;
@@ -81,13 +81,17 @@ public final class BrokerConnections implements FetcherConnection.Dialer, AutoCl
     return connect(endpoint);
   }
 
+  int brokerId() {
+    return brokerId;
+  }
+
   /** The client id of this broker's requests, unless they have one of their own. */
   String clientId() {
-    return clientId;
+    return "broker-" + brokerId;
   }
 
   BrokerConnection connect(Endpoint endpoint) {
-    return connect(endpoint, clientId);
+    return connect(endpoint, clientId());
   }
 
   BrokerConnection connect(Endpoint endpoint, String clientId) {

@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import milena.client.BrokerClient;
 import milena.client.Calls;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.Degradation;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.NetworkException;
@@ -21,8 +23,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
  * Sends requests whose responses hold no records over the inter-broker listener. A connection stays
- * open until the controller fences its broker, so that no request waits for a dead machine.
- * Thread-safe.
+ * open until the controller fences its broker or degrades one of its ends, so that no request waits
+ * for a dead machine or a broken link. Thread-safe.
  */
 public final class BrokerRequests implements BrokerClient {
   /** A broker serves a connection's requests in order, so concurrent calls use several. */
@@ -50,8 +52,8 @@ public final class BrokerRequests implements BrokerClient {
     this.listener = listener;
     images.subscribe(
         (old, now) -> {
-          if (old.brokers() != now.brokers()) {
-            closeUnreachable(now);
+          if (old.brokers() != now.brokers() || old.hidden() != now.hidden()) {
+            closeUnreachable(old, now);
           }
         });
   }
@@ -106,15 +108,23 @@ public final class BrokerRequests implements BrokerClient {
     return broker != null && !broker.fenced() && broker.listeners().containsKey(listener);
   }
 
-  private synchronized void closeUnreachable(ClusterImage image) {
+  private synchronized void closeUnreachable(ClusterImage old, ClusterImage image) {
+    IntPredicate isNewlyDegraded = id -> isDegraded(image, id) && !isDegraded(old, id);
     open.entrySet()
         .removeIf(
             each -> {
-              boolean isOver = !isReachable(image.brokers().get(each.getKey()));
+              boolean isOver =
+                  !isReachable(image.brokers().get(each.getKey()))
+                      || isNewlyDegraded.test(each.getKey())
+                      || isNewlyDegraded.test(connections.brokerId());
               if (isOver) {
                 each.getValue().forEach(BrokerConnection::close);
               }
               return isOver;
             });
+  }
+
+  private static boolean isDegraded(ClusterImage image, int broker) {
+    return Degradation.worstOf(image, broker).stage() == Degradation.Stage.DEGRADED;
   }
 }

@@ -3,16 +3,19 @@ package milena.kafka.interbroker;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLException;
 import javax.security.sasl.SaslException;
+import milena.broker.controller.Stalls;
 import milena.common.Problem;
 import milena.common.Problems;
 import milena.kafka.authentication.SecurityValues;
 import milena.metadata.BrokerImage;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterImage;
+import milena.metadata.Degradation;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.Errors;
@@ -21,7 +24,9 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 /**
  * Reports live brokers to which this broker can't connect. The check opens a test connection after
  * another connection has failed, and once to each new broker that requires SASL or TLS, so that
- * wrong credentials show before the first topic exists. Not thread-safe.
+ * wrong credentials show before the first topic exists. It also keeps testing a broker that was
+ * degraded for its link with this one: without leaders, nothing else would show whether it has
+ * recovered. Not thread-safe.
  */
 public final class LinkCheck {
   /** A user that was just added may not be known to the other broker yet. */
@@ -36,11 +41,15 @@ public final class LinkCheck {
    */
   private static final int PAUSE_CHECKS = 4;
 
+  /** A test connection includes the authentication. */
+  private static final long CONNECT_MS = 1_000;
+
   private static final short METADATA_VERSION = 12;
 
   private final BrokerConnections connections;
   private final String listener;
   private final Problems problems;
+  private final Stalls stalls;
   private final Map<Integer, Link> links = new HashMap<>();
 
   /** The way to one run of a broker. */
@@ -54,6 +63,9 @@ public final class LinkCheck {
     /** Completes with the failure, or with null; null while there is no attempt. */
     private CompletableFuture<Throwable> attempt;
 
+    /** Null unless the broker is degraded for this link. */
+    private Stalls.Wait connecting;
+
     Link(long epoch, boolean isDoubted) {
       this.epoch = epoch;
       this.isDoubted = isDoubted;
@@ -63,7 +75,9 @@ public final class LinkCheck {
   /**
    * @param listener the name of the inter-broker listener
    */
-  public LinkCheck(BrokerConnections connections, String listener, Problems problems) {
+  public LinkCheck(
+      BrokerConnections connections, String listener, Problems problems, Stalls stalls) {
+    this.stalls = stalls;
     this.connections = connections;
     this.listener = listener;
     this.problems = problems;
@@ -75,7 +89,7 @@ public final class LinkCheck {
     for (int id : List.copyOf(links.keySet())) {
       BrokerImage broker = image.brokers().get(id);
       if (broker == null || !isUp(broker) || broker.epoch() != links.get(id).epoch) {
-        links.remove(id);
+        watch(links.remove(id), id, false);
         problems.end(key(id), null);
       }
     }
@@ -84,9 +98,22 @@ public final class LinkCheck {
       if (broker.id() != problems.nodeId() && isUp(broker) && at != null) {
         boolean isSecure = !at.securityProtocol().equals(SecurityProtocol.PLAINTEXT.name);
         Link link = links.computeIfAbsent(broker.id(), id -> new Link(broker.epoch(), isSecure));
-        link.isDoubted |= pending.contains(at);
+        watch(
+            link,
+            broker.id(),
+            Degradation.of(image, broker.id(), null).peers().contains(problems.nodeId()));
+        link.isDoubted |= pending.contains(at) || link.connecting != null;
         advance(link, broker.id(), at);
       }
+    }
+  }
+
+  private void watch(Link link, int id, boolean isAccused) {
+    if (isAccused && link.connecting == null) {
+      link.connecting = stalls.forPeer(id);
+    } else if (!isAccused && link.connecting != null) {
+      link.connecting.close();
+      link.connecting = null;
     }
   }
 
@@ -102,10 +129,13 @@ public final class LinkCheck {
     if (link.attempt == null && link.isDoubted && --link.pauseChecks <= 0) {
       link.isDoubted = false;
       link.pauseChecks = link.isReported ? PAUSE_CHECKS : 0;
+      Optional<Stalls.Wait> timed = Optional.ofNullable(link.connecting);
+      timed.ifPresent(wait -> wait.begin(CONNECT_MS));
       BrokerConnection connection = connections.connect(at);
       link.attempt =
           connection
               .send(new MetadataRequestData().setTopics(List.of()), METADATA_VERSION)
+              .thenRun(() -> timed.ifPresent(Stalls.Wait::end))
               .handle((response, failure) -> Errors.maybeUnwrapException(failure))
               .toCompletableFuture();
       link.attempt.thenRun(connection::close);

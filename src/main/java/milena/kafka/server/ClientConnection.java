@@ -302,6 +302,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     eventLoop.execute(this::drop);
   }
 
+  /** As {@link #end}, even if the event loop is blocked. */
+  void sever() {
+    BlockedLoops.shutDown(context.channel());
+    end();
+  }
+
   private void drop() {
     requests.abandonAll();
     context.close();

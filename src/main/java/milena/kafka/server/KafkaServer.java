@@ -2,9 +2,11 @@ package milena.kafka.server;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -26,13 +28,18 @@ import org.apache.kafka.server.quota.ClientQuotaCallback;
 public final class KafkaServer implements AutoCloseable {
   private final ServerContext context;
   private final EventLoopGroup group;
+
+  /** Runs no actors, so a disk never blocks it. */
+  private final EventLoopGroup acceptors = EventLoops.group(1, "milena-accept");
+
+  private final BlockedLoops blockedLoops = new BlockedLoops();
   private final Listeners listeners;
   private boolean watchesCertificates;
 
   private KafkaServer(ServerConfig config, LongSupplier nanos) {
     this.context = ServerContext.of(config, null, nanos);
     this.group = EventLoops.group(config.ioThreads(), "milena-io");
-    this.listeners = new Listeners(context, group);
+    this.listeners = new Listeners(context, acceptors, group, blockedLoops);
   }
 
   /**
@@ -129,6 +136,16 @@ public final class KafkaServer implements AutoCloseable {
     context.secured().reload(settings);
   }
 
+  /** While a disk hangs, new connections are closed if their event loop is blocked. */
+  public void setHungDisk(boolean hasHungDisk) {
+    blockedLoops.hasHungDisk = hasHungDisk;
+  }
+
+  /** Closes all connections, even those whose event loop is blocked. */
+  public void disconnectClients() {
+    context.connections().all().forEach(ClientConnection::sever);
+  }
+
   /** Closes all connections and refuses new ones until {@link #resume}; clients try other nodes. */
   public void pause() {
     listeners.pause();
@@ -200,12 +217,19 @@ public final class KafkaServer implements AutoCloseable {
     return group;
   }
 
+  /** The event loop that accepts connections. */
+  public Executor acceptor() {
+    return acceptors;
+  }
+
   /** Closes the listeners and all connections, and stops the event loops. */
   @Override
   public void close() {
     listeners.close();
     end(every -> true);
+    Future<?> accepting = acceptors.shutdownGracefully(0, 2, TimeUnit.SECONDS);
     group.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
+    accepting.awaitUninterruptibly(3, TimeUnit.SECONDS);
     context.secured().close(); // may wait for another machine
   }
 }

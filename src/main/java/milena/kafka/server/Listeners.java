@@ -25,16 +25,24 @@ final class Listeners {
   private static final WriteBufferWaterMark UNSENT = new WriteBufferWaterMark(128 << 10, 512 << 10);
 
   private final ServerContext server;
+  private final EventLoopGroup acceptors;
   private final EventLoopGroup group;
+  private final BlockedLoops blockedLoops;
   private final Map<String, Channel> sockets = new LinkedHashMap<>();
   private final Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
   private final Map<String, NodeConnections> nodes = new LinkedHashMap<>();
   private final List<Socket> reservations = new ArrayList<>();
   private boolean accepting;
 
-  Listeners(ServerContext server, EventLoopGroup group) {
+  Listeners(
+      ServerContext server,
+      EventLoopGroup acceptors,
+      EventLoopGroup group,
+      BlockedLoops blockedLoops) {
     this.server = server;
+    this.acceptors = acceptors;
     this.group = group;
+    this.blockedLoops = blockedLoops;
   }
 
   /**
@@ -157,14 +165,21 @@ final class Listeners {
         ofNodes != null || listenerName.equals(config.limits().protectedListener())
             ? DescriptorReserve.forNodes()
             : DescriptorReserve.forClients();
+    Acceptor acceptor = new Acceptor(server, listenerName, reserve);
     ServerBootstrap bootstrap =
         new ServerBootstrap()
-            .group(group)
+            .group(acceptors, group)
             .channel(EventLoops.serverChannel())
             .option(ChannelOption.AUTO_READ, accepting)
             .option(ChannelOption.SO_REUSEADDR, true)
             .option(ChannelOption.SO_BACKLOG, config.sockets().backlog())
-            .handler(new Acceptor(server, listenerName, reserve))
+            .handler(
+                new ChannelInitializer<Channel>() {
+                  @Override
+                  protected void initChannel(Channel socket) {
+                    socket.pipeline().addLast(acceptor, blockedLoops);
+                  }
+                })
             .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)

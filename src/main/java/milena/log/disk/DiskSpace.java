@@ -5,11 +5,12 @@ import java.io.OutputStream;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Rations the last free space of a log directory, so that the work that frees space can go on. This
- * class is thread-safe.
+ * Measures the free space of a log directory for all its users, and rations the last of it, so that
+ * the work that frees space can go on. This class is thread-safe.
  *
  * <p>Each {@link Writer} stops at its own limit. Between two measurements, writers get only a part
  * of the space above their limit, because other directories or nodes may share the disk. If another
@@ -30,12 +31,30 @@ public final class DiskSpace {
     COORDINATOR
   }
 
+  /** A disk's size and free space. */
+  public record Usage(long freeBytes, long totalBytes) {
+    /** Whether new partitions should go elsewhere. */
+    public boolean isNearlyFull() {
+      return freeBytes < totalBytes / 10;
+    }
+
+    /** The free space below which the operator is warned. */
+    public long lowBytes() {
+      return Math.min(1024 * MIB, totalBytes / 100 * 5);
+    }
+  }
+
   /**
+   * @param usage empty if the file system doesn't respond with one
    * @param admittedBytes the total of admitted bytes at that time
    * @param recentBytes what was admitted since the measurement before
    */
   private record Measurement(
-      long freeBytes, long reserveBytes, long admittedBytes, long recentBytes) {
+      Optional<Usage> usage,
+      long freeBytes,
+      long reserveBytes,
+      long admittedBytes,
+      long recentBytes) {
 
     long ballastBytes() {
       return Math.min(reserveBytes / 2, 8 * MIB);
@@ -53,7 +72,7 @@ public final class DiskSpace {
   private final Path directory;
   private final AtomicLong admittedBytes = new AtomicLong();
   private volatile FileStore store;
-  private volatile Measurement last = new Measurement(UNKNOWN_BYTES, 0, 0, 0);
+  private volatile Measurement last = new Measurement(Optional.empty(), UNKNOWN_BYTES, 0, 0, 0);
 
   public DiskSpace(Path directory) {
     this.directory = directory;
@@ -85,6 +104,16 @@ public final class DiskSpace {
   public boolean isFull() {
     Measurement now = last;
     return now.freeBytes <= now.reserveBytes;
+  }
+
+  /** As of the last measurement; empty if that has failed. */
+  public Optional<Usage> usage() {
+    return last.usage;
+  }
+
+  /** Blocks. */
+  public Optional<Usage> currentUsage() {
+    return read().usage;
   }
 
   /** Whether producers will soon be rejected at the current write rate. Blocks. */
@@ -140,19 +169,26 @@ public final class DiskSpace {
   /** A file system that doesn't report its size has no limits. */
   private Measurement read() {
     long admitted = admittedBytes.get();
+    Optional<Usage> usage = Optional.empty();
     try {
       if (store == null) {
         store = Files.getFileStore(directory);
       }
       long totalBytes = store.getTotalSpace();
       long freeBytes = store.getUsableSpace();
+      usage = Optional.of(new Usage(atMostLong(freeBytes), atMostLong(totalBytes)));
       if (totalBytes > 0 && freeBytes >= 0) {
         return new Measurement(
-            freeBytes, reserveBytes(totalBytes), admitted, admitted - last.admittedBytes);
+            usage, freeBytes, reserveBytes(totalBytes), admitted, admitted - last.admittedBytes);
       }
     } catch (IOException e) {
       store = null;
     }
-    return new Measurement(UNKNOWN_BYTES, 0, admitted, 0);
+    return new Measurement(usage, UNKNOWN_BYTES, 0, admitted, 0);
+  }
+
+  /** Java reports a negative size for very large volumes. */
+  private static long atMostLong(long bytes) {
+    return bytes < 0 ? Long.MAX_VALUE : bytes;
   }
 }

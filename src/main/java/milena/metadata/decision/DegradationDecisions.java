@@ -6,10 +6,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
+import milena.common.Outcome;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.Complaints;
 import milena.metadata.Degradation;
+import milena.metadata.Degradation.Cause;
 import milena.metadata.Degradation.Stage;
 import milena.metadata.FormatVersion;
 import milena.metadata.HiddenConfig;
@@ -17,6 +20,7 @@ import milena.metadata.MetadataEvent;
 import milena.metadata.decision.Diagnosis.Finding;
 import milena.metadata.decision.Diagnosis.Subject;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Moves brokers and log directories through the stages of a {@link Degradation}. The times without
@@ -34,7 +38,7 @@ public final class DegradationDecisions {
   private final Map<Subject, Long> quietSinceMs = new HashMap<>();
 
   /**
-   * @param unitMs the session timeout, of which all times are multiples
+   * @param unitMs see {@link Complaints#unitMs}
    */
   public DegradationDecisions(ElectionRules rules, long unitMs) {
     this.rules = rules;
@@ -42,35 +46,61 @@ public final class DegradationDecisions {
   }
 
   /** A leader of an earlier release would keep waiting for a follower that has left the ISR. */
-  public static boolean isSupported(ClusterImage image) {
-    return NodeReleases.allRead(image, FormatVersion.WITH_DEGRADATION);
+  public static Outcome checkSupport(ClusterImage image) {
+    return NodeReleases.allRead(image, FormatVersion.WITH_DEGRADATION)
+        ? Outcome.SUCCESS
+        : Outcome.of(Errors.INVALID_REQUEST, "All nodes must run Milena 0.6 or later.");
   }
 
-  /**
-   * Acts on the present findings.
-   *
-   * @param isEnabled false ends all degradations but the operator's
-   */
+  /** Acts on the present findings. */
   public List<MetadataEvent> decide(
-      ClusterImage image, List<Finding> findings, boolean isEnabled, long nowMs, long wallMs) {
+      ClusterImage image, List<Finding> findings, long nowMs, long wallMs) {
     Map<Subject, Degradation> present = all(image);
     quietSinceMs.keySet().retainAll(present.keySet());
-    if (present.isEmpty() && findings.isEmpty()) {
-      return List.of();
+    if (present.isEmpty() && findings.isEmpty() || !checkSupport(image).ok()) {
+      return end(image, (subject, each) -> true);
     }
     MetadataDelta delta = new MetadataDelta(image);
-    if (!isSupported(image)) {
-      end(delta, present, any -> true);
-    } else if (!isEnabled) {
-      end(delta, present, each -> each.stage() != Stage.DEMOTED);
-    } else {
-      findings.forEach(each -> quietSinceMs.put(each.subject(), nowMs));
-      present.forEach((subject, each) -> recover(delta, subject, each, nowMs));
-      findings.stream()
-          .filter(Finding::isConfirmed)
-          .forEach(each -> degrade(delta, each, findings, wallMs));
+    findings.forEach(each -> quietSinceMs.put(each.subject(), nowMs));
+    present.forEach((subject, each) -> recover(delta, subject, each, nowMs));
+    findings.stream()
+        .filter(Finding::isConfirmed)
+        .forEach(each -> degrade(delta, each, findings, wallMs));
+    return delta.events();
+  }
+
+  /** Ends all degradations but the operator's. */
+  public List<MetadataEvent> endAutomatic(ClusterImage image) {
+    return end(
+        image, (subject, each) -> each.stage() != Stage.DEMOTED || !checkSupport(image).ok());
+  }
+
+  /** Demotes a broker at the operator's request, or ends all its degradations. */
+  public Proposal<Outcome> demote(ClusterImage image, int broker, boolean isDemoted, long wallMs) {
+    if (!image.brokers().containsKey(broker)) {
+      return Proposal.reply(
+          Outcome.of(Errors.BROKER_ID_NOT_REGISTERED, "There is no broker " + broker + "."));
+    } else if (!isDemoted) {
+      return new Proposal<>(
+          end(image, (subject, each) -> subject.broker() == broker), Outcome.SUCCESS);
+    } else if (image.brokers().values().stream()
+        .noneMatch(each -> each.id() != broker && each.active() && !isDemoted(image, each.id()))) {
+      return Proposal.reply(
+          Outcome.of(Errors.INVALID_REQUEST, "All other brokers are down or demoted."));
     }
-    return delta.propose(true).events();
+    MetadataDelta delta = new MetadataDelta(image);
+    Outcome supported = checkSupport(image);
+    if (supported.ok() && !isDemoted(image, broker)) {
+      put(
+          delta,
+          new Subject(broker, Degradation.WHOLE_BROKER),
+          new Degradation(Stage.DEMOTED, Cause.OPERATOR, wallMs, 0, List.of()));
+    }
+    return delta.propose(supported);
+  }
+
+  private static boolean isDemoted(ClusterImage image, int broker) {
+    return Degradation.of(image, broker, null).stage() == Stage.DEMOTED;
   }
 
   private static Map<Subject, Degradation> all(ClusterImage image) {
@@ -83,14 +113,16 @@ public final class DegradationDecisions {
     return all;
   }
 
-  private void end(
-      MetadataDelta delta, Map<Subject, Degradation> present, Predicate<Degradation> which) {
-    present.forEach(
-        (subject, each) -> {
-          if (which.test(each)) {
-            put(delta, subject, Degradation.NONE);
-          }
-        });
+  private List<MetadataEvent> end(ClusterImage image, BiPredicate<Subject, Degradation> which) {
+    MetadataDelta delta = new MetadataDelta(image);
+    all(image)
+        .forEach(
+            (subject, each) -> {
+              if (which.test(subject, each)) {
+                put(delta, subject, Degradation.NONE);
+              }
+            });
+    return delta.events();
   }
 
   private void recover(MetadataDelta delta, Subject subject, Degradation now, long nowMs) {

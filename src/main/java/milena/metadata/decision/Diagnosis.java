@@ -1,18 +1,36 @@
 package milena.metadata.decision;
 
+import static milena.metadata.Degradation.WHOLE_BROKER;
+
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import milena.common.StallTimer;
+import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.Complaints;
+import milena.metadata.Degradation;
 import milena.metadata.Degradation.Cause;
 import org.apache.kafka.common.Uuid;
 
-/** Keeps the brokers' latest {@link Complaints} in memory, and finds whom they point to. */
+/**
+ * Keeps the evidence from the brokers' heartbeats in memory, and finds whom it points to. A {@link
+ * Suspect} is confirmed when its stalls take a {@linkplain Complaints#unitMs unit} within two. A
+ * single stall that is over never suffices, and nobody is confirmed while half of the brokers are
+ * suspects. All times are monotonic.
+ */
 public final class Diagnosis {
+  /** A broker that returns from its second fencing within this time is a suspect. */
+  private static final int REFENCING_UNITS = 20;
+
+  private static final int PEERS_MAX = 3;
+
   /**
-   * @param directory or {@code Degradation.WHOLE_BROKER}
+   * @param directory or {@link Degradation#WHOLE_BROKER}
    */
   public record Subject(int broker, Uuid directory) {}
 
@@ -21,22 +39,147 @@ public final class Diagnosis {
    */
   public record Finding(Subject subject, Cause cause, List<Integer> peers, boolean isConfirmed) {}
 
-  private final Map<Integer, Complaints> reports = new TreeMap<>();
+  /**
+   * @param isWidespread whether too many brokers stall for any to be confirmed
+   */
+  public record Result(List<Finding> findings, boolean isWidespread) {}
 
-  public void heard(int broker, Complaints complaints) {
-    reports.put(broker, complaints);
+  /** The evidence from one incarnation of a broker. */
+  private static final class Report {
+    final long epoch;
+    final StallTimer metadata = new StallTimer();
+    List<Uuid> fullDirectories = List.of();
+    List<Symptom> symptoms = List.of();
+    boolean wasActive;
+    long refencingUntilMs = Long.MIN_VALUE;
+    long refencedMs = Long.MIN_VALUE;
+
+    Report(long epoch) {
+      this.epoch = epoch;
+    }
   }
 
-  public List<Finding> findings(ClusterImage image) {
-    reports.keySet().retainAll(image.brokers().keySet());
+  private final int controller;
+  private final long unitMs;
+  private final Map<Integer, Report> reports = new TreeMap<>();
+  private Map<Integer, Long> suspectedSinceMs = Map.of();
+
+  public Diagnosis(int controller, long unitMs) {
+    this.controller = controller;
+    this.unitMs = unitMs;
+  }
+
+  /** Records a heartbeat of a registered broker, before the controller acts on it. */
+  public void heard(
+      ClusterImage image, int id, long appliedSequence, Complaints complaints, long nowMs) {
+    BrokerImage broker = image.brokers().get(id);
+    Report report =
+        reports.compute(
+            id,
+            (same, old) ->
+                old != null && old.epoch == broker.epoch() ? old : new Report(broker.epoch()));
+    if (report.wasActive && broker.fenced()) {
+      report.refencedMs = nowMs < report.refencingUntilMs ? nowMs : Long.MIN_VALUE;
+      report.refencingUntilMs = nowMs + REFENCING_UNITS * unitMs;
+    }
+    report.wasActive = broker.active();
+    report.fullDirectories = complaints.fullDirectories();
+    List<Symptom> symptoms = new ArrayList<>();
+    for (Complaints.Stall each : complaints.stalls()) {
+      long fromMs = nowMs - each.beganMsAgo();
+      symptoms.add(
+          new Symptom(
+              id,
+              each.cause(),
+              each.peer(),
+              each.directory(),
+              fromMs,
+              fromMs + each.lengthMs(),
+              each.lastsFor(0)));
+    }
+    long lostMs =
+        report.refencedMs > nowMs - unitMs
+            ? unitMs
+            : report.metadata.stalledMs(appliedSequence, image.lastSequence(), nowMs);
+    if (lostMs > 0) {
+      symptoms.add(
+          new Symptom(id, Cause.CONTROLLER, controller, WHOLE_BROKER, nowMs - lostMs, nowMs, true));
+    }
+    report.symptoms = symptoms;
+  }
+
+  public Result diagnose(ClusterImage image, long nowMs) {
+    reports.entrySet().removeIf(each -> !image.hasBroker(each.getKey(), each.getValue().epoch));
     List<Finding> findings = new ArrayList<>();
     reports.forEach(
-        (broker, complaints) -> {
-          for (Uuid directory : complaints.fullDirectories()) {
+        (broker, report) -> {
+          for (Uuid directory : report.fullDirectories) {
             findings.add(
                 new Finding(new Subject(broker, directory), Cause.DISK_FULL, List.of(), true));
           }
         });
-    return findings;
+    // A broker that is fenced, starts or stops may explain stalls, but needs no degradation.
+    Predicate<Suspect> isRelevant =
+        each -> isActive(image, each.node()) || Degradation.affects(image, each.node());
+    Predicate<List<Suspect>> areFew =
+        found ->
+            DegradationDecisions.isMinority(image, (int) found.stream().filter(isRelevant).count());
+    List<Suspect> all = Suspect.among(symptoms(nowMs), 2 * unitMs / 3, tieBreak(image), areFew);
+    List<Suspect> suspects = all.stream().filter(isRelevant).toList();
+    boolean mayConfirm = areFew.test(all);
+    Map<Integer, Long> since = new HashMap<>();
+    for (Suspect each : suspects) {
+      if (each.stalledMs() >= unitMs / 2) {
+        long sinceMs = suspectedSinceMs.getOrDefault(each.node(), nowMs);
+        since.put(each.node(), sinceMs);
+        // The wait lets the other brokers' heartbeats arrive.
+        boolean isProven = each.stalledMs() >= unitMs && nowMs - sinceMs >= unitMs / 3;
+        findings.addAll(findings(each, isProven && mayConfirm));
+      }
+    }
+    suspectedSinceMs = since;
+    return new Result(
+        findings, !mayConfirm && suspects.stream().anyMatch(each -> each.stalledMs() >= unitMs));
+  }
+
+  /**
+   * The blame stays on a broker that is out of the write path already. Otherwise the leader gets
+   * it, because moving leadership helps even where the ISR can't shrink.
+   */
+  private Comparator<Suspect> tieBreak(ClusterImage image) {
+    return Comparator.comparing(
+            (Suspect each) ->
+                image.brokers().containsKey(each.node()) && !isActive(image, each.node()))
+        .thenComparing(each -> Degradation.affects(image, each.node()))
+        .thenComparing(Suspect::accusers)
+        .thenComparing(each -> each.node() != controller);
+  }
+
+  private static boolean isActive(ClusterImage image, int node) {
+    return image.brokers().containsKey(node) && image.brokers().get(node).active();
+  }
+
+  private List<Symptom> symptoms(long nowMs) {
+    long windowMs = nowMs - 2 * unitMs;
+    return reports.values().stream()
+        .flatMap(report -> report.symptoms.stream())
+        .filter(each -> each.toMs() > windowMs)
+        .map(each -> each.since(windowMs))
+        .toList();
+  }
+
+  private static List<Finding> findings(Suspect suspect, boolean isConfirmed) {
+    List<Integer> peers =
+        suspect.counterparts().stream()
+            .filter(id -> id != suspect.node() && suspect.cause() == Cause.NETWORK)
+            .limit(PEERS_MAX)
+            .toList();
+    return (suspect.cause() == Cause.DISK_SLOW ? suspect.directories() : List.of(WHOLE_BROKER))
+        .stream()
+            .map(
+                each ->
+                    new Finding(
+                        new Subject(suspect.node(), each), suspect.cause(), peers, isConfirmed))
+            .toList();
   }
 }

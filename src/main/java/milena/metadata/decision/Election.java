@@ -140,6 +140,7 @@ final class Election {
 
     PartitionImage settled(Terms terms) {
       endReassignment(terms);
+      releaseLoneLeader(terms);
       int leader = leader(terms);
       boolean led = leader != PartitionImage.NO_LEADER;
       List<Integer> inSync = !led || isr.contains(leader) ? isr : List.of(leader);
@@ -187,13 +188,26 @@ final class Election {
       }
     }
 
+    /** An eligible replica that can't fetch from a broken leader would never return to the ISR. */
+    private void releaseLoneLeader(Terms terms) {
+      int leader = old.leader();
+      if (isr.equals(List.of(leader))
+          && quorum(terms) > 1
+          && terms.degradation().apply(leader).mayStrandFollowers()
+          && isBetter(bestOf(elr, terms), leader, terms)) {
+        isr = List.of();
+        elr = plus(minus(elr, leader), leader);
+      }
+    }
+
     int leader(Terms terms) {
       if (favourite != PartitionImage.NO_LEADER) {
         return favourite;
       }
       boolean mayStay =
           old.hasLeader() && isr.contains(old.leader()) && terms.canLead().test(old.leader());
-      int best = bestOf(isr, terms);
+      // An event that elected a replica while adding it would look like an unclean election.
+      int best = bestOf(mayStay ? kept(isr, old.isr()) : isr, terms);
       if (mayStay && !isBetter(best, old.leader(), terms)) {
         return old.leader();
       }

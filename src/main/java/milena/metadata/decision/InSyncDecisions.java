@@ -32,8 +32,9 @@ public record InSyncDecisions(ElectionRules rules) {
     List<Integer> isr = change.inSync().stream().map(Member::brokerId).toList();
     Outcome objection = objection(delta.image(), leader, change, isr);
     if (objection.ok()) {
-      new PartitionSweep(rules, delta)
-          .one(change.id(), (old, terms) -> Optional.of(Election.withInSync(old, isr, terms)));
+      PartitionSweep sweep = new PartitionSweep(rules, delta);
+      sweep.one(change.id(), (old, terms) -> Optional.of(Election.withInSync(old, isr, terms)));
+      sweep.one(change.id(), Election::withoutDegraded);
     }
     return objection;
   }

@@ -71,6 +71,10 @@ final class MetadataDelta {
     }
   }
 
+  List<MetadataEvent> events() {
+    return List.copyOf(events);
+  }
+
   int size() {
     return events.size();
   }

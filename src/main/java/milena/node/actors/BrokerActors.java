@@ -1,6 +1,7 @@
 package milena.node.actors;
 
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
@@ -12,12 +13,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import milena.broker.controller.BrokerLifecycle;
 import milena.broker.controller.LogDirsAnnouncer;
 import milena.broker.controller.RegistrationState;
 import milena.broker.coordinator.PartitionMessage;
 import milena.broker.dispatch.DirectoryMailbox;
+import milena.broker.dispatch.DirectoryPools;
 import milena.broker.fetcher.FetcherConnection;
 import milena.broker.fetcher.ReplicaFetchers;
 import milena.broker.partition.LateAppends;
@@ -39,6 +41,7 @@ import milena.common.config.BrokerConfig;
 import milena.common.config.ThrottleConfig;
 import milena.encryption.runtime.KeyWatch;
 import milena.encryption.runtime.NodeKeys;
+import milena.log.disk.DiskSpace;
 import milena.metadata.AnnouncedLogDirs;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
@@ -87,8 +90,7 @@ public final class BrokerActors {
   private ActorRef<ReplicaReconciler.Command> reconciler;
 
   /** Starts sharding, which needs only the actor system. */
-  BrokerActors(
-      ActorContext<NodeGuardian.Command> context, NodeGuardian.Setup setup, Executor blocking) {
+  BrokerActors(ActorContext<NodeGuardian.Command> context, NodeGuardian.Setup setup) {
     this.context = context;
     this.config = setup.config();
     this.directories = setup.directories();
@@ -99,12 +101,13 @@ public final class BrokerActors {
     this.throttles =
         new ReplicationThrottles(
             broker.nodeId(), ThrottleConfig.of(broker.layers()), Time.SYSTEM::hiResClockMs);
+    ActorSystem<?> system = context.getSystem();
     this.host =
         new ReplicaHost(
             broker.nodeId(),
             registry,
             System::currentTimeMillis,
-            blocking,
+            directory -> system.dispatchers().lookup(DirectoryPools.of(system, directory.id())),
             upkeep,
             this::onDirectoryFailed,
             replication,
@@ -175,10 +178,14 @@ public final class BrokerActors {
       ReplicaDirectory directory = read.directories().get(i);
       directory.commitThrough(
           spawn(
-                  GroupCommitActor.create(host, directory),
+                  GroupCommitActor.create(host, directory, registration.stalls()),
                   "group-commit-" + i,
                   GroupCommitActor.DISPATCHER)
               ::tell);
+      spawn(
+          DirectoryProbe.create(directory, registration.stalls()),
+          "probe-" + i,
+          DirectoryProbe.DISPATCHER);
     }
     replication.connect(
         // Fetchers share the replicas' dispatcher, which saves thread switches.
@@ -228,6 +235,8 @@ public final class BrokerActors {
         endpoints.dialer(),
         broker.replication().fetching(),
         Runtime.getRuntime().availableProcessors(),
+        loaded.directories().size(),
+        registration.stalls(),
         throttles,
         broker.tier().isEnabled(),
         () -> core.settings().broker().tier().followersSkipCopied());
@@ -259,7 +268,7 @@ public final class BrokerActors {
                     core.images(),
                     registration,
                     config.problems().outages(),
-                    this::fullDirectories)),
+                    () -> directoriesWhere(DiskSpace::isFull))),
             "lifecycle",
             DispatcherSelector.fromConfig(NodeCore.HEARTBEATS));
     ActorRef<BrokerLifecycle.Command> registered = lifecycle;
@@ -274,16 +283,13 @@ public final class BrokerActors {
                 registered.tell(BrokerLifecycle.ControllerChanged.INSTANCE);
               }
             });
-    spawn(
-        LogDirsAnnouncer.create(announcing(incarnation)),
-        "log-dirs",
-        DispatcherSelector.fromConfig(NodeCore.BLOCKING));
+    spawn(LogDirsAnnouncer.create(announcing(incarnation)), "log-dirs");
     registration.whenActive().thenAccept(epoch -> self.tell(new NodeGuardian.Unfenced(epoch)));
   }
 
-  private List<Uuid> fullDirectories() {
+  private List<Uuid> directoriesWhere(Predicate<DiskSpace> space) {
     return loaded.directories().stream()
-        .filter(each -> each.isOnline() && each.space().isFull())
+        .filter(each -> each.isOnline() && space.test(each.space()))
         .map(ReplicaDirectory::id)
         .toList();
   }
@@ -296,6 +302,9 @@ public final class BrokerActors {
         config.broker().nodeId(),
         incarnation,
         AnnouncedLogDirs.announcement(ids, inFile),
+        () ->
+            directoriesWhere(
+                space -> space.usage().filter(DiskSpace.Usage::isNearlyFull).isPresent()),
         core.images(),
         core.controller());
   }

@@ -3,6 +3,7 @@ package milena.node.actors;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Behaviors;
+import milena.broker.controller.Stalls;
 import milena.broker.partition.GroupCommit;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.partition.ReplicaHost;
@@ -16,14 +17,18 @@ final class GroupCommitActor {
 
   private GroupCommitActor() {}
 
-  static Behavior<GroupCommit.Command> create(ReplicaHost host, ReplicaDirectory directory) {
+  static Behavior<GroupCommit.Command> create(
+      ReplicaHost host, ReplicaDirectory directory, Stalls stalls) {
     return Behaviors.setup(
         context -> {
           GroupCommit commit =
               new GroupCommit(host, directory, FlushJournal.FILE_BYTES, context.getSelf()::tell);
+          Stalls.Wait fsync = stalls.forDirectory(directory.id());
           return Behaviors.receiveMessage(
               message -> {
+                fsync.begin(0);
                 commit.onMessage(message);
+                fsync.end();
                 return Behaviors.same();
               });
         });

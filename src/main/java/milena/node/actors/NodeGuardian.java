@@ -205,9 +205,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     this.blocking = context.getSystem().dispatchers().lookup(BLOCKING);
     this.metadata = new MetadataActors(context, setup, blocking);
     this.broker =
-        config.isBroker()
-            ? Optional.of(new BrokerActors(context, setup, blocking))
-            : Optional.empty();
+        config.isBroker() ? Optional.of(new BrokerActors(context, setup)) : Optional.empty();
     context
         .getSystem()
         .eventStream()

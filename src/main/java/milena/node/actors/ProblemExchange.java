@@ -89,9 +89,10 @@ final class ProblemExchange extends AbstractBehavior<Object> {
     }
   }
 
-  /** Omits the nodes that are down, which every node finds in the metadata. */
+  /** Omits the nodes that are down or degraded, which every node finds in the metadata. */
   private List<Problem> shared(List<Problem> own) {
     return own.stream()
+        .filter(each -> !each.kind().isDegradation())
         .filter(each -> each.kind() != Problem.Kind.NODE_DOWN || nodes().containsKey(each.node()))
         .toList();
   }

@@ -25,6 +25,7 @@ import milena.common.config.BrokerConfig;
 import milena.common.config.SettingsException;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.NodeIdentityCheck;
+import milena.kafka.api.data.SilentFollowers;
 import milena.kafka.api.wiring.ApiTable;
 import milena.kafka.authentication.InterBrokerSecurity;
 import milena.kafka.authentication.SecureListener;
@@ -85,6 +86,7 @@ public final class BrokerNetwork {
   private volatile ApiTable apis;
   private volatile ApiRegistry unchecked;
   private volatile BrokerParts served;
+  private SilentFollowers followers;
 
   /**
    * Starts to bind the ports on another thread.
@@ -183,7 +185,8 @@ public final class BrokerNetwork {
           .ifPresent(self -> authorizer.requireReplication(core.images().current(), self));
     }
     started = authorizer.start(core, advertised, config.listeners().interBroker());
-    BrokerWiring wiring = new BrokerWiring(parts, connections, started);
+    followers = new SilentFollowers(core.refusing()::contains, System::nanoTime);
+    BrokerWiring wiring = new BrokerWiring(parts, connections, started, followers);
     apis =
         wiring.table(
             telemetry,
@@ -262,7 +265,13 @@ public final class BrokerNetwork {
 
   /** Finds the brokers to which this one can't connect. */
   public LinkCheck linkCheck(Problems problems) {
-    return new LinkCheck(connections, config.listeners().interBroker(), problems);
+    return new LinkCheck(
+        connections, config.listeners().interBroker(), problems, served.registration().stalls());
+  }
+
+  /** Call it after {@link #open}. */
+  public ClientEviction clientEviction() {
+    return new ClientEviction(served, server(), followers);
   }
 
   /** The server of the listeners. Waits until they are bound. */
@@ -291,7 +300,7 @@ public final class BrokerNetwork {
 
   /** The event loops of listeners and connections. */
   public List<Executor> eventLoops() {
-    List<Executor> loops = new ArrayList<>();
+    List<Executor> loops = new ArrayList<>(List.of(server().acceptor()));
     server().eventLoops().forEach(loops::add);
     connections.eventLoops().forEach(loops::add);
     return loops;

@@ -20,6 +20,7 @@ import milena.kafka.api.admin.config.Certificates;
 import milena.kafka.api.admin.config.ConfigWiring;
 import milena.kafka.api.admin.topic.TopicWiring;
 import milena.kafka.api.data.DataWiring;
+import milena.kafka.api.data.SilentFollowers;
 import milena.kafka.api.group.CoordinatorTopic;
 import milena.kafka.api.group.FindCoordinatorHandler;
 import milena.kafka.api.group.GroupProtocols;
@@ -77,6 +78,7 @@ public final class BrokerWiring {
   private final NodeCore core;
   private final ApiParts parts;
   private final BrokerConnections connections;
+  private final SilentFollowers followers;
   private final ProducerIdPool ids;
   private final TransactionAccess transactions;
   private final WriteTxnMarkersHandler markers;
@@ -84,8 +86,13 @@ public final class BrokerWiring {
   /**
    * @param authorizer empty if no authorizer is configured
    */
-  BrokerWiring(BrokerParts node, BrokerConnections connections, Optional<Authorizer> authorizer) {
+  BrokerWiring(
+      BrokerParts node,
+      BrokerConnections connections,
+      Optional<Authorizer> authorizer,
+      SilentFollowers followers) {
     this.node = node;
+    this.followers = followers;
     this.core = node.core();
     this.connections = connections;
     this.parts = core.apiParts(node.registry(), authorizer, core.forRequests());
@@ -184,7 +191,7 @@ public final class BrokerWiring {
                 selector,
                 checks,
                 invalidRecords,
-                core.refusing()::contains),
+                followers),
             TransactionWiring.apis(parts, transactions, markers),
             TopicWiring.apis(parts, core.refusing()::contains, reservations),
             ConfigWiring.apis(

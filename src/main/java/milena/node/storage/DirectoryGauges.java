@@ -1,10 +1,9 @@
 package milena.node.storage;
 
-import java.io.IOException;
-import java.nio.file.FileStore;
-import java.nio.file.Files;
 import java.util.List;
+import java.util.Optional;
 import milena.broker.partition.ReplicaDirectory;
+import milena.log.disk.DiskSpace;
 import milena.metrics.Family;
 import milena.metrics.Family.Kind;
 import milena.metrics.Metrics;
@@ -45,14 +44,10 @@ public record DirectoryGauges(List<ReplicaDirectory> directories) implements Met
       String path = directory.path().toString();
       offline += directory.isOnline() ? 0 : 1;
       samples.add(OFFLINE, directory.isOnline() ? 0 : 1, path);
-      if (directory.isOnline()) {
-        try {
-          FileStore disk = Files.getFileStore(directory.path());
-          samples.add(FREE, disk.getUsableSpace(), path);
-          samples.add(TOTAL, disk.getTotalSpace(), path);
-        } catch (IOException e) {
-          // The first write that fails takes the directory offline.
-        }
+      Optional<DiskSpace.Usage> usage = directory.space().usage();
+      if (directory.isOnline() && usage.isPresent()) {
+        samples.add(FREE, usage.get().freeBytes(), path);
+        samples.add(TOTAL, usage.get().totalBytes(), path);
       }
     }
     samples.add(OFFLINE_COUNT, offline);

@@ -1,16 +1,14 @@
 package milena.node.storage;
 
-import java.io.File;
 import java.io.IOException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collection;
 import milena.broker.partition.ReplicaDirectory;
 import milena.common.FileErrors;
 import milena.common.Problem;
 import milena.common.Problem.Kind;
 import milena.common.Problems;
+import milena.log.disk.DiskSpace;
 import milena.log.journal.JournalReplay;
 
 /**
@@ -18,21 +16,31 @@ import milena.log.journal.JournalReplay;
  * replay. This class is thread-safe.
  */
 public record DiskWatch(Problems problems) {
-  /** A disk is nearly full below this and below {@link #LOW_PERCENT}. */
-  private static final long LOW_BYTES = 1L << 30;
-
-  private static final int LOW_PERCENT = 5;
-
-  /** Asks the system for the free space, which may block. */
-  public void check(Collection<Path> directories) {
-    for (Path directory : directories) {
-      File file = directory.toFile();
-      space(directory, file.getUsableSpace(), file.getTotalSpace());
-      checkKeptJournal(directory);
+  /** Reports a log directory's last measurement, and so doesn't block. */
+  public void checkSpace(ReplicaDirectory directory) {
+    String key = "full " + directory;
+    if (directory.isOnline() && directory.space().isFull()) {
+      String text =
+          "The disk of node %d is full, so it rejects records for the partitions in %s. Lower the"
+              + " retention, delete records or topics, reassign partitions, or enlarge the disk."
+              + " Compaction may lack the room to free space. Writes resume without a restart.";
+      problems.report(
+          key,
+          new Problem(
+              Kind.DISK_FAILED, problems.nodeId(), text.formatted(problems.nodeId(), directory)));
+    } else {
+      problems.end(key, "The disk of %s is no longer full.".formatted(directory));
     }
+    directory.space().usage().ifPresent(usage -> space(directory.path(), usage));
   }
 
-  private void checkKeptJournal(Path directory) {
+  /** Measures a directory that holds no replicas. Blocks. */
+  public void checkSpace(Path directory) {
+    new DiskSpace(directory).currentUsage().ifPresent(usage -> space(directory, usage));
+  }
+
+  /** Blocks. */
+  public void checkKeptJournal(Path directory) {
     String key = "journal " + directory;
     if (Files.exists(directory.resolve(JournalReplay.KEPT_FILE))) {
       String text =
@@ -44,13 +52,11 @@ public record DiskWatch(Problems problems) {
     }
   }
 
-  /**
-   * @param totalBytes 0 if the system can't tell
-   */
-  void space(Path directory, long freeBytes, long totalBytes) {
+  void space(Path directory, DiskSpace.Usage usage) {
+    long freeBytes = usage.freeBytes();
     String key = "space " + directory;
-    long lowBytes = lowBytes(totalBytes);
-    if (freeBytes >= 0 && freeBytes < lowBytes) {
+    long lowBytes = usage.lowBytes();
+    if (freeBytes < lowBytes) {
       String text =
           "The disk of node %d is nearly full: %s has less than %d MiB left. Free space, shorten retention or move partitions: a broker rejects records for a full disk."
               .formatted(problems.nodeId(), directory, (lowBytes >> 20) + 1);
@@ -59,10 +65,6 @@ public record DiskWatch(Problems problems) {
         > lowBytes + lowBytes / 2) { // hysteresis, so that the warning doesn't flap
       problems.end(key, "The disk of %s has free space again.".formatted(directory));
     }
-  }
-
-  private static long lowBytes(long totalBytes) {
-    return Math.min(LOW_BYTES, totalBytes / 100 * LOW_PERCENT);
   }
 
   /** A log directory is offline until the node restarts. */
@@ -80,13 +82,11 @@ public record DiskWatch(Problems problems) {
    */
   public void failed(Path directory, String effect, IOException cause) {
     // The exception's only clue is its message, which is in the system's language.
-    boolean isFull;
-    try {
-      FileStore disk = Files.getFileStore(directory);
-      isFull = disk.getUsableSpace() < lowBytes(disk.getTotalSpace());
-    } catch (IOException e) {
-      isFull = false;
-    }
+    boolean isFull =
+        new DiskSpace(directory)
+            .currentUsage()
+            .filter(usage -> usage.freeBytes() < usage.lowBytes())
+            .isPresent();
     String text =
         (isFull
                 ? "The disk of node %d is full. %s: %s. Free space there, and restart the node."

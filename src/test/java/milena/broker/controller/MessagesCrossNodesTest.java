@@ -38,6 +38,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.Complaints;
 import milena.metadata.ConfigChange;
 import milena.metadata.CreatedTopic;
+import milena.metadata.Degradation;
 import milena.metadata.DelegationToken;
 import milena.metadata.DirectoryHistory;
 import milena.metadata.InSyncChange;
@@ -190,7 +191,11 @@ public class MessagesCrossNodesTest extends JUnitSuite {
             List.of(ID),
             ref(Controller.HeartbeatReply.class),
             MetadataHistory.of(ClusterImage.EMPTY),
-            new Complaints(List.of(ID))),
+            new Complaints(
+                List.of(ID),
+                List.of(new Complaints.Stall(Degradation.Cause.NETWORK, 2, ID, 900, -1)))),
+        new ClusterCommands.Demote(1, true, ref(ClusterCommands.Demoted.class)),
+        new ClusterCommands.Demoted(FAILED, 7),
         new ClusterCommands.AcceptRollback(7, ref(ClusterCommands.RollbackAccepted.class)),
         new ClusterCommands.RollbackAccepted(FAILED),
         new Controller.HeartbeatReply(FAILED, true, false, true, 7, 0, 3_000),

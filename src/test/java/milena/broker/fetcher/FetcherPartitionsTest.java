@@ -13,6 +13,7 @@ import milena.broker.partition.FetcherCommand.Follow;
 import milena.broker.partition.FetcherCommand.Position;
 import milena.broker.partition.FetcherCommand.Rejected;
 import milena.broker.partition.Replicas;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.junit.Test;
@@ -28,7 +29,11 @@ public class FetcherPartitionsTest extends JUnitSuite {
   private void follow(int partition, long offset) {
     partitions.add(
         new Follow(
-            LEADER, false, new Position(Replicas.id(partition), EPOCH, offset, EPOCH, 0), null));
+            LEADER,
+            Uuid.ONE_UUID,
+            false,
+            new Position(Replicas.id(partition), EPOCH, offset, EPOCH, 0),
+            null));
   }
 
   /** The next request, which is then answered. */
@@ -139,7 +144,9 @@ public class FetcherPartitionsTest extends JUnitSuite {
   @Test
   public void pausesARejectedPartitionEvenWithoutABackoff() {
     FetcherPartitions eager = new FetcherPartitions(0);
-    eager.add(new Follow(LEADER, false, new Position(Replicas.id(0), EPOCH, 10, EPOCH, 0), null));
+    eager.add(
+        new Follow(
+            LEADER, Uuid.ONE_UUID, false, new Position(Replicas.id(0), EPOCH, 10, EPOCH, 0), null));
     eager.fill(new FetchRequestData(), 1_000);
     eager.pause(eager.awaiting(Replicas.id(0)), 0);
     eager.resume(nanos(FetcherPartitions.SHORTEST_PAUSE_MS) - 1);

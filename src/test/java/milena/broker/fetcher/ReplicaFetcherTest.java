@@ -26,7 +26,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import milena.broker.controller.Stalls;
 import milena.broker.partition.FetcherCommand;
 import milena.broker.partition.FetcherCommand.Follow;
 import milena.broker.partition.FetcherCommand.Position;
@@ -50,6 +52,8 @@ import milena.metadata.BrokerImage;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterImage;
 import milena.metadata.ClusterImages;
+import milena.metadata.Complaints.Stall;
+import milena.metadata.Degradation.Cause;
 import milena.metadata.ImageSource;
 import milena.metadata.Images;
 import milena.metadata.TopicImage;
@@ -85,6 +89,8 @@ public class ReplicaFetcherTest extends JUnitSuite {
   private final BlockingQueue<Link> links = new LinkedBlockingQueue<>();
   private final ReplicationThrottles throttles =
       new ReplicationThrottles(SELF, ThrottleConfig.of(ConfigLayers.of(Map.of())), () -> 0);
+  private final AtomicLong nowMs = new AtomicLong();
+  private final Stalls stalls = new Stalls(nowMs::get);
   private final ReplicaFetchers.Setup setup =
       new ReplicaFetchers.Setup(
           SELF,
@@ -103,10 +109,13 @@ public class ReplicaFetcherTest extends JUnitSuite {
               .replication()
               .fetching(),
           32,
+          1,
+          stalls,
           throttles,
           true,
           () -> true);
-  private final ActorRef<FetcherCommand> fetcher = kit.spawn(ReplicaFetcher.create(LEADER, setup));
+  private final ActorRef<FetcherCommand> fetcher =
+      kit.spawn(ReplicaFetcher.create(LEADER, Uuid.ONE_UUID, setup));
 
   @After
   public void end() {
@@ -151,7 +160,7 @@ public class ReplicaFetcherTest extends JUnitSuite {
     ActorRef<FetcherCommand> fetchers = kit.spawn(ReplicaFetchers.create(setup));
     for (int partition = 0; partition < 400; partition += 4) {
       Position start = new Position(id(partition), LEADER_EPOCH, 0, LEADER_EPOCH, 0);
-      fetchers.tell(new Follow(LEADER, false, start, replica.ref()::tell));
+      fetchers.tell(new Follow(LEADER, Uuid.ONE_UUID, false, start, replica.ref()::tell));
     }
     // A fetcher reconnects to add partitions, and then names the earlier ones again.
     List<List<String>> shares = new ArrayList<>();
@@ -170,7 +179,8 @@ public class ReplicaFetcherTest extends JUnitSuite {
     ActorRef<FetcherCommand> fetchers = kit.spawn(ReplicaFetchers.create(setup));
     for (int partition = 0; partition < 40; partition++) {
       Position start = new Position(id(partition), LEADER_EPOCH, partition % 2, LEADER_EPOCH, 0);
-      fetchers.tell(new Follow(LEADER, partition % 2 == 1, start, replica.ref()::tell));
+      fetchers.tell(
+          new Follow(LEADER, Uuid.ONE_UUID, partition % 2 == 1, start, replica.ref()::tell));
     }
     for (Set<String> seen = new HashSet<>(); seen.size() < 40; ) {
       List<String> share = named(next());
@@ -341,7 +351,7 @@ public class ReplicaFetcherTest extends JUnitSuite {
   }
 
   private boolean plansToDisconnectForOneMore(int partitions) {
-    var stepped = BehaviorTestKit.create(ReplicaFetcher.create(LEADER, setup));
+    var stepped = BehaviorTestKit.create(ReplicaFetcher.create(LEADER, Uuid.ONE_UUID, setup));
     for (int i = 0; i < partitions; i++) {
       stepped.run(following(i, 0));
     }
@@ -349,6 +359,25 @@ public class ReplicaFetcherTest extends JUnitSuite {
     stepped.getAllEffects();
     stepped.run(following(partitions, 0));
     return stepped.getAllEffects().stream().anyMatch(Effect.TimerScheduled.class::isInstance);
+  }
+
+  @Test
+  public void reportsALateLeaderAndThenASlowDiskButNoTimeThatALargeResponseNeeds()
+      throws Exception {
+    follow(0, 0);
+    Requested first = settled("0@0");
+    nowMs.addAndGet(first.request.maxWaitMs() + 1_000);
+    assertEquals(
+        List.of(new Stall(Cause.NETWORK, LEADER, Uuid.ZERO_UUID, 1_000, -1)), stalls.within(0));
+
+    first.respond(
+        data(0, 5).setRecords(MemoryRecords.readableRecords(ByteBuffer.allocate(10_000_000))));
+    replica.expectMessageClass(Fetched.class);
+    nowMs.addAndGet(2_000);
+    assertEquals(List.of(), stalls.within(60_000));
+    nowMs.addAndGet(1_001);
+    assertEquals(
+        List.of(new Stall(Cause.DISK_SLOW, -1, Uuid.ONE_UUID, 1_000, -1)), stalls.within(0));
   }
 
   @Test
@@ -402,6 +431,7 @@ public class ReplicaFetcherTest extends JUnitSuite {
   private Follow following(int partition, long offset) {
     return new Follow(
         LEADER,
+        Uuid.ONE_UUID,
         false,
         new Position(id(partition), LEADER_EPOCH, offset, -1, 0),
         replica.getRef()::tell);

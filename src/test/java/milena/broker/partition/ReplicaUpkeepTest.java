@@ -21,7 +21,7 @@ public class ReplicaUpkeepTest extends JUnitSuite {
     ReplicaHost host =
         TestHosts.alone(1, new PartitionRegistry(), () -> 0, Runnable::run, directory -> {});
     List<Effect> effects =
-        BehaviorTestKit.create(ReplicaUpkeep.create(host, List.of(), upkeep)).getAllEffects();
+        BehaviorTestKit.create(ReplicaUpkeep.create(host, null, upkeep)).getAllEffects();
     assertFalse(effects.isEmpty());
     for (Effect effect : effects) {
       if (effect instanceof Effect.TimerScheduled<?> timer) {

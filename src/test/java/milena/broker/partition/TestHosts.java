@@ -38,7 +38,7 @@ public final class TestHosts {
         brokerId,
         registry,
         clock,
-        blocking,
+        any -> blocking,
         defaults,
         directoryFailed,
         new ReplicationServices(LAG_MAX_MS),

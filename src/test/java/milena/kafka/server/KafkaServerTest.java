@@ -4,9 +4,11 @@ import static org.junit.Assert.assertArrayEquals;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
+import static org.junit.Assume.assumeTrue;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.epoll.Epoll;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -88,6 +90,22 @@ public class KafkaServerTest extends JUnitSuite {
       return;
     }
     throw new AssertionError("It was bound twice");
+  }
+
+  @Test
+  public void aHungDiskClosesNewConnectionsOfBlockedEventLoops() throws Exception {
+    assumeTrue(Epoll.isAvailable());
+    CompletableFuture<Void> disk = new CompletableFuture<>();
+    server.eventLoops().forEach(loop -> loop.execute(disk::join));
+    try (Client early = new Client()) {
+      server.setHungDisk(true);
+      try (Client late = new Client()) {
+        assertEquals(-1, early.in.read());
+        assertEquals(-1, late.in.read());
+      }
+    } finally {
+      disk.complete(null);
+    }
   }
 
   @Test

@@ -82,7 +82,8 @@ public class ReplicaPlacementTest extends JUnitSuite {
         AnnouncedLogDirs.announcement(
             Map.of(Path.of("/data"), Images.directory(broker)), Cordon.of(null));
     return image.apply(
-        HiddenConfig.logDirs(broker).replacedBy(AnnouncedLogDirs.withFull(announced, any -> true)));
+        HiddenConfig.logDirs(broker)
+            .replacedBy(AnnouncedLogDirs.withFull(announced, List.of(Images.directory(broker)))));
   }
 
   @Test

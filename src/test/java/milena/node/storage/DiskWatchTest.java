@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import milena.common.Problem;
 import milena.common.Problems;
+import milena.log.disk.DiskSpace;
 import milena.log.journal.JournalReplay;
 import milena.simulation.disk.MemoryDisk;
 import org.junit.Rule;
@@ -27,7 +28,7 @@ public class DiskWatchTest extends JUnitSuite {
   private final DiskWatch disks = new DiskWatch(problems);
 
   private List<Problem.Kind> after(long freeMib, long totalMib) {
-    disks.space(DATA, freeMib * MIB, totalMib * MIB);
+    disks.space(DATA, new DiskSpace.Usage(freeMib * MIB, totalMib * MIB));
     return problems.all().stream().map(Problem::kind).toList();
   }
 
@@ -42,10 +43,10 @@ public class DiskWatchTest extends JUnitSuite {
   @Test
   public void aKeptJournalIsReportedUntilItIsDeleted() throws IOException {
     Path kept = directory.newFile(JournalReplay.KEPT_FILE).toPath();
-    disks.check(List.of(kept.getParent()));
+    disks.checkKeptJournal(kept.getParent());
     assertTrue(after(90, 1_000).contains(Problem.Kind.DATA_AT_RISK));
     Files.delete(kept);
-    disks.check(List.of(kept.getParent()));
+    disks.checkKeptJournal(kept.getParent());
     assertFalse(after(90, 1_000).contains(Problem.Kind.DATA_AT_RISK));
   }
 

@@ -4,13 +4,18 @@ import static milena.cli.client.Results.await;
 
 import java.util.Collection;
 import java.util.Map;
+import java.util.stream.Collectors;
 import milena.cli.client.BrokerChecks;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterCommandGroup;
+import milena.cli.client.DirectBrokerClient;
 import milena.cli.client.Json;
 import milena.cli.client.ResultTable;
 import milena.cli.client.Topics;
 import milena.cli.client.admin.AcceptRollbackCommand;
+import milena.common.Problem;
+import milena.common.TaggedField;
+import milena.kafka.api.admin.cluster.LogDirsQueries;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterResult;
 import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
@@ -22,17 +27,21 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.requests.DescribeLogDirsRequest;
 import picocli.CommandLine.Command;
 
 /** Shows the cluster's brokers, its metadata quorum and its health. */
 @Command(
     name = "cluster",
-    description = "Shows the cluster's nodes, quorum and health.",
-    synopsisSubcommandLabel = "(nodes | quorum | health | accept-rollback)",
+    description = "Shows the cluster's nodes, quorum and health, and demotes brokers.",
+    synopsisSubcommandLabel = "(nodes | quorum | health | demote | promote | accept-rollback)",
     subcommands = {
       ClusterCommand.Nodes.class,
       ClusterCommand.Quorum.class,
       HealthCommand.class,
+      DemotionCommand.Demote.class,
+      DemotionCommand.Promote.class,
       AcceptRollbackCommand.class
     })
 public final class ClusterCommand extends ClusterCommandGroup {
@@ -41,7 +50,7 @@ public final class ClusterCommand extends ClusterCommandGroup {
       name = "nodes",
       description = "Lists the brokers, with the number of leaders and replicas on each.")
   static final class Nodes extends ClientCommand {
-    private static final int CORDON_TIMEOUT_MS = 2_000;
+    private static final int STATE_TIMEOUT_MS = 2_000;
 
     @Override
     protected void run() {
@@ -59,8 +68,9 @@ public final class ClusterCommand extends ClusterCommandGroup {
                       .filter(node -> !node.isFenced())
                       .map(Node::id)
                       .toList(),
-                  new DescribeLogDirsOptions().timeoutMs(CORDON_TIMEOUT_MS))
+                  new DescribeLogDirsOptions().timeoutMs(STATE_TIMEOUT_MS))
               .descriptions();
+      Map<Integer, String> degraded = degraded();
       for (Node node : BrokerChecks.byId(cluster).values()) {
         int id = node.id();
         rows.add(
@@ -70,13 +80,31 @@ public final class ClusterCommand extends ClusterCommandGroup {
             controller == id ? "yes" : "",
             all.stream().filter(p -> p.leader() != null && p.leader().id() == id).count(),
             all.stream().filter(p -> Topics.ids(p.replicas()).contains(id)).count(),
-            node.isFenced() ? "fenced" : isCordoned(directories.get(id)) ? "cordoned" : "up");
+            node.isFenced()
+                ? "fenced"
+                : degraded.getOrDefault(id, isCordoned(directories.get(id)) ? "cordoned" : "up"));
       }
       String name = await(cluster.clusterId());
       show(
           "cluster " + name + (controller < 0 ? ", no controller" : ", controller " + controller),
           rows,
           Json.object().put("cluster", name).put("controller", controller).putPOJO("nodes", rows));
+    }
+
+    /** The state of each degraded or demoted broker; empty if the cluster doesn't say. */
+    private Map<Integer, String> degraded() {
+      try (DirectBrokerClient brokers = new DirectBrokerClient(this.cluster.properties())) {
+        var request =
+            new DescribeLogDirsRequest.Builder(LogDirsQueries.request(TaggedField.PROBLEMS));
+        var response = brokers.ask(brokers.first(), request, STATE_TIMEOUT_MS).data();
+        return LogDirsQueries.problemsIn((DescribeLogDirsResponseData) response).stream()
+            .filter(each -> each.kind().isDegradation())
+            .collect(
+                Collectors.toMap(
+                    Problem::node, each -> each.kind().title(), (worse, other) -> worse));
+      } catch (KafkaException e) {
+        return Map.of();
+      }
     }
 
     /** False if the broker doesn't say; the command must work while brokers hang. */

@@ -95,6 +95,11 @@ public final class TopicChanges {
       AlterPartitionReassignmentsRequestData request,
       AlterPartitionReassignmentsResponseData response,
       Changes to) {
+    if (TaggedField.DEMOTE.isIn(response)) {
+      long[] fields = TaggedField.DEMOTE.getLongs(request);
+      to.add(
+          response.errorCode(), "%s broker %d", fields[1] == 0 ? "promoted" : "demoted", fields[0]);
+    }
     if (TaggedField.MIRROR_CHANGE.isIn(response) && Changes.mayHaveHappened(response.errorCode())) {
       to.add(
           response.errorCode(), "%s", Changes.cut(MirrorMessages.changeIn(request).description()));

@@ -2,7 +2,6 @@ package milena.kafka.api.data;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntPredicate;
 import milena.broker.reading.ReadAhead;
 import milena.broker.throttle.ReplicationThrottle;
 import milena.common.config.BrokerConfig;
@@ -27,7 +26,7 @@ public final class DataWiring {
    * @param readAhead loads old records into the page cache
    * @param selector sends consumers to followers
    * @param checks validates produced records against their schemas
-   * @param isRefusing whether a broker's port refuses connections
+   * @param followers learns of each follower's fetches
    */
   public static List<Api<?>> apis(
       ApiParts parts,
@@ -37,9 +36,10 @@ public final class DataWiring {
       Optional<ReplicaSelector> selector,
       CheckedAppends checks,
       ValidationFailures invalidRecords,
-      IntPredicate isRefusing) {
+      SilentFollowers followers) {
     BrokerConfig config = parts.config();
-    LocalPartitions partitions = new LocalPartitions(parts.images(), parts.replicas(), isRefusing);
+    LocalPartitions partitions =
+        new LocalPartitions(parts.images(), parts.replicas(), new ConsumerMeters(), followers);
     FetchHandler fetch =
         new FetchHandler(
             partitions,

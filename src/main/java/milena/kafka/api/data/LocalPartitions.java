@@ -1,6 +1,5 @@
 package milena.kafka.api.data;
 
-import java.util.function.IntPredicate;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.PartitionView;
@@ -27,14 +26,8 @@ public record LocalPartitions(
     SilentFollowers followers) {
 
   public LocalPartitions(ImageSource images, PartitionRegistry registry) {
-    this(images, registry, id -> false);
-  }
-
-  /**
-   * @param isRefusing whether a broker's port refuses connections
-   */
-  LocalPartitions(ImageSource images, PartitionRegistry registry, IntPredicate isRefusing) {
-    this(images, registry, new ConsumerMeters(), new SilentFollowers(isRefusing, System::nanoTime));
+    this(
+        images, registry, new ConsumerMeters(), new SilentFollowers(id -> false, System::nanoTime));
   }
 
   public ClusterImage image() {

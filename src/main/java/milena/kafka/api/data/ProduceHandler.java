@@ -12,6 +12,7 @@ import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import milena.kafka.transaction.TransactionVerifier;
 import milena.metadata.ClusterImage;
+import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 import milena.record.AppendOrigin;
 import milena.record.RecordBatch;
@@ -164,7 +165,15 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     }
     return Topic.isInternal(topic.name()) && !ADMIN_CLIENT.equals(context.clientId())
         ? Errors.INVALID_TOPIC_EXCEPTION
-        : missing;
+        : isDeposed(handle, topic, partition) ? Errors.NOT_LEADER_OR_FOLLOWER : missing;
+  }
+
+  /** A replica that waits for its disk can neither resign nor reject an append. */
+  private boolean isDeposed(PartitionHandle handle, TopicImage topic, int partition) {
+    PartitionImage decided = handle == null ? null : topic.partition(partition);
+    return decided != null
+        && decided.leaderEpoch() > handle.view().leaderEpoch()
+        && !opening.expects(topic, partition);
   }
 
   static ByteBuffer buffer(PartitionProduceData partition) {

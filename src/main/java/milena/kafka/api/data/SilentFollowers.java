@@ -61,4 +61,18 @@ public final class SilentFollowers {
     long overdueNanos = nanoTime.getAsLong() - fetches.dueNanos;
     return (overdueNanos > 0 || !fetches.isSteady) && overdueNanos < DOWN_AFTER_NANOS;
   }
+
+  /** Whether the broker has stopped fetching, for however long, and is not known to be dead. */
+  public boolean isSilent(int follower) {
+    Fetches fetches = byFollower.get(follower);
+    return fetches != null && isOverdue(fetches) && !isRefusing.test(follower);
+  }
+
+  public boolean haveAllStopped() {
+    return byFollower.values().stream().allMatch(this::isOverdue);
+  }
+
+  private boolean isOverdue(Fetches fetches) {
+    return nanoTime.getAsLong() - fetches.dueNanos > 0;
+  }
 }

@@ -64,8 +64,8 @@ public class ProduceHandlerTest extends JUnitSuite {
   public void hostTwoOfThreePartitions() {
     loop.freezeTime();
     topics.topic("t", 3);
-    first = topics.host("t", 0);
-    second = topics.host("t", 1);
+    first = topics.host("t", 0).leads(true, 3);
+    second = topics.host("t", 1).leads(true, 3);
   }
 
   @After
@@ -129,6 +129,14 @@ public class ProduceHandlerTest extends JUnitSuite {
     assertEquals("here", response.get().nodeEndpoints().find(0).host());
     assertEquals("rack", response.get().nodeEndpoints().find(0).rack());
     assertTrue(produce(9, (short) 1, topic("t", 2)).get().nodeEndpoints().isEmpty());
+  }
+
+  @Test
+  public void redirectsClientsBeforeTheDeposedReplicaHasResigned() throws Exception {
+    first.leads(true, 2);
+    var response = produce(10, (short) 1, topic("t", 0));
+    assertEquals(Errors.NOT_LEADER_OR_FOLLOWER.code(), part(response, 0).errorCode());
+    assertEquals(3, part(response, 0).currentLeader().leaderEpoch());
   }
 
   @Test

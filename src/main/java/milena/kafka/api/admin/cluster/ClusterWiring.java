@@ -63,7 +63,8 @@ public final class ClusterWiring {
                     .logged(ClusterChanges::featuresChanged),
                 Api.onCluster(
                         ApiSpec.ALTER_PARTITION_REASSIGNMENTS,
-                        new AlterPartitionReassignmentsHandler(controller),
+                        new DemoteHandler(
+                            parts, new AlterPartitionReassignmentsHandler(controller)),
                         AclOperation.ALTER)
                     .logged(TopicChanges::reassigned),
                 Api.onCluster(

@@ -1,8 +1,5 @@
 package milena.kafka.api.admin.cluster;
 
-import java.io.IOException;
-import java.nio.file.FileStore;
-import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -92,22 +89,12 @@ record DescribeLogDirsHandler(
   private static DescribeLogDirsResult describe(ReplicaDirectory directory) {
     DescribeLogDirsResult result =
         new DescribeLogDirsResult().setLogDir(directory.path().toString());
-    if (!directory.isOnline()) {
-      return result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
-    }
-    try {
-      FileStore store = Files.getFileStore(directory.path());
-      return result
-          .setTotalBytes(atMostLong(store.getTotalSpace()))
-          .setUsableBytes(atMostLong(store.getUsableSpace()));
-    } catch (IOException e) {
-      return result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
-    }
-  }
-
-  /** Java reports a negative size for very large volumes. */
-  private static long atMostLong(long bytes) {
-    return bytes < 0 ? Long.MAX_VALUE : bytes;
+    return directory
+        .space()
+        .usage()
+        .filter(any -> directory.isOnline())
+        .map(usage -> result.setTotalBytes(usage.totalBytes()).setUsableBytes(usage.freeBytes()))
+        .orElseGet(() -> result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code()));
   }
 
   /** Null for all partitions. */

@@ -1,0 +1,130 @@
+package milena.broker.controller;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
+import milena.metadata.Complaints;
+import milena.metadata.Complaints.Stall;
+import milena.metadata.Degradation;
+import milena.metadata.Degradation.Cause;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Records when a broker's disks, peers or own timers are overdue. Whoever waits may be blocked, so
+ * it only publishes when the result is due, and the reader finds what is late. Thread-safe.
+ */
+public final class Stalls {
+  /** A busy machine causes shorter delays all the time. */
+  private static final long STALL_MIN_MS = 250;
+
+  /** The longest stalls are reported, so a heartbeat doesn't grow with the cluster. */
+  private static final int REPORTED_MAX = 24;
+
+  private static final int KEPT_MAX = 256;
+  private static final long NOT_WAITING = Long.MAX_VALUE;
+
+  private record Ended(Wait what, long fromMs, long toMs) {}
+
+  private final LongSupplier clockMs;
+  private final List<Wait> waits = new CopyOnWriteArrayList<>();
+  private final Deque<Ended> ended = new ArrayDeque<>();
+
+  /**
+   * @param clockMs a clock that only goes forward
+   */
+  public Stalls(LongSupplier clockMs) {
+    this.clockMs = clockMs;
+  }
+
+  public Wait forPeer(int broker) {
+    return new Wait(Cause.NETWORK, broker, Degradation.WHOLE_BROKER);
+  }
+
+  public Wait forDirectory(Uuid directory) {
+    return new Wait(Cause.DISK_SLOW, Complaints.NO_PEER, directory);
+  }
+
+  /** A timer is late if the process was paused. */
+  public Wait forTimer() {
+    return new Wait(Cause.PAUSES, Complaints.NO_PEER, Degradation.WHOLE_BROKER);
+  }
+
+  /** The stalls that last, or have ended within this time. */
+  public List<Stall> within(long windowMs) {
+    long nowMs = clockMs.getAsLong();
+    List<Stall> stalls = new ArrayList<>();
+    for (Wait each : waits) {
+      long dueMs = each.dueMs;
+      if (dueMs <= nowMs - STALL_MIN_MS) {
+        stalls.add(each.stall(nowMs - dueMs, -1));
+      }
+    }
+    synchronized (ended) {
+      for (Ended each : ended) {
+        if (nowMs - each.toMs < windowMs) {
+          stalls.add(each.what.stall(nowMs - each.fromMs, Math.max(0, nowMs - each.toMs)));
+        }
+      }
+    }
+    stalls.sort(Comparator.comparingLong(Stall::lengthMs).reversed());
+    return stalls.subList(0, Math.min(stalls.size(), REPORTED_MAX));
+  }
+
+  /** Times one operation after another. Only one thread may use it at a time. */
+  public final class Wait {
+    private final Cause cause;
+    private final int peer;
+    private final Uuid directory;
+    private volatile long dueMs = NOT_WAITING;
+
+    private Wait(Cause cause, int peer, Uuid directory) {
+      this.cause = cause;
+      this.peer = peer;
+      this.directory = directory;
+      waits.add(this);
+    }
+
+    /** Does nothing if it has begun already, as before a retry. */
+    public void begin(long expectedMs) {
+      if (dueMs == NOT_WAITING) {
+        dueMs = clockMs.getAsLong() + expectedMs;
+      }
+    }
+
+    public void end() {
+      end(0);
+    }
+
+    /**
+     * @param excusedMs how much longer than expected the operation has turned out to need
+     */
+    public void end(long excusedMs) {
+      long fromMs = dueMs;
+      if (fromMs == NOT_WAITING) {
+        return;
+      }
+      long nowMs = clockMs.getAsLong();
+      if (nowMs - fromMs - excusedMs >= STALL_MIN_MS) {
+        synchronized (ended) {
+          if (ended.size() == KEPT_MAX) {
+            ended.removeFirst();
+          }
+          ended.add(new Ended(this, fromMs + excusedMs, nowMs));
+        }
+      }
+      dueMs = NOT_WAITING;
+    }
+
+    public void close() {
+      waits.remove(this);
+    }
+
+    private Stall stall(long beganMsAgo, long endedMsAgo) {
+      return new Stall(cause, peer, directory, beganMsAgo, endedMsAgo);
+    }
+  }
+}

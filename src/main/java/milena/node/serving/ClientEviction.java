@@ -1,0 +1,84 @@
+package milena.node.serving;
+
+import milena.broker.partition.PartitionHandle;
+import milena.kafka.api.data.SilentFollowers;
+import milena.kafka.server.KafkaServer;
+import milena.metadata.ClusterImage;
+import milena.metadata.Degradation;
+import milena.metadata.PartitionImage;
+import milena.node.actors.BrokerParts;
+import milena.replication.SettingsLease;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Disconnects the clients of a broker whose leaders can't tell them that they have been replaced.
+ * That ends their pending requests, and makes them ask another broker for metadata. The broker may
+ * be the only one left, so it still serves those that come back. Not thread-safe.
+ */
+public final class ClientEviction {
+  private static final Logger LOG = LoggerFactory.getLogger("milena.node");
+
+  /** Not at the first check: after a pause, a broker looks cut off until its next heartbeat. */
+  private static final int EARLY_INTERVAL_CHECKS = 2;
+
+  /** By then the others have elected new leaders, if they can. */
+  private static final int EARLY_CHECKS = 12;
+
+  /** Clients that bootstrap from this broker get its outdated metadata again. */
+  private static final int LATE_INTERVAL_CHECKS = 30;
+
+  private final BrokerParts broker;
+  private final KafkaServer server;
+  private final SilentFollowers followers;
+  private int cutOffChecks;
+  private boolean wasStuck;
+
+  ClientEviction(BrokerParts broker, KafkaServer server, SilentFollowers followers) {
+    this.broker = broker;
+    this.server = server;
+    this.followers = followers;
+  }
+
+  /** Called every second; never blocks. */
+  public void check(ClusterImage image, boolean hasHungDisk, long wallMs) {
+    server.setHungDisk(hasHungDisk);
+    // A replica that waits for its disk can't resign.
+    boolean isStuck = hasHungDisk && Degradation.affects(image, broker.core().config().nodeId());
+    if (isStuck && !wasStuck) {
+      log("their requests may wait for a hung disk");
+      server.disconnectClients();
+    }
+    wasStuck = isStuck;
+
+    cutOffChecks = isCutOff(image, wallMs) ? cutOffChecks + 1 : 0;
+    // A Java client asks another broker only after several connections have failed in a row.
+    int early = hasHungDisk ? 1 : EARLY_INTERVAL_CHECKS;
+    if (cutOffChecks == early) {
+      log(
+          "this broker gets no metadata and its followers are silent, so it may have been replaced. That is repeated while it lasts");
+    }
+    int interval = cutOffChecks <= EARLY_CHECKS ? early : LATE_INTERVAL_CHECKS;
+    if (cutOffChecks > 0 && cutOffChecks % interval == 0) {
+      server.disconnectClients();
+    }
+  }
+
+  /** While only the controllers are down, the followers keep fetching. */
+  private boolean isCutOff(ClusterImage image, long wallMs) {
+    SettingsLease lease = broker.registration().lease();
+    return (lease.hasLapsed(wallMs) || lease.isMetadataStalled())
+        && followers.haveAllStopped()
+        && broker.core().settings().broker(image).degradesBrokers()
+        && broker.registry().all().stream().anyMatch(each -> hasSilentFollower(image, each));
+  }
+
+  private boolean hasSilentFollower(ClusterImage image, PartitionHandle replica) {
+    PartitionImage partition = replica.view().leading() ? image.partition(replica.id()) : null;
+    return partition != null && partition.isr().stream().anyMatch(followers::isSilent);
+  }
+
+  private void log(String why) {
+    broker.core().problems().outages().log(LOG, "Disconnecting all clients: {}.", why);
+  }
+}

@@ -1,0 +1,373 @@
+package milena.metadata.decision;
+
+import static milena.metadata.Complaints.NO_PEER;
+import static milena.metadata.Degradation.WHOLE_BROKER;
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertTrue;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import milena.common.TopicIdPartition;
+import milena.metadata.BrokerEvent.BrokerStateChanged;
+import milena.metadata.ClusterImage;
+import milena.metadata.Complaints;
+import milena.metadata.Complaints.Stall;
+import milena.metadata.Degradation;
+import milena.metadata.Degradation.Cause;
+import milena.metadata.Degradation.Stage;
+import milena.metadata.FormatVersion;
+import milena.metadata.Images;
+import milena.metadata.InSyncChange;
+import milena.metadata.MemberNode;
+import milena.metadata.PartitionImage;
+import milena.metadata.TopicEvent.PartitionChanged;
+import milena.metadata.decision.NodeSessions.Claim;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** Follows heartbeats through the {@link Diagnosis} and the {@link DegradationDecisions}. */
+public class DegradationTest extends JUnitSuite {
+  private static final long UNIT_MS = 3_000;
+  private static final long STEP_MS = 500;
+  private static final int CONTROLLER = 1;
+  private static final ElectionRules RULES = new ElectionRules(2, true);
+
+  /** A broker's wait, which is over at {@code toMs}. */
+  private record Wait(int broker, Cause cause, int peer, long fromMs, long toMs) {}
+
+  private final Diagnosis diagnosis = new Diagnosis(CONTROLLER, UNIT_MS);
+  private final List<Wait> waits = new ArrayList<>();
+  private final Map<Integer, Long> stuckAtSequence = new HashMap<>();
+  private DegradationDecisions decisions = new DegradationDecisions(RULES, UNIT_MS);
+  private ClusterImage image = cluster(3, Images.partition(2, 3, 1));
+  private Set<Integer> full = Set.of();
+  private long nowMs;
+
+  private static ClusterImage cluster(int brokers, PartitionImage partition) {
+    return Images.withTopic(Images.brokers(brokers), "t", partition);
+  }
+
+  @Test
+  public void aFullDiskMovesTheLeaderAndShrinksTheIsrAtOnce() {
+    full = Set.of(2);
+    pass(STEP_MS);
+    assertEquals(Map.of(2, Cause.DISK_FULL), degraded());
+    assertPartition(3, List.of(3, 1));
+  }
+
+  @Test
+  public void aBrokerThatNobodyCanFetchFromIsDegradedWithinFourSeconds() {
+    stall(1, Cause.NETWORK, 2, 60_000);
+    stall(3, Cause.NETWORK, 2, 60_000);
+    pass(2_500);
+    assertEquals(Map.of(), degraded());
+    pass(1_000);
+    assertEquals(Map.of(2, Cause.NETWORK), degraded());
+    assertEquals(List.of(1, 3), Degradation.worstOf(image, 2).peers());
+  }
+
+  @Test
+  public void aBrokerThatAccusesEverybodyIsDegradedItself() {
+    image = cluster(100, Images.partition(2, 3, 1));
+    IntStream.rangeClosed(1, 20).forEach(peer -> stall(50, Cause.NETWORK, peer, 60_000));
+    pass(30_000);
+    assertEquals(Map.of(50, Cause.NETWORK), degraded());
+  }
+
+  @Test
+  public void oneLongPauseDegradesNobodyButTwoShortOnesDo() {
+    stall(2, Cause.PAUSES, NO_PEER, 5_000);
+    nowMs += 5_000;
+    pass(20_000);
+    assertEquals(Map.of(), degraded());
+    stutter(2, 6_000);
+    pass(6_000);
+    assertEquals(Map.of(2, Cause.PAUSES), degraded());
+  }
+
+  @Test
+  public void followersWithHungDisksDoNotIncriminateTheirLeader() {
+    image = cluster(5, Images.partition(2, 3, 4));
+    for (int follower : List.of(3, 4)) {
+      stall(follower, Cause.DISK_SLOW, NO_PEER, 60_000);
+      stall(follower, Cause.NETWORK, 2, 60_000);
+    }
+    pass(10_000);
+    assertEquals(Map.of(3, Cause.DISK_SLOW, 4, Cause.DISK_SLOW), degraded());
+    assertEquals(Set.of(Images.directory(3)), Degradation.of(image, 3).keySet());
+    assertEquals("min.insync.replicas remain", 2, partition().isr().size());
+    assertEquals(2, partition().leader());
+  }
+
+  @Test
+  public void nobodyIsDegradedWhileAllStallEvenIfOneStallsMost() {
+    stutter(2, 60_000);
+    for (long fromMs = 0; fromMs < 60_000; fromMs += 2_000) {
+      waits.add(new Wait(1, Cause.PAUSES, NO_PEER, fromMs, fromMs + 1_000));
+      waits.add(new Wait(3, Cause.PAUSES, NO_PEER, fromMs, fromMs + 1_000));
+    }
+    pass(60_000);
+    assertEquals(Map.of(), degraded());
+    assertTrue(diagnosis.diagnose(image, nowMs).isWidespread());
+  }
+
+  @Test
+  public void halfOfTheBrokersAreNeverDegraded() {
+    for (int brokers = 1; brokers <= 7; brokers++) {
+      image = cluster(brokers, Images.partition(1));
+      full = Set.of(1, 2, 3, 4, 5, 6, 7);
+      pass(60_000);
+      assertEquals("of " + brokers, (brokers - 1) / 2, degraded().size());
+      assertPartition(1, List.of(1));
+    }
+  }
+
+  @Test
+  public void theWrongEndOfALinkMakesWayForTheRightOne() {
+    stall(3, Cause.NETWORK, 2, 60_000);
+    pass(4_000);
+    assertEquals(Map.of(2, Cause.NETWORK), degraded());
+    stall(3, Cause.NETWORK, 1, 60_000);
+    pass(4_000);
+    assertEquals(Map.of(3, Cause.NETWORK), degraded());
+  }
+
+  @Test
+  public void twoBrokersThatFailInTurnStopMovingLeadership() {
+    for (int turn = 0; turn < 20; turn++) {
+      full = Set.of(2 + turn % 2);
+      pass(4_000);
+    }
+    assertEquals(1, degraded().size());
+    assertTrue(partition().toString(), partition().leaderEpoch() <= 3);
+  }
+
+  @Test
+  public void complaintsOfPeersLeaveTwoReplicasInSync() {
+    decisions = new DegradationDecisions(new ElectionRules(1, false), UNIT_MS);
+    image = cluster(3, Images.partition(2, 3));
+    stall(3, Cause.NETWORK, 2, 60_000);
+    pass(4_000);
+    assertPartition(3, List.of(2, 3));
+    full = Set.of(2);
+    pass(STEP_MS);
+    assertPartition(3, List.of(3));
+  }
+
+  @Test
+  public void aLoneLeaderMakesWayOnlyForAnEligibleReplica() {
+    PartitionImage all = Images.partition(2, 3, 1);
+    stall(3, Cause.NETWORK, 2, 60_000);
+    image =
+        cluster(
+            3,
+            new PartitionImage(all.replicas(), all.directories(), List.of(2), List.of(), 2, 0, 0));
+    pass(4_000);
+    assertEquals(Set.of(2), degraded().keySet());
+    assertPartition(2, List.of(2));
+
+    image =
+        cluster(
+            3,
+            new PartitionImage(all.replicas(), all.directories(), List.of(2), List.of(1), 2, 0, 0));
+    pass(4_000);
+    assertPartition(1, List.of(1));
+    assertEquals(List.of(2), partition().elr());
+  }
+
+  @Test
+  public void eachRelapseDoublesTheWaitAndProbationEndsByItself() {
+    for (long waitMs : List.of(9_000L, 18_000L, 36_000L)) {
+      full = Set.of(2);
+      pass(STEP_MS);
+      full = Set.of();
+      pass(waitMs - STEP_MS);
+      assertEquals(Stage.DEGRADED, Degradation.worstOf(image, 2).stage());
+      pass(STEP_MS);
+      assertEquals(Stage.PROBATION, Degradation.worstOf(image, 2).stage());
+    }
+    image = image.apply(new PartitionChanged(id(), partition().ledBy(3, List.of(3, 1, 2))));
+    ElectionDecisions elections = new ElectionDecisions(RULES);
+    assertEquals(0, (int) elections.balance(image, 10).reply());
+    pass(300_000);
+    assertEquals(Map.of(), Degradation.of(image, 2));
+    assertEquals(1, (int) elections.balance(image, 10).reply());
+  }
+
+  @Test
+  public void aSecondFencingWithinAMinuteDegrades() {
+    for (long gapMs : List.of(61_000L, 61_000L, 20_000L)) {
+      assertEquals(Map.of(), degraded());
+      pass(gapMs);
+      fenceBriefly(3);
+      pass(2_000);
+    }
+    assertEquals(Map.of(3, Cause.CONTROLLER), degraded());
+  }
+
+  @Test
+  public void metadataThatIsStuckDegradesOneBrokerButNotAll() {
+    List.of(2, 3).forEach(broker -> stuckAtSequence.put(broker, 1L));
+    pass(10_000);
+    assertEquals(Map.of(), degraded());
+    stuckAtSequence.remove(2);
+    pass(2_000);
+    assertEquals(Map.of(3, Cause.CONTROLLER), degraded());
+  }
+
+  @Test
+  public void stallsWithAFencedBrokerDegradeNobody() {
+    image = image.apply(new BrokerStateChanged(2, 102, true, false));
+    stall(2, Cause.NETWORK, 3, 60_000);
+    pass(10_000);
+    assertEquals(Map.of(), degraded());
+  }
+
+  @Test
+  public void aDemotionLastsUntilThePromotionEvenIfDegradationIsOff() {
+    assertEquals(Errors.NONE, demote(2, true));
+    assertPartition(3, List.of(3, 1));
+    pass(600_000);
+    image = image.applyAll(decisions.endAutomatic(image));
+    assertEquals(Map.of(2, Cause.OPERATOR), degraded());
+    assertEquals(Errors.NONE, demote(3, true));
+    assertPartition(1, List.of(3, 1));
+    assertEquals(Errors.INVALID_REQUEST, demote(1, true));
+    assertEquals(Errors.BROKER_ID_NOT_REGISTERED, demote(9, false));
+    assertEquals(Errors.NONE, demote(2, false));
+    assertEquals(Set.of(3), degraded().keySet());
+  }
+
+  @Test
+  public void aDemotedReplicaIsNeededBeforeADegradedOne() {
+    demote(2, true);
+    full = Set.of(3);
+    pass(STEP_MS);
+    var replicas = Degradation.ofReplicas(image, partition());
+    assertFalse(Degradation.excludes(2, List.of(1, 3), 2, replicas));
+    assertTrue(Degradation.excludes(3, List.of(1, 2, 3), 2, replicas));
+  }
+
+  @Test
+  public void aNodeOfThePreviousReleaseEndsAllDegradations() {
+    demote(3, true);
+    full = Set.of(2);
+    pass(STEP_MS);
+    MemberNode old = new MemberNode(1, "host", 1, 10, true);
+    image =
+        Images.after(
+            image,
+            MembershipDecisions.announce(
+                image, old, FormatVersion.OF_PREVIOUS_RELEASE, Claim.GRANTED));
+    pass(5_000);
+    assertEquals(Map.of(), degraded());
+    assertEquals(Errors.INVALID_REQUEST, demote(3, true));
+  }
+
+  @Test
+  public void aFollowerThatCatchesUpReplacesADegradedLeaderInACleanElection() {
+    ElectionRules rules = new ElectionRules(1, true);
+    decisions = new DegradationDecisions(rules, UNIT_MS);
+    image = Images.after(image, alterIsr(rules, 2));
+    full = Set.of(2);
+    pass(STEP_MS);
+    assertPartition(2, List.of(2));
+
+    var joined = alterIsr(rules, 2, 3);
+    assertEquals(List.of(), RiskyElection.among(image, joined.events()));
+    image = Images.after(image, joined);
+    assertPartition(3, List.of(3));
+  }
+
+  private Proposal<?> alterIsr(ElectionRules rules, int... isr) {
+    var members = IntStream.of(isr).mapToObj(id -> new InSyncChange.Member(id, -1)).toList();
+    var change =
+        new InSyncChange(id(), partition().leaderEpoch(), partition().partitionEpoch(), members);
+    return new InSyncDecisions(rules).alter(image, isr[0], 100 + isr[0], List.of(change));
+  }
+
+  private Errors demote(int broker, boolean isDemoted) {
+    var proposal = decisions.demote(image, broker, isDemoted, nowMs);
+    image = Images.after(image, proposal);
+    return proposal.reply().toError();
+  }
+
+  private void fenceBriefly(int broker) {
+    ClusterImage fenced = image.apply(new BrokerStateChanged(broker, 100 + broker, true, false));
+    diagnosis.heard(fenced, broker, fenced.lastSequence(), Complaints.NONE, nowMs);
+  }
+
+  private void stall(int broker, Cause cause, int peer, long ms) {
+    waits.add(new Wait(broker, cause, peer, nowMs, nowMs + ms));
+  }
+
+  private void stutter(int broker, long ms) {
+    for (long fromMs = nowMs; fromMs < nowMs + ms; fromMs += 2_500) {
+      waits.add(new Wait(broker, Cause.PAUSES, NO_PEER, fromMs, fromMs + 2_000));
+    }
+  }
+
+  private void pass(long ms) {
+    for (long endMs = nowMs + ms; nowMs < endMs; ) {
+      nowMs += STEP_MS;
+      for (int broker : image.brokers().keySet()) {
+        long applied = stuckAtSequence.getOrDefault(broker, image.lastSequence());
+        diagnosis.heard(image, broker, applied, complaints(broker), nowMs);
+      }
+      var events =
+          decisions.decide(image, diagnosis.diagnose(image, nowMs).findings(), nowMs, nowMs);
+      assertEquals(List.of(), RiskyElection.among(image, events));
+      image = image.applyAll(events);
+    }
+  }
+
+  /** A process can report a pause only afterwards. */
+  private Complaints complaints(int broker) {
+    return new Complaints(
+        full.contains(broker) ? List.of(Images.directory(broker)) : List.of(),
+        waits.stream()
+            .filter(
+                each ->
+                    each.broker == broker
+                        && nowMs >= (each.cause == Cause.PAUSES ? each.toMs : each.fromMs))
+            .map(
+                each ->
+                    new Stall(
+                        each.cause,
+                        each.peer,
+                        each.cause == Cause.DISK_SLOW ? Images.directory(broker) : WHOLE_BROKER,
+                        nowMs - each.fromMs,
+                        nowMs - each.toMs))
+            .toList());
+  }
+
+  private Map<Integer, Cause> degraded() {
+    Map<Integer, Cause> causes = new TreeMap<>();
+    for (int broker : image.brokers().keySet()) {
+      Optional.of(Degradation.worstOf(image, broker))
+          .filter(Degradation::isInForce)
+          .ifPresent(each -> causes.put(broker, each.cause()));
+    }
+    return causes;
+  }
+
+  private static TopicIdPartition id() {
+    return new TopicIdPartition(Images.topicId("t"), 0);
+  }
+
+  private PartitionImage partition() {
+    return image.partition(id());
+  }
+
+  private void assertPartition(int leader, List<Integer> isr) {
+    assertEquals(leader + " " + isr, partition().leader() + " " + partition().isr());
+  }
+}
