@@ -31,6 +31,9 @@ public record Degradation(
   /** Stands for the whole broker in place of a directory's id. */
   public static final Uuid WHOLE_BROKER = Uuid.ZERO_UUID;
 
+  /** The same for a demotion, which neither hides the broker's faults nor ends with them. */
+  public static final Uuid DEMOTION = new Uuid(0, 99);
+
   public static final Degradation NONE =
       new Degradation(Stage.HEALTHY, Cause.OPERATOR, 0, 0, List.of());
 
@@ -69,17 +72,21 @@ public record Degradation(
     peers = List.copyOf(peers);
   }
 
-  /** A broker's degradations, by directory id or {@link #WHOLE_BROKER}. */
+  /** A broker's degradations, by directory id, {@link #WHOLE_BROKER} or {@link #DEMOTION}. */
   public static Map<Uuid, Degradation> of(ClusterImage image, int broker) {
     return HiddenConfig.degradations(broker).in(image);
   }
 
-  /** The worse of the broker's degradation and that of its directory, which may be null. */
+  /** The worst of the broker's degradations and that of its directory, which may be null. */
   public static Degradation of(ClusterImage image, int broker, Uuid directory) {
     Map<Uuid, Degradation> all = of(image, broker);
-    Degradation whole = all.getOrDefault(WHOLE_BROKER, NONE);
     Degradation own = directory == null ? NONE : all.getOrDefault(directory, NONE);
-    return whole.isWorseThan(own) ? whole : own;
+    return own.orWorse(all.getOrDefault(WHOLE_BROKER, NONE))
+        .orWorse(all.getOrDefault(DEMOTION, NONE));
+  }
+
+  private Degradation orWorse(Degradation other) {
+    return other.isWorseThan(this) ? other : this;
   }
 
   /** The degradation of each broker's replica of this partition. */
@@ -108,11 +115,6 @@ public record Degradation(
     return its.isInForce()
         && isr.stream().filter(id -> id != broker && !replicas.apply(id).isWorseThan(its)).count()
             >= Math.max(minInSync, its.cause.isOwn() ? 1 : 2);
-  }
-
-  /** Whether a leader in this state may be unable to serve its followers. */
-  public boolean mayStrandFollowers() {
-    return stage == Stage.DEGRADED && cause != Cause.DISK_FULL;
   }
 
   public boolean isInForce() {

@@ -27,7 +27,7 @@ final class ControllerHandOver {
   }
 
   /**
-   * @param hasHungDisk such a controller may be unable to commit its own degradation
+   * @param hasHungDisk whether the metadata log's disk hangs, so that no degradation is committed
    */
   void check(ClusterImage image, int leader, boolean hasHungDisk, long nowMs) {
     int self = core.config().nodeId();

@@ -61,11 +61,11 @@ final class DegradationReports {
       return;
     }
     String key = "degraded " + broker + " " + directory;
+    boolean isDemoted = directory.equals(Degradation.DEMOTION);
     String subject =
-        directory.equals(Degradation.WHOLE_BROKER)
+        isDemoted || directory.equals(Degradation.WHOLE_BROKER)
             ? "Broker " + broker
             : "Log directory %s of broker %d".formatted(path(image, broker, directory), broker);
-    boolean isDemoted = degradation.stage() == Degradation.Stage.DEMOTED;
     String text =
         "%s has been %s since %s. Its replicas lead or stay in the ISR only where no others can. %s"
             .formatted(

@@ -36,6 +36,7 @@ import milena.node.serving.BrokerNetwork;
 import milena.node.serving.ClientEviction;
 import milena.node.storage.ClockWatch;
 import milena.node.storage.DiskWatch;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Time;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -181,12 +182,19 @@ final class ProblemWatch {
     // By then, a peer that is silent to all has been fenced.
     degradations.check(
         image, stalls.stream().filter(each -> each.lastsFor(4 * unitMs / 3)).toList());
-    boolean hasHungDisk =
+    boolean isEnabled = core.settings().broker(image).degradesBrokers();
+    List<Uuid> hung =
         stalls.stream()
-                .anyMatch(each -> each.cause() == Cause.DISK_SLOW && each.lastsFor(unitMs / 2))
-            && core.settings().broker(image).degradesBrokers();
-    handOver.check(image, leader, hasHungDisk, Time.SYSTEM.hiResClockMs());
-    eviction.ifPresent(each -> each.check(image, hasHungDisk, System.currentTimeMillis()));
+            .filter(
+                each -> isEnabled && each.cause() == Cause.DISK_SLOW && each.lastsFor(unitMs / 2))
+            .map(Stall::directory)
+            .toList();
+    Path metadata = core.config().directories().metadata();
+    boolean isMetadataHung =
+        logDirectories().stream()
+            .anyMatch(each -> hung.contains(each.id()) && each.path().equals(metadata));
+    handOver.check(image, leader, isMetadataHung, Time.SYSTEM.hiResClockMs());
+    eviction.ifPresent(each -> each.check(image, hung, System.currentTimeMillis()));
   }
 
   private void checkQuorum(ClusterImage image, QuorumState quorum) {

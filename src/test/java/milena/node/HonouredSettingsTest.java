@@ -362,6 +362,7 @@ public class HonouredSettingsTest extends JUnitSuite {
             config.balancer(),
             config.tokens())
         .forEach(group -> take(group, parts));
+    parts.put("BrokerConfig.degradesBrokers", config.degradesBrokers());
     parts.put("BrokerConfig.rack", config.rack());
     parts.put("BrokerConfig.leaderBalance", config.leaderBalance());
     return parts;

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
 import milena.common.Amounts;
 import milena.common.TopicIdPartition;
@@ -19,6 +20,8 @@ import milena.metadata.BalancerState;
 import milena.metadata.BalancerStep.Start;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.Degradation;
+import milena.metadata.Degradation.Cause;
 import milena.metadata.PartitionImage;
 import milena.metadata.RecoveryNote;
 import milena.metadata.TopicImage;
@@ -95,13 +98,20 @@ final class MovePlanning {
       block(id, obstacle);
     }
     mustMove.set(ids.size(), isNeeded && obstacle.isEmpty());
+    List<Integer> behind = wanted.stream().filter(each -> !partition.isr().contains(each)).toList();
+    IntFunction<Degradation> replicas = Degradation.ofReplicas(image, partition);
+    // A full disk is degraded, and stays so until replicas have left it.
     boolean isSettled =
-        !partition.reassignment().isUnderWay() && partition.isr().containsAll(wanted);
+        !partition.reassignment().isUnderWay()
+            && behind.stream().allMatch(each -> replicas.apply(each).cause() == Cause.DISK_FULL);
     List<Integer> pinned = brokers;
     if (obstacle.isEmpty() && isNeeded) {
       pinned = brokers.stream().filter(this::stays).toList();
     } else if (obstacle.isEmpty() && isSettled) {
-      pinned = List.of();
+      pinned =
+          behind.isEmpty()
+              ? List.of()
+              : brokers.stream().filter(partition.isr()::contains).toList();
     }
     boolean isUrgent =
         isNeeded

@@ -57,7 +57,7 @@ record Situation(
     receivers.removeIf(
         id ->
             usage.of(id).capacityBytes() == 0
-                || Degradation.affects(image, id)
+                || isAvoided(Degradation.worstOf(image, id))
                 || AnnouncedLogDirs.isCordoned(image, image.brokers().get(id)));
     Set<Integer> nearlyFull =
         receivers.stream().filter(id -> usage.of(id).isNearlyFull()).collect(Collectors.toSet());
@@ -128,6 +128,11 @@ record Situation(
       return "A broker has just started or stopped.";
     }
     return "";
+  }
+
+  /** A broker with a full disk must take part, so that replicas move off it. */
+  private static boolean isAvoided(Degradation degradation) {
+    return degradation.isInForce() && degradation.cause() != Degradation.Cause.DISK_FULL;
   }
 
   private static String whyNotBalancing(

@@ -1,10 +1,12 @@
 package milena.broker.partition;
 
 import java.util.Set;
+import java.util.function.IntFunction;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.Degradation;
 import milena.metadata.PartitionImage;
+import milena.metadata.decision.DegradationDecisions;
 import milena.replication.FollowerBrokers;
 
 /** Tells a leader what the node's newest image says about its followers. */
@@ -44,13 +46,23 @@ final class FollowersInImage implements FollowerBrokers {
       checkedConfigs = cluster.hidden();
       checkedPartition = leader.image;
       isAnyDegraded =
-          leader.image.replicas().stream().anyMatch(id -> Degradation.affects(cluster, id));
+          leader.image.replicas().stream().anyMatch(id -> Degradation.affects(cluster, id))
+              && DegradationDecisions.checkSupport(cluster).ok();
     }
     return isAnyDegraded
+        && !onlyDegradedDelayReassignment(cluster, inSync)
         && Degradation.excludes(
             broker,
             inSync,
             leader.log.get().config().minInSyncReplicas(),
             Degradation.ofReplicas(cluster, leader.image));
+  }
+
+  /** A reassignment ends only when all its replicas are in sync, so these may join briefly. */
+  private boolean onlyDegradedDelayReassignment(ClusterImage cluster, Set<Integer> inSync) {
+    IntFunction<Degradation> replicas = Degradation.ofReplicas(cluster, leader.image);
+    return leader.image.reassignment().isUnderWay()
+        && leader.image.replicasWanted().stream()
+            .allMatch(id -> inSync.contains(id) || replicas.apply(id).isInForce());
   }
 }

@@ -30,6 +30,7 @@ public final class DegradationDecisions {
   private static final int DEGRADED_UNITS = 3;
   private static final int DEGRADED_UNITS_MAX = 200;
   private static final int PROBATION_UNITS = 100;
+  private static final int STORED_PEERS_MAX = 3;
 
   private final ElectionRules rules;
   private final long unitMs;
@@ -93,14 +94,14 @@ public final class DegradationDecisions {
     if (supported.ok() && !isDemoted(image, broker)) {
       put(
           delta,
-          new Subject(broker, Degradation.WHOLE_BROKER),
+          new Subject(broker, Degradation.DEMOTION),
           new Degradation(Stage.DEMOTED, Cause.OPERATOR, wallMs, 0, List.of()));
     }
     return delta.propose(supported);
   }
 
   private static boolean isDemoted(ClusterImage image, int broker) {
-    return Degradation.of(image, broker, null).stage() == Stage.DEMOTED;
+    return Degradation.of(image, broker).containsKey(Degradation.DEMOTION);
   }
 
   private static Map<Subject, Degradation> all(ClusterImage image) {
@@ -144,10 +145,17 @@ public final class DegradationDecisions {
             .getOrDefault(subject.directory(), Degradation.NONE);
     if (!before.isInForce() && makeRoom(delta, subject.broker(), all)) {
       int relapses = before.stage() == Stage.PROBATION ? before.relapses() + 1 : 0;
+      List<Integer> peers = finding.peers().stream().limit(STORED_PEERS_MAX).toList();
       put(
           delta,
           subject,
-          new Degradation(Stage.DEGRADED, finding.cause(), wallMs, relapses, finding.peers()));
+          new Degradation(Stage.DEGRADED, finding.cause(), wallMs, relapses, peers));
+    }
+    if (!finding.peers().isEmpty()) {
+      new PartitionSweep(rules, delta)
+          .where(
+              each -> each.leader() == subject.broker(),
+              (each, terms) -> Election.withStranded(each, finding.peers(), terms));
     }
   }
 

@@ -3,18 +3,22 @@ package milena.metadata.decision;
 import static milena.metadata.Degradation.WHOLE_BROKER;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import milena.common.StallTimer;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.Complaints;
 import milena.metadata.Degradation;
 import milena.metadata.Degradation.Cause;
+import milena.metadata.PartitionImage;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -26,8 +30,6 @@ import org.apache.kafka.common.Uuid;
 public final class Diagnosis {
   /** A broker that returns from its second fencing within this time is a suspect. */
   private static final int REFENCING_UNITS = 20;
-
-  private static final int PEERS_MAX = 3;
 
   /**
    * @param directory or {@link Degradation#WHOLE_BROKER}
@@ -143,16 +145,34 @@ public final class Diagnosis {
   }
 
   /**
-   * The blame stays on a broker that is out of the write path already. Otherwise the leader gets
-   * it, because moving leadership helps even where the ISR can't shrink.
+   * The blame stays on a broker that is out of the write path already, also as a follower that is
+   * new or far behind. Otherwise the leader gets it, because moving leadership helps even where the
+   * ISR can't shrink.
    */
   private Comparator<Suspect> tieBreak(ClusterImage image) {
+    Map<Integer, Set<Integer>> leadersOf = new HashMap<>();
+    Predicate<Suspect> isOutOfSync =
+        each ->
+            each.cause() == Cause.NETWORK
+                && each.accusers() == 0
+                && Collections.disjoint(
+                    each.counterparts(),
+                    leadersOf.computeIfAbsent(each.node(), id -> leadersThatNeed(image, id)));
     return Comparator.comparing(
             (Suspect each) ->
                 image.brokers().containsKey(each.node()) && !isActive(image, each.node()))
         .thenComparing(each -> Degradation.affects(image, each.node()))
+        .thenComparing(isOutOfSync::test)
         .thenComparing(Suspect::accusers)
         .thenComparing(each -> each.node() != controller);
+  }
+
+  private static Set<Integer> leadersThatNeed(ClusterImage image, int follower) {
+    return image.topics().values().stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .filter(each -> each.isr().contains(follower) || each.elr().contains(follower))
+        .map(PartitionImage::leader)
+        .collect(Collectors.toSet());
   }
 
   private static boolean isActive(ClusterImage image, int node) {
@@ -172,7 +192,6 @@ public final class Diagnosis {
     List<Integer> peers =
         suspect.counterparts().stream()
             .filter(id -> id != suspect.node() && suspect.cause() == Cause.NETWORK)
-            .limit(PEERS_MAX)
             .toList();
     return (suspect.cause() == Cause.DISK_SLOW ? suspect.directories() : List.of(WHOLE_BROKER))
         .stream()

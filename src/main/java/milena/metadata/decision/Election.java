@@ -63,6 +63,24 @@ final class Election {
     return change.settle(terms);
   }
 
+  /**
+   * Replaces a degraded leader that is alone in the ISR with an eligible replica that can't fetch
+   * from it, and so would never return to the ISR. That loses the leader's uncommitted records.
+   */
+  static Optional<PartitionImage> withStranded(
+      PartitionImage partition, List<Integer> stranded, Terms terms) {
+    Change change = new Change(partition);
+    int leader = partition.leader();
+    int next = change.bestOf(kept(partition.elr(), stranded), terms);
+    if (!partition.isr().equals(List.of(leader)) || !change.isBetter(next, leader, terms)) {
+      return Optional.empty();
+    }
+    change.isr = List.of();
+    change.elr = plus(change.elr, leader);
+    change.favourite = next;
+    return change.settle(terms);
+  }
+
   /** Elects a leader if there is none, after a replica's return or a change of settings. */
   static Optional<PartitionImage> elect(PartitionImage partition, Terms terms) {
     return new Change(partition).settle(terms);
@@ -140,7 +158,6 @@ final class Election {
 
     PartitionImage settled(Terms terms) {
       endReassignment(terms);
-      releaseLoneLeader(terms);
       int leader = leader(terms);
       boolean led = leader != PartitionImage.NO_LEADER;
       List<Integer> inSync = !led || isr.contains(leader) ? isr : List.of(leader);
@@ -188,18 +205,6 @@ final class Election {
       }
     }
 
-    /** An eligible replica that can't fetch from a broken leader would never return to the ISR. */
-    private void releaseLoneLeader(Terms terms) {
-      int leader = old.leader();
-      if (isr.equals(List.of(leader))
-          && quorum(terms) > 1
-          && terms.degradation().apply(leader).mayStrandFollowers()
-          && isBetter(bestOf(elr, terms), leader, terms)) {
-        isr = List.of();
-        elr = plus(minus(elr, leader), leader);
-      }
-    }
-
     int leader(Terms terms) {
       if (favourite != PartitionImage.NO_LEADER) {
         return favourite;
@@ -225,7 +230,7 @@ final class Election {
     }
 
     /** Whether a candidate should replace the leader. Probation is no reason. */
-    private boolean isBetter(int candidate, int leader, Terms terms) {
+    boolean isBetter(int candidate, int leader, Terms terms) {
       Degradation its = terms.degradation().apply(leader);
       return its.isInForce()
           && candidate != PartitionImage.NO_LEADER
@@ -233,7 +238,7 @@ final class Election {
     }
 
     /** The first of the least degraded candidates that can lead. */
-    private int bestOf(List<Integer> candidates, Terms terms) {
+    int bestOf(List<Integer> candidates, Terms terms) {
       return plan.replicas().stream()
           .filter(broker -> candidates.contains(broker) && terms.canLead().test(broker))
           .min(Comparator.comparing(broker -> terms.degradation().apply(broker).stage()))

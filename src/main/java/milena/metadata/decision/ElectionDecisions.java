@@ -108,7 +108,10 @@ public record ElectionDecisions(ElectionRules rules) {
    */
   public Proposal<Outcome> electMissing(ClusterImage image) {
     MetadataDelta delta = new MetadataDelta(image);
-    new PartitionSweep(rules, delta).where(each -> !each.hasLeader(), Election::elect);
+    new PartitionSweep(rules, delta)
+        .where(
+            each -> !each.hasLeader() || Degradation.affects(image, each.leader()),
+            Election::elect);
     return delta.propose(Outcome.SUCCESS);
   }
 

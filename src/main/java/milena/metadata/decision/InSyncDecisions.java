@@ -34,7 +34,7 @@ public record InSyncDecisions(ElectionRules rules) {
     if (objection.ok()) {
       PartitionSweep sweep = new PartitionSweep(rules, delta);
       sweep.one(change.id(), (old, terms) -> Optional.of(Election.withInSync(old, isr, terms)));
-      sweep.one(change.id(), Election::withoutDegraded);
+      sweep.one(change.id(), Election::elect); // a new member may replace a degraded leader
     }
     return objection;
   }

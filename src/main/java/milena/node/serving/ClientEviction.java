@@ -1,5 +1,8 @@
 package milena.node.serving;
 
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import milena.broker.partition.PartitionHandle;
 import milena.kafka.api.data.SilentFollowers;
 import milena.kafka.server.KafkaServer;
@@ -8,6 +11,7 @@ import milena.metadata.Degradation;
 import milena.metadata.PartitionImage;
 import milena.node.actors.BrokerParts;
 import milena.replication.SettingsLease;
+import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +36,9 @@ public final class ClientEviction {
   private final KafkaServer server;
   private final SilentFollowers followers;
   private int cutOffChecks;
-  private boolean wasStuck;
+
+  /** The directories that have hung since they were degraded. */
+  private final Set<Uuid> stuck = new HashSet<>();
 
   ClientEviction(BrokerParts broker, KafkaServer server, SilentFollowers followers) {
     this.broker = broker;
@@ -41,19 +47,22 @@ public final class ClientEviction {
   }
 
   /** Called every second; never blocks. */
-  public void check(ClusterImage image, boolean hasHungDisk, long wallMs) {
-    server.setHungDisk(hasHungDisk);
+  public void check(ClusterImage image, List<Uuid> hungDirectories, long wallMs) {
+    server.setHungDisk(!hungDirectories.isEmpty());
     // A replica that waits for its disk can't resign.
-    boolean isStuck = hasHungDisk && Degradation.affects(image, broker.core().config().nodeId());
-    if (isStuck && !wasStuck) {
+    int self = broker.core().config().nodeId();
+    boolean isNew =
+        stuck.addAll(
+            hungDirectories.stream().filter(each -> isDegraded(image, self, each)).toList());
+    stuck.removeIf(each -> !isDegraded(image, self, each));
+    if (isNew) {
       log("their requests may wait for a hung disk");
       server.disconnectClients();
     }
-    wasStuck = isStuck;
 
     cutOffChecks = isCutOff(image, wallMs) ? cutOffChecks + 1 : 0;
     // A Java client asks another broker only after several connections have failed in a row.
-    int early = hasHungDisk ? 1 : EARLY_INTERVAL_CHECKS;
+    int early = hungDirectories.isEmpty() ? EARLY_INTERVAL_CHECKS : 1;
     if (cutOffChecks == early) {
       log(
           "this broker gets no metadata and its followers are silent, so it may have been replaced. That is repeated while it lasts");
@@ -62,6 +71,10 @@ public final class ClientEviction {
     if (cutOffChecks > 0 && cutOffChecks % interval == 0) {
       server.disconnectClients();
     }
+  }
+
+  private static boolean isDegraded(ClusterImage image, int broker, Uuid directory) {
+    return Degradation.of(image, broker, directory).stage() == Degradation.Stage.DEGRADED;
   }
 
   /** While only the controllers are down, the followers keep fetching. */

@@ -23,12 +23,17 @@ import milena.metadata.BalancerStep.Start;
 import milena.metadata.BrokerEvent;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.Degradation;
+import milena.metadata.Degradation.Cause;
 import milena.metadata.Images;
 import milena.metadata.InSyncChange;
 import milena.metadata.NewReplicas;
 import milena.metadata.PartitionImage;
 import milena.metadata.decision.BalancerDecisions;
 import milena.metadata.decision.BrokerDecisions;
+import milena.metadata.decision.DegradationDecisions;
+import milena.metadata.decision.Diagnosis.Finding;
+import milena.metadata.decision.Diagnosis.Subject;
 import milena.metadata.decision.ElectionRules;
 import milena.metadata.decision.InSyncDecisions;
 import milena.metadata.decision.Proposal;
@@ -105,6 +110,13 @@ final class BalancedCluster {
     commit(brokers.fence(image, List.of(image.brokers().get(id))));
   }
 
+  void degradeFullDisk(int id) {
+    var full =
+        new Finding(new Subject(id, Degradation.WHOLE_BROKER), Cause.DISK_FULL, List.of(), true);
+    image =
+        image.applyAll(new DegradationDecisions(RULES, 3_000).decide(image, List.of(full), 0, 0));
+  }
+
   void start(int id) {
     var beat =
         new BrokerDecisions.Heartbeat(
@@ -165,7 +177,10 @@ final class BalancedCluster {
     PartitionImage partition = image.partition(id);
     List<Integer> isr = new ArrayList<>(partition.isr());
     for (int broker : partition.replicas()) {
-      if (partition.hasLeader() && !isr.contains(broker) && image.brokers().get(broker).active()) {
+      if (partition.hasLeader()
+          && !isr.contains(broker)
+          && image.brokers().get(broker).active()
+          && !Degradation.affects(image, broker)) {
         long bytes =
             Math.min(
                 sizes.get(id),

@@ -150,6 +150,18 @@ public class BalancerSimulationTest extends JUnitSuite {
   }
 
   @Test
+  public void aFullDiskIsRelievedAlthoughItsReplicasHaveLeftTheIsr() {
+    BalancedCluster cluster = cluster(5);
+    cluster.otherBytes.put(1, CAPACITY_BYTES - cluster.reports().get(1).usedBytes());
+    int replicas = cluster.replicasOn(1);
+    cluster.degradeFullDisk(1);
+    cluster.run(30 * MINUTE_MS);
+    assertTrue(
+        cluster.replicasOn(1) + " of " + replicas + " are left",
+        cluster.replicasOn(1) < replicas / 2);
+  }
+
+  @Test
   public void nothingMovesWhileItWouldBeUnwise() {
     BalancedCluster cluster = cluster(4);
     cluster.addBroker(1);

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
@@ -18,8 +19,11 @@ import milena.it.fixture.Await;
 import milena.it.fixture.StockTool;
 import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
+import org.apache.kafka.clients.admin.DescribeReplicaLogDirsResult.ReplicaLogDirInfo;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.TopicPartitionReplica;
 import org.junit.After;
@@ -150,6 +154,18 @@ public class DegradationIT extends JUnitSuite {
     cluster.nodes.startNode(last);
     awaitIsr("t", next, last);
 
+    cluster.create("grown", List.of(next, last), TWO_IN_SYNC);
+    var wanted = Optional.of(new NewPartitionReassignment(List.of(next, last, id)));
+    cluster
+        .admin
+        .alterPartitionReassignments(Map.of(new TopicPartition("grown", 0), wanted))
+        .all()
+        .get();
+    Await.until(
+        "a reassignment ends although it needs the demoted broker",
+        () -> cluster.admin.listPartitionReassignments().reassignments().get().isEmpty());
+    awaitIsr("grown", next, last);
+
     cluster.run("cluster promote " + id).succeeded();
     cluster.awaitHealth("All is well");
     StockTool unknown = cluster.run("cluster demote 9");
@@ -161,17 +177,20 @@ public class DegradationIT extends JUnitSuite {
       Path directory, String topic, List<Integer> replicas, Map<String, String> configs)
       throws Exception {
     cluster.create(topic, replicas, configs);
-    cluster.admin.alterReplicaLogDirs(
-        Map.of(new TopicPartitionReplica(topic, 0, 2), directory.toString()));
+    var replica = new TopicPartitionReplica(topic, 0, 2);
+    Await.until(topic + " is open", () -> logDirs(replica).getCurrentReplicaLogDir() != null);
+    cluster.admin.alterReplicaLogDirs(Map.of(replica, directory.toString())).all().get();
     Await.until(
         topic + " is in " + directory,
         () -> {
-          var replica = new TopicPartitionReplica(topic, 0, 2);
-          var found =
-              cluster.admin.describeReplicaLogDirs(List.of(replica)).all().get().get(replica);
+          var found = logDirs(replica);
           return directory.toString().equals(found.getCurrentReplicaLogDir())
               && found.getFutureReplicaLogDir() == null;
         });
+  }
+
+  private ReplicaLogDirInfo logDirs(TopicPartitionReplica replica) throws Exception {
+    return cluster.admin.describeReplicaLogDirs(List.of(replica)).all().get().get(replica);
   }
 
   private Path freezableDisk() throws IOException {

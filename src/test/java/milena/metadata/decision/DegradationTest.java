@@ -163,24 +163,52 @@ public class DegradationTest extends JUnitSuite {
   }
 
   @Test
-  public void aLoneLeaderMakesWayOnlyForAnEligibleReplica() {
-    PartitionImage all = Images.partition(2, 3, 1);
-    stall(3, Cause.NETWORK, 2, 60_000);
-    image =
-        cluster(
-            3,
-            new PartitionImage(all.replicas(), all.directories(), List.of(2), List.of(), 2, 0, 0));
-    pass(4_000);
+  public void aLoneLeaderMakesWayOnlyForAnEligibleReplicaThatCannotFetchFromIt() {
+    image = cluster(3, ledAloneBy2(List.of(1)));
+    stutter(2, 10_000);
+    pass(10_000);
     assertEquals(Set.of(2), degraded().keySet());
+    pass(6_000);
+    stall(3, Cause.NETWORK, 2, 60_000);
+    pass(4_000);
     assertPartition(2, List.of(2));
 
-    image =
-        cluster(
-            3,
-            new PartitionImage(all.replicas(), all.directories(), List.of(2), List.of(1), 2, 0, 0));
+    stall(1, Cause.NETWORK, 2, 60_000);
     pass(4_000);
     assertPartition(1, List.of(1));
     assertEquals(List.of(2), partition().elr());
+  }
+
+  @Test
+  public void theBadLinkOfAFollowerThatIsNotInSyncDegradesThatFollower() {
+    image = cluster(3, ledAloneBy2(List.of()));
+    stall(3, Cause.NETWORK, 2, 60_000);
+    pass(30_000);
+    assertEquals(Map.of(3, Cause.NETWORK), degraded());
+  }
+
+  private static PartitionImage ledAloneBy2(List<Integer> elr) {
+    PartitionImage all = Images.partition(2, 3, 1);
+    return new PartitionImage(all.replicas(), all.directories(), List.of(2), elr, 2, 0, 0);
+  }
+
+  @Test
+  public void aNewControllerMovesTheLeadersThatItsPredecessorLeft() {
+    PartitionImage before = partition();
+    demote(2, true);
+    image = image.apply(new PartitionChanged(id(), partition().ledBy(2, before.isr())));
+    image = Images.after(image, new ElectionDecisions(RULES).electMissing(image));
+    assertEquals(3, partition().leader());
+  }
+
+  @Test
+  public void aDemotionHidesNoFaultAndOutlastsIt() {
+    stutter(2, 10_000);
+    pass(6_000);
+    demote(2, true);
+    assertEquals(Cause.PAUSES, Degradation.of(image, 2, null).cause());
+    pass(400_000);
+    assertEquals(Map.of(2, Cause.OPERATOR), degraded());
   }
 
   @Test
@@ -284,7 +312,7 @@ public class DegradationTest extends JUnitSuite {
     var joined = alterIsr(rules, 2, 3);
     assertEquals(List.of(), RiskyElection.among(image, joined.events()));
     image = Images.after(image, joined);
-    assertPartition(3, List.of(3));
+    assertPartition(3, List.of(2, 3));
   }
 
   private Proposal<?> alterIsr(ElectionRules rules, int... isr) {
