@@ -176,7 +176,7 @@ public class S3ObjectsIT extends ObjectStoreContract {
 
   @Test
   public void theTimeOfAPacedContentIsNoSilence() throws IOException {
-    Duration silence = Duration.ofSeconds(2);
+    Duration silence = Duration.ofSeconds(5);
     store.put("warm", text(""));
     AtomicInteger passes = new AtomicInteger(); // the first is for the checksum
     Supplier<InputStream> paced =
