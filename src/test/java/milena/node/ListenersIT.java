@@ -4,8 +4,8 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
 import java.io.IOException;
-import java.net.SocketException;
 import java.net.Socket;
+import java.net.SocketException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
