@@ -3,6 +3,7 @@ package milena.node;
 import java.time.Duration;
 import java.util.Optional;
 import milena.metadata.ClusterImage;
+import milena.metadata.Degradation;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 
@@ -41,14 +42,15 @@ final class Readiness {
     return Optional.empty();
   }
 
-  /** Counts replicas that have a leader to catch up with; a reassignment may take its time. */
+  /** Counts replicas that have a leader and may join the ISR; a reassignment may take its time. */
   private long behind(ClusterImage image) {
     long behind = 0;
     for (TopicImage topic : image.topics().values()) {
       for (PartitionImage partition : topic.partitions()) {
         if (partition.hasLeader()
             && partition.replicasBefore().contains(nodeId)
-            && !partition.isr().contains(nodeId)) {
+            && !partition.isr().contains(nodeId)
+            && !Degradation.ofReplicas(image, partition).apply(nodeId).isInForce()) {
           behind++;
         }
       }

@@ -8,8 +8,11 @@ import java.util.List;
 import java.util.Optional;
 import milena.metadata.ClusterImage;
 import milena.metadata.ClusterImages;
+import milena.metadata.Images;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
+import milena.metadata.decision.DegradationDecisions;
+import milena.metadata.decision.ElectionRules;
 import org.apache.kafka.common.Uuid;
 import org.junit.Test;
 import org.pcollections.HashTreePMap;
@@ -37,6 +40,15 @@ public class ReadinessTest extends JUnitSuite {
   @Test
   public void aPartitionWithoutALeaderHoldsNothingUp() {
     ClusterImage image = image(List.of(2), PartitionImage.NO_LEADER);
+    assertEquals(Optional.empty(), readiness.obstacle(image, false, 1));
+  }
+
+  @Test
+  public void aDemotedBrokerIsReadyOutsideTheIsr() {
+    ClusterImage image = Images.withTopic(Images.brokers(3), "t", Images.partition(1, 2, 3));
+    var decisions = new DegradationDecisions(new ElectionRules(2, false), 3_000);
+    image = Images.after(image, decisions.demote(image, 1, true, 0));
+    assertEquals(List.of(2, 3), image.topic("t").partition(0).isr());
     assertEquals(Optional.empty(), readiness.obstacle(image, false, 1));
   }
 

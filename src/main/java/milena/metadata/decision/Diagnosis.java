@@ -3,6 +3,7 @@ package milena.metadata.decision;
 import static milena.metadata.Degradation.WHOLE_BROKER;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -37,6 +38,7 @@ public final class Diagnosis {
   public record Subject(int broker, Uuid directory) {}
 
   /**
+   * @param peers the brokers that can't replicate with it
    * @param isConfirmed whether the evidence suffices to degrade, and not only to delay a recovery
    */
   public record Finding(Subject subject, Cause cause, List<Integer> peers, boolean isConfirmed) {}
@@ -136,7 +138,7 @@ public final class Diagnosis {
         since.put(each.node(), sinceMs);
         // The wait lets the other brokers' heartbeats arrive.
         boolean isProven = each.stalledMs() >= unitMs && nowMs - sinceMs >= unitMs / 3;
-        findings.addAll(findings(each, isProven && mayConfirm));
+        findings.addAll(findings(each, peers(each), isProven && mayConfirm));
       }
     }
     suspectedSinceMs = since;
@@ -188,11 +190,24 @@ public final class Diagnosis {
         .toList();
   }
 
-  private static List<Finding> findings(Suspect suspect, boolean isConfirmed) {
-    List<Integer> peers =
-        suspect.counterparts().stream()
-            .filter(id -> id != suspect.node() && suspect.cause() == Cause.NETWORK)
-            .toList();
+  /** Behind a disk that hangs, and is not just slow, no follower can join the ISR. */
+  private List<Integer> peers(Suspect suspect) {
+    Collection<Integer> peers =
+        switch (suspect.cause()) {
+          case NETWORK -> suspect.counterparts();
+          case DISK_SLOW -> hasHungDisk(suspect.node()) ? reports.keySet() : List.of();
+          default -> List.of();
+        };
+    return peers.stream().filter(id -> id != suspect.node()).toList();
+  }
+
+  private boolean hasHungDisk(int broker) {
+    return reports.get(broker).symptoms.stream()
+        .filter(each -> each.cause() == Cause.DISK_SLOW && each.isOngoing())
+        .anyMatch(each -> each.toMs() - each.fromMs() >= unitMs);
+  }
+
+  private static List<Finding> findings(Suspect suspect, List<Integer> peers, boolean isConfirmed) {
     return (suspect.cause() == Cause.DISK_SLOW ? suspect.directories() : List.of(WHOLE_BROKER))
         .stream()
             .map(

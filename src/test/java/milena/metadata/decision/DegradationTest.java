@@ -180,6 +180,14 @@ public class DegradationTest extends JUnitSuite {
   }
 
   @Test
+  public void aLoneLeaderWhoseDiskHangsMakesWayForAnEligibleReplica() {
+    image = cluster(3, ledAloneBy2(List.of(1)));
+    stall(2, Cause.DISK_SLOW, NO_PEER, 60_000);
+    pass(4_000);
+    assertPartition(1, List.of(1));
+  }
+
+  @Test
   public void theBadLinkOfAFollowerThatIsNotInSyncDegradesThatFollower() {
     image = cluster(3, ledAloneBy2(List.of()));
     stall(3, Cause.NETWORK, 2, 60_000);
