@@ -32,8 +32,9 @@ import org.junit.Assert;
 public final class SinkScenarios extends StreamScenario {
   public void recordsAreSentWhileAStepBlocks() throws Exception {
     String topic = topic(1, 0);
-    await(
-        Source.range(0, 5)
+    CompletableFuture<Void> connected = new CompletableFuture<>();
+    CompletionStage<?> done =
+        numbersPausedAfter(0, 5, connected)
             .map(
                 i -> {
                   if (i == 5) {
@@ -41,22 +42,48 @@ public final class SinkScenarios extends StreamScenario {
                   }
                   return record(topic, i.toString());
                 })
-            .runWith(
-                Producer.plainSink(producing().withProperty("linger.ms", "20")), materializer));
+            .runWith(Producer.plainSink(producing().withProperty("linger.ms", "20")), materializer);
+    until("the first record is written", () -> !values(topic).isEmpty());
+    connected.complete(null);
+    await(done);
   }
 
   public void resultsAreEmittedBehindASlowStep() throws Exception {
     String topic = topic(1, 0);
     List<Object> results = sharedList();
+    CompletableFuture<Void> connected = new CompletableFuture<>();
     await(
-        Source.range(0, 60)
-            .map(
+        numbersPausedAfter(-1, 60, connected)
+            .<ProducerMessage.Envelope<String, String, Integer>>map(
                 i -> {
+                  if (i < 0) {
+                    return ProducerMessage.passThrough(i);
+                  }
                   slowStep(i, topic, () -> !results.isEmpty());
-                  return ProducerMessage.single(record(topic, "a"));
+                  return ProducerMessage.single(record(topic, "a"), i);
                 })
             .via(Producer.flexiFlow(producing()))
-            .runForeach(results::add, materializer));
+            .runForeach(
+                result -> {
+                  if (result.passThrough() < 0) {
+                    connected.complete(null);
+                  } else {
+                    results.add(result);
+                  }
+                },
+                materializer));
+  }
+
+  /**
+   * A step must not block before an element has passed the whole stream. The stream's end shares
+   * the step's actor, and might never subscribe to a producer that has its own.
+   */
+  private static Source<Integer, ?> numbersPausedAfter(
+      int first, int last, CompletableFuture<Void> connected) {
+    return Source.range(first, last)
+        .mapAsync(
+            1,
+            i -> i == first ? CompletableFuture.completedFuture(i) : connected.thenApply(any -> i));
   }
 
   public void offsetsAreCommittedBehindASlowStep() throws Exception {
