@@ -22,8 +22,10 @@ public record Complaints(List<Uuid> fullDirectories, List<Stall> stalls) {
    * @param peer the node at the other end, or {@link #NO_PEER}
    * @param directory the log directory, or {@link Degradation#WHOLE_BROKER}
    * @param endedMsAgo negative while it lasts
+   * @param isProbe whether it is a directory's probe, which waits for nothing but the disk
    */
-  public record Stall(Cause cause, int peer, Uuid directory, long beganMsAgo, long endedMsAgo) {
+  public record Stall(
+      Cause cause, int peer, Uuid directory, long beganMsAgo, long endedMsAgo, boolean isProbe) {
     public long lengthMs() {
       return beganMsAgo - Math.max(0, endedMsAgo);
     }

@@ -82,7 +82,7 @@ final class BrokerProcess implements ImageSource {
     this.directory = loaded.directories().get(0);
     this.problems = new Problems(broker.id);
     this.stalls = new Stalls(broker::steadyMs);
-    this.writing = stalls.forDirectory(directory.id());
+    this.writing = stalls.forProbe(directory.id());
     this.calls = world.tiering == null ? null : new SimulatedCalls(world, broker);
     ReplicationServices replication =
         new ReplicationServices(world.patience.lagMaxMs() * world.clockSpeed());

@@ -41,16 +41,20 @@ public final class Stalls {
   }
 
   public Wait forPeer(int broker) {
-    return new Wait(Cause.NETWORK, broker, Degradation.WHOLE_BROKER);
+    return new Wait(Cause.NETWORK, broker, Degradation.WHOLE_BROKER, false);
   }
 
   public Wait forDirectory(Uuid directory) {
-    return new Wait(Cause.DISK_SLOW, Complaints.NO_PEER, directory);
+    return new Wait(Cause.DISK_SLOW, Complaints.NO_PEER, directory, false);
+  }
+
+  public Wait forProbe(Uuid directory) {
+    return new Wait(Cause.DISK_SLOW, Complaints.NO_PEER, directory, true);
   }
 
   /** A timer is late if the process was paused. */
   public Wait forTimer() {
-    return new Wait(Cause.PAUSES, Complaints.NO_PEER, Degradation.WHOLE_BROKER);
+    return new Wait(Cause.PAUSES, Complaints.NO_PEER, Degradation.WHOLE_BROKER, false);
   }
 
   /** The stalls that last, or have ended within this time. */
@@ -79,12 +83,14 @@ public final class Stalls {
     private final Cause cause;
     private final int peer;
     private final Uuid directory;
+    private final boolean isProbe;
     private volatile long dueMs = NOT_WAITING;
 
-    private Wait(Cause cause, int peer, Uuid directory) {
+    private Wait(Cause cause, int peer, Uuid directory, boolean isProbe) {
       this.cause = cause;
       this.peer = peer;
       this.directory = directory;
+      this.isProbe = isProbe;
       waits.add(this);
     }
 
@@ -124,7 +130,7 @@ public final class Stalls {
     }
 
     private Stall stall(long beganMsAgo, long endedMsAgo) {
-      return new Stall(cause, peer, directory, beganMsAgo, endedMsAgo);
+      return new Stall(cause, peer, directory, beganMsAgo, endedMsAgo, isProbe);
     }
   }
 }

@@ -54,6 +54,7 @@ public final class Diagnosis {
     final StallTimer metadata = new StallTimer();
     List<Uuid> fullDirectories = List.of();
     List<Symptom> symptoms = List.of();
+    boolean hasHungDisk;
     boolean wasActive;
     long refencingUntilMs = Long.MIN_VALUE;
     long refencedMs = Long.MIN_VALUE;
@@ -88,6 +89,8 @@ public final class Diagnosis {
     }
     report.wasActive = broker.active();
     report.fullDirectories = complaints.fullDirectories();
+    report.hasHungDisk =
+        complaints.stalls().stream().anyMatch(each -> each.isProbe() && each.lastsFor(unitMs));
     List<Symptom> symptoms = new ArrayList<>();
     for (Complaints.Stall each : complaints.stalls()) {
       long fromMs = nowMs - each.beganMsAgo();
@@ -195,16 +198,10 @@ public final class Diagnosis {
     Collection<Integer> peers =
         switch (suspect.cause()) {
           case NETWORK -> suspect.counterparts();
-          case DISK_SLOW -> hasHungDisk(suspect.node()) ? reports.keySet() : List.of();
+          case DISK_SLOW -> reports.get(suspect.node()).hasHungDisk ? reports.keySet() : List.of();
           default -> List.of();
         };
     return peers.stream().filter(id -> id != suspect.node()).toList();
-  }
-
-  private boolean hasHungDisk(int broker) {
-    return reports.get(broker).symptoms.stream()
-        .filter(each -> each.cause() == Cause.DISK_SLOW && each.isOngoing())
-        .anyMatch(each -> each.toMs() - each.fromMs() >= unitMs);
   }
 
   private static List<Finding> findings(Suspect suspect, List<Integer> peers, boolean isConfirmed) {

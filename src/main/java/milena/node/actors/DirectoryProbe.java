@@ -51,7 +51,7 @@ final class DirectoryProbe extends AbstractBehavior<DirectoryProbe.Tick> {
     super(context);
     this.timers = timers;
     this.directory = directory;
-    this.writing = stalls.forDirectory(directory.id());
+    this.writing = stalls.forProbe(directory.id());
     timers.startSingleTimer(new Tick(), INTERVAL);
   }
 

@@ -193,7 +193,7 @@ public class MessagesCrossNodesTest extends JUnitSuite {
             MetadataHistory.of(ClusterImage.EMPTY),
             new Complaints(
                 List.of(ID),
-                List.of(new Complaints.Stall(Degradation.Cause.NETWORK, 2, ID, 900, -1)))),
+                List.of(new Complaints.Stall(Degradation.Cause.NETWORK, 2, ID, 900, -1, true)))),
         new ClusterCommands.Demote(1, true, ref(ClusterCommands.Demoted.class)),
         new ClusterCommands.Demoted(FAILED, 7),
         new ClusterCommands.AcceptRollback(7, ref(ClusterCommands.RollbackAccepted.class)),

@@ -368,7 +368,8 @@ public class ReplicaFetcherTest extends JUnitSuite {
     Requested first = settled("0@0");
     nowMs.addAndGet(first.request.maxWaitMs() + 1_000);
     assertEquals(
-        List.of(new Stall(Cause.NETWORK, LEADER, Uuid.ZERO_UUID, 1_000, -1)), stalls.within(0));
+        List.of(new Stall(Cause.NETWORK, LEADER, Uuid.ZERO_UUID, 1_000, -1, false)),
+        stalls.within(0));
 
     first.respond(
         data(0, 5).setRecords(MemoryRecords.readableRecords(ByteBuffer.allocate(10_000_000))));
@@ -377,7 +378,7 @@ public class ReplicaFetcherTest extends JUnitSuite {
     assertEquals(List.of(), stalls.within(60_000));
     nowMs.addAndGet(1_001);
     assertEquals(
-        List.of(new Stall(Cause.DISK_SLOW, -1, Uuid.ONE_UUID, 1_000, -1)), stalls.within(0));
+        List.of(new Stall(Cause.DISK_SLOW, -1, Uuid.ONE_UUID, 1_000, -1, false)), stalls.within(0));
   }
 
   @Test

@@ -48,6 +48,7 @@ public class DegradationTest extends JUnitSuite {
   private final Map<Integer, Long> stuckAtSequence = new HashMap<>();
   private DegradationDecisions decisions = new DegradationDecisions(RULES, UNIT_MS);
   private ClusterImage image = cluster(3, Images.partition(2, 3, 1));
+  private boolean probeStalls = true;
   private Set<Integer> full = Set.of();
   private long nowMs;
 
@@ -185,6 +186,17 @@ public class DegradationTest extends JUnitSuite {
     stall(2, Cause.DISK_SLOW, NO_PEER, 60_000);
     pass(4_000);
     assertPartition(1, List.of(1));
+  }
+
+  /** Its replacement would truncate the records that it alone has acknowledged with acks=1. */
+  @Test
+  public void aLoneLeaderStaysWhileOnlyItsAppendsAreLate() {
+    image = cluster(3, ledAloneBy2(List.of(1)));
+    probeStalls = false;
+    stall(2, Cause.DISK_SLOW, NO_PEER, 60_000);
+    pass(30_000);
+    assertEquals(Map.of(2, Cause.DISK_SLOW), degraded());
+    assertPartition(2, List.of(2));
   }
 
   @Test
@@ -381,7 +393,8 @@ public class DegradationTest extends JUnitSuite {
                         each.peer,
                         each.cause == Cause.DISK_SLOW ? Images.directory(broker) : WHOLE_BROKER,
                         nowMs - each.fromMs,
-                        nowMs - each.toMs))
+                        nowMs - each.toMs,
+                        each.cause == Cause.DISK_SLOW && probeStalls))
             .toList());
   }
 
