@@ -24,8 +24,7 @@
     <scala.binary>2.13</scala.binary>
     <!-- 2.8.5 exactly: later 2.8.x are still BSL, see NOTICE. -->
     <akka.version>2.8.5</akka.version>
-    <!-- The fast tests wait for timers and fsyncs, so two cores need three JVMs to stay busy. The
-         slow ones start whole clusters, and two JVMs are enough. -->
+    <!-- The tests wait for timers and fsyncs, so two cores need three JVMs to stay busy. -->
     <test.jvms>3</test.jvms>
     <!-- The C2 compiler costs the tests more than it saves, except in long runs. Without it, the
          default code cache is too small. -->
@@ -874,7 +873,6 @@
       <!-- Runs the tests that `mvn verify` leaves out. -->
       <id>slow</id>
       <properties>
-        <test.jvms>2</test.jvms>
         <fastOnly>false</fastOnly>
         <excludedGroups/>
         <groups>milena.testing.Slow</groups>
@@ -884,7 +882,6 @@
       <!-- Runs the fast and the slow tests. -->
       <id>all</id>
       <properties>
-        <test.jvms>2</test.jvms>
         <fastOnly>false</fastOnly>
         <excludedGroups/>
       </properties>
@@ -893,7 +890,6 @@
       <!-- Runs all tests but the extended ones, which CI has a second job for. -->
       <id>ci</id>
       <properties>
-        <test.jvms>2</test.jvms>
         <fastOnly>false</fastOnly>
         <excludedGroups>milena.testing.Extended</excludedGroups>
       </properties>
@@ -902,7 +898,6 @@
       <!-- Runs all tests with new seeds, more fuzzing and more simulated power losses. -->
       <id>long</id>
       <properties>
-        <test.jvms>2</test.jvms>
         <fastOnly>false</fastOnly>
         <excludedGroups/>
         <test.jit/>

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import milena.it.fixture.Await;
 import milena.node.FreePorts;
+import milena.testing.Extended;
 import milena.testing.ShortLivedNodes;
 import milena.testing.Slow;
 import org.junit.After;
@@ -149,6 +150,7 @@ public class CommandLineIT extends JUnitSuite {
   }
 
   @Test
+  @Category(Extended.class)
   public void twoDevsShareAMachineAndNoNodeOutlivesAKilledOne() throws Exception {
     Process first = milena("dev", "--port", "0");
     Process second = milena("dev", "--nodes", "2", "--port", "" + freePortsForThree());
@@ -169,6 +171,7 @@ public class CommandLineIT extends JUnitSuite {
   }
 
   @Test
+  @Category(Extended.class)
   public void theClassArchiveIsGivenUpWhenItsNodeExits() throws Exception {
     Path java = folder.newFolder("jdk", "bin").toPath().resolve("java");
     Files.writeString(java, "#!/bin/sh\necho dumping\nexec sleep " + TIMEOUT_SECONDS + "\n");
@@ -185,6 +188,7 @@ public class CommandLineIT extends JUnitSuite {
   }
 
   @Test
+  @Category(Extended.class)
   public void devStopsIfANodeCantStart() throws Exception {
     int port = freePortsForThree();
     try (ServerSocket taken = new ServerSocket(port + 1, 1, InetAddress.getByName("127.0.0.1"))) {

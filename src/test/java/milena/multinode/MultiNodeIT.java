@@ -1,5 +1,6 @@
 package milena.multinode;
 
+import milena.testing.Extended;
 import milena.testing.Slow;
 import org.junit.Rule;
 import org.junit.Test;
@@ -18,6 +19,7 @@ public class MultiNodeIT extends JUnitSuite {
   }
 
   @Test
+  @Category(Extended.class)
   public void streamsOutliveACutAndARollingRestart() throws Exception {
     Launcher.run(CutAndRestarts.class, folder.getRoot().toPath());
   }

@@ -7,6 +7,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import milena.testing.Extended;
 import milena.testing.SeedRule;
 import milena.testing.Slow;
 import org.junit.Rule;
@@ -111,7 +112,7 @@ public class ReplicationSimulationTest extends JUnitSuite {
   }
 
   @Test
-  @Category(Slow.class)
+  @Category(Extended.class)
   public void everySeededBugIsFound() {
     Set<Bug> bugs = EnumSet.complementOf(EnumSet.of(Bug.NONE));
     assertEquals(

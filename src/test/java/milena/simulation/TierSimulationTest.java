@@ -6,6 +6,7 @@ import static org.junit.Assert.assertTrue;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import milena.testing.Extended;
 import milena.testing.SeedRule;
 import milena.testing.Slow;
 import org.junit.Rule;
@@ -54,7 +55,7 @@ public class TierSimulationTest extends JUnitSuite {
   }
 
   @Test
-  @Category(Slow.class)
+  @Category(Extended.class)
   public void everySeededBugIsFound() {
     Set<TierBug> bugs = EnumSet.complementOf(EnumSet.of(TierBug.NONE));
     assertEquals(

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.LongStream;
 import milena.it.fixture.TestBroker;
+import milena.testing.Extended;
 import milena.testing.Slow;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
@@ -27,6 +28,7 @@ public class DifferentialIT extends JUnitSuite {
   }
 
   @Test
+  @Category(Extended.class)
   public void threeNodesRespondLikeKafka() {
     compare(3, 2);
   }

@@ -18,6 +18,7 @@ import milena.it.fixture.Await;
 import milena.it.fixture.BrokerRule;
 import milena.it.fixture.Read;
 import milena.it.fixture.Rejection;
+import milena.testing.Extended;
 import milena.testing.Slow;
 import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -255,11 +256,13 @@ public class RebalanceIT extends JUnitSuite {
   }
 
   @Test
+  @Category(Extended.class)
   public void membersComeAndGoUnderRoundRobin() throws Exception {
     membersComeAndGo(RoundRobinAssignor.class);
   }
 
   @Test
+  @Category(Extended.class)
   public void membersComeAndGoUnderSticky() throws Exception {
     membersComeAndGo(StickyAssignor.class);
   }

@@ -94,6 +94,7 @@ public class ExamplesIT extends JUnitSuite {
   }
 
   @Test
+  @Category(Extended.class)
   public void threeLanguagesShareATopic() {
     Installed.require("node", "--version");
     Installed.require("npm", "--version");

@@ -12,14 +12,13 @@ import java.util.stream.Stream;
 import milena.it.fixture.Installed;
 import milena.it.fixture.TestBroker;
 import milena.testing.Extended;
-import milena.testing.Slow;
 import org.junit.ClassRule;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Builds the projects in src/test/projects. */
-@Category(Slow.class)
+@Category(Extended.class)
 public class ProjectsIT extends JUnitSuite {
   @ClassRule public static final UserBuilds BUILDS = new UserBuilds();
 
@@ -28,13 +27,11 @@ public class ProjectsIT extends JUnitSuite {
       List.of("junit5", "junit4", "boot3", "boot4", "akka", "pekko", "client");
 
   @Test
-  @Category(Extended.class)
   public void allWorkWithTheirOwnLibraries() throws Exception {
     maven(ALL);
   }
 
   @Test
-  @Category(Extended.class)
   public void theAnnotationReplacesEmbeddedKafka() throws Exception {
     maven(List.of("embedded3", "embedded4"));
   }
@@ -64,7 +61,6 @@ public class ProjectsIT extends JUnitSuite {
   }
 
   @Test
-  @Category(Extended.class)
   public void gradleFindsTheKit() throws Exception {
     assumeTrue("Gradle is not installed.", Installed.isPresent("gradle", "--version"));
     // Maven fetches the libraries, since only it knows the user's mirror.

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import milena.it.fixture.StockTool;
 import milena.it.fixture.TestBroker;
 import milena.node.MilenaNode;
-import milena.testing.Slow;
+import milena.testing.Extended;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -24,7 +24,7 @@ import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Runs an application that embeds a node, and has none of the libraries for schemas. */
-@Category(Slow.class)
+@Category(Extended.class)
 public class OptionalRegistryIT extends JUnitSuite {
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 

@@ -15,7 +15,7 @@ import java.util.Properties;
 import java.util.UUID;
 import milena.it.fixture.StockTool;
 import milena.it.fixture.ToolProcess;
-import milena.testing.Slow;
+import milena.testing.Extended;
 import milena.testkit.DisposableBroker;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -29,7 +29,7 @@ import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** {@code milena schemas}, {@code produce --encode} and the decoding of {@code consume}. */
-@Category(Slow.class)
+@Category(Extended.class)
 public class SchemaToolsIT extends JUnitSuite {
   @ClassRule public static final TemporaryFolder FILES = new TemporaryFolder();
 

@@ -17,6 +17,7 @@ import milena.it.fixture.Await;
 import milena.it.fixture.StockTool;
 import milena.it.fixture.TestBroker;
 import milena.it.fixture.ToolProcess;
+import milena.testing.Extended;
 import milena.testing.Slow;
 import org.junit.AfterClass;
 import org.junit.BeforeClass;
@@ -48,6 +49,7 @@ public class ToolsIT extends JUnitSuite {
 
   /** They are for any cluster that speaks Kafka's protocol. */
   @Test
+  @Category(Extended.class)
   public void theSameDayWithApacheKafka() throws IOException {
     try (TestBroker kafka = TestBroker.start(TestBroker.Kind.APACHE_KAFKA, Map.of())) {
       spendADayWith(kafka);
@@ -287,6 +289,7 @@ public class ToolsIT extends JUnitSuite {
 
   /** The options that all verbs of a noun have may stand before the verb. */
   @Test
+  @Category(Extended.class)
   public void whatTheVerbIsNotToldTheNounMayBe() throws IOException {
     String bootstrap = milena.bootstrapServers();
     ToolProcess.milena("", "topics", "-b", bootstrap, "create", "early").printed("Created early.");
@@ -304,6 +307,7 @@ public class ToolsIT extends JUnitSuite {
   }
 
   @Test
+  @Category(Extended.class)
   public void everyResponseIsThereForPrograms() throws IOException {
     assertEquals("told", respond("topics", "create", "told", "-p", "2").at("/created/0").asText());
     assertEquals(
@@ -376,6 +380,7 @@ public class ToolsIT extends JUnitSuite {
 
   /** On a terminal, which {@code script} pretends to be. */
   @Test
+  @Category(Extended.class)
   public void longWorkTellsHowFarItIs() throws IOException {
     run(milena, "topics", "create", "slow").succeeded();
     run(milena, "topics", "create", "long").succeeded();
@@ -404,6 +409,7 @@ public class ToolsIT extends JUnitSuite {
   }
 
   @Test
+  @Category(Extended.class)
   public void shellsCompleteCommandsAndTheirOptions() {
     String script = script("completion").succeeded();
     assertEquals("topics", completed(script, "milena", "top"));

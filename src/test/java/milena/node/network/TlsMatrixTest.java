@@ -28,6 +28,7 @@ import milena.common.config.SettingsException;
 import milena.kafka.authentication.SecureListener;
 import milena.kafka.authentication.TrialHandshake;
 import milena.node.network.TlsSetup.Choice;
+import milena.testing.Extended;
 import milena.testing.SeedRule;
 import milena.testing.Slow;
 import org.apache.kafka.common.KafkaException;
@@ -85,6 +86,7 @@ public class TlsMatrixTest extends JUnitSuite {
   }
 
   @Test
+  @Category(Extended.class)
   public void combinationsWorkAsInKafka() throws Exception {
     Random random = seeds.random();
     for (int i = 0; i < Integer.getInteger("tls.setups", 15); i++) {

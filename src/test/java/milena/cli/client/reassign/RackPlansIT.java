@@ -14,6 +14,7 @@ import milena.it.fixture.Await;
 import milena.it.fixture.StockTool;
 import milena.it.fixture.ToolProcess;
 import milena.metadata.placement.PlanBroker;
+import milena.testing.Extended;
 import milena.testing.KafkaPlacer;
 import milena.testing.SeedRule;
 import milena.testing.Slow;
@@ -89,7 +90,7 @@ public class RackPlansIT extends JUnitSuite {
   }
 
   @Test
-  @Category(Slow.class)
+  @Category(Extended.class)
   public void aBrokerThatIsDownDoesNotCostAPartitionItsSecondRack() throws Exception {
     try (MilenaCluster cluster = start("a", "a", "b", "b");
         Admin admin = admin(cluster)) {
@@ -113,7 +114,7 @@ public class RackPlansIT extends JUnitSuite {
   }
 
   @Test
-  @Category(Slow.class)
+  @Category(Extended.class)
   public void aLostRackCanBeDrainedWithAThrottle() throws Exception {
     try (MilenaCluster cluster = start("a", "a", "a", "b", "b");
         Admin admin = admin(cluster)) {
