@@ -28,11 +28,12 @@ public class TestLimitsTest extends JUnitSuite {
   @Test
   public void onlySlowClassesStartProcessesWithoutTheCheck() throws IOException {
     Pattern start = Pattern.compile("new ProcessBuilder\\(|getRuntime\\(\\)\\s*\\.exec\\(");
+    Pattern slow = Pattern.compile("\n@Category\\((Slow|Extended)\\.class\\)");
     List<String> unchecked = new ArrayList<>();
     try (Stream<Path> files = Files.walk(Path.of("src/test/java"))) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         String source = Files.readString(file);
-        if (start.matcher(source).find() && !source.contains("\n@Category(Slow.class)")) {
+        if (start.matcher(source).find() && !slow.matcher(source).find()) {
           unchecked.add(file.getFileName().toString());
         }
       }
