@@ -90,7 +90,9 @@ final class MemoryChannel extends FileChannel {
 
   @Override
   public long transferTo(long at, long count, WritableByteChannel target) throws IOException {
-    return target.write(((MemoryFile) node).content().slice((int) at, (int) count));
+    ByteBuffer content = ((MemoryFile) node).content();
+    long length = Math.min(count, content.limit() - at);
+    return length <= 0 ? 0 : target.write(content.slice((int) at, (int) length));
   }
 
   @Override
