@@ -12,14 +12,15 @@ import milena.common.Problems;
 import milena.metadata.AnnouncedLogDirs;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.Complaints;
 import milena.metadata.Complaints.Stall;
 import milena.metadata.Degradation;
 import milena.metadata.Degradation.Cause;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Reports the cluster's degraded brokers, and this broker's long stalls. Those are reported even if
- * no broker can be degraded for them. Not thread-safe.
+ * Reports the cluster's degraded brokers, and this broker's long or repeated stalls. Those are
+ * reported even if no broker can be degraded for them. Not thread-safe.
  */
 final class DegradationReports {
   private final Problems problems;
@@ -36,17 +37,22 @@ final class DegradationReports {
   }
 
   /**
-   * @param stalls those that have lasted long
+   * @param recent the stalls of the last two {@linkplain Complaints#unitMs units}
    */
-  void check(ClusterImage image, List<Stall> stalls) {
+  void check(ClusterImage image, List<Stall> recent, long unitMs) {
     found = new HashMap<>();
     for (int broker : image.brokers().keySet()) {
       Degradation.of(image, broker)
           .forEach((directory, each) -> report(image, broker, directory, each));
     }
+    // By then, a peer that is silent to all has been fenced.
+    List<Stall> stalls = recent.stream().filter(each -> each.lastsFor(4 * unitMs / 3)).toList();
     // A hung disk also stalls the fetches.
     List<Stall> ofDisks = stalls.stream().filter(each -> each.cause() == Cause.DISK_SLOW).toList();
     (ofDisks.isEmpty() ? stalls : ofDisks).forEach(each -> report(image, each));
+    if (!Degradation.affects(image, problems.nodeId())) {
+      reportRepeated(recent, unitMs);
+    }
     reported.forEach(
         (key, line) -> {
           if (!found.containsKey(key)) {
@@ -84,25 +90,25 @@ final class DegradationReports {
   }
 
   private static String advice(int broker, Degradation degradation) {
-    String evidence =
-        switch (degradation.cause()) {
-          case DISK_FULL -> "Its disk was full: free some space.";
-          case DISK_SLOW -> "Its writes stalled: check the disk.";
-          case PAUSES ->
-              "Its process was paused repeatedly: check its garbage collection, and the load of its machine.";
-          case NETWORK ->
-              "Replication between it and other brokers stalled%s: check the network."
-                  .formatted(
-                      degradation.peers().isEmpty()
-                          ? ""
-                          : " (" + Amounts.firstOf(degradation.peers()) + ")");
-          case CONTROLLER ->
-              "It was fenced repeatedly, or got no metadata: check the network, its machine, and its log.";
-          case OPERATOR -> "To end that, run 'milena cluster promote %d'.".formatted(broker);
-        };
+    String evidence = evidence(broker, degradation.cause(), degradation.peers());
     return degradation.cause() == Cause.OPERATOR
         ? evidence
         : evidence + " It returns by itself when the fault has ended.";
+  }
+
+  private static String evidence(int broker, Cause cause, List<Integer> peers) {
+    return switch (cause) {
+      case DISK_FULL -> "Its disk was full: free some space.";
+      case DISK_SLOW -> "Its writes stalled: check the disk.";
+      case PAUSES ->
+          "Its process was paused repeatedly: check its garbage collection, and the load of its machine.";
+      case NETWORK ->
+          "Replication between it and other brokers stalled%s: check the network."
+              .formatted(peers.isEmpty() ? "" : " (" + Amounts.firstOf(peers) + ")");
+      case CONTROLLER ->
+          "It was fenced repeatedly, or got no metadata: check the network, its machine, and its log.";
+      case OPERATOR -> "To end that, run 'milena cluster promote %d'.".formatted(broker);
+    };
   }
 
   private void report(ClusterImage image, Stall stall) {
@@ -125,6 +131,28 @@ final class DegradationReports {
               .formatted(self, peer.id());
       problems.report("silent " + peer.id(), new Problem(Kind.NO_LINK, peer.id(), text));
       found.put("silent " + peer.id(), null);
+    }
+  }
+
+  /** As for a degradation, they must take a unit together, and a single one never suffices. */
+  private void reportRepeated(List<Stall> recent, long unitMs) {
+    Map<Uuid, Long> stalledMs = new HashMap<>();
+    recent.stream()
+        .filter(each -> each.isProbe() || each.cause() == Cause.PAUSES)
+        .forEach(
+            each ->
+                stalledMs.merge(
+                    each.directory(), Math.min(each.lengthMs(), 2 * unitMs / 3), Long::sum));
+    stalledMs.values().removeIf(ms -> ms < unitMs);
+    if (!stalledMs.isEmpty()) {
+      int self = problems.nodeId();
+      Cause cause =
+          stalledMs.containsKey(Degradation.WHOLE_BROKER) ? Cause.PAUSES : Cause.DISK_SLOW;
+      String text =
+          "Broker %d delays writes, and is not degraded. %s"
+              .formatted(self, evidence(self, cause, List.of()));
+      problems.update("stalls", new Problem(Kind.OTHER, self, text));
+      found.put("stalls", null);
     }
   }
 

@@ -25,7 +25,6 @@ import milena.kafka.server.limits.FailingClients;
 import milena.metadata.ClusterImage;
 import milena.metadata.Complaints;
 import milena.metadata.Complaints.Stall;
-import milena.metadata.Degradation.Cause;
 import milena.metadata.TieredTopics;
 import milena.metadata.mirror.MirrorSource;
 import milena.node.actors.BrokerParts;
@@ -178,15 +177,12 @@ final class ProblemWatch {
   private void checkStalls(ClusterImage image, int leader) {
     long unitMs = Complaints.unitMs(core.config().liveness().sessionMs());
     List<Stall> stalls =
-        broker.map(parts -> parts.registration().stalls().within(0)).orElse(List.of());
-    // By then, a peer that is silent to all has been fenced.
-    degradations.check(
-        image, stalls.stream().filter(each -> each.lastsFor(4 * unitMs / 3)).toList());
+        broker.map(parts -> parts.registration().stalls().within(2 * unitMs)).orElse(List.of());
+    degradations.check(image, stalls, unitMs);
     boolean isEnabled = core.settings().broker(image).degradesBrokers();
     List<Uuid> hung =
         stalls.stream()
-            .filter(
-                each -> isEnabled && each.cause() == Cause.DISK_SLOW && each.lastsFor(unitMs / 2))
+            .filter(each -> isEnabled && each.isProbe() && each.lastsFor(unitMs / 2))
             .map(Stall::directory)
             .toList();
     Path metadata = core.config().directories().metadata();
@@ -194,7 +190,7 @@ final class ProblemWatch {
         logDirectories().stream()
             .anyMatch(each -> hung.contains(each.id()) && each.path().equals(metadata));
     handOver.check(image, leader, isMetadataHung, Time.SYSTEM.hiResClockMs());
-    eviction.ifPresent(each -> each.check(image, hung, System.currentTimeMillis()));
+    eviction.ifPresent(each -> each.check(image, hung, isMetadataHung, System.currentTimeMillis()));
   }
 
   private void checkQuorum(ClusterImage image, QuorumState quorum) {

@@ -42,7 +42,7 @@ final class Readiness {
     return Optional.empty();
   }
 
-  /** Counts replicas that have a leader and may join the ISR; a reassignment may take its time. */
+  /** Counts replicas that have a leader and are not demoted; a reassignment may take its time. */
   private long behind(ClusterImage image) {
     long behind = 0;
     for (TopicImage topic : image.topics().values()) {
@@ -50,7 +50,8 @@ final class Readiness {
         if (partition.hasLeader()
             && partition.replicasBefore().contains(nodeId)
             && !partition.isr().contains(nodeId)
-            && !Degradation.ofReplicas(image, partition).apply(nodeId).isInForce()) {
+            && Degradation.ofReplicas(image, partition).apply(nodeId).stage()
+                != Degradation.Stage.DEMOTED) {
           behind++;
         }
       }

@@ -1,7 +1,7 @@
 package milena.chaos;
 
 import static org.junit.Assert.assertEquals;
-import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertTrue;
 import static org.junit.Assume.assumeTrue;
 
 import java.nio.file.Files;
@@ -99,7 +99,7 @@ public class HalfBrokenIT extends JUnitSuite {
 
       links(second, List.of(first, controller), network::cut);
       exchange("with an isolated broker");
-      assertFalse(cluster.node(controller).hasSaid("Disconnecting all clients"));
+      assertTrue(cluster.node(second).hasSaid("Disconnecting all clients"));
       links(second, List.of(first, controller), network::heal);
     }
   }

@@ -8,10 +8,14 @@ import java.util.List;
 import java.util.Optional;
 import milena.metadata.ClusterImage;
 import milena.metadata.ClusterImages;
+import milena.metadata.Degradation;
+import milena.metadata.Degradation.Cause;
 import milena.metadata.Images;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 import milena.metadata.decision.DegradationDecisions;
+import milena.metadata.decision.Diagnosis.Finding;
+import milena.metadata.decision.Diagnosis.Subject;
 import milena.metadata.decision.ElectionRules;
 import org.apache.kafka.common.Uuid;
 import org.junit.Test;
@@ -50,6 +54,16 @@ public class ReadinessTest extends JUnitSuite {
     image = Images.after(image, decisions.demote(image, 1, true, 0));
     assertEquals(List.of(2, 3), image.topic("t").partition(0).isr());
     assertEquals(Optional.empty(), readiness.obstacle(image, false, 1));
+  }
+
+  @Test
+  public void aDegradedBrokerIsNotReadyOutsideTheIsr() {
+    ClusterImage image = Images.withTopic(Images.brokers(3), "t", Images.partition(1, 2, 3));
+    var decisions = new DegradationDecisions(new ElectionRules(2, false), 3_000);
+    var paused =
+        new Finding(new Subject(1, Degradation.WHOLE_BROKER), Cause.PAUSES, List.of(), true);
+    image = image.applyAll(decisions.decide(image, List.of(paused), 0, 0));
+    assertEquals(Optional.of("1 replica is not in sync yet"), readiness.obstacle(image, false, 1));
   }
 
   @Test

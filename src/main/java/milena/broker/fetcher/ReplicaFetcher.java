@@ -61,6 +61,9 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
   /** Large responses take their time: 5 MB/s is no stall, on the network or on the disk. */
   private static final int BYTES_PER_MS_MIN = 5_000;
 
+  /** A replica that catches up delays no write, and shares the bandwidth with many others. */
+  private static final int CATCH_UP_BYTES_PER_MS_MIN = 500;
+
   private record Responded(
       FetcherConnection by, FetcherConnection.Response reply, Throwable failure)
       implements FetcherCommand {}
@@ -287,14 +290,22 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
   }
 
   /** Each partition may take a millisecond, too. */
-  private static long expectedMs(FetchResponseData response) {
+  private long expectedMs(FetchResponseData response) {
     long ms = 0;
     for (FetchableTopicResponse topic : response.responses()) {
       for (PartitionData data : topic.partitions()) {
-        ms += 1 + (data.records() == null ? 0 : data.records().sizeInBytes() / BYTES_PER_MS_MIN);
+        ms += 1 + transferMs(topic.topicId(), data);
       }
     }
     return ms;
+  }
+
+  private long transferMs(Uuid topic, PartitionData data) {
+    int bytes = data.records() == null ? 0 : data.records().sizeInBytes();
+    FetcherPartition partition =
+        partitions.awaiting(new TopicIdPartition(topic, data.partitionIndex()));
+    boolean isBehind = partition != null && partition.position().offset() < data.highWatermark();
+    return bytes / (isBehind ? CATCH_UP_BYTES_PER_MS_MIN : BYTES_PER_MS_MIN);
   }
 
   private void onPartition(TopicIdPartition id, PartitionData data, ResponseMemory memory) {

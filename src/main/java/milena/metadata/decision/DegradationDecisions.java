@@ -143,13 +143,20 @@ public final class DegradationDecisions {
     Degradation before =
         Degradation.of(delta.image(), subject.broker())
             .getOrDefault(subject.directory(), Degradation.NONE);
+    List<Integer> peers = finding.peers().stream().limit(STORED_PEERS_MAX).toList();
     if (!before.isInForce() && makeRoom(delta, subject.broker(), all)) {
       int relapses = before.stage() == Stage.PROBATION ? before.relapses() + 1 : 0;
-      List<Integer> peers = finding.peers().stream().limit(STORED_PEERS_MAX).toList();
       put(
           delta,
           subject,
           new Degradation(Stage.DEGRADED, finding.cause(), wallMs, relapses, peers));
+    } else if (before.isInForce() && before.peers().isEmpty() && !peers.isEmpty()) {
+      // Only the stored peers keep testing their links once it leads nothing.
+      put(
+          delta,
+          subject,
+          new Degradation(
+              Stage.DEGRADED, finding.cause(), before.sinceMs(), before.relapses(), peers));
     }
     if (!finding.peers().isEmpty()) {
       new PartitionSweep(rules, delta)

@@ -90,8 +90,9 @@ record Suspect(
     List<Integer> counterparts =
         reaching(notableMs, its, each -> each.counterpartOf(node), pastMaxMs);
     List<Symptom> ofDisks = where(its, each -> each.cause() == Cause.DISK_SLOW);
-    List<Uuid> directories = reaching(mainMs, ofDisks, Symptom::directory, pastMaxMs);
-    List<Cause> main = reaching(mainMs, its, Symptom::cause, pastMaxMs);
+    // A stall that is over still explains the fetches that outlast it, so it counts in full.
+    List<Uuid> directories = reaching(mainMs, ofDisks, Symptom::directory, Long.MAX_VALUE);
+    List<Cause> main = reaching(mainMs, its, Symptom::cause, Long.MAX_VALUE);
     // A pause makes the disks look slow, and both make the links look slow.
     Cause cause;
     if (main.contains(Cause.PAUSES)) {

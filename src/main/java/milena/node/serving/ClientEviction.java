@@ -3,12 +3,11 @@ package milena.node.serving;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import milena.broker.partition.PartitionHandle;
+import java.util.function.Predicate;
 import milena.kafka.api.data.SilentFollowers;
 import milena.kafka.server.KafkaServer;
 import milena.metadata.ClusterImage;
 import milena.metadata.Degradation;
-import milena.metadata.PartitionImage;
 import milena.node.actors.BrokerParts;
 import milena.replication.SettingsLease;
 import org.apache.kafka.common.Uuid;
@@ -47,7 +46,8 @@ public final class ClientEviction {
   }
 
   /** Called every second; never blocks. */
-  public void check(ClusterImage image, List<Uuid> hungDirectories, long wallMs) {
+  public void check(
+      ClusterImage image, List<Uuid> hungDirectories, boolean isMetadataHung, long wallMs) {
     server.setHungDisk(!hungDirectories.isEmpty());
     // A replica that waits for its disk can't resign.
     int self = broker.core().config().nodeId();
@@ -60,12 +60,15 @@ public final class ClientEviction {
       server.disconnectClients();
     }
 
-    cutOffChecks = isCutOff(image, wallMs) ? cutOffChecks + 1 : 0;
+    boolean mayBeReplaced =
+        isMetadataHung ? leadsWith(image, id -> id != self) : isCutOff(image, wallMs);
+    cutOffChecks = mayBeReplaced ? cutOffChecks + 1 : 0;
     // A Java client asks another broker only after several connections have failed in a row.
     int early = hungDirectories.isEmpty() ? EARLY_INTERVAL_CHECKS : 1;
     if (cutOffChecks == early) {
       log(
-          "this broker gets no metadata and its followers are silent, so it may have been replaced. That is repeated while it lasts");
+          "this broker gets no metadata and %s, so it may have been replaced. That is repeated while it lasts"
+              .formatted(isMetadataHung ? "its disk hangs" : "its followers are silent"));
     }
     int interval = cutOffChecks <= EARLY_CHECKS ? early : LATE_INTERVAL_CHECKS;
     if (cutOffChecks > 0 && cutOffChecks % interval == 0) {
@@ -83,12 +86,15 @@ public final class ClientEviction {
     return (lease.hasLapsed(wallMs) || lease.isMetadataStalled())
         && followers.haveAllStopped()
         && broker.core().settings().broker(image).degradesBrokers()
-        && broker.registry().all().stream().anyMatch(each -> hasSilentFollower(image, each));
+        && leadsWith(image, followers::isSilent);
   }
 
-  private boolean hasSilentFollower(ClusterImage image, PartitionHandle replica) {
-    PartitionImage partition = replica.view().leading() ? image.partition(replica.id()) : null;
-    return partition != null && partition.isr().stream().anyMatch(followers::isSilent);
+  /** Whether a partition that this broker leads has such a replica in its ISR. */
+  private boolean leadsWith(ClusterImage image, Predicate<Integer> replica) {
+    return broker.registry().all().stream()
+        .filter(each -> each.view().leading())
+        .map(each -> image.partition(each.id()))
+        .anyMatch(each -> each != null && each.isr().stream().anyMatch(replica));
   }
 
   private void log(String why) {

@@ -372,13 +372,25 @@ public class ReplicaFetcherTest extends JUnitSuite {
         stalls.within(0));
 
     first.respond(
-        data(0, 5).setRecords(MemoryRecords.readableRecords(ByteBuffer.allocate(10_000_000))));
+        data(0, 0).setRecords(MemoryRecords.readableRecords(ByteBuffer.allocate(10_000_000))));
     replica.expectMessageClass(Fetched.class);
     nowMs.addAndGet(2_000);
     assertEquals(List.of(), stalls.within(60_000));
     nowMs.addAndGet(1_001);
     assertEquals(
         List.of(new Stall(Cause.DISK_SLOW, -1, Uuid.ONE_UUID, 1_000, -1, false)), stalls.within(0));
+  }
+
+  @Test
+  public void aReplicaThatCatchesUpMayShareTheBandwidthWithManyOthers() throws Exception {
+    follow(0, 0);
+    Requested first = settled("0@0");
+    nowMs.addAndGet(10_000);
+    first.respond(
+        data(0, 5).setRecords(MemoryRecords.readableRecords(ByteBuffer.allocate(10_000_000))));
+    replica.expectMessageClass(Fetched.class);
+    nowMs.addAndGet(10_000);
+    assertEquals(List.of(), stalls.within(60_000));
   }
 
   @Test

@@ -88,8 +88,8 @@ public class DegradationIT extends JUnitSuite {
     cluster.awaitHealth("is full");
     for (String topic : List.of("a", "b", "c", "d")) {
       cluster.create(topic, List.of(1), Map.of());
-      assertFalse(topic, Files.exists(full.resolve(topic + "-0")));
       cluster.write(topic, "value");
+      assertFalse(topic, Files.exists(full.resolve(topic + "-0")));
     }
   }
 
@@ -118,6 +118,9 @@ public class DegradationIT extends JUnitSuite {
                 .map(topic -> patient.send(new ProducerRecord<>(topic, "during")))
                 .toList();
         Await.until("both are acknowledged", () -> waiting.stream().allMatch(Future::isDone));
+        for (var each : waiting) {
+          each.get();
+        }
         assertEquals(List.of("before", "during"), cluster.readUpTo("led", "during"));
         cluster.write("other", "a", "b", "c");
         Await.until(

@@ -109,6 +109,26 @@ public class DegradationTest extends JUnitSuite {
   }
 
   @Test
+  public void fetchesThatOutlastAHungDiskDoNotDegradeTheWholeBroker() {
+    stall(2, Cause.DISK_SLOW, NO_PEER, 20_000);
+    stall(3, Cause.NETWORK, 2, 21_500);
+    pass(25_000);
+    assertEquals(Set.of(Images.directory(2)), Degradation.of(image, 2).keySet());
+  }
+
+  @Test
+  public void aBrokerThatWasPausedIsKnownForItsLinksOnceTheyFail() {
+    stutter(2, 6_000);
+    pass(6_000);
+    long sinceMs = Degradation.worstOf(image, 2).sinceMs();
+    stall(3, Cause.NETWORK, 2, 60_000);
+    pass(10_000);
+    assertEquals(
+        new Degradation(Stage.DEGRADED, Cause.NETWORK, sinceMs, 0, List.of(3)),
+        Degradation.worstOf(image, 2));
+  }
+
+  @Test
   public void nobodyIsDegradedWhileAllStallEvenIfOneStallsMost() {
     stutter(2, 60_000);
     for (long fromMs = 0; fromMs < 60_000; fromMs += 2_000) {
