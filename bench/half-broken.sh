@@ -2,10 +2,13 @@
 # Measures how long writes pause while one broker is half broken.
 # Usage: half-broken.sh [FAULT[:controller][:stock][:five]]... See README.md.
 set -euo pipefail
-# In namespaces of its own, the script leaves no interface or mount behind.
-[ -n "${IS_UNSHARED:-}" ] || IS_UNSHARED=1 exec unshare --net --mount "$0" "$@"
 # shellcheck source=bench/node.sh
 . "$(dirname "$0")/node.sh"
+# In namespaces of its own, the script leaves no interface or mount behind, but can download nothing.
+if [ -z "${IS_UNSHARED:-}" ]; then
+  prepare
+  IS_UNSHARED=1 exec unshare --net --mount "$0" "$@"
+fi
 heap=384m
 readonly seconds=${SECONDS_EACH:-60} nodes_max=8
 readonly faults=(crash freeze disk-full disk-hung disk-slow stutter lossy link deaf isolated)
@@ -33,16 +36,19 @@ make_network() {
 }
 
 # The nodes after the brokers are dedicated controllers.
-separate_roles() { # SYSTEM NODE
-  local file=$work/$1-$2.properties voter role=broker listener
-  listener=PLAINTEXT://$(endpoint "$1" "$2")
-  (($2 <= brokers)) || role=controller listener=CONTROLLER://$(endpoint "$1" "$2" 1)
-  sed -i '/^process.roles=/d; /^listeners=/d; /^controller.quorum.voters=/d' "$file"
-  printf '%s\n' "process.roles=$role" "listeners=$listener" "controller.quorum.voters=$(
+more() { # SYSTEM NODE
+  local voter
+  echo log.cleaner.dedupe.buffer.size=8388608
+  ((brokers < nodes)) || return 0
+  if (($2 <= brokers)); then
+    printf '%s\n' process.roles=broker "listeners=PLAINTEXT://$(endpoint "$1" "$2")"
+  else
+    printf '%s\n' process.roles=controller "listeners=CONTROLLER://$(endpoint "$1" "$2" 1)"
+  fi
+  echo "controller.quorum.voters=$(
     for voter in $(seq $((brokers + 1)) "$nodes"); do echo "$voter@$(endpoint "$1" "$voter" 1)"; done | paste -sd,
-  )" >>"$file"
+  )"
 }
-more() { echo log.cleaner.dedupe.buffer.size=8388608; }
 
 make_disk() { # DIRECTORY: moves it to a file system of its own
   mkdir -p "$1"
@@ -106,10 +112,7 @@ run_case() { # SYSTEM CASE
   [[ $2 != *:stock* ]] || producer=stock
   mapfile -t all < <(seq "$nodes")
   wipe "$1"
-  for node in "${all[@]}"; do
-    ((brokers == nodes)) || separate_roles "$1" "$node"
-    make_disk "$work/data-$1/$node"
-  done
+  for node in "${all[@]}"; do make_disk "$work/data-$1/$node"; done
   launch "$1" "${all[@]}"
   coproc LOAD { LIMIT=$((seconds + 420)) program WritePauses "$(nodes=$brokers address "$1")" $brokers $producer; }
   local from_load=${LOAD[0]} to_load=${LOAD[1]}
@@ -139,7 +142,6 @@ end_all() {
 
 broken=()
 make_network
-prepare
 trap end_all EXIT
 cases=("$@")
 [ $# != 0 ] || cases=("${faults[@]}" "${faults[@]/%/:controller}" {stutter,disk-hung,isolated}:{stock,five})

@@ -132,7 +132,7 @@ repeat() { # FUNCTION ARGS...: the same in each round
 
 # Brokers. A script may replace the first two functions.
 
-more() { :; }              # SYSTEM: more of its settings, one a line, which replace those of the same name
+more() { :; }              # SYSTEM NODE: more of its settings, one a line, which replace those of the same name
 run_as() { exec "${@:2}"; } # NODE COMMAND...
 
 endpoint() { echo "127.0.0.1:$((port[$1] + 10 * ($2 - 1) + ${3:-0}))"; } # SYSTEM NODE [1 for the controller's]
@@ -159,7 +159,7 @@ transaction.state.log.min.isr=$((nodes / 2 + 1))
 share.coordinator.state.topic.replication.factor=$nodes
 share.coordinator.state.topic.min.isr=$((nodes / 2 + 1))
 P
-  more "$1"
+  more "$1" "$2"
 }
 
 make_keys() { # FILE: a key store, and the settings of its clients in FILE.properties
@@ -183,7 +183,7 @@ wipe() { # SYSTEM: gives its nodes their settings and empty directories
     settings "$1" "$node" | tac | awk -F= '!seen[$1]++' >"$config"
     [ "$1" = kafka ] || continue
     # A copy is faster than the JVM that formats.
-    formatted=$work/formatted-$kafka_version-$(grep -E '^(node.id|min.insync|log.dirs)' "$config" | cksum | cut -d' ' -f1)
+    formatted=$work/formatted-$kafka_version-$(grep -E '^(node.id|process.roles|min.insync|log.dirs)' "$config" | cksum | cut -d' ' -f1)
     if [ -d "$formatted" ]; then
       cp -r "$formatted" "$work/data-kafka/$node"
     else

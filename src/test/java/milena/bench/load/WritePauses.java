@@ -38,6 +38,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 public final class WritePauses {
   private static final String TOPIC = "pauses";
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+  private static final int START_LIMIT_MS = 240_000;
   private static final String PADDING = " ".repeat(2_000);
 
   /** With these, the pauses are the cluster's and not the client's. */
@@ -66,7 +67,13 @@ public final class WritePauses {
   }
 
   private void run(int brokers) throws Exception {
-    try (Admin admin = Admin.create(Map.of("bootstrap.servers", config.get("bootstrap.servers")))) {
+    try (Admin admin =
+        Admin.create(
+            Map.of(
+                "bootstrap.servers",
+                config.get("bootstrap.servers"),
+                "default.api.timeout.ms",
+                START_LIMIT_MS))) {
       while (admin.describeCluster().nodes().get().size() < brokers) {
         Thread.sleep(200);
       }
