@@ -1,6 +1,7 @@
 package milena.chaos;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 import static org.junit.Assume.assumeTrue;
 
@@ -99,6 +100,7 @@ public class HalfBrokenIT extends JUnitSuite {
 
       links(second, List.of(first, controller), network::cut);
       exchange("with an isolated broker");
+      assertFalse(cluster.node(controller).hasSaid("Disconnecting all clients"));
       assertTrue(cluster.node(second).hasSaid("Disconnecting all clients"));
       links(second, List.of(first, controller), network::heal);
     }
