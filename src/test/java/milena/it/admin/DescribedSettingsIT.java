@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import milena.node.MilenaNode;
-import milena.testing.Extended;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
@@ -31,7 +31,7 @@ import org.scalatestplus.junit.JUnitSuite;
  * DescribeConfigs answers as Apache Kafka 4.4.0 does, for every setting of a broker, a topic and a
  * group: presence, value, type, source and synonyms. {@link #main} has printed Kafka's answers.
  */
-@Category(Extended.class)
+@Category(Slow.class)
 public class DescribedSettingsIT extends JUnitSuite {
   /** The file of both brokers, but for their ports and directories. */
   private static final String FILE =

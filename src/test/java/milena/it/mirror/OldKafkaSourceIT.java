@@ -9,7 +9,7 @@ import java.util.Map;
 import milena.it.fixture.Await;
 import milena.it.fixture.Read;
 import milena.it.fixture.TestBroker;
-import milena.testing.Extended;
+import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -25,7 +25,7 @@ import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Mirrors Apache Kafka 2.4, which has no topic ids and only old versions of each API. */
-@Category(Extended.class)
+@Category(Slow.class)
 public class OldKafkaSourceIT extends JUnitSuite {
   @ClassRule public static final MirrorClusters CLUSTERS = new MirrorClusters();
 

@@ -5,7 +5,7 @@ import static org.junit.Assert.assertTrue;
 import java.util.function.ToLongFunction;
 import milena.it.protocol.RequestAllocation.PerRequest;
 import milena.node.MilenaNode;
-import milena.testing.Extended;
+import milena.testing.Slow;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.junit.Rule;
 import org.junit.Test;
@@ -14,7 +14,7 @@ import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** A request costs the heap the same, however many records it has. */
-@Category(Extended.class)
+@Category(Slow.class)
 public class RequestAllocationIT extends JUnitSuite {
   private static final int REQUESTS = 2000;
   private static final int RECORDS = 1000;
