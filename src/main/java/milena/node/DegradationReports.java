@@ -16,6 +16,7 @@ import milena.metadata.Complaints;
 import milena.metadata.Complaints.Stall;
 import milena.metadata.Degradation;
 import milena.metadata.Degradation.Cause;
+import milena.metadata.decision.Diagnosis;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -51,7 +52,7 @@ final class DegradationReports {
     List<Stall> ofDisks = stalls.stream().filter(each -> each.cause() == Cause.DISK_SLOW).toList();
     (ofDisks.isEmpty() ? stalls : ofDisks).forEach(each -> report(image, each));
     if (!Degradation.affects(image, problems.nodeId())) {
-      reportRepeated(recent, unitMs);
+      Diagnosis.ofOwnStalls(problems.nodeId(), recent, unitMs).ifPresent(this::reportRepeated);
     }
     reported.forEach(
         (key, line) -> {
@@ -134,26 +135,13 @@ final class DegradationReports {
     }
   }
 
-  /** As for a degradation, they must take a unit together, and a single one never suffices. */
-  private void reportRepeated(List<Stall> recent, long unitMs) {
-    Map<Uuid, Long> stalledMs = new HashMap<>();
-    recent.stream()
-        .filter(each -> each.isProbe() || each.cause() == Cause.PAUSES)
-        .forEach(
-            each ->
-                stalledMs.merge(
-                    each.directory(), Math.min(each.lengthMs(), 2 * unitMs / 3), Long::sum));
-    stalledMs.values().removeIf(ms -> ms < unitMs);
-    if (!stalledMs.isEmpty()) {
-      int self = problems.nodeId();
-      Cause cause =
-          stalledMs.containsKey(Degradation.WHOLE_BROKER) ? Cause.PAUSES : Cause.DISK_SLOW;
-      String text =
-          "Broker %d delays writes, and is not degraded. %s"
-              .formatted(self, evidence(self, cause, List.of()));
-      problems.update("stalls", new Problem(Kind.OTHER, self, text));
-      found.put("stalls", null);
-    }
+  private void reportRepeated(Cause cause) {
+    int self = problems.nodeId();
+    String text =
+        "Broker %d delays writes, and is not degraded. %s"
+            .formatted(self, evidence(self, cause, List.of()));
+    problems.update("stalls", new Problem(Kind.OTHER, self, text));
+    found.put("stalls", null);
   }
 
   private static String path(ClusterImage image, int broker, Uuid directory) {

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -74,6 +75,25 @@ public final class Diagnosis {
     this.unitMs = unitMs;
   }
 
+  /** The cause of a broker's repeated stalls, if those of its disks and timers would confirm it. */
+  public static Optional<Cause> ofOwnStalls(
+      int broker, List<Complaints.Stall> stalls, long unitMs) {
+    List<Symptom> symptoms =
+        stalls.stream()
+            .filter(each -> each.isProbe() || each.cause() == Cause.PAUSES)
+            .map(each -> Symptom.of(broker, each, false, 0))
+            .toList();
+    return Suspect.among(symptoms, pastMaxMs(unitMs), (a, b) -> 0, List::isEmpty).stream()
+        .filter(each -> each.stalledMs() >= unitMs)
+        .map(Suspect::cause)
+        .findFirst();
+  }
+
+  /** The most that counts of one stall that is over. */
+  private static long pastMaxMs(long unitMs) {
+    return 2 * unitMs / 3;
+  }
+
   /** Records a heartbeat of a registered broker, before the controller acts on it. */
   public void heard(
       ClusterImage image, int id, long appliedSequence, Complaints complaints, long nowMs) {
@@ -92,18 +112,9 @@ public final class Diagnosis {
     report.hasHungDisk =
         complaints.stalls().stream().anyMatch(each -> each.isProbe() && each.lastsFor(unitMs));
     List<Symptom> symptoms = new ArrayList<>();
-    for (Complaints.Stall each : complaints.stalls()) {
-      long fromMs = nowMs - each.beganMsAgo();
-      symptoms.add(
-          new Symptom(
-              id,
-              each.cause(),
-              each.peer(),
-              each.directory(),
-              fromMs,
-              fromMs + each.lengthMs(),
-              each.lastsFor(0)));
-    }
+    complaints
+        .stalls()
+        .forEach(each -> symptoms.add(Symptom.of(id, each, each.lastsFor(0), nowMs)));
     long lostMs =
         report.refencedMs > nowMs - unitMs
             ? unitMs
@@ -131,7 +142,7 @@ public final class Diagnosis {
     Predicate<List<Suspect>> areFew =
         found ->
             DegradationDecisions.isMinority(image, (int) found.stream().filter(isRelevant).count());
-    List<Suspect> all = Suspect.among(symptoms(nowMs), 2 * unitMs / 3, tieBreak(image), areFew);
+    List<Suspect> all = Suspect.among(symptoms(nowMs), pastMaxMs(unitMs), tieBreak(image), areFew);
     List<Suspect> suspects = all.stream().filter(isRelevant).toList();
     boolean mayConfirm = areFew.test(all);
     Map<Integer, Long> since = new HashMap<>();

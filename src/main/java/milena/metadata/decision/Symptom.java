@@ -14,6 +14,18 @@ import org.apache.kafka.common.Uuid;
 record Symptom(
     int broker, Cause cause, int peer, Uuid directory, long fromMs, long toMs, boolean isOngoing) {
 
+  static Symptom of(int broker, Complaints.Stall stall, boolean isOngoing, long nowMs) {
+    long fromMs = nowMs - stall.beganMsAgo();
+    return new Symptom(
+        broker,
+        stall.cause(),
+        stall.peer(),
+        stall.directory(),
+        fromMs,
+        fromMs + stall.lengthMs(),
+        isOngoing);
+  }
+
   Symptom since(long earliestMs) {
     return new Symptom(
         broker, cause, peer, directory, Math.max(fromMs, earliestMs), toMs, isOngoing);
