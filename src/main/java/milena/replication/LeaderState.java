@@ -55,6 +55,7 @@ public final class LeaderState {
   private Limits limits;
   private Set<Integer> replicas = Set.of();
   private InSyncReplicas inSync = new InSyncReplicas.Committed(Set.of());
+  private boolean hasEligible;
   private int partitionEpoch;
   private int pendingRequests;
   private long retryAtMs;
@@ -125,6 +126,7 @@ public final class LeaderState {
     partitionEpoch = members.partitionEpoch();
     replicas = Set.copyOf(members.replicas());
     inSync = new InSyncReplicas.Committed(Set.copyOf(members.inSync()));
+    hasEligible = members.hasEligible();
     pendingRequests = 0;
     followers.setReplicas(replicas, nowMs);
   }
@@ -302,9 +304,13 @@ public final class LeaderState {
         && followers.haveAll(logEnd);
   }
 
-  /** Whether the ISR is large enough to accept an acks=all append. */
+  /**
+   * Whether the ISR is large enough to accept an acks=all append. While there are eligible
+   * replicas, the controller relies on it being too small, whatever this broker's own setting is.
+   */
   public boolean hasEnoughInSync() {
-    return inSync.committed().size() >= Math.min(limits.minInSync(), replicas.size());
+    return !hasEligible
+        && inSync.committed().size() >= Math.min(limits.minInSync(), replicas.size());
   }
 
   /** How far the followers are, by ascending id. */

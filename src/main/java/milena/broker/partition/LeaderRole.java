@@ -142,7 +142,8 @@ final class LeaderRole extends ReplicaRole {
   }
 
   private ReplicaMembership members() {
-    return new ReplicaMembership(image.partitionEpoch(), image.replicas(), image.isr());
+    return new ReplicaMembership(
+        image.partitionEpoch(), image.replicas(), image.isr(), !image.elr().isEmpty());
   }
 
   private LeaderState.Limits limits() {

@@ -104,13 +104,17 @@ public record ElectionDecisions(ElectionRules rules) {
 
   /**
    * Elects leaders where there is none, though a replica could lead. That is so when a controller
-   * has ended between the commits of a large decision.
+   * has ended between the commits of a large decision. It also empties the ELRs that only an
+   * earlier controller's higher {@code min.insync.replicas} needed.
    */
   public Proposal<Outcome> electMissing(ClusterImage image) {
     MetadataDelta delta = new MetadataDelta(image);
     new PartitionSweep(rules, delta)
         .where(
-            each -> !each.hasLeader() || Degradation.affects(image, each.leader()),
+            each ->
+                !each.hasLeader()
+                    || !each.elr().isEmpty()
+                    || Degradation.affects(image, each.leader()),
             Election::elect);
     return delta.propose(Outcome.SUCCESS);
   }

@@ -241,6 +241,16 @@ public class DegradationTest extends JUnitSuite {
     assertEquals(3, partition().leader());
   }
 
+  /** The leader rejects writes while the ELR has a member. */
+  @Test
+  public void aNewControllerWithALowerMinInSyncEmptiesTheElr() {
+    image = cluster(3, ledAloneBy2(List.of(1)));
+    assertEquals(List.of(), new ElectionDecisions(RULES).electMissing(image).events());
+    ElectionDecisions lower = new ElectionDecisions(new ElectionRules(1, false));
+    image = Images.after(image, lower.electMissing(image));
+    assertEquals(List.of(), partition().elr());
+  }
+
   @Test
   public void aDemotionHidesNoFaultAndOutlastsIt() {
     stutter(2, 10_000);
