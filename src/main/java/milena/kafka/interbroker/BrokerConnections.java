@@ -25,8 +25,8 @@ public final class BrokerConnections implements FetcherConnection.Dialer, AutoCl
   private static final int LOOPS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
   /**
-   * Threads that compute keys for TLS, or wait for authentication services such as a Kerberos
-   * server.
+   * Threads that compute keys for TLS, or wait for DNS or for authentication services such as a
+   * Kerberos server.
    */
   private static final int LOGIN_THREADS = 4;
 
@@ -36,6 +36,7 @@ public final class BrokerConnections implements FetcherConnection.Dialer, AutoCl
   private final int receiveBufferBytes;
   private final Supplier<InterBrokerSecurity> security;
   private final ThreadPoolExecutor logins;
+  private final NameLookups names;
   private final Set<Endpoint> pending = ConcurrentHashMap.newKeySet();
 
   /** Created for the first connection: a single broker has none. */
@@ -64,6 +65,7 @@ public final class BrokerConnections implements FetcherConnection.Dialer, AutoCl
     this.logins =
         Threads.pool(
             LOGIN_THREADS, Integer.MAX_VALUE, ThreadFactories.numbered("milena-link-login"));
+    this.names = new NameLookups(logins);
   }
 
   private synchronized EventLoopGroup group() {
@@ -95,7 +97,7 @@ public final class BrokerConnections implements FetcherConnection.Dialer, AutoCl
   }
 
   BrokerConnection connect(Endpoint endpoint, String clientId) {
-    Bootstrap bootstrap = bootstrap(group(), connectTimeoutMs);
+    Bootstrap bootstrap = bootstrap(group(), connectTimeoutMs).resolver(names);
     if (receiveBufferBytes > 0) {
       bootstrap.option(ChannelOption.SO_RCVBUF, receiveBufferBytes);
     }
