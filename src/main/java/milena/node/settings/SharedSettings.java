@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares a node's security settings with the controller's. Each node applies its own values, so a
- * difference would make nodes treat the same client differently.
+ * Compares some of a node's settings with the controller's. Each node applies its own values, so a
+ * difference would make nodes treat the same client or partition differently.
  */
 public final class SharedSettings {
   private static final Logger LOG = LoggerFactory.getLogger("milena.node");
@@ -24,7 +24,12 @@ public final class SharedSettings {
   private static final String SUPER_USERS = "super.users";
   private static final String TOKEN_SECRET = "delegation.token.secret.key";
   private static final List<String> NAMES =
-      List.of(AclSettings.CLASS_NAME, SUPER_USERS, "allow.everyone.if.no.acl.found", TOKEN_SECRET);
+      List.of(
+          AclSettings.CLASS_NAME,
+          SUPER_USERS,
+          "allow.everyone.if.no.acl.found",
+          TOKEN_SECRET,
+          "min.insync.replicas");
 
   /** Enough of a hash to tell secrets apart, and too little to find one. */
   private static final int FINGERPRINT_BYTES = 3;
