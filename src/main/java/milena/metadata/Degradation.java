@@ -107,14 +107,15 @@ public record Degradation(
 
   /**
    * Whether a replica belongs outside this ISR: it is degraded, and enough other members are no
-   * worse. Only a broker's own evidence may leave a single copy.
+   * worse. Only a full disk leaves a single copy at once. Any other replica may still keep up, and
+   * has {@code replica.lag.time.max.ms} for that.
    */
   public static boolean excludes(
       int broker, Collection<Integer> isr, int minInSync, IntFunction<Degradation> replicas) {
     Degradation its = replicas.apply(broker);
     return its.isInForce()
         && isr.stream().filter(id -> id != broker && !replicas.apply(id).isWorseThan(its)).count()
-            >= Math.max(minInSync, its.cause.isOwn() ? 1 : 2);
+            >= Math.max(minInSync, its.cause == Cause.DISK_FULL ? 1 : 2);
   }
 
   public boolean isInForce() {

@@ -171,6 +171,22 @@ public class DegradationTest extends JUnitSuite {
     assertTrue(partition().toString(), partition().leaderEpoch() <= 3);
   }
 
+  /** A slow replica still has every record, which the loss of the other would otherwise take. */
+  @Test
+  public void pausesAndASlowDiskLeaveTwoReplicasInSync() {
+    decisions = new DegradationDecisions(new ElectionRules(1, false), UNIT_MS);
+    image = cluster(3, Images.partition(2, 3));
+    stutter(2, 6_000);
+    pass(6_000);
+    assertEquals(Map.of(2, Cause.PAUSES), degraded());
+    assertPartition(3, List.of(2, 3));
+    pass(400_000);
+    stall(3, Cause.DISK_SLOW, NO_PEER, 10_000);
+    pass(6_000);
+    assertEquals(Map.of(3, Cause.DISK_SLOW), degraded());
+    assertPartition(2, List.of(2, 3));
+  }
+
   @Test
   public void complaintsOfPeersLeaveTwoReplicasInSync() {
     decisions = new DegradationDecisions(new ElectionRules(1, false), UNIT_MS);
