@@ -10,7 +10,10 @@ rounds=${ROUNDS:-20}
 
 [ -f "$target/milena.jar" ] || mvn -q -B -f "$here/../pom.xml" -DskipTests -DskipPackages package
 mkdir -p "$work/classes"
-javac -proc:none -cp "$target/milena.jar" -d "$work/classes" \
+# The program starts processes through a test fixture, which needs JUnit.
+mvn -q -B -f "$here/../pom.xml" dependency:build-classpath -DincludeArtifactIds=junit -Dmdep.outputFile="$work/junit"
+libraries=$target/milena.jar:$(cat "$work/junit")
+javac -proc:none -cp "$libraries" -sourcepath "$here/../src/test/java" -d "$work/classes" \
   "$here/../src/test/java/milena/bench/testkit/OverloadedStart.java"
 
 busy=()
@@ -34,7 +37,7 @@ for part in "$@"; do
     rm -rf "$work/data"
     log=$work/$part-$round.log
     # shellcheck disable=SC2086
-    if java "${options[@]}" -cp "$work/classes:$target/milena.jar" milena.bench.testkit.OverloadedStart \
+    if java "${options[@]}" -cp "$work/classes:$libraries" milena.bench.testkit.OverloadedStart \
       "${WATCH:-10}" ${SETTINGS-} >"$log" 2>&1; then
       good=$((good + 1))
     fi

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import milena.node.FreePorts;
+import milena.testing.Programs;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -48,7 +49,7 @@ public final class OverloadedStart {
     List<String> command = new ArrayList<>(List.of(System.getProperty("script"), "dev"));
     command.addAll(List.of("--nodes=3", "--port=" + port, "--data=" + System.getProperty("data")));
     settings.forEach(each -> command.add("--set=" + each));
-    Process dev = new ProcessBuilder(command).redirectErrorStream(true).start();
+    Process dev = Programs.command(command).redirectErrorStream(true).start();
     CompletableFuture<Void> up = new CompletableFuture<>();
     new Thread(() -> relay(dev.inputReader(), up)).start();
     try {
