@@ -29,7 +29,7 @@ public record DeletedAssignment(List<Replicas> partitions) {
       PartitionImage partition = image.partition(id);
       // An undeleted partition may not have elected a leader yet.
       Set<Integer> complete =
-          new TreeSet<>(RecoveryNote.of(image, id).get(RecoveryNote.Brokers.KEPT));
+          new TreeSet<>(RecoveryEntries.of(image, id).ints(RecoveryEntries.KEPT));
       complete.addAll(partition.isr());
       complete.addAll(partition.elr());
       List<Integer> before = partition.replicasBefore();

@@ -106,9 +106,10 @@ public record HiddenConfig<T>(String name, EntryCodec<T> codec) {
     return new HiddenConfig<>(DEGRADED + brokerId, Degradation.CODEC);
   }
 
-  /** A partition's {@link RecoveryNote}. */
-  public static HiddenConfig<RecoveryNote> recovery(TopicIdPartition id) {
-    return new HiddenConfig<>(RECOVERY + id.topicId() + "-" + id.partition(), RecoveryNote.CODEC);
+  /** A partition's {@link RecoveryEntries}. */
+  public static HiddenConfig<RecoveryEntries> recovery(TopicIdPartition id) {
+    return new HiddenConfig<>(
+        RECOVERY + id.topicId() + "-" + id.partition(), RecoveryEntries.CODEC);
   }
 
   /** A deleted topic in its grace period. The id may end in "-1", hence the last slash. */
@@ -193,7 +194,7 @@ public record HiddenConfig<T>(String name, EntryCodec<T> codec) {
 
   private static EntryCodec<?> codecByPrefix(String name) {
     if (name.startsWith(RECOVERY)) {
-      return RecoveryNote.CODEC;
+      return RecoveryEntries.CODEC;
     } else if (name.startsWith(DELETED_TOPIC)) {
       return DeletedTopic.CODEC;
     } else if (name.startsWith(MIRROR_SOURCE)) {

@@ -99,9 +99,10 @@ public record Rollback(
       for (int i = 0; i < topic.partitions().size(); i++) {
         TopicIdPartition id = new TopicIdPartition(topic.id(), i);
         events.add(new PartitionChanged(id, topic.partition(i).withLeaderEpoch(epoch)));
-        RecoveryNote note = RecoveryNote.of(image, id).withLoss(topic.name(), epoch);
-        if (!note.losses().isEmpty()) {
-          events.add(HiddenConfig.recovery(id).replacedBy(note));
+        RecoveryEntries before = RecoveryEntries.of(image, id);
+        RecoveryEntries after = before.plusLossEpochs(topic.name(), List.of(epoch));
+        if (!after.equals(before)) {
+          events.add(HiddenConfig.recovery(id).replacedBy(after));
         }
       }
       stopRemoteDeletion(image, topic).ifPresent(events::add);

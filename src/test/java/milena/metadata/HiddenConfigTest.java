@@ -61,18 +61,11 @@ public class HiddenConfigTest extends JUnitSuite {
   @Test
   public void valuesKeepTheirStoredEntries() {
     TopicIdPartition id = new TopicIdPartition(TOPIC, 3);
-    RecoveryNote note =
-        RecoveryNote.NONE
-            .with(RecoveryNote.Epoch.UNCLEAN, 4)
-            .plus(RecoveryNote.Brokers.WITNESSES, List.of(2, 1))
-            .withEnd(2, new RecoveryNote.End(7, 3, 100, 90))
-            .withBaseline(1)
-            .with(new RecoveryNote.Dispute(2, true, 3, 80))
-            .withLoss("__transaction_state", 5);
-    assertEntries(
-        HiddenConfig.recovery(id),
-        note,
-        "UNCLEAN=4,WITNESSES=1 2,end.2=7 3 100 90,baseline=1,dispute=2 1 3 80,losses=5");
+    RecoveryEntries entries =
+        RecoveryEntries.NONE
+            .with("end.2", List.of(7, 3, 100, 90))
+            .plusLossEpochs("__transaction_state", List.of(5));
+    assertEntries(HiddenConfig.recovery(id), entries, "end.2=7 3 100 90,losses=5");
     assertEntries(
         HiddenConfig.nodeVersion(3),
         Optional.of(new NodeVersion(9, -5, Optional.of(6L))),

@@ -34,7 +34,7 @@ import milena.metadata.HiddenConfig;
 import milena.metadata.ImageSource;
 import milena.metadata.PartitionImage;
 import milena.metadata.PreviousStop;
-import milena.metadata.RecoveryNote;
+import milena.metadata.RecoveryEntries;
 import milena.node.storage.Directories;
 import milena.node.storage.TestDirectories;
 import milena.record.KeySource;
@@ -193,7 +193,8 @@ final class BrokerProcess implements ImageSource {
 
   private ClusterImage imageForReplicas() {
     return world.bug == Bug.TRUST_OWN_HIGH_WATERMARK
-        ? image.apply(HiddenConfig.recovery(ReplicationWorld.name(0)).replacedBy(RecoveryNote.NONE))
+        ? image.apply(
+            HiddenConfig.recovery(ReplicationWorld.name(0)).replacedBy(RecoveryEntries.NONE))
         : image;
   }
 

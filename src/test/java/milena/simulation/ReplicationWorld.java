@@ -2,6 +2,7 @@ package milena.simulation;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,7 +18,11 @@ import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
 import milena.metadata.NewReplicas;
 import milena.metadata.PartitionImage;
-import milena.metadata.RecoveryNote;
+import milena.metadata.recovery.LogEnd;
+import milena.metadata.recovery.RecoveryCodec;
+import milena.metadata.recovery.RecoveryState;
+import milena.metadata.recovery.RecoveryState.Comparison;
+import milena.metadata.recovery.RecoveryState.Disputed;
 import milena.record.BatchBuilder;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -242,9 +247,9 @@ final class ReplicationWorld {
 
   /** Whether the partition has stopped, and all its replicas' reports have not helped. */
   static boolean diverges(ClusterImage image, TopicIdPartition id) {
-    RecoveryNote note = RecoveryNote.of(image, id);
-    return note.dispute().filter(RecoveryNote.Dispute::isCertain).isPresent()
-        && image.partition(id).replicas().stream().allMatch(broker -> note.end(broker).isPresent());
+    return RecoveryCodec.read(image, id).state() instanceof Disputed disputed
+        && disputed.claim().isCertain()
+        && disputed.ends().silent(image.partition(id).replicas()).isEmpty();
   }
 
   /** Only an undetectable loss excuses a partition that needs an operator. */
@@ -575,12 +580,17 @@ final class ReplicationWorld {
     if (decided(partition) == null || decided(partition).hasLeader()) {
       return false;
     }
-    RecoveryNote note = RecoveryNote.of(quorum.image(), name(partition));
-    List<RecoveryNote.End> ends =
-        brokers.stream().flatMap(each -> note.end(each.id).stream()).toList();
+    if (!(recoveryState(partition) instanceof Comparison comparison)) {
+      return false;
+    }
+    Collection<LogEnd> ends = comparison.ends().reported().values();
     return brokers.stream().anyMatch(SimulatedBroker::isGone)
         && ends.stream()
-            .anyMatch(proof -> ends.stream().allMatch(end -> end.offset() < proof.committedEnd()));
+            .anyMatch(proof -> ends.stream().noneMatch(end -> end.includesCommitted(proof)));
+  }
+
+  private RecoveryState recoveryState(int partition) {
+    return RecoveryCodec.read(quorum.image(), name(partition)).state();
   }
 
   void ifTiered(Consumer<SimulatedTiering> what) {
@@ -604,13 +614,12 @@ final class ReplicationWorld {
       return;
     }
     if (!decided.hasLeader() || !replica(decided.leader(), partition).leads()) {
-      RecoveryNote note = RecoveryNote.of(quorum.image(), name(partition));
       if (!decided.hasLeader()
-          && brokers.stream()
-              .anyMatch(each -> each.isGone() && mayHaveMore(each.id, partition, note))) {
+          && brokers.stream().anyMatch(each -> each.isGone() && mayHaveMore(each.id, partition))) {
         return;
       }
-      throw new Violation("ServesAgain", note + ", " + decided + ", " + replicas(partition));
+      throw new Violation(
+          "ServesAgain", recoveryState(partition) + ", " + decided + ", " + replicas(partition));
     }
     List<ReplicaDriver> running =
         decided.replicas().stream()
@@ -631,12 +640,13 @@ final class ReplicationWorld {
   }
 
   /** Whether the cluster must assume that this broker has records that all others lack. */
-  private boolean mayHaveMore(int broker, int partition, RecoveryNote note) {
-    return note.baseline(decided(partition)).isEmpty()
+  private boolean mayHaveMore(int broker, int partition) {
+    RecoveryState state = recoveryState(partition);
+    return state.baseline().isEmpty()
             && brokers.stream().anyMatch(SimulatedBroker::hasNewDirectoryId)
         || decided(partition).isCandidate(broker)
         || invariants(partition).lastLeader() == broker
-        || note.get(RecoveryNote.Brokers.WITNESSES).contains(broker);
+        || state instanceof Disputed disputed && disputed.witnesses().contains(broker);
   }
 
   private boolean isUpToDate(ReplicaDriver replica, long settled, boolean isWritable) {

@@ -17,7 +17,6 @@ import milena.metadata.ClusterImage;
 import milena.metadata.Complaints;
 import milena.metadata.FormatVersion;
 import milena.metadata.InSyncChange;
-import milena.metadata.LogReport;
 import milena.metadata.MetadataEvent;
 import milena.metadata.MetadataHistory;
 import milena.metadata.NewReplicas;
@@ -40,6 +39,7 @@ import milena.metadata.decision.LogEndWaits;
 import milena.metadata.decision.Proposal;
 import milena.metadata.decision.Reassignments;
 import milena.metadata.decision.RecoveryDecisions;
+import milena.metadata.recovery.LogReport;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.config.ConfigResource;
 

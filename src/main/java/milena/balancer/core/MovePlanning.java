@@ -23,7 +23,6 @@ import milena.metadata.ClusterImage;
 import milena.metadata.Degradation;
 import milena.metadata.Degradation.Cause;
 import milena.metadata.PartitionImage;
-import milena.metadata.RecoveryNote;
 import milena.metadata.TopicImage;
 import milena.metadata.placement.BrokerTotals;
 import milena.metadata.placement.MoveGoal;
@@ -140,7 +139,7 @@ final class MovePlanning {
       String topic, TopicIdPartition id, PartitionImage partition, boolean isRequested) {
     if (!BalancerState.of(image).owns(id, partition)) {
       return "they are being reassigned manually";
-    } else if (!partition.hasLeader() || RecoveryNote.of(image, id).dispute().isPresent()) {
+    } else if (!partition.hasLeader()) {
       return "they have no leader, or their replicas disagree";
     }
     return !isRequested && situation.config().excludes(topic)

@@ -5,8 +5,8 @@ import java.util.List;
 import milena.common.CborSerializable;
 import milena.common.Outcome;
 import milena.metadata.ClusterImage;
-import milena.metadata.LogReport;
 import milena.metadata.decision.Proposal;
+import milena.metadata.recovery.LogReport;
 
 /** Defines the controller's messages about replicas that have lost records. */
 public final class RecoveryCommands {

@@ -113,10 +113,6 @@ final class FollowerRepair {
   }
 
   private void waits(String reason) {
-    role.log
-        .recovery()
-        .stopped(
-            "Broker %d has yet to repair %s from offset %d on, and is out of sync: %s."
-                .formatted(role.host.brokerId(), role.handle, check.firstMissing(), reason));
+    role.log.recovery().alerts.awaitsRepair(check.firstMissing(), reason);
   }
 }

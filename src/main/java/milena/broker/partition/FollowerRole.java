@@ -16,7 +16,7 @@ import milena.log.disk.DiskSpace;
 import milena.log.producer.AppendCheck;
 import milena.log.producer.AppendOutcome;
 import milena.metadata.PartitionImage;
-import milena.metadata.decision.ReplicaEvidence.Cut;
+import milena.metadata.recovery.ReplicaEvidence.Cut;
 import milena.metrics.ReplicaCount;
 import milena.replication.FollowerState;
 import milena.replication.FollowerState.StartAt;
@@ -377,15 +377,7 @@ final class FollowerRole extends ReplicaRole {
       }
       return true;
     }
-    int commonEpoch = open.view().epochOfOffset(from - 1);
-    Cut cut =
-        new Cut(
-            commonEpoch >= 0 ? commonEpoch : open.view().epochOfOffset(from),
-            from,
-            open.latestEpoch(),
-            state.highWatermark(),
-            response.highWatermark(),
-            handle.mayBeOlderCopy);
+    Cut cut = new Cut(from, open.latestEpoch(), state.highWatermark(), response.highWatermark());
     return log.recovery().mayTruncate(image, cut, keptFrom);
   }
 

@@ -7,7 +7,7 @@ import milena.broker.controller.Controller;
 import milena.broker.controller.PartitionReports;
 import milena.broker.controller.RecoveryCommands.ReportLogs;
 import milena.common.TopicIdPartition;
-import milena.metadata.LogReport;
+import milena.metadata.recovery.LogReport;
 import org.apache.kafka.common.protocol.Errors;
 
 /**

@@ -215,7 +215,7 @@ public final class Replica {
       handle.begin(become);
       runtime.useDirectory(handle.directory().path());
       if (become.wasMissing()) {
-        log.recovery().onMissing();
+        log.onMissing();
       }
     } else if (become.image().partitionEpoch() < image.partitionEpoch()) {
       return; // outdated
@@ -244,7 +244,7 @@ public final class Replica {
       role = role.resign(Errors.NOT_LEADER_OR_FOLLOWER);
       log.recovery().compareWithMetadata(image);
       role =
-          image.leader() == host.brokerId() && log.recovery().mayLead(image)
+          image.leader() == host.brokerId() && log.recovery().startLeading(image)
               ? new LeaderRole(role, image)
               : new FollowerRole(role, image);
     }

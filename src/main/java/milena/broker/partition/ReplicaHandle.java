@@ -13,7 +13,8 @@ import milena.log.LogView;
 import milena.log.PartitionLog;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
-import milena.metadata.decision.LeaderVerification;
+import milena.metadata.decision.ElectionRules;
+import milena.metadata.recovery.RecoveryCodec;
 import milena.metrics.ReplicaCounter;
 import milena.tiering.core.ListingWaits;
 import milena.tiering.core.SegmentChain;
@@ -199,7 +200,11 @@ final class ReplicaHandle implements PartitionHandle {
     }
     PartitionView now = view;
     boolean hasCommitted = now.log().epochOfOffset(now.highWatermark() - 1) == now.leaderEpoch();
-    return !hasCommitted && LeaderVerification.isPending(cluster, id(), now.leaderEpoch());
+    return !hasCommitted
+        && partition != null
+        && RecoveryCodec.read(cluster, id())
+            .awaitsVerification(
+                now.leaderEpoch(), broker -> ElectionRules.canLead(cluster, partition, broker));
   }
 
   @Override

@@ -54,6 +54,9 @@ final class ReplicaLog {
 
   private long committedEnd;
 
+  /** The high watermark of a directory that has vanished, until the log is opened; else -1. */
+  private long vanishedUpTo = -1;
+
   /** The number of running flushes, including those from before the log was reopened. */
   private int flushes;
 
@@ -107,6 +110,12 @@ final class ReplicaLog {
     committedEnd = highWatermark;
   }
 
+  /** The partition's directory has vanished since the node's last run. */
+  void onMissing() {
+    // Creating the directory again clears its checkpoints.
+    vanishedUpTo = handle.directory().highWatermark(handle.name());
+  }
+
   /** Opens the log, and recovers it if it was not closed cleanly. */
   void open(PartitionImage image, LogConfig config) throws IOException {
     ReplicaDirectory directory = handle.directory();
@@ -114,7 +123,7 @@ final class ReplicaLog {
     Uuid topicId = handle.id().topicId();
     Path dir = directory.partitionPath(name);
     if (directory.deleted().isClaimed(handle.id()) && !directory.undelete(handle.id(), name)) {
-      recovery.onMissing();
+      onMissing();
     }
     // Files may vanish while the node runs. A replica that has lost records must not lead.
     boolean needsAll = committedEnd > 0 && mayLead(image);
@@ -127,7 +136,7 @@ final class ReplicaLog {
             ? directory.reopening(name, host.producerIdExpirationMs())
             : directory.firstOpening(name, topicId, host.producerIdExpirationMs());
     tried = true;
-    Optional<ReplicaFacts> facts = Optional.of(recovery.facts(image));
+    Optional<ReplicaFacts> facts = Optional.of(facts(image));
     PartitionLog opened =
         PartitionLog.open(dir, name, topicId, config, options, facts, host.nowMs());
     if (needsAll && opened.logEndOffset() < committedEnd) {
@@ -137,12 +146,23 @@ final class ReplicaLog {
               .formatted(opened.logEndOffset(), committedEnd - 1, dir));
     }
     use(opened);
+    vanishedUpTo = -1;
     recovery.onOpened();
     note(Checkpoint.CLEANED_UP_TO, log.cleanup().cleanedUpTo());
     long known = Math.max(committedEnd, directory.highWatermark(name));
     committedEnd = Math.min(log.logEndOffset(), Math.max(log.localStartOffset(), known));
     // An error may have interrupted a truncation.
     directory.lowerRecoveryPoint(name, log.recoveryPoint());
+  }
+
+  private ReplicaFacts facts(PartitionImage image) {
+    ReplicaDirectory directory = handle.directory();
+    return new ReplicaFacts(
+        Math.max(vanishedUpTo, directory.highWatermark(handle.name())),
+        directory.committedEpoch(handle.name(), handle.id().topicId()),
+        image.leaderEpoch(),
+        image.replicas().size() > 1,
+        vanishedUpTo >= 0);
   }
 
   private boolean mayLead(PartitionImage image) {

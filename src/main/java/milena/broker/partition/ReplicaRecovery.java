@@ -2,129 +2,107 @@ package milena.broker.partition;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.stream.LongStream;
 import milena.common.OffsetRange;
+import milena.log.LogVerdict;
 import milena.log.LogView;
 import milena.log.LogView.ProducerStateView;
 import milena.log.PartitionLog;
-import milena.log.ReplicaFacts;
 import milena.log.SegmentGaps;
 import milena.log.TruncatedRecords;
 import milena.log.UncheckedEnd;
 import milena.log.disk.IncompleteMark;
 import milena.log.disk.LogDirectory.Checkpoint;
-import milena.log.segment.LeaderEpochs;
-import milena.metadata.LogReport;
+import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
-import milena.metadata.RecoveryNote;
-import milena.metadata.decision.ReplicaEvidence;
-import milena.metadata.decision.ReplicaEvidence.Cut;
-import milena.metadata.decision.ReplicaEvidence.Verdict;
+import milena.metadata.recovery.AheadOfMetadata;
+import milena.metadata.recovery.LogEnd;
+import milena.metadata.recovery.LogFacts;
+import milena.metadata.recovery.LogReport;
+import milena.metadata.recovery.RecoveryCodec;
+import milena.metadata.recovery.RecoveryState.Comparison;
+import milena.metadata.recovery.ReplicaEvidence;
+import milena.metadata.recovery.ReplicaEvidence.Cut;
+import milena.metadata.recovery.ReplicaEvidence.Verdict;
+import milena.metadata.recovery.ReplicaReport;
+import milena.metadata.recovery.ReplicaReport.Scan;
+import milena.metadata.recovery.ReplicaState;
+import milena.metadata.recovery.ReplicaState.Incomplete;
+import milena.metadata.recovery.ReplicaState.Intact;
+import milena.metadata.recovery.ReplicaTransition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes the decisions of {@link ReplicaEvidence} for one replica: it keeps an incomplete log
- * from leading, keeps or sets aside records that a leader lacks, and reports to the controller and
- * the operator. The replica's actor owns this object.
+ * Runs one replica's {@link ReplicaState}, and does what its {@link ReplicaEvidence} asks for: it
+ * writes the marker file, sets records aside, and reports to the controller. The replica's actor
+ * owns this object.
  */
 final class ReplicaRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionReplica.class);
   private static final long WHOLE_LOG = -1;
 
+  final RecoveryAlerts alerts;
   private final ReplicaHost host;
   private final ReplicaHandle handle;
   private final ReplicaLog log;
-
-  /** Null unless the log has lost records. */
-  private IncompleteMark incomplete;
-
-  /** Where the batches of an incomplete log ended when it was opened, with those after damage. */
-  private long batchesEnd;
-
-  /** Whether the incomplete replica has been outside the ISR. */
-  private boolean wasOutOfSync;
+  private ReplicaState state = new Intact();
 
   /** Where the background scan has found damage in the open log; -1 if it hasn't. */
   private long scannedDamage = -1;
-
-  /** The high watermark of a directory that has vanished, until the log is opened; else -1. */
-  private long vanishedUpTo = -1;
-
-  /**
-   * The offsets that were missing or damaged at the opening, until the replica repairs them or
-   * leads.
-   */
-  private List<OffsetRange> missing = List.of();
 
   /** Whether the metadata have been found at least as new as the log, since that was opened. */
   private boolean fitsMetadata;
 
   /** Null unless the present role has found the log newer than the metadata. */
-  private LogReport outdatedMetadata;
-
-  /** The problem that is reported while the partition waits; null if it doesn't wait. */
-  private String problem;
+  private AheadOfMetadata aheadOfMetadata;
 
   ReplicaRecovery(ReplicaHost host, ReplicaHandle handle, ReplicaLog log) {
+    this.alerts = new RecoveryAlerts(host, handle);
     this.host = host;
     this.handle = handle;
     this.log = log;
   }
 
-  /** The partition's directory has vanished since the node's last run. */
-  void onMissing() {
-    // Creating the directory again clears its checkpoints.
-    vanishedUpTo = handle.directory().highWatermark(handle.name());
-  }
-
-  ReplicaFacts facts(PartitionImage image) {
-    long highWatermark = Math.max(vanishedUpTo, handle.directory().highWatermark(handle.name()));
-    return new ReplicaFacts(
-        highWatermark,
-        committedEpoch(),
-        image.leaderEpoch(),
-        image.replicas().size() > 1,
-        vanishedUpTo >= 0);
-  }
-
-  private int committedEpoch() {
-    return handle.directory().committedEpoch(handle.name(), handle.id().topicId());
-  }
-
   void onOpened() throws IOException {
-    incomplete = log.get().verdict().incomplete().orElse(null);
-    missing = incomplete == null ? List.of() : log.get().verdict().missing();
-    vanishedUpTo = -1;
+    LogVerdict found = log.get().verdict();
+    state =
+        found.incomplete().isEmpty()
+            ? new Intact()
+            : new Incomplete(
+                found.incomplete().get(),
+                SegmentGaps.batchesEnd(log.get().view()),
+                found.missing(),
+                false);
+    handle.mayBeOlderCopy = state.mayBeOlderCopy();
     scannedDamage = -1;
-    wasOutOfSync = false;
     fitsMetadata = false;
-    batchesEnd = incomplete == null ? 0 : SegmentGaps.batchesEnd(log.get().view());
-    handle.mayBeOlderCopy = incomplete != null;
   }
 
-  /** Marks a log that is intact, but may lack records after its end. */
-  private void mark(long committedEnd, int leaderEpoch) throws IOException {
-    PartitionLog open = log.get();
-    incomplete =
-        new IncompleteMark(
-            open.logEndOffset(), committedEnd, open.view().sizeInBytes(), leaderEpoch);
-    incomplete.write(open.directory());
+  private void on(ReplicaTransition.Event event) throws IOException {
+    ReplicaState before = state;
+    state = ReplicaTransition.next(before, event);
+    if (state.equals(before)) {
+      return;
+    }
+    handle.mayBeOlderCopy = state.mayBeOlderCopy();
+    if (state instanceof Intact) {
+      // Not before: after a restart, only the mark shows that the last records may be uncommitted.
+      IncompleteMark.remove(log.get().directory());
+      saveHighWatermark(log.get().logEndOffset());
+    } else if (state.loss().isPresent() && !state.loss().equals(before.loss())) {
+      state.loss().get().write(log.get().directory());
+    }
   }
 
-  /** Remote storage has committed records up to this offset, so the log has lost its end. */
-  void onShorterThanRemote(long remoteEnd) throws IOException {
-    mark(remoteEnd, handle.view().leaderEpoch());
-    wasOutOfSync = false;
-    batchesEnd = 0;
-  }
-
-  boolean mayLeadIncomplete(PartitionImage image) {
-    return evidence(image).mayLeadIncomplete();
+  /** A checkpoint above the log end would count as a further loss after a crash. */
+  private void saveHighWatermark(long logEnd) throws IOException {
+    ReplicaDirectory directory = handle.directory();
+    if (directory.highWatermark(handle.name()) > logEnd) {
+      directory.note(Checkpoint.HIGH_WATERMARK, handle.name(), logEnd);
+      directory.writeCheckpoint(Checkpoint.HIGH_WATERMARK);
+    }
   }
 
   /** Call it before each new role. */
@@ -133,11 +111,16 @@ final class ReplicaRecovery {
       return;
     }
     LogView view = log.get().view();
-    int lastEpoch = view.epochOfOffset(view.logEndOffset() - 1);
-    LongStream producerIds =
-        view.activeProducers().stream().mapToLong(ProducerStateView::producerId);
-    outdatedMetadata = evidence(image).outdatedMetadata(lastEpoch, producerIds).orElse(null);
-    fitsMetadata = outdatedMetadata == null;
+    ClusterImage cluster = host.replication().cluster();
+    aheadOfMetadata =
+        AheadOfMetadata.find(
+                view.epochOfOffset(view.logEndOffset() - 1),
+                view.activeProducers().stream().mapToLong(ProducerStateView::producerId),
+                image.leaderEpoch(),
+                cluster.nextProducerId())
+            .filter(any -> cluster.partition(handle.id()) != null)
+            .orElse(null);
+    fitsMetadata = aheadOfMetadata == null;
     if (!fitsMetadata) {
       LOG.warn(
           "{} has a leader epoch or a producer id that the controller has not assigned, so"
@@ -148,86 +131,151 @@ final class ReplicaRecovery {
 
   /** Whether the replica must neither lead nor follow in this leader epoch. */
   boolean awaitsNewEpoch() {
-    return outdatedMetadata != null;
+    return aheadOfMetadata != null;
   }
 
-  /** Whether an elected replica may take the leader's role. */
-  boolean mayLead(PartitionImage image) throws IOException {
+  // Leading.
+
+  /** Prepares an elected replica for the leader's role; false if it must not take it. */
+  boolean startLeading(PartitionImage image) throws IOException {
     if (awaitsNewEpoch()) {
       return false;
     }
+    PartitionLog open = log.get();
+    long logEnd = open.logEndOffset();
     ReplicaEvidence evidence = evidence(image);
-    if (incomplete != null
-        && !evidence.mayLeadIncomplete()
-        && !evidence.hasAcceptedLossSince(incomplete.leaderEpoch())) {
-      LOG.warn("{} can't lead: {}.", handle, shortfall());
+    if (!evidence.mayLead()) {
+      alerts.cannotLead(state, logEnd);
       return false;
     }
-    if (log.get().config().tiering().enabled()
-        && (incomplete != null
-            || evidence.hasAcceptedLossSince(
-                log.get().view().epochOfOffset(log.get().logEndOffset() - 1)))) {
-      // Remote storage may have what this log lacks.
-      UncheckedEnd.mark(log.get().directory(), log.get().logEndOffset());
+    if (open.config().tiering().enabled()
+        && (state.loss().isPresent()
+            || evidence.hasAcceptedLossSince(open.view().epochOfOffset(logEnd - 1)))) {
+      UncheckedEnd.mark(open.directory(), logEnd); // remote storage may have what this log lacks
     }
-    if (incomplete != null) {
-      lost(
-          "Acknowledged records of %s may be lost: it is led by broker %d, although %s."
-              .formatted(handle, host.brokerId(), shortfall()));
-      if (image.replicas().size() > 1) {
-        for (OffsetRange range : missing) {
-          // No follower could fetch past it, so nothing would be committed again.
-          log.get().dropTornEnd(range.from(), host.nowMs());
-        }
-      }
-      complete();
+    if (state.loss().isPresent()) {
+      alerts.leadsIncomplete(state, logEnd);
     } else if (evidence.isElectedWithLoss()) {
-      String how =
-          image.replicas().size() == 1
-              ? "from a copy of its log directory (harmless if the copy was made after its last run)"
-              : "after an unclean election, or after all in-sync replicas had lost records";
-      lost(
-          "Acknowledged records of %s from offset %d on may be lost: broker %d leads it %s."
-              .formatted(handle, log.get().logEndOffset(), host.brokerId(), how));
+      alerts.leadsAfterLoss(image, logEnd);
     }
-    onConfirmed();
+    if (image.replicas().size() > 1) {
+      for (OffsetRange range : state.missing()) {
+        // No follower could fetch past it, so nothing would be committed again.
+        open.dropTornEnd(range.from(), host.nowMs());
+      }
+    }
+    on(new ReplicaTransition.Leads());
     return true;
   }
 
-  /** The log agrees with the leader's up to its end, or is the leader's. */
+  boolean mayLeadIncomplete(PartitionImage image) {
+    return evidence(image).mayLeadIncomplete();
+  }
+
+  /** Remote storage has committed records up to this offset, so the log has lost its end. */
+  void onShorterThanRemote(long remoteEnd) throws IOException {
+    PartitionLog open = log.get();
+    on(
+        new ReplicaTransition.BehindRemote(
+            new IncompleteMark(
+                open.logEndOffset(),
+                remoteEnd,
+                open.view().sizeInBytes(),
+                handle.view().leaderEpoch())));
+  }
+
+  // Following.
+
+  /** The log agrees with the leader's up to its end. */
   void onConfirmed() throws IOException {
-    if (handle.mayBeOlderCopy) {
-      handle.mayBeOlderCopy = false;
-      if (incomplete == null) {
-        complete();
-      }
+    if (state.mayBeOlderCopy()) {
+      on(new ReplicaTransition.Confirmed());
     }
   }
 
-  private String shortfall() {
-    if (incomplete.committedEnd() == 0 && incomplete.logBytes() == 0) {
-      return "its log is missing (harmless if the broker was killed during the partition's creation)";
+  /** A follower has taken its leader's response. */
+  void onFollowed() throws IOException {
+    alerts.resumed();
+    if (state.loss().isPresent()) {
+      on(new ReplicaTransition.Followed(log.get().logEndOffset(), log.get().view().sizeInBytes()));
     }
-    List<OffsetRange> lost = new ArrayList<>(missing);
-    if (incomplete.committedEnd() > log.get().logEndOffset()) {
-      lost.add(new OffsetRange(log.get().logEndOffset(), incomplete.committedEnd()));
-    }
-    return !lost.isEmpty()
-        ? "offsets %s%s are missing or damaged in its log"
-            .formatted(
-                lost.get(0),
-                lost.size() > 1 ? " and others up to " + (lost.get(lost.size() - 1).to() - 1) : "")
-        : "its log is an older copy, or is missing or damaged from offset %d on"
-            .formatted(incomplete.intactEnd());
   }
 
+  /**
+   * Sends what a replica that doesn't lead has to report.
+   *
+   * @return whether to call again soon
+   */
+  boolean report(PartitionImage image, long highWatermark) throws IOException {
+    if (awaitsNewEpoch()) {
+      send(image, aheadOfMetadata);
+      return true;
+    }
+    on(new ReplicaTransition.Decided(image, host.brokerId()));
+    ReplicaEvidence evidence = evidence(image);
+    if (!evidence.mustReportEnd()) {
+      return false;
+    }
+    Optional<LogEnd> end = evidence.logEnd(facts(highWatermark));
+    end.ifPresent(own -> send(image, own));
+    if (evidence.recovery().state() instanceof Comparison comparison) {
+      alerts.awaitsComparison(image, comparison);
+    } else if (image.leader() == host.brokerId()) {
+      alerts.electedIncomplete(state, log.get().logEndOffset());
+    }
+    return true;
+  }
+
+  /**
+   * Decides on records that the leader lacks, and sets them aside if necessary.
+   *
+   * @param keptFrom any records from here up to the cut are set aside with them
+   * @return false if they must stay in the log
+   */
+  boolean mayTruncate(PartitionImage image, Cut cut, long keptFrom) throws IOException {
+    ReplicaEvidence evidence = evidence(image);
+    Verdict verdict = evidence.judge(cut);
+    long logEnd = log.get().logEndOffset();
+    if (verdict.keeps()) {
+      send(image, ReplicaEvidence.claim(cut, verdict, facts(cut.highWatermark())));
+      alerts.keeps(new OffsetRange(cut.offset(), logEnd), image.leader());
+    } else if (verdict == Verdict.SET_ASIDE_AS_LOST) {
+      Path kept = setAside(keptFrom, true).orElse(handle.directory().path());
+      saveHighWatermark(cut.offset());
+      alerts.hasSetAside(new OffsetRange(keptFrom, logEnd), kept, evidence, cut);
+    } else if (verdict == Verdict.SET_ASIDE || keptFrom != cut.offset()) {
+      setAside(keptFrom);
+    }
+    return !verdict.keeps();
+  }
+
+  /** Keeps the records from this offset on for a while. Remove them from the log next. */
+  void setAside(long offset) throws IOException {
+    setAside(offset, false);
+  }
+
+  private Optional<Path> setAside(long offset, boolean wereAcknowledged) throws IOException {
+    Optional<Path> kept =
+        TruncatedRecords.setAside(log.get(), offset, wereAcknowledged, host.nowMs());
+    long from = Math.max(offset, log.get().localStartOffset());
+    kept.ifPresent(
+        path -> LOG.warn("Set aside the records of {} from offset {} in {}.", handle, from, path));
+    return kept;
+  }
+
+  // Damaged batches.
+
+  /** Whether the repair of a damaged replica waits for a scan of this one. */
   boolean mustScan(PartitionImage image) {
-    return evidence(image).mustScan();
+    return evidence(image).mustReport(Scan.INTACT);
   }
 
   void onScanned(PartitionImage image, long damagedFrom) {
     scannedDamage = damagedFrom;
-    evidence(image).scanReport(damagedFrom >= 0).ifPresent(host.replication()::report);
+    Scan scan = damagedFrom >= 0 ? Scan.DAMAGED : Scan.INTACT;
+    if (evidence(image).mustReport(scan)) {
+      send(image, scan);
+    }
   }
 
   /**
@@ -246,11 +294,13 @@ final class ReplicaRecovery {
       truncateAt(from, from, image);
       scannedDamage = -1;
     }
-    if (!missing.isEmpty() && missing.get(missing.size() - 1).from() >= batchesEnd) {
-      long from = missing.get(missing.size() - 1).from();
-      truncateAt(from, from, image);
+    if (state instanceof Incomplete incomplete && !state.missing().isEmpty()) {
+      long from = state.missing().get(state.missing().size() - 1).from();
+      if (from >= incomplete.batchesEnd()) {
+        truncateAt(from, from, image);
+      }
     }
-    return missing;
+    return state.missing();
   }
 
   /** Truncates the log at the offset, after setting aside the records from {@code keptFrom} on. */
@@ -267,249 +317,27 @@ final class ReplicaRecovery {
     } else {
       open.truncateTo(offset);
     }
-    missing = missing.stream().filter(each -> each.from() < offset).toList();
+    on(new ReplicaTransition.Truncated(offset));
     log.cleanup().onDamageTruncated();
   }
 
-  /** A follower has taken its leader's response, so nothing is left to repair. */
-  void onFollowed() throws IOException {
-    missing = List.of();
-    resumed();
-    if (incomplete != null && incomplete.intactEnd() != log.get().logEndOffset()) {
-      mark(incomplete.committedEnd(), incomplete.leaderEpoch());
-    }
+  private void send(PartitionImage image, ReplicaReport report) {
+    host.replication().report(LogReport.of(handle.id(), image.leaderEpoch(), report));
   }
 
-  private void complete() throws IOException {
-    incomplete = null;
-    missing = List.of();
-    // After a restart, only the mark shows that the last records may be uncommitted.
-    if (!handle.mayBeOlderCopy) {
-      IncompleteMark.remove(log.get().directory());
-      saveHighWatermark(log.get().logEndOffset());
-    }
-  }
-
-  /** A checkpoint above the log end would count as a further loss after a crash. */
-  private void saveHighWatermark(long logEnd) throws IOException {
+  private LogFacts facts(long highWatermark) {
     ReplicaDirectory directory = handle.directory();
-    if (directory.highWatermark(handle.name()) > logEnd) {
-      directory.note(Checkpoint.HIGH_WATERMARK, handle.name(), logEnd);
-      directory.writeCheckpoint(Checkpoint.HIGH_WATERMARK);
-    }
-  }
-
-  /**
-   * Sends what a replica that doesn't lead has to report.
-   *
-   * @return whether to call again soon
-   */
-  boolean report(PartitionImage image, long highWatermark) throws IOException {
-    if (awaitsNewEpoch()) {
-      host.replication().report(outdatedMetadata);
-      return true;
-    }
-    wasOutOfSync |= !image.isr().contains(host.brokerId());
-    if (hasRejoined(image)) {
-      onConfirmed(); // a fetch session sends no further response for an idle partition
-    }
-    if (incomplete == null && !image.awaitsLogEnds()) {
-      return false;
-    }
-    ReplicaEvidence evidence = evidence(image);
-    if (incomplete != null && missing.isEmpty() && (evidence.mustCatchUp() || hasRejoined(image))) {
-      complete();
-      return false;
-    }
-    if (incomplete != null
-        && !image.hasLeader()
-        && image.lastKnownLeader() == host.brokerId()
-        && evidence.hasAcceptedLossSince(incomplete.leaderEpoch())) {
-      return false; // it was elected with this loss, and a report would restart the comparison
-    }
-    Optional<LogReport> report =
-        logReport(evidence, highWatermark)
-            .flatMap(own -> evidence.againstBaseline(own, log.get().view().epochs()));
-    report.ifPresent(host.replication()::report);
-    if (image.awaitsLogEnds()) {
-      stopped(whyOffline(image, evidence.note()));
-    } else if (image.leader() == host.brokerId()) {
-      stopped(
-          "%s is offline: broker %d was elected, but %s. %s"
-              .formatted(handle, host.brokerId(), shortfall(), adviceForWait()));
-    }
-    return report.isPresent() || image.awaitsLogEnds();
-  }
-
-  /** A leader has taken the replica back into the ISR, so it has caught up. */
-  private boolean hasRejoined(PartitionImage image) {
-    int self = host.brokerId();
-    return wasOutOfSync && image.isr().contains(self) && image.leader() != self;
-  }
-
-  private Optional<LogReport> logReport(ReplicaEvidence evidence, long highWatermark) {
-    LogView view = log.get().view();
-    long end = Math.min(view.logEndOffset(), divergence());
-    if (incomplete == null) {
-      return evidence.report(false, view.epochOfOffset(end - 1), end, highWatermark);
-    }
-    long intactEnd = Math.min(incomplete.intactEnd(), divergence());
-    long committedEnd = incomplete.committedEnd();
-    long last = Math.min(batchesEnd, end) - 1;
-    // Batches after the damage count, or a stale replica would win and they would all be lost.
-    // One offset less lets an intact log of the same length win.
-    return last >= intactEnd
-        ? evidence.report(true, view.epochOfOffset(last), last, Math.max(committedEnd, last + 1))
-        : evidence.report(true, view.epochOfOffset(intactEnd - 1), intactEnd, committedEnd);
-  }
-
-  /**
-   * From where an older copy is known to have other records than the committed ones; else
-   * MAX_VALUE. Its uncommitted records must not make it the longest log.
-   */
-  private long divergence() {
-    int committed = committedEpoch();
-    if (!handle.mayBeOlderCopy || committed < 0) {
-      return Long.MAX_VALUE;
-    }
-    long last = handle.directory().highWatermark(handle.name()) - 1;
-    LeaderEpochs epochs = log.get().epochs();
-    int found = epochs.epochOf(last);
-    if (found > committed) {
-      return epochs.starts().stream()
-          .filter(start -> start.epoch() > committed)
-          .findFirst()
-          .orElseThrow()
-          .offset();
-    }
-    return found >= 0 && found < committed ? last : Long.MAX_VALUE;
-  }
-
-  /**
-   * Decides on records that the leader lacks, and sets them aside if necessary.
-   *
-   * @param keptFrom any records from here up to the cut are set aside with them
-   * @return false if they must stay in the log
-   */
-  boolean mayTruncate(PartitionImage image, Cut cut, long keptFrom) throws IOException {
-    ReplicaEvidence evidence = evidence(image);
-    Verdict verdict = evidence.judge(cut);
-    long last = log.get().logEndOffset() - 1;
-    if (verdict.keeps()) {
-      host.replication().report(evidence.claim(cut, verdict));
-      stopped(
-          "Broker %d keeps offsets %d to %d of %s, which its leader, broker %d, lacks. %s"
-              .formatted(
-                  host.brokerId(), cut.offset(), last, handle, image.leader(), adviceForWait()));
-      return false;
-    }
-    Optional<Path> kept =
-        verdict == Verdict.DELETE && keptFrom == cut.offset()
-            ? Optional.empty()
-            : setAside(keptFrom, verdict == Verdict.SET_ASIDE_AS_LOST);
-    if (verdict == Verdict.SET_ASIDE_AS_LOST) {
-      saveHighWatermark(cut.offset());
-      lost(
-          ("Acknowledged records of %s %s. Broker %d has set aside"
-                  + " offsets %d to %d; read them there with: milena log show %s"
-                  + " --records")
-              .formatted(
-                  handle,
-                  howLost(evidence, cut),
-                  host.brokerId(),
-                  keptFrom,
-                  last,
-                  kept.orElse(handle.directory().path())));
-    }
-    return true;
-  }
-
-  private static String howLost(ReplicaEvidence evidence, Cut cut) {
-    if (evidence.predatesPowerLoss(cut)) {
-      return "may have been lost in a power failure";
-    }
-    return cut.mayBeOlderCopy() && !evidence.predatesUncleanElection(cut)
-        ? "may be lost (harmless if this replica was restored from a copy that ended with"
-            + " uncommitted records)"
-        : "were lost in an unclean election";
-  }
-
-  /** Keeps the records from this offset on for a while. Remove them from the log next. */
-  void setAside(long offset) throws IOException {
-    setAside(offset, false);
-  }
-
-  private Optional<Path> setAside(long offset, boolean wereAcknowledged) throws IOException {
-    Optional<Path> kept =
-        TruncatedRecords.setAside(log.get(), offset, wereAcknowledged, host.nowMs());
-    long from = Math.max(offset, log.get().localStartOffset());
-    kept.ifPresent(
-        path -> LOG.warn("Set aside the records of {} from offset {} in {}.", handle, from, path));
-    return kept;
-  }
-
-  private String whyOffline(PartitionImage image, RecoveryNote note) {
-    String command =
-        ("kafka-leader-election.sh --bootstrap-server HOST:PORT --election-type unclean --topic %s"
-                + " --partition %d")
-            .formatted(handle.name().topic(), handle.name().partition());
-    if (note.dispute().filter(RecoveryNote.Dispute::isCertain).isPresent()) {
-      RecoveryNote.Dispute dispute = note.dispute().get();
-      return ("%s is offline: from offset %d on, broker %d has acknowledged records that brokers %s lack, and those may have others. An unclean election keeps the log of the first running one in the order %s and sets the other records aside. To choose, stop a broker or reorder the replicas. Then run: %s")
-          .formatted(
-              handle,
-              dispute.offset(),
-              dispute.claimant(),
-              note.get(RecoveryNote.Brokers.WITNESSES),
-              image.replicas(),
-              command);
-    }
-    List<Integer> awaited =
-        note.get(RecoveryNote.Brokers.AWAITED).stream()
-            .filter(broker -> note.end(broker).isEmpty())
-            .toList();
-    if (!awaited.isEmpty()) {
-      return "%s is offline after a power loss, which took acknowledged records. Start brokers %s, which may have them. The partition waits for 100 session timeouts (5 minutes by default)."
-          .formatted(handle, awaited);
-    }
-    OptionalInt baseline = note.baseline(image);
-    if (baseline.isPresent()) {
-      return "%s is offline after a power loss. It resumes by itself when broker %d runs, and the other replicas have had time to return."
-          .formatted(handle, baseline.getAsInt());
-    }
-    List<Integer> silent =
-        image.replicas().stream().filter(broker -> note.end(broker).isEmpty()).toList();
-    return ("%s is offline: no replica is known to be complete, so the controller compares the logs of all. Start or upgrade brokers %s. To continue without their records, run: %s")
-        .formatted(handle, silent.isEmpty() ? image.replicas() : silent, command);
-  }
-
-  private static String adviceForWait() {
-    return "If this lasts, check the controller's log. To give up the records instead, set"
-        + " unclean.leader.election.enable=true for the topic.";
-  }
-
-  private void lost(String text) {
-    LOG.warn("{}", text);
-    host.replication().problems().lost(handle.id(), text, host.nowMs());
-  }
-
-  void stopped(String text) {
-    if (!text.equals(problem)) {
-      LOG.info("{}", text);
-      problem = text;
-      host.replication().problems().stopped(handle.id(), text);
-    }
-  }
-
-  /** The partition no longer waits, or this replica's role has ended. */
-  void resumed() {
-    if (problem != null) {
-      problem = null;
-      host.replication().problems().resumed(handle.id());
-    }
+    return new LogFacts(
+        log.get().epochs(),
+        log.get().view().logEndOffset(),
+        highWatermark,
+        directory.highWatermark(handle.name()),
+        directory.committedEpoch(handle.name(), handle.id().topicId()));
   }
 
   private ReplicaEvidence evidence(PartitionImage image) {
-    return new ReplicaEvidence(handle.id(), host.brokerId(), image, host.replication().cluster());
+    ClusterImage cluster = host.replication().cluster();
+    return new ReplicaEvidence(
+        host.brokerId(), state, RecoveryCodec.read(cluster, handle.id(), image));
   }
 }

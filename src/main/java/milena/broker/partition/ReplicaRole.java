@@ -86,7 +86,7 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
   /** Fails the pending requests with this error, and returns the empty role. */
   ReplicaRole resign(Errors error) {
     log.committedEnd(highWatermark());
-    log.recovery().resumed();
+    log.recovery().alerts.resumed();
     return new ReplicaRole(this, image);
   }
 

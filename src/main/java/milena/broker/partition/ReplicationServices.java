@@ -5,7 +5,7 @@ import milena.common.Problem;
 import milena.common.Problems;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
-import milena.metadata.LogReport;
+import milena.metadata.recovery.LogReport;
 import milena.replication.InSyncProposal;
 
 /**

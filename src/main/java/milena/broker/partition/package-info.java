@@ -23,11 +23,11 @@
  * deleted.
  *
  * <p><b>Recovering from lost records:</b> {@code FoundLog} → {@code ReplicaRecovery} → {@code
- * ReplicaEvidence} → {@code PartitionReports} → {@code RecoveryDecisions} → {@code RecoveryNote}. A
- * replica reports to the controller if it opens with fewer records than it had, or if its leader
- * lacks committed records. The controller compares the log end offsets, and elects a leader or
- * takes the partition offline. When a broker registers, {@code ReturningReplicas} checks which
- * incarnation last used each log directory.
+ * ReplicaEvidence} → {@code PartitionReports} → {@code RecoveryDecisions} → {@code
+ * RecoveryTransition}. A replica reports to the controller if it opens with fewer records than it
+ * had, or if its leader lacks committed records. The controller compares the log end offsets, and
+ * elects a leader or takes the partition offline. When a broker registers, {@code
+ * ReturningReplicas} checks which incarnation last used each log directory.
  *
  * <p><b>Uploading a segment:</b> {@code Replica} → {@code LeaderTier} → {@code TierState} → {@code
  * TierWork} → {@code SegmentStore}. The upload runs on a separate thread, and its result is a

@@ -8,7 +8,7 @@ import milena.broker.coordinator.CoordinatorState;
 import milena.broker.coordinator.Coordinators;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
-import milena.metadata.RecoveryNote;
+import milena.metadata.RecoveryEntries;
 import milena.record.RecordBatch;
 import milena.record.RecordCursor;
 import milena.transaction.TransactionRecords;
@@ -56,7 +56,7 @@ public class TransactionCoordinators
     ClusterImage image = images.get();
     TopicIdPartition id = image.partitionId(topic(), partition);
     return new LoadedTransactions(
-        leaderEpoch, id == null ? List.of() : RecoveryNote.of(image, id).losses());
+        leaderEpoch, id == null ? List.of() : RecoveryEntries.of(image, id).lossEpochs());
   }
 
   @Override

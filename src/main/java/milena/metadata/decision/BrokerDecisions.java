@@ -16,6 +16,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.HiddenConfig;
 import milena.metadata.MemberNode;
 import milena.metadata.Rollback;
+import milena.metadata.election.Election;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;

@@ -19,6 +19,7 @@ import milena.metadata.HiddenConfig;
 import milena.metadata.MetadataEvent;
 import milena.metadata.decision.Diagnosis.Finding;
 import milena.metadata.decision.Diagnosis.Subject;
+import milena.metadata.election.Election;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 

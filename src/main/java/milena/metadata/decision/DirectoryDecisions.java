@@ -7,6 +7,8 @@ import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicEvent;
+import milena.metadata.election.Election;
+import milena.metadata.recovery.RecoveryEvent.DirectoryFailed;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -57,7 +59,7 @@ public record DirectoryDecisions(ElectionRules rules) {
     if (PartitionImage.NOWHERE.equals(replica.directory())) {
       sweep.one(replica.id(), PartitionSweep.leaving(broker.id()));
     } else if (!ElectionRules.isOnline(broker, replica.directory())) {
-      sweep.one(replica.id(), PartitionSweep.forgetting(broker.id()));
+      new RecoveryDecisions(rules).apply(delta, replica.id(), new DirectoryFailed(broker.id()));
     } else if (hadFailed || isEmpty && partition.replicas().size() == 1) {
       sweep.one(replica.id(), Election::elect);
     } else if (isEmpty && partition.lastKnownLeader() == broker.id() && !partition.hasLeader()) {

@@ -9,7 +9,8 @@ import milena.metadata.ClusterImage;
 import milena.metadata.Degradation;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
-import milena.metadata.decision.ElectionRules.Terms;
+import milena.metadata.election.Election;
+import milena.metadata.recovery.RecoveryEvent;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -67,19 +68,18 @@ public record ElectionDecisions(ElectionRules rules) {
       return Outcome.of(Errors.ELECTION_NOT_NEEDED);
     }
     TopicIdPartition id = new TopicIdPartition(topic.id(), named.partition());
-    Terms terms = rules.terms(delta.image(), named.topic(), partition);
-    Optional<PartitionImage> changed =
-        preferred
-            ? Election.preferred(partition, terms)
-            : Election.elect(
-                partition, RecoveryDecisions.narrowed(delta.image(), id, terms.withUnclean(true)));
-    if (changed.isEmpty() || !changed.get().hasLeader()) {
+    if (preferred) {
+      new PartitionSweep(rules, delta).one(id, Election::preferred);
+    } else {
+      new RecoveryDecisions(rules).apply(delta, id, new RecoveryEvent.UncleanElection());
+    }
+    PartitionImage now = delta.image().partition(id);
+    if (now.equals(partition) || !now.hasLeader()) {
       return Outcome.of(
           preferred
               ? Errors.PREFERRED_LEADER_NOT_AVAILABLE
               : Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE);
     }
-    RecoveryNotes.change(delta, id, changed.get(), !preferred);
     return Outcome.SUCCESS;
   }
 

@@ -1,11 +1,10 @@
 package milena.metadata.decision;
 
-import java.util.function.IntFunction;
-import java.util.function.IntPredicate;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.Degradation;
 import milena.metadata.PartitionImage;
+import milena.metadata.election.ElectionTerms;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -21,32 +20,8 @@ public record ElectionRules(int minInSyncDefault, boolean uncleanDefault) {
   private static final ConfigResource EVERY_BROKER =
       new ConfigResource(ConfigResource.Type.BROKER, "");
 
-  /**
-   * The rules for one partition.
-   *
-   * @param minInSync {@code min.insync.replicas}
-   * @param unclean whether a replica that may lack committed records can become leader as a last
-   *     resort
-   * @param canLead the brokers that can lead the partition
-   * @param degradation that of each broker's replica
-   */
-  record Terms(
-      int minInSync, boolean unclean, IntPredicate canLead, IntFunction<Degradation> degradation) {
-    Terms withUnclean(boolean allowed) {
-      return new Terms(minInSync, allowed, canLead, degradation);
-    }
-
-    Terms without(int broker) {
-      return among(other -> other != broker);
-    }
-
-    Terms among(IntPredicate candidates) {
-      return new Terms(minInSync, unclean, canLead.and(candidates), degradation);
-    }
-  }
-
-  Terms terms(ClusterImage image, String topic, PartitionImage partition) {
-    return new Terms(
+  ElectionTerms terms(ClusterImage image, String topic, PartitionImage partition) {
+    return new ElectionTerms(
         minInSync(image, topic),
         unclean(image, topic),
         broker -> canLead(image, partition, broker),
@@ -69,7 +44,7 @@ public record ElectionRules(int minInSyncDefault, boolean uncleanDefault) {
   }
 
   /** Whether the broker is active and its replica's directory is online. */
-  static boolean canLead(ClusterImage image, PartitionImage partition, int broker) {
+  public static boolean canLead(ClusterImage image, PartitionImage partition, int broker) {
     BrokerImage candidate = image.brokers().get(broker);
     Uuid directory = partition.directoryOf(broker);
     return candidate != null

@@ -8,6 +8,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.InSyncChange;
 import milena.metadata.InSyncChange.Member;
 import milena.metadata.PartitionImage;
+import milena.metadata.election.Election;
 import org.apache.kafka.common.protocol.Errors;
 
 /**

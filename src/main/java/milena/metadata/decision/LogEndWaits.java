@@ -2,22 +2,23 @@ package milena.metadata.decision;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import milena.common.TopicIdPartition;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.PartitionImage;
+import milena.metadata.recovery.LogEnd;
+import milena.metadata.recovery.PartitionRecovery;
+import milena.metadata.recovery.RecoveryEvent.EndReported;
+import milena.metadata.recovery.RecoveryState.AfterPowerLoss;
 
 /**
- * Limits how long partitions wait for further replicas after a power loss. It is in memory only, so
- * a new controller starts the waits again.
+ * Measures how long partitions have waited for further replicas after a power loss. It is in memory
+ * only, so a new controller starts the waits again.
  */
 public final class LogEndWaits {
-  /** Machines that lost power together take different times to boot. */
-  static final int SESSIONS_FOR_STOPPED_BROKER = 3;
-
-  /** A registered broker may still be recovering its logs. */
-  static final int SESSIONS_FOR_RUNNING_BROKER = 100;
-
   private record Wait(int leaderEpoch, long sinceMs) {}
 
   private final long sessionMs;
@@ -51,11 +52,28 @@ public final class LogEndWaits {
     brokersSeenMs = clockMs.getAsLong();
   }
 
+  /** Makes a report an event. The baseline's first report starts the partition's wait. */
+  EndReported onReport(TopicIdPartition id, PartitionRecovery recovery, int broker, LogEnd end) {
+    if (!(recovery.state() instanceof AfterPowerLoss state)) {
+      return new EndReported(broker, end, 0, Set.of());
+    }
+    PartitionImage partition = recovery.partition();
+    int baseline = state.baselineBroker();
+    boolean hasBegun = broker == baseline || state.ends().reported().containsKey(baseline);
+    return new EndReported(
+        broker,
+        end,
+        hasBegun ? waitedMs(id, partition.leaderEpoch()) / sessionMs : 0,
+        partition.replicas().stream()
+            .filter(each -> mayHaveFailedWith(each, baseline))
+            .collect(Collectors.toSet()));
+  }
+
   /**
    * Whether the broker may have lost power together with the other, and may still be booting. One
    * that was fenced before this controller took over has failed earlier.
    */
-  boolean mayHaveFailedWith(int broker, int other) {
+  private boolean mayHaveFailedWith(int broker, int other) {
     if (brokers.containsKey(broker) && !brokers.get(broker).fenced()) {
       return true;
     }
@@ -63,17 +81,14 @@ public final class LogEndWaits {
         && failedMs.get(broker) + sessionMs >= failedMs.getOrDefault(other, Long.MIN_VALUE);
   }
 
-  /** The first call in a leader epoch starts the partition's wait. */
-  boolean isOver(TopicIdPartition id, int leaderEpoch, boolean awaitsRunningBroker) {
+  private long waitedMs(TopicIdPartition id, int leaderEpoch) {
     long nowMs = clockMs.getAsLong();
     Wait wait =
         waits.merge(
             id,
             new Wait(leaderEpoch, nowMs),
             (old, now) -> old.leaderEpoch == leaderEpoch && old.sinceMs <= nowMs ? old : now);
-    return nowMs - wait.sinceMs
-        >= sessionMs
-            * (awaitsRunningBroker ? SESSIONS_FOR_RUNNING_BROKER : SESSIONS_FOR_STOPPED_BROKER);
+    return nowMs - wait.sinceMs;
   }
 
   void end(TopicIdPartition id) {

@@ -6,7 +6,9 @@ import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
-import milena.metadata.decision.ElectionRules.Terms;
+import milena.metadata.election.Election;
+import milena.metadata.election.ElectionTerms;
+import milena.metadata.recovery.RecoveryEvent;
 
 /**
  * Runs {@link Election} for all partitions that a change of a broker or setting affects, and adds
@@ -16,7 +18,7 @@ record PartitionSweep(ElectionRules rules, MetadataDelta delta) {
 
   /** One of {@link Election}'s functions. */
   interface Change {
-    Optional<PartitionImage> of(PartitionImage partition, Terms terms);
+    Optional<PartitionImage> of(PartitionImage partition, ElectionTerms terms);
   }
 
   /** Removes the broker from leadership and ISR. */
@@ -24,19 +26,15 @@ record PartitionSweep(ElectionRules rules, MetadataDelta delta) {
     return (partition, terms) -> Election.withoutBroker(partition, broker, terms);
   }
 
-  /** The broker may have lost its data. */
-  static Change forgetting(int broker) {
-    return (partition, terms) -> Election.withoutReplica(partition, broker, terms);
-  }
-
   /** Changes one partition, which must exist. */
   void one(TopicIdPartition id, Change change) {
     ClusterImage image = delta.image();
     PartitionImage partition = image.partition(id);
-    Terms terms = rules.terms(image, image.topic(id.topicId()).name(), partition);
+    ElectionTerms terms = rules.terms(image, image.topic(id.topicId()).name(), partition);
     change
         .of(partition, terms)
-        .ifPresent(changed -> RecoveryNotes.change(delta, id, changed, terms.unclean()));
+        .ifPresent(
+            now -> RecoveryDecisions.apply(delta, id, new RecoveryEvent.Changed(now), terms));
   }
 
   /** Changes the partitions that have a replica on this broker. */

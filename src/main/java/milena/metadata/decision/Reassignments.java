@@ -9,7 +9,10 @@ import milena.metadata.ClusterImage;
 import milena.metadata.NewReplicas;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
-import milena.metadata.decision.ElectionRules.Terms;
+import milena.metadata.election.Election;
+import milena.metadata.election.ElectionTerms;
+import milena.metadata.election.ReplicaPlan;
+import milena.metadata.recovery.RecoveryEvent;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -58,8 +61,8 @@ public record Reassignments(ElectionRules rules) {
             ? moved(image, placement, wanted, partition, mayChangeFactor)
             : cancelled(image, wanted, partition);
     TopicIdPartition id = new TopicIdPartition(topic.id(), wanted.partition());
-    boolean unclean = rules.unclean(image, wanted.topic());
-    changed.ifPresent(now -> RecoveryNotes.change(delta, id, now, unclean));
+    changed.ifPresent(
+        now -> new RecoveryDecisions(rules).apply(delta, id, new RecoveryEvent.Changed(now)));
     return Outcome.SUCCESS;
   }
 
@@ -87,7 +90,7 @@ public record Reassignments(ElectionRules rules) {
     if (!partition.reassignment().isUnderWay()) {
       throw Errors.NO_REASSIGNMENT_IN_PROGRESS.exception();
     }
-    Terms terms = rules.terms(image, wanted.topic(), partition);
+    ElectionTerms terms = rules.terms(image, wanted.topic(), partition);
     ReplicaPlan before = ReplicaPlan.of(partition).cancelled();
     boolean needsUnclean =
         !holdsAll(partition, before)

@@ -11,11 +11,14 @@ import milena.metadata.PartitionImage;
 import milena.metadata.PreviousStop;
 import milena.metadata.TopicEvent;
 import milena.metadata.TopicImage;
+import milena.metadata.recovery.RecoveryEvent.DirectoryFailed;
+import milena.metadata.recovery.RecoveryEvent.Loss;
+import milena.metadata.recovery.RecoveryEvent.Returned;
 import org.apache.kafka.common.Uuid;
 
 /**
  * Decides which of a broker's replicas stay eligible, from what its log directories show. Each
- * replica also checks its own log when it opens ({@link ReplicaEvidence}).
+ * replica also checks its own log when it opens ({@code FoundLog}).
  */
 record ReturningReplicas(ElectionRules rules, MetadataDelta delta, int broker) {
 
@@ -39,15 +42,13 @@ record ReturningReplicas(ElectionRules rules, MetadataDelta delta, int broker) {
     List<Uuid> renamed = earlier == null ? List.of() : renamed(candidate, earlier);
     forEach(
         (id, directory) -> {
-          RecoveryDecisions.onReturned(delta, id, broker);
           boolean isGone =
               isLost(directory, candidate.directories()) && !renamed.contains(directory);
           // A disk that returns in place of its substitute may have an old copy of the replica.
           if (restored.contains(directory)
               || !restored.isEmpty() && isUnknown(directory)
               || !outdated.isEmpty() && isGone) {
-            RecoveryDecisions.onReplaced(delta, id, broker);
-            recovery.distrust(delta, id, broker);
+            recovery.apply(delta, id, new Returned(broker, Loss.NEWER_RECORDS));
             return;
           }
           if (renamed.contains(directory)) {
@@ -57,12 +58,10 @@ record ReturningReplicas(ElectionRules rules, MetadataDelta delta, int broker) {
                 new TopicEvent.PartitionChanged(
                     id, partition.withDirectory(broker, Uuid.ZERO_UUID)));
           }
-          if (isGone) {
-            RecoveryDecisions.onReplaced(delta, id, broker);
-            recovery.forget(delta, id, broker);
-          } else if (candidate.previousStop() == PreviousStop.LOSSY) {
-            recovery.onPowerLoss(delta, id, broker);
-          }
+          boolean hasLostCache = candidate.previousStop() == PreviousStop.LOSSY;
+          Loss loss =
+              isGone ? Loss.DIRECTORY : hasLostCache ? Loss.UNFLUSHED_RECORDS : Loss.NOTHING;
+          recovery.apply(delta, id, new Returned(broker, loss));
         });
   }
 
@@ -71,7 +70,7 @@ record ReturningReplicas(ElectionRules rules, MetadataDelta delta, int broker) {
     forEach(
         (id, directory) -> {
           if (isLost(directory, online)) {
-            new RecoveryDecisions(rules).forget(delta, id, broker);
+            new RecoveryDecisions(rules).apply(delta, id, new DirectoryFailed(broker));
           }
         });
   }

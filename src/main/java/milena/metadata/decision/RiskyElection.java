@@ -9,6 +9,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicEvent.PartitionChanged;
+import milena.metadata.election.Election;
 
 /**
  * Describes an election of a replica that was neither in sync nor eligible. Committed records may
@@ -53,27 +54,12 @@ public record RiskyElection(TopicIdPartition id, String topic, PartitionImage be
         PartitionImage now = changed.partition();
         PartitionImage earlier = latest.put(changed.id(), now);
         PartitionImage before = earlier == null ? image.partition(changed.id()) : earlier;
-        if (before != null && isFromOutsideIsr(before, now)) {
+        if (before != null && Election.isFromOutsideIsr(before, now)) {
           String topic = image.topic(changed.id().topicId()).name();
           found.add(new RiskyElection(changed.id(), topic, before, now.leader()));
         }
       }
     }
     return found;
-  }
-
-  /** Whether the change elects a replica that was not in sync. */
-  static boolean isFromOutsideIsr(PartitionImage before, PartitionImage now) {
-    return now.hasLeader()
-        && now.leader() != before.leader()
-        && !before.isr().contains(now.leader())
-        && !endsReassignment(before, now);
-  }
-
-  /** Whether the change ends a reassignment, whose wanted replicas are all in sync. */
-  private static boolean endsReassignment(PartitionImage before, PartitionImage now) {
-    return before.reassignment().isUnderWay()
-        && now.replicas().equals(before.replicasWanted())
-        && now.isr().containsAll(now.replicas());
   }
 }

@@ -11,10 +11,12 @@ import milena.metadata.MemberEvent;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataHistory;
 import milena.metadata.PartitionImage;
-import milena.metadata.RecoveryNote;
 import milena.metadata.Rollback;
 import milena.metadata.TopicEvent.PartitionChanged;
 import milena.metadata.TopicImage;
+import milena.metadata.recovery.PartitionRecovery;
+import milena.metadata.recovery.PastLosses;
+import milena.metadata.recovery.RecoveryCodec;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -111,13 +113,13 @@ public final class RollbackDecisions {
   /** An outdated ISR doesn't show who has all records, so the replicas must compare their logs. */
   private static void stop(MetadataDelta delta, TopicIdPartition id, PartitionImage partition) {
     List<Integer> replicas = partition.replicas();
-    RecoveryNotes.put(delta, id, RecoveryNote.of(delta.image(), id).afterAllAgree());
-    delta.add(
-        new PartitionChanged(
-            id,
-            replicas.size() == 1
-                ? partition.stopped(replicas, replicas.get(0))
-                : partition.stopped(List.of(), PartitionImage.NO_LEADER)));
+    PartitionImage stopped =
+        replicas.size() == 1
+            ? partition.stopped(replicas, replicas.get(0))
+            : partition.stopped(List.of(), PartitionImage.NO_LEADER);
+    PastLosses losses = RecoveryCodec.losses(delta.image(), id).settled();
+    RecoveryDecisions.store(delta, id, PartitionRecovery.of(stopped, losses));
+    delta.add(new PartitionChanged(id, stopped));
   }
 
   /** Accepts the rollback with this epoch, and no later one that the operator has not seen. */

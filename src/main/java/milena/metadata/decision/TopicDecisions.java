@@ -98,7 +98,7 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
     }
     KeyDecisions.prepare(delta, resource(topic.name()), settings);
     delta.add(new TopicEvent.TopicCreated(id, topic.name(), partitions));
-    undeletion.ifPresent(each -> each.addRecoveryNotes(delta));
+    undeletion.ifPresent(each -> each.startRecovery(delta));
     if (!settings.isEmpty()) {
       delta.add(new ClusterEvent.ConfigsReplaced(resource(topic.name()), settings));
     }

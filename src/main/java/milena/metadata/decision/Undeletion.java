@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -14,8 +15,12 @@ import milena.metadata.ClusterImage;
 import milena.metadata.DeletedTopic;
 import milena.metadata.NewTopic;
 import milena.metadata.PartitionImage;
-import milena.metadata.RecoveryNote;
 import milena.metadata.Rollback;
+import milena.metadata.recovery.LogEnds;
+import milena.metadata.recovery.PartitionRecovery;
+import milena.metadata.recovery.PastLosses;
+import milena.metadata.recovery.RecoveryState;
+import milena.metadata.recovery.RecoveryState.Undeleted;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -107,17 +112,18 @@ record Undeletion(DeletedTopic deleted, NewTopic request) {
    * were never uploaded. As after an unclean election, it sets them aside instead of stopping the
    * partition.
    */
-  void addRecoveryNotes(MetadataDelta delta) {
+  void startRecovery(MetadataDelta delta) {
     for (int index = 0; index < deleted.partitions(); index++) {
       TopicIdPartition id = new TopicIdPartition(deleted.id(), index);
       PartitionImage partition = delta.image().partition(id);
-      RecoveryNote note = RecoveryNote.NONE;
       if (deleted.assignment().isEmpty()) {
-        RecoveryNotes.put(
-            delta, id, note.with(RecoveryNote.Epoch.UNCLEAN, partition.leaderEpoch()));
+        PastLosses losses = PastLosses.NONE.unclean(partition.leaderEpoch());
+        RecoveryDecisions.store(delta, id, PartitionRecovery.of(partition, losses));
       } else if (partition.awaitsLogEnds()) {
         List<Integer> complete = deleted.assignment().get().partitions().get(index).complete();
-        RecoveryNotes.put(delta, id, note.plus(RecoveryNote.Brokers.KEPT, complete));
+        RecoveryState state = Undeleted.of(LogEnds.NONE, Set.copyOf(complete));
+        RecoveryDecisions.store(
+            delta, id, PartitionRecovery.of(partition, PastLosses.NONE).with(state));
       }
     }
   }

@@ -12,9 +12,12 @@ import milena.common.TopicIdPartition;
 import milena.metadata.HiddenConfig;
 import milena.metadata.MetadataEvent;
 import milena.metadata.PartitionImage;
-import milena.metadata.RecoveryNote;
+import milena.metadata.RecoveryEntries;
 import milena.metadata.Rollback;
 import milena.metadata.TopicEvent;
+import milena.metadata.recovery.LeaderVerification;
+import milena.metadata.recovery.PartitionRecovery;
+import milena.metadata.recovery.RecoveryCodec;
 import milena.node.recovery.Inventory.Replica;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -35,17 +38,20 @@ record RecoveredPartitions(List<Inventory> survivors, RecoveryReport report) {
       SortedMap<Integer, Replica> found = usableDirectories(topic, index);
       PartitionImage assigned = assign(topic, index, found);
       Optional<Integer> leader = leader(new TopicPartition(topic.name(), index), assigned, found);
-      partitions.add(
-          assigned.stopped(leader.stream().toList(), leader.orElse(PartitionImage.NO_LEADER)));
-      RecoveryNote note = RecoveryNote.of(topic.source(), id).afterAllAgree();
+      PartitionImage stopped =
+          assigned.stopped(leader.stream().toList(), leader.orElse(PartitionImage.NO_LEADER));
+      partitions.add(stopped);
+      PartitionRecovery recovery =
+          PartitionRecovery.of(stopped, RecoveryCodec.losses(topic.source(), id).settled());
       if (leader.isPresent() && assigned.replicas().size() > 1) {
         // If a lost broker returns with more records, it must not delete them as uncommitted.
-        note = note.plus(RecoveryNote.Brokers.OVERRULED, assigned.replicas());
+        recovery = recovery.with(LeaderVerification.NONE.overrulingOnly(assigned.replicas()));
         // The survivors compare their logs if the leader proves to be a copy, or damaged.
-        note = note.plus(RecoveryNote.Brokers.GIVEN_UP, absent(assigned));
+        recovery = recovery.givingUp(absent(assigned));
       }
-      if (!note.equals(RecoveryNote.NONE)) {
-        events.add(HiddenConfig.recovery(id).replacedBy(note));
+      RecoveryEntries entries = RecoveryCodec.entries(recovery, topic.name(), topic.source());
+      if (!entries.equals(RecoveryEntries.NONE)) {
+        events.add(HiddenConfig.recovery(id).replacedBy(entries));
       }
     }
     events.add(0, new TopicEvent.TopicCreated(topic.id(), topic.name(), partitions));

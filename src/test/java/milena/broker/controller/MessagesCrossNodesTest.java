@@ -42,7 +42,6 @@ import milena.metadata.Degradation;
 import milena.metadata.DelegationToken;
 import milena.metadata.DirectoryHistory;
 import milena.metadata.InSyncChange;
-import milena.metadata.LogReport;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataHistory;
 import milena.metadata.MirrorOptions;
@@ -60,6 +59,8 @@ import milena.metadata.mirror.AclDifference;
 import milena.metadata.mirror.SourceTopic;
 import milena.metadata.mirror.StoppedPartition;
 import milena.metadata.placement.MoveGoal;
+import milena.metadata.recovery.LogEnd;
+import milena.metadata.recovery.LogReport;
 import milena.quota.QuotaLimit;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Uuid;
@@ -135,7 +136,9 @@ public class MessagesCrossNodesTest extends JUnitSuite {
         new RecoveryCommands.ReportLogs(
             1,
             5,
-            List.of(new LogReport(new TopicIdPartition(ID, 0), 3, LogReport.Kind.CLAIM, 2, 7, 9)),
+            List.of(
+                LogReport.of(
+                    new TopicIdPartition(ID, 0), 3, new LogEnd(2, 7, LogEnd.Condition.DAMAGED, 9))),
             ref(RecoveryCommands.LogsReported.class)),
         new RecoveryCommands.LogsReported(List.of(FAILED)),
         new MirrorCommands.StartSource(

@@ -35,7 +35,7 @@ import milena.log.disk.LogDirectory.Checkpoint;
 import milena.metadata.ClusterImage;
 import milena.metadata.HiddenConfig;
 import milena.metadata.PartitionImage;
-import milena.metadata.RecoveryNote;
+import milena.metadata.RecoveryEntries;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
 import milena.record.ControlRecord;
@@ -75,7 +75,7 @@ public class PartitionReplicaTest extends ReplicaFixture {
     node.directory.note(Checkpoint.RECOVERY_POINT, name, 3);
     node.directory.writeCheckpoint(Checkpoint.RECOVERY_POINT);
     // Only an unclean election lets committed records go.
-    RecoveryNote unclean = RecoveryNote.NONE.with(RecoveryNote.Epoch.UNCLEAN, 1);
+    RecoveryEntries unclean = RecoveryEntries.NONE.with("UNCLEAN", List.of(1));
     ClusterImage cluster =
         ClusterImage.EMPTY.apply(HiddenConfig.recovery(Replicas.id(0)).replacedBy(unclean));
     node.host.replication().connect(null, null, () -> cluster);

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import milena.common.Outcome;
 import milena.common.TopicIdPartition;
@@ -21,25 +20,34 @@ import milena.metadata.HiddenConfig;
 import milena.metadata.Images;
 import milena.metadata.InSyncChange;
 import milena.metadata.InSyncChange.Member;
-import milena.metadata.LogReport;
-import milena.metadata.LogReport.Kind;
 import milena.metadata.PartitionImage;
 import milena.metadata.PreviousStop;
-import milena.metadata.RecoveryNote;
-import milena.metadata.RecoveryNote.Brokers;
-import milena.metadata.RecoveryNote.Dispute;
-import milena.metadata.RecoveryNote.End;
-import milena.metadata.RecoveryNote.Epoch;
+import milena.metadata.RecoveryEntries;
 import milena.metadata.TopicEvent.PartitionChanged;
+import milena.metadata.recovery.AheadOfMetadata;
+import milena.metadata.recovery.LeaderVerification;
+import milena.metadata.recovery.LogEnd;
+import milena.metadata.recovery.LogEnd.Condition;
+import milena.metadata.recovery.LogEnds;
+import milena.metadata.recovery.LogReport;
+import milena.metadata.recovery.PartitionRecovery;
+import milena.metadata.recovery.RecoveryCodec;
+import milena.metadata.recovery.RecoveryEvent;
+import milena.metadata.recovery.RecoveryEvent.Loss;
+import milena.metadata.recovery.RecoveryEvent.Returned;
+import milena.metadata.recovery.RecoveryState;
+import milena.metadata.recovery.RecoveryState.AfterPowerLoss;
+import milena.metadata.recovery.RecoveryState.Disputed;
+import milena.metadata.recovery.RecoveryState.Undeleted;
+import milena.metadata.recovery.ReplicaReport;
+import milena.metadata.recovery.ReplicaReport.Claim;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-/**
- * Which log the controller elects, starting from a given note about a partition on three brokers.
- */
+/** Which log the controller elects, starting from a given state of a partition on three brokers. */
 public class LogComparisonTest extends JUnitSuite {
   private static final TopicIdPartition ID = new TopicIdPartition(Images.topicId("t"), 0);
 
@@ -64,27 +72,31 @@ public class LogComparisonTest extends JUnitSuite {
 
   @Test
   public void aCompleteLogWinsATieUnlessTheDamagedOneHasAnotherRecord() {
-    LogReport shortened = new LogReport(ID, 1, Kind.INCOMPLETE, 0, 10, 15);
-    LogReport longer = new LogReport(ID, 1, Kind.INCOMPLETE, 0, 10, 11);
+    LogEnd shortened = shortened(10, 11);
+    LogEnd longer = new LogEnd(0, 11, Condition.DAMAGED, 15);
     assertEquals(2, winnerOf(shortened, end(0, 10)));
     assertEquals(1, winnerOf(end(0, 10), shortened));
     assertEquals(1, winnerOf(longer, end(0, 10)));
     assertEquals(2, winnerOf(end(0, 10), longer));
+    assertEquals(2, winnerOf(longer, end(0, 11)));
   }
 
   @Test
   public void aLossIsNotedOnlyIfNoLogReachesACommittedOffset() {
-    assertEquals(2, winnerOf(new LogReport(ID, 1, Kind.INCOMPLETE, 0, 5, 10), end(0, 10)));
-    assertEquals(List.of(-1, -1), List.of(note().get(Epoch.LOSS), note().get(Epoch.UNVERIFIED)));
+    assertEquals(2, winnerOf(shortened(5, 10), end(0, 10)));
+    assertEquals(
+        List.of(-1, -1),
+        List.of(recovery().losses().acceptedEpoch(), recovery().verification().unverifiedEpoch()));
 
-    assertEquals(2, winnerOf(new LogReport(ID, 1, Kind.INCOMPLETE, 0, 5, 11), end(0, 10)));
-    assertEquals(partition().leaderEpoch(), note().get(Epoch.LOSS));
+    assertEquals(2, winnerOf(shortened(5, 11), end(0, 10)));
+    assertEquals(partition().leaderEpoch(), recovery().losses().acceptedEpoch());
   }
 
   @Test
   public void aLogEndFromBeforeItsBrokersRestartDoesNotCount() {
-    long earlierBrokerEpoch = 1;
-    offline(RecoveryNote.NONE.withEnd(3, new End(earlierBrokerEpoch, 0, 1, 1)));
+    offline();
+    report(3, end(0, 1));
+    register(3, usedLast(3, Images.directory(3)));
     report(1, end(0, 5));
     report(2, end(0, 5));
     assertFalse(partition().hasLeader());
@@ -92,25 +104,26 @@ public class LogComparisonTest extends JUnitSuite {
 
   @Test
   public void outdatedReportsChangeNothing() {
-    offline(RecoveryNote.NONE);
-    assertRejected(Errors.STALE_BROKER_EPOCH, 1, brokerEpoch(1) - 1, end(0, 5));
+    offline();
     assertRejected(
-        Errors.FENCED_LEADER_EPOCH, 1, brokerEpoch(1), new LogReport(ID, 0, Kind.END, 0, 5, 5));
-    assertRejected(Errors.UNKNOWN_TOPIC_OR_PARTITION, 4, brokerEpoch(4), end(0, 5));
+        Errors.STALE_BROKER_EPOCH, 1, brokerEpoch(1) - 1, LogReport.of(ID, 1, end(0, 5)));
+    assertRejected(Errors.FENCED_LEADER_EPOCH, 1, brokerEpoch(1), LogReport.of(ID, 0, end(0, 5)));
+    assertRejected(
+        Errors.UNKNOWN_TOPIC_OR_PARTITION, 4, brokerEpoch(4), LogReport.of(ID, 1, end(0, 5)));
   }
 
   @Test
   public void epochsAndProducerIdsSkipThoseOfALogThatIsNewerThanTheMetadata() {
-    offline(RecoveryNote.NONE);
+    offline();
     long usedId = image.nextProducerId();
-    report(1, new LogReport(ID, 1, Kind.OUTDATED_METADATA, 7, usedId, 0));
+    report(1, new AheadOfMetadata(7, usedId));
     assertEquals(8, partition().leaderEpoch());
     assertTrue(image.nextProducerId() > usedId);
   }
 
   @Test
   public void anUndeletedPartitionTakesTheLongestCompleteLogOfTheRunningBrokers() {
-    offline(RecoveryNote.NONE.plus(Brokers.KEPT, List.of(1, 2)));
+    offline(new Undeleted(LogEnds.NONE, Set.of(1, 2)));
     fence(3);
     report(1, end(0, 5));
     assertFalse(partition().hasLeader());
@@ -118,22 +131,22 @@ public class LogComparisonTest extends JUnitSuite {
 
     report(2, end(0, 7));
     assertEquals(2, partition().leader());
-    assertEquals(partition().leaderEpoch(), note().get(Epoch.UNVERIFIED));
+    assertEquals(partition().leaderEpoch(), recovery().verification().unverifiedEpoch());
 
     image = waiting;
-    report(2, new LogReport(ID, 1, Kind.INCOMPLETE, 0, 7, 9));
+    report(2, shortened(7, 9));
     assertEquals(1, partition().leader());
   }
 
   @Test
   public void anUndeletedPartitionWaitsForAllBrokersOnceItsKeptLogIsLost() {
     for (boolean isReplaced : List.of(true, false)) {
-      offline(RecoveryNote.NONE.plus(Brokers.KEPT, List.of(1)));
+      offline(new Undeleted(LogEnds.NONE, Set.of(1)));
       fence(3);
       if (isReplaced) {
-        decide(delta -> RecoveryDecisions.onReplaced(delta, ID, 1));
+        on(new Returned(1, Loss.DIRECTORY));
       }
-      report(1, new LogReport(ID, 1, isReplaced ? Kind.END : Kind.INCOMPLETE, 0, 5, 5));
+      report(1, isReplaced ? end(0, 5) : shortened(5, 5));
       report(2, end(0, 3));
       assertFalse(partition().hasLeader());
     }
@@ -141,21 +154,21 @@ public class LogComparisonTest extends JUnitSuite {
 
   @Test
   public void aReplacedBaselineNoLongerLimitsTheWait() {
-    offline(RecoveryNote.NONE.withBaseline(1));
+    offline(new AfterPowerLoss(LogEnds.NONE, 1, Set.of()));
     register(2, new DirectoryHistory(NEW_DISK, -1, List.of()));
-    assertEquals(OptionalInt.of(1), note().baseline(partition()));
+    assertEquals(OptionalInt.of(1), recovery().state().baseline());
 
     for (DirectoryHistory other :
         List.of(new DirectoryHistory(NEW_DISK, -1, List.of()), olderCopy(1))) {
-      offline(RecoveryNote.NONE.withBaseline(1));
+      offline(new AfterPowerLoss(LogEnds.NONE, 1, Set.of()));
       register(1, other);
-      assertEquals(OptionalInt.empty(), note().baseline(partition()));
+      assertEquals(OptionalInt.empty(), recovery().state().baseline());
     }
   }
 
   @Test
   public void aReplicaOnALostDiskIsNotEligibleAlthoughTheBrokersOtherDiskRemains() {
-    offline(RecoveryNote.NONE);
+    offline();
     register(1, usedLast(1, Images.directory(1)), new DirectoryHistory(NEW_DISK, -1, List.of()));
     image = image.apply(new PartitionChanged(ID, partition().stopped(List.of(1), NO_LEADER)));
     register(1, usedLast(1, NEW_DISK));
@@ -164,7 +177,7 @@ public class LogComparisonTest extends JUnitSuite {
 
   @Test
   public void aReplicaInAnUnknownDirectoryMayBeInTheRestoredOne() {
-    offline(RecoveryNote.NONE);
+    offline();
     image = image.apply(new PartitionChanged(ID, partition().withDirectory(1, Uuid.ZERO_UUID)));
     image = image.apply(new PartitionChanged(ID, partition().stopped(List.of(1), NO_LEADER)));
     register(1, olderCopy(1));
@@ -173,14 +186,14 @@ public class LogComparisonTest extends JUnitSuite {
 
   @Test
   public void aLongerLogWhoseBrokerHasStoppedAgainIsAwaitedAsLongAsASilentOne() {
-    offline(RecoveryNote.NONE.withBaseline(1));
+    offline(new AfterPowerLoss(LogEnds.NONE, 1, Set.of()));
     report(3, end(0, 9));
     fence(3);
     report(1, end(0, 5));
     report(2, end(0, 7));
     assertFalse(partition().hasLeader());
 
-    nowMs += LogEndWaits.SESSIONS_FOR_STOPPED_BROKER;
+    nowMs += AfterPowerLoss.SESSIONS_FOR_STOPPED_BROKER;
     report(1, end(0, 5));
     assertEquals(2, partition().leader());
   }
@@ -188,13 +201,13 @@ public class LogComparisonTest extends JUnitSuite {
   @Test
   public void aWitnessThatLosesPowerBecomesTheBaselineInstead() {
     offline(disputed(false));
-    decide(delta -> new RecoveryDecisions(rules).onPowerLoss(delta, ID, 3));
-    assertEquals(OptionalInt.empty(), note().baseline(partition()));
+    on(new Returned(3, Loss.UNFLUSHED_RECORDS));
+    assertEquals(OptionalInt.empty(), recovery().state().baseline());
 
     for (int witness : List.of(2, 1)) {
-      decide(delta -> new RecoveryDecisions(rules).onPowerLoss(delta, ID, witness));
-      assertFalse(note().get(Brokers.WITNESSES).contains(witness));
-      assertEquals(OptionalInt.of(2), note().baseline(partition()));
+      on(new Returned(witness, Loss.UNFLUSHED_RECORDS));
+      assertFalse(recovery().state() instanceof Disputed now && now.witnesses().contains(witness));
+      assertEquals(OptionalInt.of(2), recovery().state().baseline());
     }
   }
 
@@ -204,7 +217,7 @@ public class LogComparisonTest extends JUnitSuite {
     report(3, end(0, 5));
     report(1, end(0, 5));
     assertEquals(1, partition().leader());
-    assertEquals(partition().leaderEpoch(), note().get(Epoch.UNVERIFIED));
+    assertEquals(partition().leaderEpoch(), recovery().verification().unverifiedEpoch());
   }
 
   @Test
@@ -224,7 +237,7 @@ public class LogComparisonTest extends JUnitSuite {
     assertFalse(partition().hasLeader());
     report(3, end(0, 9));
     assertEquals(3, partition().leader());
-    assertEquals(-1, note().get(Epoch.UNVERIFIED));
+    assertEquals(-1, recovery().verification().unverifiedEpoch());
   }
 
   @Test
@@ -233,23 +246,23 @@ public class LogComparisonTest extends JUnitSuite {
     offline(disputed(true));
     report(1, end(1, 8));
     assertEquals(1, partition().leader());
-    assertEquals(partition().leaderEpoch(), note().get(Epoch.UNCLEAN));
+    assertEquals(partition().leaderEpoch(), recovery().losses().uncleanEpoch());
   }
 
   @Test
   public void anEligibleReplicaWithACertainClaimTakesOverAtOnce() {
-    offline(RecoveryNote.NONE);
+    offline();
     image = image.apply(new PartitionChanged(ID, partition().stopped(List.of(3), NO_LEADER)));
     image = image.apply(new PartitionChanged(ID, partition().ledBy(1, List.of(1))));
-    report(3, new LogReport(ID, partition().leaderEpoch(), Kind.CLAIM, 0, 5, 9));
+    report(3, new Claim(true, 0, 5));
     assertEquals(3, partition().leader());
-    assertEquals(Set.of(1), note().get(Brokers.OVERRULED));
+    assertEquals(Set.of(1), recovery().verification().overruled());
   }
 
   @Test
   public void theLastLeadersElectionIsUncleanOnlyIfItPassesOverAnEligibleReplica() {
     for (List<Integer> eligible : List.of(List.of(2), List.<Integer>of())) {
-      offline(RecoveryNote.NONE);
+      offline();
       fence(2);
       image = image.apply(new PartitionChanged(ID, partition().stopped(eligible, 1)));
       image =
@@ -257,27 +270,29 @@ public class LogComparisonTest extends JUnitSuite {
               image,
               new ElectionDecisions(rules).elect(image, ElectionType.UNCLEAN, Optional.empty()));
       assertEquals(1, partition().leader());
-      assertEquals(eligible.isEmpty() ? -1 : partition().leaderEpoch(), note().get(Epoch.UNCLEAN));
+      assertEquals(
+          eligible.isEmpty() ? -1 : partition().leaderEpoch(), recovery().losses().uncleanEpoch());
     }
   }
 
   @Test
   public void aSoleReplicaThatHasLostRecordsOverrulesThoseAddedLater() {
     image = Images.withTopic(Images.brokers(1), "t", Images.partition(1));
-    report(1, new LogReport(ID, 0, Kind.INCOMPLETE, 0, 5, 9));
+    report(1, shortened(5, 9));
     image = Images.after(image, new ElectionDecisions(rules).electMissing(image));
     assertEquals(1, partition().leader());
-    assertEquals(partition().leaderEpoch(), note().get(Epoch.UNCLEAN));
+    assertEquals(partition().leaderEpoch(), recovery().losses().uncleanEpoch());
   }
 
   @Test
   public void aLeaderStaysUnverifiedUntilAllReplicasHaveJoinedIt() {
-    offline(RecoveryNote.NONE.with(Epoch.UNVERIFIED, 2));
+    offline();
+    store(recovery().with(new LeaderVerification(2, -1, Set.of())));
     image = image.apply(new PartitionChanged(ID, partition().ledBy(1, List.of(1))));
     expandIsrTo(1, 2);
-    assertEquals(2, note().get(Epoch.UNVERIFIED));
+    assertEquals(2, recovery().verification().unverifiedEpoch());
     expandIsrTo(1, 2, 3);
-    assertEquals(RecoveryNote.NONE, note());
+    assertEquals(RecoveryEntries.NONE, RecoveryEntries.of(image, ID));
   }
 
   private void expandIsrTo(Integer... brokers) {
@@ -290,19 +305,22 @@ public class LogComparisonTest extends JUnitSuite {
   }
 
   /** Broker 3 claims the records from offset 5 on, which brokers 1 and 2 lack. */
-  private static RecoveryNote disputed(boolean isCertain) {
-    return RecoveryNote.NONE
-        .with(new Dispute(3, isCertain, 0, 5))
-        .plus(Brokers.WITNESSES, List.of(1, 2));
+  private static Disputed disputed(boolean isCertain) {
+    Claim claim = new Claim(isCertain, 0, 5);
+    return new Disputed(LogEnds.NONE, 3, claim, Set.of(1, 2), OptionalInt.empty());
   }
 
-  private static LogReport end(int epoch, long offset) {
-    return new LogReport(ID, 1, Kind.END, epoch, offset, offset);
+  private static LogEnd end(int epoch, long offset) {
+    return new LogEnd(epoch, offset, Condition.INTACT, offset);
+  }
+
+  private static LogEnd shortened(long offset, long committedEnd) {
+    return new LogEnd(0, offset, Condition.SHORTENED, committedEnd);
   }
 
   /** The leader after brokers 1 and 2 have reported these ends, and broker 3 an empty log. */
-  private int winnerOf(LogReport first, LogReport second) {
-    offline(RecoveryNote.NONE);
+  private int winnerOf(LogEnd first, LogEnd second) {
+    offline();
     report(1, first);
     report(2, second);
     report(3, end(-1, 0));
@@ -310,11 +328,19 @@ public class LogComparisonTest extends JUnitSuite {
   }
 
   /** The partition awaits log ends in leader epoch 1. Broker 4 has no replica. */
-  private void offline(RecoveryNote note) {
+  private void offline() {
     PartitionImage stopped = Images.partition(1, 2, 3).stopped(List.of(), NO_LEADER);
-    image =
-        Images.withTopic(Images.brokers(4), "t", stopped)
-            .apply(HiddenConfig.recovery(ID).replacedBy(note));
+    image = Images.withTopic(Images.brokers(4), "t", stopped);
+  }
+
+  private void offline(RecoveryState state) {
+    offline();
+    store(recovery().with(state));
+  }
+
+  private void store(PartitionRecovery recovery) {
+    RecoveryEntries entries = RecoveryCodec.entries(recovery, "t", image);
+    image = image.apply(HiddenConfig.recovery(ID).replacedBy(entries));
   }
 
   private void fence(int broker) {
@@ -346,14 +372,15 @@ public class LogComparisonTest extends JUnitSuite {
     image = Images.after(image, new BrokerDecisions(rules).register(image, identity, false));
   }
 
-  private void decide(Consumer<MetadataDelta> decision) {
+  private void on(RecoveryEvent event) {
     MetadataDelta delta = new MetadataDelta(image);
-    decision.accept(delta);
+    new RecoveryDecisions(rules).apply(delta, ID, event);
     image = delta.image();
   }
 
-  private void report(int broker, LogReport report) {
-    image = Images.after(image, propose(broker, brokerEpoch(broker), report));
+  private void report(int broker, ReplicaReport report) {
+    LogReport sent = LogReport.of(ID, partition().leaderEpoch(), report);
+    image = Images.after(image, propose(broker, brokerEpoch(broker), sent));
   }
 
   private void assertRejected(Errors error, int broker, long brokerEpoch, LogReport report) {
@@ -374,7 +401,7 @@ public class LogComparisonTest extends JUnitSuite {
     return image.partition(ID);
   }
 
-  private RecoveryNote note() {
-    return RecoveryNote.of(image, ID);
+  private PartitionRecovery recovery() {
+    return RecoveryCodec.read(image, ID);
   }
 }

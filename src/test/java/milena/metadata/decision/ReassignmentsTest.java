@@ -25,6 +25,8 @@ import milena.metadata.NewPartitions;
 import milena.metadata.NewReplicas;
 import milena.metadata.PartitionImage;
 import milena.metadata.PartitionImage.Reassignment;
+import milena.metadata.election.Election;
+import milena.metadata.election.ElectionTerms;
 import milena.testing.SeedRule;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
@@ -161,8 +163,7 @@ public class ReassignmentsTest extends JUnitSuite {
     assertEquals(Errors.NONE, cancel());
     assertPlan(List.of(2, 1), List.of(), List.of());
 
-    ElectionRules.Terms all =
-        new ElectionRules.Terms(2, false, broker -> true, broker -> Degradation.NONE);
+    ElectionTerms all = new ElectionTerms(2, false, broker -> true, broker -> Degradation.NONE);
     PartitionImage crashed = Election.withoutReplica(partition(), 1, all).orElseThrow();
     assertEquals(1, Election.elect(crashed, all).orElse(crashed).leader());
   }

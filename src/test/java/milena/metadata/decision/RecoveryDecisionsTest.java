@@ -19,18 +19,27 @@ import milena.metadata.DirectoryHistory;
 import milena.metadata.FormatVersion;
 import milena.metadata.HiddenConfig;
 import milena.metadata.Images;
-import milena.metadata.LogReport;
-import milena.metadata.LogReport.Kind;
 import milena.metadata.MemberNode;
 import milena.metadata.NewReplicas;
 import milena.metadata.PartitionImage;
 import milena.metadata.PreviousStop;
-import milena.metadata.RecoveryNote;
-import milena.metadata.RecoveryNote.Brokers;
+import milena.metadata.RecoveryEntries;
 import milena.metadata.TopicEvent;
 import milena.metadata.decision.BrokerDecisions.Heartbeat;
-import milena.metadata.decision.ReplicaEvidence.Cut;
-import milena.metadata.decision.ReplicaEvidence.Verdict;
+import milena.metadata.recovery.LogEnd;
+import milena.metadata.recovery.LogEnd.Condition;
+import milena.metadata.recovery.LogFacts;
+import milena.metadata.recovery.LogReport;
+import milena.metadata.recovery.PartitionRecovery;
+import milena.metadata.recovery.RecoveryCodec;
+import milena.metadata.recovery.RecoveryState.AfterPowerLoss;
+import milena.metadata.recovery.ReplicaEvidence;
+import milena.metadata.recovery.ReplicaEvidence.Cut;
+import milena.metadata.recovery.ReplicaEvidence.Verdict;
+import milena.metadata.recovery.ReplicaReport;
+import milena.metadata.recovery.ReplicaReport.Claim;
+import milena.metadata.recovery.ReplicaReport.Scan;
+import milena.metadata.recovery.ReplicaState;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
@@ -55,13 +64,13 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   public void aRestoredLastLeaderWaitsForAllLogEndsAndTheLongestLeads() {
     stop(3, 2, 1);
     restart(1, Images.directory(1), 50);
-    report(1, Kind.END, 0, 5, 5);
+    report(1, end(0, 5, 5));
     unfence(2);
-    report(2, Kind.END, 0, 7, 7);
+    report(2, end(0, 7, 7));
     assertFalse(partition().hasLeader());
 
     unfence(3);
-    report(3, Kind.END, 0, 10, 9);
+    report(3, end(0, 10, 9));
 
     assertEquals(3, partition().leader());
     assertTrue("nobody knows how far 1 had come", evidence(3).isElectedWithLoss());
@@ -87,17 +96,17 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   public void anUncleanElectionTakesTheLongestReportedLog() {
     stop(3, 2, 1);
     restart(1, Images.directory(1), 50);
-    report(1, Kind.END, 0, 5, 5);
+    report(1, end(0, 5, 5));
     unfence(2);
-    report(2, Kind.END, 0, 7, 7);
+    report(2, end(0, 7, 7));
 
     electUncleanly();
 
     assertEquals(2, partition().leader());
-    assertEquals(Verdict.SET_ASIDE_AS_LOST, evidence(3).judge(new Cut(0, 7, 0, 9, 7, false)));
-    assertEquals(Verdict.SET_ASIDE, evidence(3).judge(new Cut(0, 7, 0, 0, 7, false)));
+    assertEquals(Verdict.SET_ASIDE_AS_LOST, evidence(3).judge(new Cut(7, 0, 9, 7)));
+    assertEquals(Verdict.SET_ASIDE, evidence(3).judge(new Cut(7, 0, 0, 7)));
     image = image.apply(new TopicEvent.TopicDeleted(ID.topicId()));
-    assertEquals(RecoveryNote.NONE, RecoveryNote.of(image, ID));
+    assertEquals(RecoveryEntries.NONE, RecoveryEntries.of(image, ID));
   }
 
   @Test
@@ -135,12 +144,12 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   public void consumersPastAnUnverifiedLogWaitOnlyWhileAFollowerCanRestoreIt() {
     stop(3, 2);
     unfence(2);
-    assertFalse(LeaderVerification.isPending(image, ID, partition().leaderEpoch()));
+    assertFalse(awaitsVerification());
     stop(2, 1);
     unfence(1);
-    assertFalse(LeaderVerification.isPending(image, ID, partition().leaderEpoch()));
+    assertFalse(awaitsVerification());
     unfence(2);
-    assertTrue(LeaderVerification.isPending(image, ID, partition().leaderEpoch()));
+    assertTrue(awaitsVerification());
   }
 
   @Test
@@ -148,17 +157,17 @@ public class RecoveryDecisionsTest extends JUnitSuite {
     rules = new ElectionRules(2, false);
     stop(3, 2, 1);
     unfence(1);
-    assertTrue(LeaderVerification.isPending(image, ID, partition().leaderEpoch()));
+    assertTrue(awaitsVerification());
   }
 
   @Test
   public void aPlainFailoverTruncatesUncommittedRecordsWithoutTheController() {
     stop(1);
-    assertEquals(Verdict.DELETE, evidence(1).judge(new Cut(0, 7, 0, 7, 7, false)));
-    assertEquals(Verdict.DELETE, evidence(3).judge(new Cut(0, 7, 0, 5, 7, false)));
-    assertEquals(Verdict.KEEP, evidence(3).judge(new Cut(0, 7, 0, 8, 7, false)));
-    assertEquals(Verdict.KEEP_IN_DOUBT, evidence(3).judge(new Cut(0, 7, 0, 8, 7, true)));
-    assertEquals(Verdict.SET_ASIDE_AS_LOST, evidence(3).judge(new Cut(0, 7, 0, 8, 8, true)));
+    assertEquals(Verdict.DELETE, evidence(1).judge(new Cut(7, 0, 7, 7)));
+    assertEquals(Verdict.DELETE, evidence(3).judge(new Cut(7, 0, 5, 7)));
+    assertEquals(Verdict.KEEP, evidence(3).judge(new Cut(7, 0, 8, 7)));
+    assertEquals(Verdict.KEEP_IN_DOUBT, olderCopy(3).judge(new Cut(7, 0, 8, 7)));
+    assertEquals(Verdict.SET_ASIDE_AS_LOST, olderCopy(3).judge(new Cut(7, 0, 8, 8)));
   }
 
   @Test
@@ -167,21 +176,21 @@ public class RecoveryDecisionsTest extends JUnitSuite {
     unfence(1);
     unfence(2);
     // Broker 1 wrote these records itself, so they count although the high watermark lags.
-    assertEquals(Verdict.KEEP, evidence(2).judge(new Cut(0, 5, 0, 0, 5, false)));
-    report(2, Kind.CLAIM, 0, 5, 0);
-    report(2, Kind.END, 0, 10, 0);
+    assertEquals(Verdict.KEEP, evidence(2).judge(new Cut(5, 0, 0, 5)));
+    report(2, new Claim(true, 0, 5));
+    report(2, end(0, 10, 0));
     ClusterImage disputed = image;
 
-    report(1, Kind.END, 0, 5, 5);
+    report(1, end(0, 5, 5));
     assertEquals(2, partition().leader());
-    assertEquals(List.of(), RecoveryNote.of(image, ID).losses());
+    assertEquals(List.of(), RecoveryEntries.of(image, ID).lossEpochs());
 
     image = disputed;
-    report(1, Kind.END, 2, 6, 6);
+    report(1, end(2, 6, 6));
     assertFalse(partition().hasLeader());
     electUncleanly();
     assertEquals(1, partition().leader());
-    assertEquals(List.of(partition().leaderEpoch()), RecoveryNote.of(image, ID).losses());
+    assertEquals(List.of(partition().leaderEpoch()), RecoveryEntries.of(image, ID).lossEpochs());
   }
 
   @Test
@@ -191,7 +200,7 @@ public class RecoveryDecisionsTest extends JUnitSuite {
     unfence(1);
     stop(1);
     unfence(2);
-    assertEquals(Verdict.SET_ASIDE, evidence(1).judge(new Cut(0, 5, 0, 5, 8, false)));
+    assertEquals(Verdict.SET_ASIDE, evidence(1).judge(new Cut(5, 0, 5, 8)));
   }
 
   @Test
@@ -199,7 +208,7 @@ public class RecoveryDecisionsTest extends JUnitSuite {
     rules = new ElectionRules(1, true);
     stop(3, 2, 1);
     unfence(1);
-    report(1, Kind.INCOMPLETE, 0, 5, 8);
+    report(1, new LogEnd(0, 5, Condition.SHORTENED, 8));
 
     assertEquals(1, partition().leader());
     assertTrue(evidence(1).mayLeadIncomplete());
@@ -212,32 +221,35 @@ public class RecoveryDecisionsTest extends JUnitSuite {
     unfence(2);
     unfence(1);
     assertTrue(partition().elr().contains(1));
-    report(1, Kind.CLAIM_IN_DOUBT, 0, 5, 5);
-    report(1, Kind.END, 0, 6, 5);
+    report(1, new Claim(false, 0, 5));
+    report(1, end(0, 6, 5));
     ClusterImage disputed = image;
 
-    report(2, Kind.END, 3, 1000, 5); // written with acks=1
+    report(2, end(3, 1000, 5)); // written with acks=1
     assertEquals(2, partition().leader());
-    assertEquals(Verdict.SET_ASIDE, evidence(1).judge(new Cut(0, 5, 0, 5, 5, false)));
+    assertEquals(Verdict.SET_ASIDE, evidence(1).judge(new Cut(5, 0, 5, 5)));
 
     image = disputed;
-    report(2, Kind.END, 0, 5, 5);
+    report(2, end(0, 5, 5));
     assertEquals(1, partition().leader());
   }
 
   @Test
   public void aDamagedLeaderStaysUntilAnotherReplicaIsVerified() {
-    scanned(2, Kind.INTACT); // too early to count
-    scanned(1, Kind.DAMAGED);
+    report(2, Scan.INTACT); // too early to count
+    report(1, Scan.DAMAGED);
     assertLed(1, 1, 2, 3);
     assertFalse(evidence(1).mayRefetch());
-    assertTrue(evidence(2).mustScan() && evidence(3).mustScan());
+    assertTrue(evidence(2).mustReport(Scan.INTACT) && evidence(3).mustReport(Scan.INTACT));
 
-    scanned(3, Kind.INTACT);
+    report(3, Scan.INTACT);
 
     assertLed(3, 2, 3);
     assertTrue(evidence(1).mayRefetch());
-    assertFalse(evidence(2).mayRefetch() || evidence(2).mustScan() || evidence(3).mustScan());
+    assertFalse(
+        evidence(2).mayRefetch()
+            || evidence(2).mustReport(Scan.INTACT)
+            || evidence(3).mustReport(Scan.INTACT));
     stop(3);
     assertFalse("its new leader is not verified", evidence(1).mayRefetch());
   }
@@ -245,11 +257,11 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   @Test
   public void aDamagedFollowerLeavesTheIsrOnlyUnderAVerifiedLeader() {
     int epoch = partition().leaderEpoch();
-    scanned(2, Kind.DAMAGED);
-    scanned(3, Kind.INTACT);
+    report(2, Scan.DAMAGED);
+    report(3, Scan.INTACT);
     assertLed(1, 1, 2, 3);
 
-    scanned(1, Kind.INTACT);
+    report(1, Scan.INTACT);
 
     assertLed(1, 1, 3);
     assertEquals(epoch + 1, partition().leaderEpoch());
@@ -258,10 +270,10 @@ public class RecoveryDecisionsTest extends JUnitSuite {
 
   @Test
   public void damagedReplicasLeaveTheIsrOneAtATime() {
-    scanned(1, Kind.DAMAGED);
-    scanned(2, Kind.DAMAGED);
-    scanned(3, Kind.INTACT);
-    scanned(3, Kind.INTACT);
+    report(1, Scan.DAMAGED);
+    report(2, Scan.DAMAGED);
+    report(3, Scan.INTACT);
+    report(3, Scan.INTACT);
 
     assertLed(3, 2, 3);
     assertFalse(evidence(2).mayRefetch());
@@ -270,41 +282,41 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   @Test
   public void whileAReplicaIsDownADamagedLeaderOnlyHandsOver() {
     stop(3);
-    scanned(1, Kind.DAMAGED);
-    scanned(2, Kind.INTACT);
+    report(1, Scan.DAMAGED);
+    report(2, Scan.INTACT);
 
     assertLed(2, 1, 2);
-    assertFalse(evidence(1).mayRefetch() || evidence(2).mustScan());
+    assertFalse(evidence(1).mayRefetch() || evidence(2).mustReport(Scan.INTACT));
   }
 
   @Test
   public void aReplicaWhoseDamageIsGoneWithdrawsItsReport() {
-    scanned(1, Kind.DAMAGED);
-    scanned(1, Kind.INTACT);
-    scanned(2, Kind.INTACT);
+    report(1, Scan.DAMAGED);
+    report(1, Scan.INTACT);
+    report(2, Scan.INTACT);
 
     assertLed(1, 1, 2, 3);
-    assertEquals(RecoveryNote.NONE, RecoveryNote.of(image, ID));
+    assertEquals(RecoveryEntries.NONE, RecoveryEntries.of(image, ID));
   }
 
   @Test
   public void afterAPowerLossARunningReplicaGetsMoreTimeThanAStoppedOne() {
     losePowerAndRestart(1, 2);
-    report(1, Kind.END, 0, 5, 5);
-    nowMs += LogEndWaits.SESSIONS_FOR_STOPPED_BROKER * SESSION_MS;
-    report(1, Kind.END, 0, 5, 5);
+    report(1, end(0, 5, 5));
+    nowMs += AfterPowerLoss.SESSIONS_FOR_STOPPED_BROKER * SESSION_MS;
+    report(1, end(0, 5, 5));
     assertFalse("broker 2 is recovering its log", partition().hasLeader());
     ClusterImage waiting = image;
 
-    report(2, Kind.END, 0, 7, 5);
+    report(2, end(0, 7, 5));
     assertEquals(2, partition().leader());
-    assertEquals(Verdict.KEEP_IN_DOUBT, evidence(3).judge(new Cut(0, 7, 0, 9, 7, false)));
-    assertEquals(Verdict.SET_ASIDE_AS_LOST, evidence(3).judge(new Cut(0, 7, 0, 9, 8, false)));
+    assertEquals(Verdict.KEEP_IN_DOUBT, evidence(3).judge(new Cut(7, 0, 9, 7)));
+    assertEquals(Verdict.SET_ASIDE_AS_LOST, evidence(3).judge(new Cut(7, 0, 9, 8)));
 
     image = waiting;
-    report(1, Kind.END, 0, 5, 5);
-    nowMs += LogEndWaits.SESSIONS_FOR_RUNNING_BROKER * SESSION_MS;
-    report(1, Kind.END, 0, 5, 5);
+    report(1, end(0, 5, 5));
+    nowMs += AfterPowerLoss.SESSIONS_FOR_RUNNING_BROKER * SESSION_MS;
+    report(1, end(0, 5, 5));
     assertEquals(1, partition().leader());
   }
 
@@ -312,20 +324,20 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   public void aReplicaThatFailedWithTheControllerIsAwaitedIfCommittedRecordsAreMissing() {
     waits.onImage(image);
     losePowerAndRestart(1, 2);
-    report(1, Kind.END, 0, 5, 5);
-    nowMs += LogEndWaits.SESSIONS_FOR_STOPPED_BROKER * SESSION_MS;
-    report(2, Kind.END, 0, 5, 9);
+    report(1, end(0, 5, 5));
+    nowMs += AfterPowerLoss.SESSIONS_FOR_STOPPED_BROKER * SESSION_MS;
+    report(2, end(0, 5, 9));
     assertFalse("broker 3 may have offsets 5 to 8", partition().hasLeader());
 
     waits = new LogEndWaits(SESSION_MS, () -> nowMs);
     waits.onImage(image);
-    report(1, Kind.END, 0, 5, 5);
-    nowMs += LogEndWaits.SESSIONS_FOR_STOPPED_BROKER * SESSION_MS;
-    report(1, Kind.END, 0, 5, 5);
+    report(1, end(0, 5, 5));
+    nowMs += AfterPowerLoss.SESSIONS_FOR_STOPPED_BROKER * SESSION_MS;
+    report(1, end(0, 5, 5));
     assertFalse("the next controller waits too", partition().hasLeader());
 
-    nowMs += LogEndWaits.SESSIONS_FOR_RUNNING_BROKER * SESSION_MS;
-    report(1, Kind.END, 0, 5, 5);
+    nowMs += AfterPowerLoss.SESSIONS_FOR_RUNNING_BROKER * SESSION_MS;
+    report(1, end(0, 5, 5));
     assertEquals(1, partition().leader());
   }
 
@@ -342,9 +354,9 @@ public class RecoveryDecisionsTest extends JUnitSuite {
       losePowerAndRestart(1, 2);
       waits.onImage(image);
 
-      report(1, Kind.END, 0, 5, 5);
-      nowMs += LogEndWaits.SESSIONS_FOR_STOPPED_BROKER * SESSION_MS;
-      report(2, Kind.END, 0, 5, 9);
+      report(1, end(0, 5, 5));
+      nowMs += AfterPowerLoss.SESSIONS_FOR_STOPPED_BROKER * SESSION_MS;
+      report(2, end(0, 5, 9));
 
       assertEquals(failedEarlierMs > SESSION_MS, partition().hasLeader());
     }
@@ -353,21 +365,23 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   @Test
   public void aRestoredSurvivorDoesNotWaitForTheBrokersThatARecoveryGaveUp() {
     stop(3, 2, 1);
-    RecoveryNote note = RecoveryNote.of(image, ID).plus(Brokers.GIVEN_UP, List.of(2, 3));
-    image = image.apply(HiddenConfig.recovery(ID).replacedBy(note));
+    PartitionRecovery recovered = RecoveryCodec.read(image, ID).givingUp(List.of(2, 3));
+    image =
+        image.apply(
+            HiddenConfig.recovery(ID).replacedBy(RecoveryCodec.entries(recovered, TOPIC, image)));
     restart(1, Images.directory(1), 50);
     ClusterImage waiting = image;
 
-    report(1, Kind.END, 0, 5, 5);
+    report(1, end(0, 5, 5));
     assertEquals(1, partition().leader());
     assertTrue(evidence(1).isElectedWithLoss());
-    assertEquals(Verdict.SET_ASIDE, evidence(3).judge(new Cut(0, 5, 0, 5, 7, false)));
+    assertEquals(Verdict.SET_ASIDE, evidence(3).judge(new Cut(5, 0, 5, 7)));
 
     image = waiting;
     restart(3, Images.directory(3), -1);
-    report(1, Kind.END, 0, 5, 5);
+    report(1, end(0, 5, 5));
     assertFalse("broker 3 has returned after all", partition().hasLeader());
-    report(3, Kind.END, 0, 9, 9);
+    report(3, end(0, 9, 9));
     assertEquals(3, partition().leader());
   }
 
@@ -375,32 +389,32 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   public void aReplicaThatWasDownBeforeAPowerLossIsNotAwaited() {
     losePowerAndRestart(1, 2);
     waits.onImage(image);
-    report(1, Kind.END, 0, 5, 5);
-    nowMs += LogEndWaits.SESSIONS_FOR_STOPPED_BROKER * SESSION_MS;
-    report(2, Kind.END, 0, 5, 9);
+    report(1, end(0, 5, 5));
+    nowMs += AfterPowerLoss.SESSIONS_FOR_STOPPED_BROKER * SESSION_MS;
+    report(2, end(0, 5, 9));
     assertEquals(1, partition().leader());
     assertEquals(
-        List.of(partition().leaderEpoch()), RecoveryNote.of(image, ID).afterAllAgree().losses());
+        List.of(partition().leaderEpoch()),
+        RecoveryCodec.losses(image, ID).settled().riskyEpochs());
   }
 
   @Test
   public void afterAPowerLossALaterEpochWinsOnlyIfItContinuesTheLastLeadersLog() {
     losePowerAndRestart(1, 2);
-    LogReport own = new LogReport(ID, partition().leaderEpoch(), Kind.END, 1, 12, 5);
     LeaderEpochs common = LeaderEpochs.EMPTY.with(0, 0);
-    assertEquals(Optional.empty(), evidence(2).againstBaseline(own, common.with(1, 10)));
+    LogFacts continued = new LogFacts(common.with(1, 10), 12, 5, 0, -1);
+    assertEquals(Optional.empty(), evidence(2).logEnd(continued));
 
-    report(1, Kind.END, 0, 10, 5);
-    assertEquals(Optional.of(own), evidence(2).againstBaseline(own, common.with(1, 10)));
-    LogReport diverged = evidence(2).againstBaseline(own, common.with(1, 8)).orElseThrow();
-    report(2, Kind.END, diverged.epoch(), diverged.offset(), 5);
+    report(1, end(0, 10, 5));
+    assertEquals(Optional.of(end(1, 12, 5)), evidence(2).logEnd(continued));
+    report(2, evidence(2).logEnd(new LogFacts(common.with(1, 8), 12, 5, 0, -1)).orElseThrow());
     unfence(3);
     ClusterImage waiting = image;
-    report(3, Kind.END, 0, 6, 5);
+    report(3, end(0, 6, 5));
     assertEquals(1, partition().leader());
 
     image = waiting;
-    report(3, Kind.END, 1, 9, 9);
+    report(3, end(1, 9, 9));
     assertEquals("broker 3 knows that epoch 1 is committed", 2, partition().leader());
   }
 
@@ -434,10 +448,6 @@ public class RecoveryDecisionsTest extends JUnitSuite {
     }
   }
 
-  private void scanned(int broker, Kind kind) {
-    report(broker, kind, -1, -1, 0);
-  }
-
   private void assertLed(int leader, Integer... isr) {
     assertEquals(leader, partition().leader());
     assertEquals(List.of(isr), partition().isr());
@@ -449,7 +459,22 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   }
 
   private ReplicaEvidence evidence(int broker) {
-    return new ReplicaEvidence(ID, broker, partition(), image);
+    return new ReplicaEvidence(broker, new ReplicaState.Intact(), RecoveryCodec.read(image, ID));
+  }
+
+  private ReplicaEvidence olderCopy(int broker) {
+    return new ReplicaEvidence(
+        broker, new ReplicaState.Unconfirmed(), RecoveryCodec.read(image, ID));
+  }
+
+  private boolean awaitsVerification() {
+    return RecoveryCodec.read(image, ID)
+        .awaitsVerification(
+            partition().leaderEpoch(), broker -> ElectionRules.canLead(image, partition(), broker));
+  }
+
+  private static LogEnd end(int epoch, long offset, long highWatermark) {
+    return new LogEnd(epoch, offset, Condition.INTACT, highWatermark);
   }
 
   private void apply(Proposal<?> proposal) {
@@ -494,9 +519,8 @@ public class RecoveryDecisionsTest extends JUnitSuite {
     apply(new BrokerDecisions(rules).heartbeat(image, beat, 0));
   }
 
-  private void report(int broker, Kind kind, int epoch, long offset, long committedEnd) {
-    LogReport report =
-        new LogReport(ID, partition().leaderEpoch(), kind, epoch, offset, committedEnd);
+  private void report(int broker, ReplicaReport sent) {
+    LogReport report = LogReport.of(ID, partition().leaderEpoch(), sent);
     long brokerEpoch = image.brokers().get(broker).epoch();
     apply(new RecoveryDecisions(rules).report(image, broker, brokerEpoch, List.of(report), waits));
   }

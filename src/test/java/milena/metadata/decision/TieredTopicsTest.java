@@ -24,9 +24,12 @@ import milena.metadata.Images;
 import milena.metadata.MemberNode;
 import milena.metadata.NewTopic;
 import milena.metadata.TopicImage;
-import milena.metadata.decision.ReplicaEvidence.Cut;
-import milena.metadata.decision.ReplicaEvidence.Verdict;
 import milena.metadata.format.ImageCodec;
+import milena.metadata.recovery.RecoveryCodec;
+import milena.metadata.recovery.ReplicaEvidence;
+import milena.metadata.recovery.ReplicaEvidence.Cut;
+import milena.metadata.recovery.ReplicaEvidence.Verdict;
+import milena.metadata.recovery.ReplicaState;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.ConfigResource.Type;
 import org.apache.kafka.common.protocol.Errors;
@@ -142,8 +145,11 @@ public class TieredTopicsTest extends JUnitSuite {
     assertTrue(create("t", DeletedTopic.UNDELETE + "=").ok());
     TopicImage topic = image.topic("t");
     ReplicaEvidence returning =
-        new ReplicaEvidence(new TopicIdPartition(topic.id(), 0), 2, topic.partition(0), image);
-    Cut neverUploaded = new Cut(oldEpoch, 300, oldEpoch, 350, 1_000_000_300, false);
+        new ReplicaEvidence(
+            2,
+            new ReplicaState.Intact(),
+            RecoveryCodec.read(image, new TopicIdPartition(topic.id(), 0)));
+    Cut neverUploaded = new Cut(300, oldEpoch, 350, 1_000_000_300);
     assertEquals(Verdict.SET_ASIDE_AS_LOST, returning.judge(neverUploaded));
   }
 

@@ -1,4 +1,4 @@
-package milena.metadata.decision;
+package milena.metadata.election;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -17,14 +17,15 @@ import org.apache.kafka.common.Uuid;
  *                             +--cancelled--> [2, 1]
  * </pre>
  */
-record ReplicaPlan(List<Integer> replicas, List<Uuid> directories, Reassignment reassignment) {
+public record ReplicaPlan(
+    List<Integer> replicas, List<Uuid> directories, Reassignment reassignment) {
 
-  ReplicaPlan {
+  public ReplicaPlan {
     replicas = List.copyOf(replicas);
     directories = List.copyOf(directories);
   }
 
-  static ReplicaPlan of(PartitionImage partition) {
+  public static ReplicaPlan of(PartitionImage partition) {
     return new ReplicaPlan(partition.replicas(), partition.directories(), partition.reassignment());
   }
 
@@ -34,7 +35,7 @@ record ReplicaPlan(List<Integer> replicas, List<Uuid> directories, Reassignment 
    *
    * @param newDirectories chooses log directories for new replicas
    */
-  static ReplicaPlan to(
+  public static ReplicaPlan to(
       PartitionImage partition, List<Integer> wanted, IntFunction<Uuid> newDirectories) {
     List<Integer> before = partition.replicasBefore();
     List<Integer> replicas = new ArrayList<>(wanted);
@@ -60,7 +61,7 @@ record ReplicaPlan(List<Integer> replicas, List<Uuid> directories, Reassignment 
    * Whether the broker may have all committed records: it is in sync or eligible or, if no replica
    * is, it was the last leader.
    */
-  static boolean holds(PartitionImage partition, int broker) {
+  public static boolean holds(PartitionImage partition, int broker) {
     boolean noneDoes = partition.isr().isEmpty() && partition.elr().isEmpty();
     return noneDoes
         ? broker == partition.lastKnownLeader()
@@ -73,7 +74,7 @@ record ReplicaPlan(List<Integer> replicas, List<Uuid> directories, Reassignment 
   }
 
   /** The plan after cancelling the reassignment. */
-  ReplicaPlan cancelled() {
+  public ReplicaPlan cancelled() {
     return reduced(reassignment.adding());
   }
 

@@ -1,4 +1,4 @@
-package milena.metadata.decision;
+package milena.metadata.election;
 
 import static org.junit.Assert.assertEquals;
 
@@ -26,8 +26,8 @@ public class ElectionTest extends JUnitSuite {
 
   @Rule public final SeedRule seeds = new SeedRule();
 
-  private static ElectionRules.Terms terms(int minInSync, IntPredicate canLead) {
-    return new ElectionRules.Terms(minInSync, false, canLead, broker -> Degradation.NONE);
+  private static ElectionTerms terms(int minInSync, IntPredicate canLead) {
+    return new ElectionTerms(minInSync, false, canLead, broker -> Degradation.NONE);
   }
 
   private static PartitionImage p(
@@ -142,8 +142,8 @@ public class ElectionTest extends JUnitSuite {
 
   @Test
   public void anUncleanElectionPicksAnyReplica() {
-    ElectionRules.Terms unclean =
-        new ElectionRules.Terms(1, true, broker -> broker == 3, broker -> Degradation.NONE);
+    ElectionTerms unclean =
+        new ElectionTerms(1, true, broker -> broker == 3, broker -> Degradation.NONE);
     assertBecomes(
         p(List.of(3), List.of(), 3, 3, 6, 9),
         Election.withoutBroker(p(List.of(1), List.of(2), 1, 1, 5, 8), 1, unclean));
@@ -153,7 +153,7 @@ public class ElectionTest extends JUnitSuite {
         Election.withoutBroker(
                 p(List.of(1, 2), List.of(), 1, 1, 5, 8),
                 1,
-                new ElectionRules.Terms(1, true, ALL, id -> Degradation.NONE))
+                new ElectionTerms(1, true, ALL, id -> Degradation.NONE))
             .orElseThrow()
             .leader());
   }

@@ -1,4 +1,4 @@
-package milena.metadata.decision;
+package milena.metadata.election;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -6,15 +6,14 @@ import java.util.List;
 import java.util.Optional;
 import milena.metadata.Degradation;
 import milena.metadata.PartitionImage;
-import milena.metadata.decision.ElectionRules.Terms;
 
 /**
  * Elects partition leaders. The in-sync replicas (ISR) have all committed records. A replica that
  * leaves the ISR while fewer than {@code min.insync.replicas} would remain stays eligible (ELR),
  * because the high watermark can't advance without it (KIP-966). Leaders come from the ISR, then
- * from the ELR. If both are empty, the last known leader may lead again, unless {@link
- * RecoveryDecisions} compares the logs first. Any other replica leads only if unclean elections are
- * allowed, because committed records may be lost.
+ * from the ELR. If both are empty, the last known leader may lead again, unless it has lost
+ * records. Any other replica leads only if unclean elections are allowed, because committed records
+ * may be lost.
  *
  * <p>Among equally complete replicas, the least {@linkplain Degradation degraded} one leads.
  *
@@ -24,12 +23,13 @@ import milena.metadata.decision.ElectionRules.Terms;
  *
  * <p>Each function returns the changed partition, or empty if nothing changes.
  */
-final class Election {
+public final class Election {
 
   private Election() {}
 
   /** The broker was fenced or is stopping: it leaves leadership and ISR but keeps its data. */
-  static Optional<PartitionImage> withoutBroker(PartitionImage partition, int broker, Terms terms) {
+  public static Optional<PartitionImage> withoutBroker(
+      PartitionImage partition, int broker, ElectionTerms terms) {
     Change change = new Change(partition);
     change.isr = minus(change.isr, broker);
     if (change.isr.size() < partition.isr().size() && change.isr.size() < change.quorum(terms)) {
@@ -39,8 +39,8 @@ final class Election {
   }
 
   /** The replica may have lost data. */
-  static Optional<PartitionImage> withoutReplica(
-      PartitionImage partition, int broker, Terms terms) {
+  public static Optional<PartitionImage> withoutReplica(
+      PartitionImage partition, int broker, ElectionTerms terms) {
     Change change = new Change(partition);
     change.isr = minus(change.isr, broker);
     change.elr = minus(change.elr, broker);
@@ -48,7 +48,8 @@ final class Election {
   }
 
   /** Takes degraded replicas out of leadership and the ISR, as far as others can do their work. */
-  static Optional<PartitionImage> withoutDegraded(PartitionImage partition, Terms terms) {
+  public static Optional<PartitionImage> withoutDegraded(
+      PartitionImage partition, ElectionTerms terms) {
     if (!partition.hasLeader()) {
       return Optional.empty();
     }
@@ -67,8 +68,8 @@ final class Election {
    * Replaces a degraded leader that is alone in the ISR with an eligible replica that can't fetch
    * from it, and so would never return to the ISR. That loses the leader's uncommitted records.
    */
-  static Optional<PartitionImage> withStranded(
-      PartitionImage partition, List<Integer> stranded, Terms terms) {
+  public static Optional<PartitionImage> withStranded(
+      PartitionImage partition, List<Integer> stranded, ElectionTerms terms) {
     Change change = new Change(partition);
     int leader = partition.leader();
     int next = change.bestOf(kept(partition.elr(), stranded), terms);
@@ -82,12 +83,12 @@ final class Election {
   }
 
   /** Elects a leader if there is none, after a replica's return or a change of settings. */
-  static Optional<PartitionImage> elect(PartitionImage partition, Terms terms) {
+  public static Optional<PartitionImage> elect(PartitionImage partition, ElectionTerms terms) {
     return new Change(partition).settle(terms);
   }
 
   /** Makes the preferred replica the leader if that loses no records. */
-  static Optional<PartitionImage> preferred(PartitionImage partition, Terms terms) {
+  public static Optional<PartitionImage> preferred(PartitionImage partition, ElectionTerms terms) {
     int first = partition.replicas().get(0);
     Change change = new Change(partition);
     if (change.holdsAll(first)
@@ -102,7 +103,8 @@ final class Election {
    * Applies the leader's new ISR. The partition epoch grows even if nothing changes, which
    * invalidates the leader's earlier requests.
    */
-  static PartitionImage withInSync(PartitionImage old, List<Integer> isr, Terms terms) {
+  public static PartitionImage withInSync(
+      PartitionImage old, List<Integer> isr, ElectionTerms terms) {
     Change change = new Change(old);
     for (int left : old.isr()) {
       change.elr = isr.contains(left) ? change.elr : plus(minus(change.elr, left), left);
@@ -114,14 +116,29 @@ final class Election {
     return change.settled(terms);
   }
 
-  /** Changes the replicas or their order; see {@link Reassignments}. */
-  static Optional<PartitionImage> withReplicas(
-      PartitionImage partition, ReplicaPlan plan, Terms terms) {
+  /** Changes the replicas or their order; see {@link ReplicaPlan}. */
+  public static Optional<PartitionImage> withReplicas(
+      PartitionImage partition, ReplicaPlan plan, ElectionTerms terms) {
     Change change = new Change(partition);
     change.plan = plan;
     change.isr = kept(change.isr, plan.replicas());
     change.elr = kept(change.elr, plan.replicas());
     return change.settle(terms);
+  }
+
+  /** Whether the change elects a replica that was not in sync. */
+  public static boolean isFromOutsideIsr(PartitionImage before, PartitionImage now) {
+    return now.hasLeader()
+        && now.leader() != before.leader()
+        && !before.isr().contains(now.leader())
+        && !endsReassignment(before, now);
+  }
+
+  /** Whether the change ends a reassignment, whose wanted replicas are all in sync. */
+  private static boolean endsReassignment(PartitionImage before, PartitionImage now) {
+    return before.reassignment().isUnderWay()
+        && now.replicas().equals(before.replicasWanted())
+        && now.isr().containsAll(now.replicas());
   }
 
   private static final class Change {
@@ -138,7 +155,7 @@ final class Election {
       this.elr = old.elr();
     }
 
-    int quorum(Terms terms) {
+    int quorum(ElectionTerms terms) {
       return Math.min(terms.minInSync(), plan.replicas().size());
     }
 
@@ -146,7 +163,7 @@ final class Election {
       return isr.contains(broker) || (isr.isEmpty() && elr.contains(broker));
     }
 
-    Optional<PartitionImage> settle(Terms terms) {
+    Optional<PartitionImage> settle(ElectionTerms terms) {
       PartitionImage now = settled(terms);
       boolean same =
           now.leader() == old.leader()
@@ -156,7 +173,7 @@ final class Election {
       return same ? Optional.empty() : Optional.of(now);
     }
 
-    PartitionImage settled(Terms terms) {
+    PartitionImage settled(ElectionTerms terms) {
       endReassignment(terms);
       int leader = leader(terms);
       boolean led = leader != PartitionImage.NO_LEADER;
@@ -192,7 +209,7 @@ final class Election {
     }
 
     /** Ends the reassignment if all wanted replicas are in sync. */
-    private void endReassignment(Terms terms) {
+    private void endReassignment(ElectionTerms terms) {
       List<Integer> removing = plan.reassignment().removing();
       List<Integer> rest = isr.stream().filter(broker -> !removing.contains(broker)).toList();
       ReplicaPlan ended = plan.ended();
@@ -205,7 +222,7 @@ final class Election {
       }
     }
 
-    int leader(Terms terms) {
+    int leader(ElectionTerms terms) {
       if (favourite != PartitionImage.NO_LEADER) {
         return favourite;
       }
@@ -230,7 +247,7 @@ final class Election {
     }
 
     /** Whether a candidate should replace the leader. Probation is no reason. */
-    boolean isBetter(int candidate, int leader, Terms terms) {
+    boolean isBetter(int candidate, int leader, ElectionTerms terms) {
       Degradation its = terms.degradation().apply(leader);
       return its.isInForce()
           && candidate != PartitionImage.NO_LEADER
@@ -238,7 +255,7 @@ final class Election {
     }
 
     /** The first of the least degraded candidates that can lead. */
-    int bestOf(List<Integer> candidates, Terms terms) {
+    int bestOf(List<Integer> candidates, ElectionTerms terms) {
       return plan.replicas().stream()
           .filter(broker -> candidates.contains(broker) && terms.canLead().test(broker))
           .min(Comparator.comparing(broker -> terms.degradation().apply(broker).stage()))

@@ -1,0 +1,62 @@
+package milena.metadata.recovery;
+
+/**
+ * Says how far a replica's log reaches, and what it has lost.
+ *
+ * @param epoch the leader epoch of the last record; -1 if that is unknown, or there is none
+ * @param offset the offset after the last record
+ * @param committedEnd the records below it may have been acknowledged
+ * @param isDiverged whether the log has other records than the baseline's, none of which it knows
+ *     to be committed; see {@link RecoveryState.AfterPowerLoss}
+ */
+public record LogEnd(
+    int epoch, long offset, Condition condition, long committedEnd, boolean isDiverged)
+    implements ReplicaReport {
+
+  /** From the worst to the best. */
+  public enum Condition {
+    /** Records before its end are missing or corrupt. */
+    DAMAGED,
+    /** It has all records up to its end, but it had more, or is an older copy. */
+    SHORTENED,
+    /** The replica knows of no loss. */
+    INTACT
+  }
+
+  public LogEnd(int epoch, long offset, Condition condition, long committedEnd) {
+    this(epoch, offset, condition, committedEnd, false);
+  }
+
+  /** Compares by the last record's epoch if both are known (KIP-966), then offset and condition. */
+  boolean beats(LogEnd other) {
+    if (epoch != other.epoch && epoch >= 0 && other.epoch >= 0) {
+      return epoch > other.epoch;
+    }
+    return offset == other.offset
+        ? condition.compareTo(other.condition) > 0
+        : offset > other.offset;
+  }
+
+  /** Whether this log has all records that the other's replica takes for committed. */
+  public boolean includesCommitted(LogEnd other) {
+    return condition != Condition.DAMAGED && offset >= other.committedEnd;
+  }
+
+  /** Whether the replica has lost records, and can't say how far its log had come. */
+  boolean hasUnknownLoss() {
+    return condition == Condition.SHORTENED && committedEnd <= offset;
+  }
+
+  LogEnd with(Condition changed) {
+    return new LogEnd(epoch, offset, changed, committedEnd, isDiverged);
+  }
+
+  LogEnd diverged() {
+    return new LogEnd(epoch, offset, condition, committedEnd, true);
+  }
+
+  LogEnd emptied() {
+    Condition rest = condition == Condition.DAMAGED ? Condition.SHORTENED : condition;
+    return new LogEnd(-1, 0, rest, committedEnd);
+  }
+}

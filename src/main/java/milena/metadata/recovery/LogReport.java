@@ -1,0 +1,65 @@
+package milena.metadata.recovery;
+
+import milena.common.TopicIdPartition;
+import milena.metadata.recovery.ReplicaReport.Claim;
+import milena.metadata.recovery.ReplicaReport.Scan;
+
+/**
+ * Carries a {@link ReplicaReport} between nodes, which may run different releases. A report is
+ * valid only in its leader epoch.
+ *
+ * @param isDamaged see {@link EncodedLogEnd}
+ */
+public record LogReport(
+    TopicIdPartition id,
+    int leaderEpoch,
+    Kind kind,
+    int epoch,
+    long offset,
+    long committedEnd,
+    Boolean isDamaged) {
+
+  public enum Kind {
+    END,
+    INCOMPLETE,
+    CLAIM,
+    CLAIM_IN_DOUBT,
+    OUTDATED_METADATA,
+    DAMAGED,
+    INTACT
+  }
+
+  public static LogReport of(TopicIdPartition id, int leaderEpoch, ReplicaReport report) {
+    if (report instanceof LogEnd end) {
+      Kind kind = end.condition() == LogEnd.Condition.INTACT ? Kind.END : Kind.INCOMPLETE;
+      EncodedLogEnd sent = EncodedLogEnd.of(end);
+      return new LogReport(
+          id,
+          leaderEpoch,
+          kind,
+          sent.epoch(),
+          sent.offset(),
+          sent.committedEnd(),
+          sent.isDamaged());
+    } else if (report instanceof Claim claim) {
+      Kind kind = claim.isCertain() ? Kind.CLAIM : Kind.CLAIM_IN_DOUBT;
+      return new LogReport(id, leaderEpoch, kind, claim.commonEpoch(), claim.commonEnd(), 0, false);
+    } else if (report instanceof AheadOfMetadata ahead) {
+      return new LogReport(
+          id, leaderEpoch, Kind.OUTDATED_METADATA, ahead.epoch(), ahead.producerId(), 0, false);
+    }
+    Kind kind = report == Scan.DAMAGED ? Kind.DAMAGED : Kind.INTACT;
+    return new LogReport(id, leaderEpoch, kind, -1, -1, 0, false);
+  }
+
+  public ReplicaReport decode() {
+    return switch (kind) {
+      case END, INCOMPLETE ->
+          new EncodedLogEnd(epoch, offset, committedEnd, isDamaged).decode(kind == Kind.INCOMPLETE);
+      case CLAIM, CLAIM_IN_DOUBT -> new Claim(kind == Kind.CLAIM, epoch, offset);
+      case OUTDATED_METADATA -> new AheadOfMetadata(epoch, offset);
+      case DAMAGED -> Scan.DAMAGED;
+      case INTACT -> Scan.INTACT;
+    };
+  }
+}

@@ -1,0 +1,46 @@
+package milena.metadata.recovery;
+
+import java.util.Set;
+import milena.metadata.PartitionImage;
+import milena.metadata.recovery.ReplicaReport.Claim;
+import milena.metadata.recovery.ReplicaReport.Scan;
+
+/** What changes a partition's {@link RecoveryState}. */
+public sealed interface RecoveryEvent {
+  /** Kafka's rules have changed the partition: a broker came or went, or the ISR has changed. */
+  record Changed(PartitionImage partition) implements RecoveryEvent {}
+
+  /** A new process of a replica's broker has registered. */
+  record Returned(int broker, Loss loss) implements RecoveryEvent {}
+
+  /** What a broker's log directories show that a replica may have lost. */
+  enum Loss {
+    /** The broker has stopped cleanly, only its process has died, or the replica has fsynced. */
+    NOTHING,
+    /** The machine has lost its page cache. */
+    UNFLUSHED_RECORDS,
+    /** The replica's log directory is gone. */
+    DIRECTORY,
+    /** The log directory is an older copy. */
+    NEWER_RECORDS
+  }
+
+  /** The log directory of a running broker's replica has failed. */
+  record DirectoryFailed(int broker) implements RecoveryEvent {}
+
+  /**
+   * A replica has reported its log end.
+   *
+   * @param sessionsWaited the session timeouts since the baseline's first report, if there is one
+   * @param failedWithBaseline the brokers that may have lost power together with the baseline
+   */
+  record EndReported(int broker, LogEnd end, long sessionsWaited, Set<Integer> failedWithBaseline)
+      implements RecoveryEvent {}
+
+  record Claimed(int broker, Claim claim) implements RecoveryEvent {}
+
+  record Scanned(int broker, Scan scan) implements RecoveryEvent {}
+
+  /** An operator has requested an unclean election. */
+  record UncleanElection() implements RecoveryEvent {}
+}

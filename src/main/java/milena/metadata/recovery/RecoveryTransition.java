@@ -1,0 +1,413 @@
+package milena.metadata.recovery;
+
+import static milena.metadata.PartitionImage.NO_LEADER;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import milena.metadata.PartitionImage;
+import milena.metadata.election.Election;
+import milena.metadata.election.ElectionTerms;
+import milena.metadata.recovery.RecoveryEvent.Changed;
+import milena.metadata.recovery.RecoveryEvent.Claimed;
+import milena.metadata.recovery.RecoveryEvent.DirectoryFailed;
+import milena.metadata.recovery.RecoveryEvent.EndReported;
+import milena.metadata.recovery.RecoveryEvent.Loss;
+import milena.metadata.recovery.RecoveryEvent.Returned;
+import milena.metadata.recovery.RecoveryEvent.Scanned;
+import milena.metadata.recovery.RecoveryEvent.UncleanElection;
+import milena.metadata.recovery.RecoveryState.AfterPowerLoss;
+import milena.metadata.recovery.RecoveryState.AwaitingCandidate;
+import milena.metadata.recovery.RecoveryState.Comparing;
+import milena.metadata.recovery.RecoveryState.Comparison;
+import milena.metadata.recovery.RecoveryState.Disputed;
+import milena.metadata.recovery.RecoveryState.Repairing;
+import milena.metadata.recovery.RecoveryState.Serving;
+import milena.metadata.recovery.RecoveryState.Undeleted;
+import milena.metadata.recovery.ReplicaReport.Claim;
+import milena.metadata.recovery.ReplicaReport.Scan;
+
+/** Implements the controller's transition function, {@link #next}. An instance serves one call. */
+public final class RecoveryTransition {
+  /**
+   * @param changes each image that the partition passes through, up to that of {@code after}
+   */
+  public record Result(PartitionRecovery after, List<PartitionImage> changes) {}
+
+  private final PartitionRecovery before;
+  private final ElectionTerms terms;
+  private final List<PartitionImage> changes = new ArrayList<>();
+  private PartitionImage partition;
+  private RecoveryState state;
+  private LeaderVerification verification;
+  private PastLosses losses;
+  private Set<Integer> givenUp;
+
+  private RecoveryTransition(PartitionRecovery before, ElectionTerms terms) {
+    this.before = before;
+    this.terms = terms;
+    this.partition = before.partition();
+    this.state = before.state();
+    this.verification = before.verification();
+    this.losses = before.losses();
+    this.givenUp = before.givenUp();
+  }
+
+  public static Result next(PartitionRecovery before, RecoveryEvent event, ElectionTerms terms) {
+    return new RecoveryTransition(before, terms).on(event);
+  }
+
+  private Result on(RecoveryEvent event) {
+    if (event instanceof Changed changed) {
+      onChanged(changed.partition(), terms.unclean());
+    } else if (event instanceof Returned returned) {
+      onReturned(returned.broker(), returned.loss());
+    } else if (event instanceof DirectoryFailed failed) {
+      expel(failed.broker());
+    } else if (event instanceof EndReported report) {
+      onEndReported(report);
+    } else if (event instanceof Claimed claimed) {
+      onClaimed(claimed.broker(), claimed.claim());
+    } else if (event instanceof Scanned scanned) {
+      onScanned(scanned.broker(), scanned.scan());
+    } else if (event instanceof UncleanElection) {
+      electUncleanly();
+    }
+    return new Result(
+        new PartitionRecovery(partition, state, verification, losses, givenUp),
+        List.copyOf(changes));
+  }
+
+  // Elections by Kafka's rules.
+
+  private void onChanged(PartitionImage now, boolean mayBeUnclean) {
+    if (Election.isFromOutsideIsr(partition, now)) {
+      onElectedFromOutsideIsr(now, mayBeUnclean);
+    } else if (now.isr().size() > partition.isr().size() && now.isr().containsAll(now.replicas())) {
+      state = new Serving();
+      verification = LeaderVerification.NONE;
+      losses = losses.settled();
+      givenUp = Set.of();
+    }
+    change(now);
+  }
+
+  private void onElectedFromOutsideIsr(PartitionImage now, boolean mayBeUnclean) {
+    int epoch = now.leaderEpoch();
+    boolean ledLast = now.leader() == partition.lastKnownLeader();
+    if (!partition.elr().contains(now.leader())) {
+      losses = losses.risky(epoch);
+      if (!ledLast || mayBeUnclean && !partition.elr().isEmpty()) {
+        losses = losses.unclean(epoch).accepted(epoch);
+        verification = verification.authored(-1);
+        return;
+      }
+      if (!state.incomplete().isEmpty()) {
+        // A sole replica's former followers may still have the lost records when they are added.
+        losses = (now.replicas().size() == 1 ? losses.unclean(epoch) : losses).accepted(epoch);
+      }
+    }
+    if (now.replicas().size() > 1) {
+      // Another replica than the last leader may rightly lack that one's uncommitted records.
+      int known = verification.authoredEpoch();
+      int authored = !ledLast ? -1 : known >= 0 ? known : partition.leaderEpoch() - 1;
+      verification = new LeaderVerification(epoch, authored, Set.of());
+    }
+  }
+
+  /** Prefers the two sides of a dispute, or else the best reported log, if one of those runs. */
+  private void electUncleanly() {
+    List<Integer> best = new ArrayList<>();
+    if (state instanceof Disputed disputed) {
+      best.addAll(running(BrokerSets.plus(disputed.witnesses(), disputed.claimant())));
+    } else if (state instanceof Comparison comparison) {
+      comparison.ends().best(running(partition.replicas())).ifPresent(best::add);
+    }
+    ElectionTerms unclean = terms.withUnclean(true);
+    Election.elect(partition, best.isEmpty() ? unclean : unclean.among(best::contains))
+        .filter(PartitionImage::hasLeader)
+        .ifPresent(elected -> onChanged(elected, true));
+  }
+
+  // Replicas that have lost records.
+
+  private void onReturned(int broker, Loss loss) {
+    givenUp = BrokerSets.minus(givenUp, broker);
+    switch (loss) {
+      case NOTHING -> {}
+      case UNFLUSHED_RECORDS -> onPowerLoss(broker);
+      case DIRECTORY -> {
+        onReplaced(broker);
+        expel(broker);
+      }
+      case NEWER_RECORDS -> {
+        onReplaced(broker);
+        distrust(broker);
+      }
+    }
+  }
+
+  private void onPowerLoss(int broker) {
+    boolean hadAll =
+        state instanceof Disputed disputed
+            // Only an operator may give up the records of a certain claim.
+            ? disputed.witnesses().contains(broker) && !disputed.claim().isCertain()
+            : partition.isCandidate(broker);
+    expel(broker);
+    if (hadAll && !partition.hasLeader() && partition.replicas().size() > 1 && !terms.unclean()) {
+      if (partition.lastKnownLeader() == broker || state.baseline().isEmpty()) {
+        setBaseline(OptionalInt.of(broker));
+      }
+      dropAsLastLeader(broker);
+    }
+  }
+
+  /** The replica's files say nothing about what it once had. */
+  private void onReplaced(int broker) {
+    if (state.baseline().equals(OptionalInt.of(broker))) {
+      setBaseline(OptionalInt.empty());
+    } else if (state instanceof Undeleted undeleted) {
+      state = Undeleted.of(undeleted.ends(), BrokerSets.minus(undeleted.kept(), broker));
+    }
+  }
+
+  private void setBaseline(OptionalInt baseline) {
+    if (state instanceof Disputed disputed) {
+      state = disputed.with(baseline);
+    } else if (state instanceof Comparison comparison) {
+      state = Comparison.of(comparison.ends(), baseline);
+    } else {
+      state = new AwaitingCandidate(state.incomplete(), baseline);
+    }
+  }
+
+  /** The replica has lost records. Only if it is the only one does it lead without a comparison. */
+  private void distrust(int broker) {
+    if (partition.hasLeader() ? partition.leader() == broker : partition.isCandidate(broker)) {
+      state = new AwaitingCandidate(BrokerSets.plus(state.incomplete(), broker), state.baseline());
+    }
+    expel(broker);
+    dropAsLastLeader(broker);
+  }
+
+  /** The replica may have lost records, so it no longer shows which ones are committed. */
+  private void expel(int broker) {
+    if (state instanceof Disputed disputed) {
+      state = disputed.withoutWitness(broker);
+    }
+    Election.withoutReplica(partition, broker, terms)
+        .ifPresent(now -> onChanged(now, terms.unclean()));
+  }
+
+  private void dropAsLastLeader(int broker) {
+    if (partition.lastKnownLeader() == broker && partition.replicas().size() > 1) {
+      change(partition.withoutLastLeader());
+    }
+  }
+
+  // Comparisons.
+
+  private void onEndReported(EndReported report) {
+    if (report.end().condition() != LogEnd.Condition.INTACT) {
+      distrust(report.broker());
+    }
+    if (!(state instanceof Comparison earlier)) {
+      return;
+    }
+    LogEnds ends = earlier.ends().with(report.broker(), report.end());
+    state = earlier.with(ends);
+    if (state instanceof Disputed disputed) {
+      settle(disputed);
+    } else if (state instanceof AfterPowerLoss powerLoss) {
+      compareAfterPowerLoss(powerLoss, report);
+    } else if (state instanceof Undeleted undeleted && !running(undeleted.kept()).isEmpty()) {
+      compareRunning(ends);
+    } else {
+      compare(ends, partition.replicas(), false);
+    }
+  }
+
+  private void compareRunning(LogEnds ends) {
+    List<Integer> running = running(partition.replicas());
+    if (ends.silent(running).isEmpty()) {
+      List<Integer> complete =
+          running.stream().filter(each -> !ends.incomplete().contains(each)).toList();
+      // A power loss may have shortened the kept logs, so an absent replica must not just truncate.
+      verification = verification.unverified(nextEpoch());
+      resumeWith(List.of(ends.best(complete).orElseThrow()));
+    }
+  }
+
+  private void compareAfterPowerLoss(AfterPowerLoss powerLoss, EndReported report) {
+    LogEnds ends = powerLoss.ends();
+    int baseline = powerLoss.baselineBroker();
+    List<Integer> silent = ends.silent(partition.replicas());
+    List<LogEnd> all = ends.of(partition.replicas());
+    Set<Integer> awaited = Set.of();
+    if (all.stream().anyMatch(each -> all.stream().noneMatch(end -> end.includesCommitted(each)))) {
+      awaited =
+          BrokerSets.plus(
+              powerLoss.awaited(),
+              silent.stream().filter(report.failedWithBaseline()::contains).toList());
+      // The next controller can't tell when these brokers have failed.
+      state = new AfterPowerLoss(ends, baseline, awaited);
+    }
+    int sessions =
+        running(silent).isEmpty() && Collections.disjoint(silent, awaited)
+            ? AfterPowerLoss.SESSIONS_FOR_STOPPED_BROKER
+            : AfterPowerLoss.SESSIONS_FOR_RUNNING_BROKER;
+    boolean hasWaited = !silent.contains(baseline) && report.sessionsWaited() >= sessions;
+    compare(
+        ends,
+        partition.replicas().stream()
+            .filter(each -> !hasWaited || each == baseline || terms.canLead().test(each))
+            .toList(),
+        hasWaited);
+  }
+
+  /** Elects the best of these brokers' logs, once no further report is awaited. */
+  private void compare(LogEnds ends, List<Integer> brokers, boolean hasWaited) {
+    List<Integer> silent = ends.silent(partition.replicas());
+    int winner = ends.best(brokers).orElseThrow();
+    if (!hasWaited && !givenUp.containsAll(silent) || !terms.canLead().test(winner)) {
+      if (terms.unclean()) {
+        electUncleanly(); // such a topic doesn't wait for brokers that are down
+      }
+      return;
+    }
+    LogEnd best = ends.of(winner).orElseThrow();
+    boolean mayHaveLost =
+        ends.of(brokers).stream()
+            .anyMatch(each -> !best.includesCommitted(each) || each.hasUnknownLoss());
+    boolean isPowerLoss = state instanceof AfterPowerLoss;
+    int epoch = nextEpoch();
+    verification = verification.overrulingOnly(BrokerSets.minus(brokers, silent));
+    if (isPowerLoss || !silent.isEmpty()) {
+      verification = verification.unverified(epoch); // or a late follower would delete its records
+    }
+    losses = isPowerLoss ? losses.powerLoss(epoch) : losses;
+    losses = mayHaveLost ? losses.accepted(epoch) : losses;
+    if (mayHaveLost || isPowerLoss) {
+      losses = losses.risky(epoch);
+      resume(partition.stopped(List.of(), winner)); // as the last known leader, not as eligible
+    } else {
+      resumeWith(List.of(winner));
+    }
+  }
+
+  // Disputes.
+
+  private void onClaimed(int claimant, Claim claim) {
+    if (!partition.hasLeader()
+        || partition.leader() == claimant
+        || !terms.canLead().test(claimant)) {
+      return;
+    }
+    if (claim.isCertain() && partition.elr().contains(claimant)) {
+      // Nothing was committed since it left the ISR. A claim in doubt doesn't outweigh what the
+      // leader has acknowledged with acks=1 meanwhile.
+      verification = verification.overruling(partition.isr());
+      resumeWith(List.of(claimant));
+      return;
+    }
+    Set<Integer> witnesses =
+        BrokerSets.minus(BrokerSets.plus(partition.isr(), partition.elr()), claimant);
+    state = new Disputed(LogEnds.NONE, claimant, claim, witnesses, OptionalInt.empty());
+    change(partition.stopped(List.of(), NO_LEADER));
+  }
+
+  private void settle(Disputed disputed) {
+    Claim claim = disputed.claim();
+    Set<Integer> witnesses = disputed.witnesses();
+    List<LogEnd> testimony = disputed.ends().of(List.copyOf(witnesses));
+    if (testimony.isEmpty()) {
+      return;
+    }
+    int claimant = disputed.claimant();
+    Optional<LogEnd> claimed = disputed.ends().of(claimant);
+    if (claimed.filter(end -> end.offset() <= claim.commonEnd()).isPresent()) {
+      resumeWith(witnesses); // the claimant has lost its records since
+    } else if (testimony.stream().anyMatch(claim::covers)) {
+      if (claimed.isPresent() && terms.canLead().test(claimant)) {
+        verification = verification.overruling(witnesses);
+        resumeWith(List.of(claimant));
+      } else if (!claim.isCertain() && !terms.canLead().test(claimant)) {
+        resumeWith(witnesses);
+      }
+    } else if (!claim.isCertain()) {
+      verification = verification.overruling(List.of(claimant));
+      resumeWith(witnesses);
+    } else if (terms.unclean()) {
+      losses = losses.unclean(nextEpoch()).risky(nextEpoch());
+      resumeWith(witnesses);
+    }
+  }
+
+  // Damaged batches.
+
+  private void onScanned(int broker, Scan scan) {
+    if (!before.awaits(scan, broker) || scan == Scan.INTACT && !terms.canLead().test(broker)) {
+      return;
+    }
+    Set<Integer> damaged = state instanceof Repairing now ? now.damaged() : Set.of();
+    boolean isLeaderScanned = state instanceof Repairing now && now.isLeaderScanned();
+    if (scan == Scan.DAMAGED || damaged.contains(broker)) {
+      // Replicas read the state when the partition epoch grows.
+      change(partition.withLeaderEpoch(partition.leaderEpoch()));
+      state =
+          scan == Scan.DAMAGED
+              ? Repairing.of(BrokerSets.plus(damaged, broker), isLeaderScanned)
+              : Repairing.of(BrokerSets.minus(damaged, broker), isLeaderScanned);
+    } else if (before.areAllInSync()) {
+      // Only now may one damaged replica leave the ISR, so that costs no more than a restart.
+      int leaving = partition.leader() == broker ? before.damaged().get(0) : partition.leader();
+      List<Integer> rest = partition.isr().stream().filter(each -> each != leaving).toList();
+      change(partition.ledBy(broker, rest));
+      state = Repairing.of(BrokerSets.minus(damaged, leaving), true);
+    } else {
+      change(partition.ledBy(broker, partition.isr()));
+    }
+  }
+
+  // Changes of the partition.
+
+  /** Makes these replicas the only eligible ones, and elects one of them. */
+  private void resumeWith(Collection<Integer> complete) {
+    List<Integer> eligible =
+        complete.stream().filter(partition.replicas()::contains).sorted().toList();
+    PartitionImage stopped = partition.stopped(eligible, NO_LEADER);
+    if (eligible.size() > 1) {
+      // The witnesses' logs were not compared with each other.
+      verification = verification.unverified(stopped.leaderEpoch() + 1);
+    }
+    resume(stopped);
+  }
+
+  private void resume(PartitionImage stopped) {
+    state = new Comparing(LogEnds.NONE);
+    verification = verification.authored(-1);
+    change(stopped);
+    Election.elect(stopped, terms.withUnclean(false)).ifPresent(this::change);
+  }
+
+  private void change(PartitionImage now) {
+    if (state instanceof Repairing repairing && now.leaderEpoch() != partition.leaderEpoch()) {
+      state = Repairing.of(repairing.damaged(), false);
+    }
+    state = PartitionRecovery.fitted(state, now);
+    partition = now;
+    changes.add(now);
+  }
+
+  private int nextEpoch() {
+    return partition.leaderEpoch() + 1;
+  }
+
+  private List<Integer> running(Collection<Integer> brokers) {
+    return brokers.stream().filter(terms.canLead()::test).toList();
+  }
+}
