@@ -1,5 +1,6 @@
 package milena.metadata.recovery;
 
+import java.util.List;
 import milena.metadata.recovery.LogEnd.Condition;
 
 /**
@@ -7,27 +8,47 @@ import milena.metadata.recovery.LogEnd.Condition;
  * offsets, so a damaged log has one offset less, which loses ties, and a diverged log has the
  * bitwise complements of both.
  *
- * @param isDamaged null if such a release has written it
+ * @param details null if such a release has written it
  */
-record EncodedLogEnd(int epoch, long offset, long committedEnd, Boolean isDamaged) {
+public record EncodedLogEnd(int epoch, long offset, long committedEnd, Details details) {
+  /** What releases 0.4 and 0.5 ignore. */
+  public record Details(boolean isDamaged, int committedEpoch) {}
+
   static EncodedLogEnd of(LogEnd end) {
-    boolean isDamaged = end.condition() == Condition.DAMAGED;
-    long offset = isDamaged ? end.offset() - 1 : end.offset();
+    Details details = new Details(end.condition() == Condition.DAMAGED, end.committedEpoch());
+    long offset = details.isDamaged ? end.offset() - 1 : end.offset();
     return end.isDiverged()
-        ? new EncodedLogEnd(~end.epoch(), ~offset, end.committedEnd(), isDamaged)
-        : new EncodedLogEnd(end.epoch(), offset, end.committedEnd(), isDamaged);
+        ? new EncodedLogEnd(~end.epoch(), ~offset, end.committedEnd(), details)
+        : new EncodedLogEnd(end.epoch(), offset, end.committedEnd(), details);
+  }
+
+  static EncodedLogEnd of(List<Long> numbers) {
+    return new EncodedLogEnd(
+        numbers.get(0).intValue(),
+        numbers.get(1),
+        numbers.get(2),
+        numbers.size() > 3 ? new Details(numbers.get(3) != 0, numbers.get(4).intValue()) : null);
+  }
+
+  List<Number> numbers() {
+    return List.of(epoch, offset, committedEnd, details.isDamaged ? 1 : 0, details.committedEpoch);
   }
 
   LogEnd decode(boolean isIncomplete) {
     if (offset < 0) {
-      return new EncodedLogEnd(~epoch, ~offset, committedEnd, isDamaged)
+      return new EncodedLogEnd(~epoch, ~offset, committedEnd, details)
           .decode(isIncomplete)
           .diverged();
     } else if (!isIncomplete) {
       return new LogEnd(epoch, offset, Condition.INTACT, committedEnd);
     }
-    return (isDamaged == null ? committedEnd == offset + 1 : isDamaged)
-        ? new LogEnd(epoch, offset + 1, Condition.DAMAGED, committedEnd)
-        : new LogEnd(epoch, offset, Condition.SHORTENED, committedEnd);
+    Details known = details == null ? new Details(committedEnd == offset + 1, -1) : details;
+    return new LogEnd(
+        epoch,
+        known.isDamaged ? offset + 1 : offset,
+        known.isDamaged ? Condition.DAMAGED : Condition.SHORTENED,
+        committedEnd,
+        known.committedEpoch,
+        false);
   }
 }

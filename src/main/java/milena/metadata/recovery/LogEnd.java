@@ -6,11 +6,17 @@ package milena.metadata.recovery;
  * @param epoch the leader epoch of the last record; -1 if that is unknown, or there is none
  * @param offset the offset after the last record
  * @param committedEnd the records below it may have been acknowledged
+ * @param committedEpoch the leader epoch of the last of them, if the log may lack it; else -1
  * @param isDiverged whether the log has other records than the baseline's, none of which it knows
  *     to be committed; see {@link RecoveryState.AfterPowerLoss}
  */
 public record LogEnd(
-    int epoch, long offset, Condition condition, long committedEnd, boolean isDiverged)
+    int epoch,
+    long offset,
+    Condition condition,
+    long committedEnd,
+    int committedEpoch,
+    boolean isDiverged)
     implements ReplicaReport {
 
   /** From the worst to the best. */
@@ -24,7 +30,7 @@ public record LogEnd(
   }
 
   public LogEnd(int epoch, long offset, Condition condition, long committedEnd) {
-    this(epoch, offset, condition, committedEnd, false);
+    this(epoch, offset, condition, committedEnd, -1, false);
   }
 
   /** Compares by the last record's epoch if both are known (KIP-966), then offset and condition. */
@@ -37,9 +43,16 @@ public record LogEnd(
         : offset > other.offset;
   }
 
-  /** Whether this log has all records that the other's replica takes for committed. */
+  /**
+   * Whether this log surely has all records that the other's replica takes for committed. A former
+   * leader's uncommitted records may reach the same offset.
+   */
   public boolean includesCommitted(LogEnd other) {
-    return condition != Condition.DAMAGED && offset >= other.committedEnd;
+    boolean isSameHistory =
+        Math.min(epoch, other.committedEpoch) < 0
+            || epoch == other.committedEpoch
+            || condition == Condition.INTACT && committedEnd >= other.committedEnd;
+    return condition != Condition.DAMAGED && offset >= other.committedEnd && isSameHistory;
   }
 
   /** Whether the replica has lost records, and can't say how far its log had come. */
@@ -48,15 +61,15 @@ public record LogEnd(
   }
 
   LogEnd with(Condition changed) {
-    return new LogEnd(epoch, offset, changed, committedEnd, isDiverged);
+    return new LogEnd(epoch, offset, changed, committedEnd, committedEpoch, isDiverged);
   }
 
   LogEnd diverged() {
-    return new LogEnd(epoch, offset, condition, committedEnd, true);
+    return new LogEnd(epoch, offset, condition, committedEnd, committedEpoch, true);
   }
 
   LogEnd emptied() {
     Condition rest = condition == Condition.DAMAGED ? Condition.SHORTENED : condition;
-    return new LogEnd(-1, 0, rest, committedEnd);
+    return new LogEnd(-1, 0, rest, committedEnd, committedEpoch, false);
   }
 }

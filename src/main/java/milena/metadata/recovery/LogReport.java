@@ -8,7 +8,7 @@ import milena.metadata.recovery.ReplicaReport.Scan;
  * Carries a {@link ReplicaReport} between nodes, which may run different releases. A report is
  * valid only in its leader epoch.
  *
- * @param isDamaged see {@link EncodedLogEnd}
+ * @param details null unless it is a log end from this release
  */
 public record LogReport(
     TopicIdPartition id,
@@ -17,7 +17,7 @@ public record LogReport(
     int epoch,
     long offset,
     long committedEnd,
-    Boolean isDamaged) {
+    EncodedLogEnd.Details details) {
 
   public enum Kind {
     END,
@@ -34,28 +34,22 @@ public record LogReport(
       Kind kind = end.condition() == LogEnd.Condition.INTACT ? Kind.END : Kind.INCOMPLETE;
       EncodedLogEnd sent = EncodedLogEnd.of(end);
       return new LogReport(
-          id,
-          leaderEpoch,
-          kind,
-          sent.epoch(),
-          sent.offset(),
-          sent.committedEnd(),
-          sent.isDamaged());
+          id, leaderEpoch, kind, sent.epoch(), sent.offset(), sent.committedEnd(), sent.details());
     } else if (report instanceof Claim claim) {
       Kind kind = claim.isCertain() ? Kind.CLAIM : Kind.CLAIM_IN_DOUBT;
-      return new LogReport(id, leaderEpoch, kind, claim.commonEpoch(), claim.commonEnd(), 0, false);
+      return new LogReport(id, leaderEpoch, kind, claim.commonEpoch(), claim.commonEnd(), 0, null);
     } else if (report instanceof AheadOfMetadata ahead) {
       return new LogReport(
-          id, leaderEpoch, Kind.OUTDATED_METADATA, ahead.epoch(), ahead.producerId(), 0, false);
+          id, leaderEpoch, Kind.OUTDATED_METADATA, ahead.epoch(), ahead.producerId(), 0, null);
     }
     Kind kind = report == Scan.DAMAGED ? Kind.DAMAGED : Kind.INTACT;
-    return new LogReport(id, leaderEpoch, kind, -1, -1, 0, false);
+    return new LogReport(id, leaderEpoch, kind, -1, -1, 0, null);
   }
 
   public ReplicaReport decode() {
     return switch (kind) {
       case END, INCOMPLETE ->
-          new EncodedLogEnd(epoch, offset, committedEnd, isDamaged).decode(kind == Kind.INCOMPLETE);
+          new EncodedLogEnd(epoch, offset, committedEnd, details).decode(kind == Kind.INCOMPLETE);
       case CLAIM, CLAIM_IN_DOUBT -> new Claim(kind == Kind.CLAIM, epoch, offset);
       case OUTDATED_METADATA -> new AheadOfMetadata(epoch, offset);
       case DAMAGED -> Scan.DAMAGED;

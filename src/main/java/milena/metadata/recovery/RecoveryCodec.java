@@ -2,6 +2,7 @@ package milena.metadata.recovery;
 
 import static milena.metadata.RecoveryEntries.KEPT;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -112,9 +113,7 @@ public final class RecoveryCodec {
     for (int broker : partition.replicas()) {
       List<Long> end = entries.longs(END + broker);
       if (!end.isEmpty() && image.hasBroker(broker, end.get(0))) {
-        Boolean isDamaged = end.size() > 4 ? Boolean.valueOf(end.get(4) != 0) : null;
-        EncodedLogEnd stored =
-            new EncodedLogEnd(end.get(1).intValue(), end.get(2), end.get(3), isDamaged);
+        EncodedLogEnd stored = EncodedLogEnd.of(end.subList(1, end.size()));
         ends.put(broker, stored.decode(incomplete.contains(broker)));
       }
     }
@@ -151,17 +150,9 @@ public final class RecoveryCodec {
             .with(BASELINE, unlessNone(state.baseline().orElse(-1)));
     if (state instanceof Comparison comparison) {
       for (Map.Entry<Integer, LogEnd> each : comparison.ends().reported().entrySet()) {
-        long brokerEpoch = image.brokers().get(each.getKey()).epoch();
-        EncodedLogEnd end = EncodedLogEnd.of(each.getValue());
-        entries =
-            entries.with(
-                END + each.getKey(),
-                List.of(
-                    brokerEpoch,
-                    end.epoch(),
-                    end.offset(),
-                    end.committedEnd(),
-                    end.isDamaged() ? 1 : 0));
+        List<Number> end = new ArrayList<>(EncodedLogEnd.of(each.getValue()).numbers());
+        end.add(0, image.brokers().get(each.getKey()).epoch());
+        entries = entries.with(END + each.getKey(), end);
       }
     }
     if (state instanceof Repairing repairing) {

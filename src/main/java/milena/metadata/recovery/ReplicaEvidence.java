@@ -172,13 +172,17 @@ public record ReplicaEvidence(int self, ReplicaState state, PartitionRecovery re
     IncompleteMark mark = state.loss().get();
     long intactEnd = Math.min(mark.intactEnd(), limit);
     long batchesEnd = state instanceof Incomplete opened ? Math.min(opened.batchesEnd(), end) : 0;
-    if (batchesEnd > intactEnd) {
-      // Batches after the damage count, or a stale replica would win and they would all be lost.
-      long committedEnd = Math.max(mark.committedEnd(), batchesEnd);
-      return new LogEnd(log.epochBefore(batchesEnd), batchesEnd, Condition.DAMAGED, committedEnd);
+    // Batches after the damage count, or a stale replica would win and they would all be lost.
+    boolean isDamaged = batchesEnd > intactEnd;
+    long offset = isDamaged ? batchesEnd : intactEnd;
+    int epoch = log.epochBefore(offset);
+    Condition condition = isDamaged ? Condition.DAMAGED : Condition.SHORTENED;
+    if (isDamaged && offset > mark.committedEnd()) {
+      return new LogEnd(epoch, offset, condition, offset, epoch, false);
     }
-    return new LogEnd(
-        log.epochBefore(intactEnd), intactEnd, Condition.SHORTENED, mark.committedEnd());
+    int committedEpoch =
+        mark.committedEnd() == log.checkpointedEnd() ? log.checkpointedEpoch() : -1;
+    return new LogEnd(epoch, offset, condition, mark.committedEnd(), committedEpoch, false);
   }
 
   private PartitionImage partition() {

@@ -93,6 +93,18 @@ public class LogComparisonTest extends JUnitSuite {
   }
 
   @Test
+  public void aLossIsNotedIfTheWinnerMayHaveOtherRecordsAtTheCommittedOffsets() {
+    LogEnd lostEnd = new LogEnd(0, 5, Condition.SHORTENED, 10, 2, false);
+    for (int epoch : List.of(1, 2, 3)) {
+      assertEquals(2, winnerOf(lostEnd, new LogEnd(epoch, 10, Condition.INTACT, 9)));
+      assertEquals(
+          epoch == 2 ? -1 : partition().leaderEpoch(), recovery().losses().acceptedEpoch());
+    }
+    assertEquals(2, winnerOf(lostEnd, end(3, 12)));
+    assertEquals("it knows its records to be committed", -1, recovery().losses().acceptedEpoch());
+  }
+
+  @Test
   public void aLogEndFromBeforeItsBrokersRestartDoesNotCount() {
     offline();
     report(3, end(0, 1));

@@ -123,7 +123,7 @@ public class ReplicaEvidenceTest extends JUnitSuite {
         Optional.of(new LogEnd(3, 12, Condition.INTACT, 9)),
         at(3).logEnd(new LogFacts(history, 12, 9, 0, -1)));
     assertEquals(
-        Optional.of(new LogEnd(3, 12, Condition.INTACT, 8, true)),
+        Optional.of(new LogEnd(3, 12, Condition.INTACT, 8, -1, true)),
         at(3).logEnd(new LogFacts(history, 12, 8, 0, -1)));
   }
 
