@@ -48,7 +48,7 @@ final class Coordinator<Q, R, V> {
 
   private final CoordinatorHandle<Q, R, V> handle;
   private final CoordinatorState<Q, R, V> state;
-  private final PartitionEndpoint<Q, R, V> endpoint;
+  private final CoordinatorPartitionFacade<Q, R, V> facade;
   private final CoordinatorEnvironment environment;
 
   /** Writes whose clients have been told to ask again. They are older than all that wait. */
@@ -72,12 +72,12 @@ final class Coordinator<Q, R, V> {
 
   Coordinator(
       CoordinatorHandle<Q, R, V> handle,
-      PartitionEndpoint<Q, R, V> endpoint,
+      CoordinatorPartitionFacade<Q, R, V> facade,
       CoordinatorEnvironment environment,
       Consumer<Write> writer) {
     this.handle = handle;
     this.state = handle.state;
-    this.endpoint = endpoint;
+    this.facade = facade;
     this.environment = environment;
     this.writer = writer;
   }
@@ -114,12 +114,12 @@ final class Coordinator<Q, R, V> {
     return Math.max(state.nextDeadlineMs(), noTickBeforeMs);
   }
 
-  @SuppressWarnings("unchecked") // the endpoint has created the request
+  @SuppressWarnings("unchecked") // the facade has created the request
   void receive(CoordinatorMessage message) {
     if (!hasFailed) {
       try {
         dispatch(message);
-        endpoint.publish(handle);
+        facade.publish(handle);
       } catch (Throwable failure) { // also an Error, which would end the node
         LOG.error("{} has lost its state.", this, failure);
         hasFailed = true;
@@ -127,12 +127,12 @@ final class Coordinator<Q, R, V> {
       }
     }
     if (hasFailed && message instanceof Request<?, ?> request) {
-      endpoint.reject((CompletableFuture<R>) request.reply(), ASK_AGAIN);
+      facade.reject((CompletableFuture<R>) request.reply(), ASK_AGAIN);
     }
   }
 
   /** Deadlines that have passed come before a request, and after the result of a write. */
-  @SuppressWarnings("unchecked") // the messages return what this coordinator or its endpoint made
+  @SuppressWarnings("unchecked") // the messages return what this coordinator or its facade made
   private void dispatch(CoordinatorMessage message) {
     if (message instanceof Request<?, ?> request) {
       tick();
@@ -145,7 +145,7 @@ final class Coordinator<Q, R, V> {
       onRejected((PendingDecision<R>) rejected.write(), rejected.error());
     } else if (message instanceof TransactionEnded ended) {
       state.transactionEnded(ended.producerId(), ended.committed(), ended.offset());
-      endpoint.publish(handle);
+      facade.publish(handle);
       ended.applied().complete(null);
     }
     tick();
@@ -153,7 +153,7 @@ final class Coordinator<Q, R, V> {
 
   private void decide(Q request, CompletableFuture<R> from) {
     if (parked.size() + waiting.size() >= MAX_PENDING) {
-      endpoint.reject(from, ASK_AGAIN);
+      facade.reject(from, ASK_AGAIN);
       return;
     }
     parked.add(from);
@@ -162,7 +162,7 @@ final class Coordinator<Q, R, V> {
       decision = state.decide(request, from);
     } catch (Throwable failure) { // also an Error, which would end the node
       LOG.error("{} failed to handle a {}.", this, request.getClass().getSimpleName(), failure);
-      endpoint.reject(from, Errors.UNKNOWN_SERVER_ERROR);
+      facade.reject(from, Errors.UNKNOWN_SERVER_ERROR);
       restore();
       return;
     }
@@ -241,9 +241,9 @@ final class Coordinator<Q, R, V> {
 
   private void finish(Decision<R> decision, long firstOffset) {
     decision.committed().accept(firstOffset);
-    endpoint.publish(handle);
+    facade.publish(handle);
     for (Reply<R> reply : decision.replies()) {
-      endpoint.respond(reply.to(), reply.read() == null ? reply.response() : reply.read().get());
+      facade.respond(reply.to(), reply.read() == null ? reply.response() : reply.read().get());
     }
   }
 
@@ -280,18 +280,18 @@ final class Coordinator<Q, R, V> {
   }
 
   private void rejectReplies(Decision<R> decision, Errors error) {
-    decision.replies().forEach(reply -> endpoint.reject(reply.to(), error));
+    decision.replies().forEach(reply -> facade.reject(reply.to(), error));
   }
 
   private void restore() {
     state.restore();
-    endpoint.publish(handle);
-    parked.forEach(reply -> endpoint.reject(reply, ASK_AGAIN));
+    facade.publish(handle);
+    parked.forEach(reply -> facade.reject(reply, ASK_AGAIN));
     parked.clear();
   }
 
   @Override
   public String toString() {
-    return "The coordinator of " + handle.id + " in " + endpoint;
+    return "The coordinator of " + handle.id + " in " + facade;
   }
 }

@@ -5,8 +5,9 @@ import milena.broker.partition.PartitionReplica.AppendListener;
 import milena.record.AppendOrigin;
 
 /**
- * Provides the mailbox, clocks and log of a {@link ServedPartition}. A node has actors behind it
- * ({@link HostedPartition}), and the simulation has its queue of events. No method blocks.
+ * Provides the mailbox, clocks and log of a {@link CoordinatorPartitionState}. A node has actors
+ * behind it ({@link CoordinatorPartitionActor}), and the simulation has its queue of events. No
+ * method blocks.
  */
 interface CoordinatorEnvironment {
   /** Monotonic time, for deadlines. Any thread may call it. */

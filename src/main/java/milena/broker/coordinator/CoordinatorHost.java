@@ -9,7 +9,6 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.cluster.sharding.typed.ShardingEnvelope;
-import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,16 +25,13 @@ import org.apache.kafka.common.utils.Time;
 
 /**
  * Runs one kind of coordinator on this node. It follows the cluster image, and starts a {@link
- * HostedPartition} for each partition of the internal topic that this node leads.
+ * CoordinatorPartitionActor} for each partition of the internal topic that this node leads.
  */
 public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<CoordinatorHost.Command> {
-  /** Release 0.5 uses another name, so its shard coordinator never asks this one to hand over. */
-  public static final EntityTypeKey<PartitionMessage> ENTITY_TYPE_KEY =
-      EntityTypeKey.create(PartitionMessage.class, "CoordinatorPartition");
-
   public sealed interface Command {}
 
-  private record Started(Hosted hosted, ActorRef<PartitionMessage> actor) implements Command {}
+  /** The reply to {@link PartitionMessage.Start}. */
+  public record Started(int partition, ActorRef<PartitionMessage> actor) implements Command {}
 
   private record ImageChanged(ClusterImage old, ClusterImage now) implements Command {}
 
@@ -46,7 +42,6 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
   /**
    * The dependencies of coordinators.
    *
-   * @param entities the shard region of {@link #ENTITY_TYPE_KEY}
    * @param readBytes read size of loading
    * @param writeTimeout how long a response waits for its write
    * @param time deadlines use its monotonic clock, so that changing the system clock expires no
@@ -58,7 +53,6 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
       int nodeId,
       ImageSource images,
       PartitionRegistry replicas,
-      ActorRef<ShardingEnvelope<PartitionMessage>> entities,
       Coordinators<Q, R, V> coordinators,
       int readBytes,
       Duration writeTimeout,
@@ -69,6 +63,7 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
   private record Hosted(TopicIdPartition id, String entityId) {}
 
   private final Setup<Q, R, V> setup;
+  private final ActorRef<ShardingEnvelope<PartitionMessage>> entities;
   private final Map<Integer, Hosted> hosted = new HashMap<>();
 
   /** These are not replaced yet: a late start would displace its successor. */
@@ -78,22 +73,21 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
   private ClusterImage image = ClusterImage.EMPTY;
   private long starts;
 
-  /** An entity stops unless its first message starts it. */
-  public static Behavior<PartitionMessage> entity() {
-    return Behaviors.receiveMessage(
-        message ->
-            message instanceof PartitionMessage.Start start
-                ? start.behavior()
-                : Behaviors.stopped());
+  /**
+   * @param entities the shard region of {@link CoordinatorPartitionActor#ENTITY_TYPE_KEY}
+   */
+  public static <Q, R, V> Behavior<Command> create(
+      Setup<Q, R, V> setup, ActorRef<ShardingEnvelope<PartitionMessage>> entities) {
+    return Behaviors.setup(context -> new CoordinatorHost<>(context, setup, entities));
   }
 
-  public static <Q, R, V> Behavior<Command> create(Setup<Q, R, V> setup) {
-    return Behaviors.setup(context -> new CoordinatorHost<>(context, setup));
-  }
-
-  private CoordinatorHost(ActorContext<Command> context, Setup<Q, R, V> setup) {
+  private CoordinatorHost(
+      ActorContext<Command> context,
+      Setup<Q, R, V> setup,
+      ActorRef<ShardingEnvelope<PartitionMessage>> entities) {
     super(context);
     this.setup = setup;
+    this.entities = entities;
     ActorRef<Command> self = context.getSelf();
     String topic = setup.coordinators().topic();
     this.endings =
@@ -171,25 +165,22 @@ public final class CoordinatorHost<Q, R, V> extends AbstractBehavior<Coordinator
   }
 
   private void host(TopicIdPartition id, int leaderEpoch) {
-    String entityId = "%s-%d/%d".formatted(setup.coordinators().topic(), id.partition(), ++starts);
-    Hosted fresh = new Hosted(id, entityId);
-    ActorRef<Command> self = getContext().getSelf();
-    PartitionMessage.Start start =
-        new PartitionMessage.Start(
-            HostedPartition.create(
-                id, leaderEpoch, setup, actor -> self.tell(new Started(fresh, actor))));
+    String topic = setup.coordinators().topic();
+    Hosted fresh = new Hosted(id, "%s-%d/%d".formatted(topic, id.partition(), ++starts));
     hosted.put(id.partition(), fresh);
     starting.add(fresh);
-    send(fresh, start);
+    send(
+        fresh, new PartitionMessage.Start(topic, id, leaderEpoch, getContext().getSelf().narrow()));
   }
 
   private void send(Hosted to, PartitionMessage message) {
-    setup.entities().tell(new ShardingEnvelope<>(to.entityId(), message));
+    entities.tell(new ShardingEnvelope<>(to.entityId(), message));
   }
 
   private Behavior<Command> onStarted(Started started) {
-    starting.remove(started.hosted());
-    getContext().watchWith(started.actor(), new Stopped(started.hosted()));
+    Hosted each = hosted.get(started.partition());
+    starting.remove(each);
+    getContext().watchWith(started.actor(), new Stopped(each));
     follow();
     return this;
   }

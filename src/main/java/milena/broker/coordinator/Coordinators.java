@@ -28,7 +28,8 @@ import org.apache.kafka.common.utils.Utils;
  * @param <V> the immutable view for other threads
  */
 public abstract class Coordinators<Q, R, V> {
-  private final Map<Integer, PartitionEndpoint<Q, R, V>> partitions = new ConcurrentHashMap<>();
+  private final Map<Integer, CoordinatorPartitionFacade<Q, R, V>> partitions =
+      new ConcurrentHashMap<>();
   private final List<Consumer<V>> listeners = new CopyOnWriteArrayList<>();
   private volatile int partitionCount;
   private volatile boolean isStartingPartitions;
@@ -55,30 +56,30 @@ public abstract class Coordinators<Q, R, V> {
    */
   public CompletionStage<R> ask(String id, Q request) {
     int count = partitionCount;
-    PartitionEndpoint<Q, R, V> endpoint =
+    CoordinatorPartitionFacade<Q, R, V> facade =
         count == 0 ? null : partitions.get(partitionFor(id, count));
-    return endpoint == null
+    return facade == null
         ? CompletableFuture.completedFuture(rejected(Errors.NOT_COORDINATOR))
-        : endpoint.ask(id, request);
+        : facade.ask(id, request);
   }
 
   /** All that exist on this node. */
   public List<V> list() {
     List<V> views = new ArrayList<>();
-    partitions.values().forEach(endpoint -> views.addAll(endpoint.views()));
+    partitions.values().forEach(facade -> views.addAll(facade.views()));
     return views;
   }
 
   /** All that exist in one partition; null if this node doesn't serve it, or not yet. */
   public Collection<V> list(int partition) {
-    PartitionEndpoint<Q, R, V> endpoint = partitions.get(partition);
-    return endpoint == null || !endpoint.isServing() ? null : endpoint.views();
+    CoordinatorPartitionFacade<Q, R, V> facade = partitions.get(partition);
+    return facade == null || !facade.isServing() ? null : facade.views();
   }
 
   /** Whether this node is still loading a partition. */
   public boolean isLoading() {
     return isStartingPartitions
-        || partitions.values().stream().anyMatch(endpoint -> !endpoint.isServing());
+        || partitions.values().stream().anyMatch(facade -> !facade.isServing());
   }
 
   /**
@@ -98,10 +99,10 @@ public abstract class Coordinators<Q, R, V> {
    */
   public CompletionStage<Errors> writeMarker(
       int partition, ControlRecord marker, ProducerIdAndEpoch producer, int transactionVersion) {
-    PartitionEndpoint<Q, R, V> endpoint = partitions.get(partition);
-    return endpoint == null
+    CoordinatorPartitionFacade<Q, R, V> facade = partitions.get(partition);
+    return facade == null
         ? CompletableFuture.completedFuture(Errors.NOT_LEADER_OR_FOLLOWER)
-        : endpoint.writeMarker(marker, producer, transactionVersion);
+        : facade.writeMarker(marker, producer, transactionVersion);
   }
 
   // How the kind is stored ------------------------------------------------------------------
@@ -156,22 +157,22 @@ public abstract class Coordinators<Q, R, V> {
     partitionCount = count;
   }
 
-  /** Whether this node leads a partition that has no endpoint yet. */
+  /** Whether this node leads a partition that has no facade yet. */
   void startingPartitions(boolean isStarting) {
     isStartingPartitions = isStarting;
   }
 
-  void serve(int partition, PartitionEndpoint<Q, R, V> endpoint) {
-    PartitionEndpoint<Q, R, V> before = partitions.put(partition, endpoint);
+  void serve(int partition, CoordinatorPartitionFacade<Q, R, V> facade) {
+    CoordinatorPartitionFacade<Q, R, V> before = partitions.put(partition, facade);
     if (before != null) {
       before.close(); // its actor is still stopping
     }
   }
 
   /** Closes a partition. Waiting clients are told to look for the new coordinator. */
-  void resign(int partition, PartitionEndpoint<Q, R, V> endpoint) {
-    partitions.remove(partition, endpoint);
-    endpoint.close();
+  void resign(int partition, CoordinatorPartitionFacade<Q, R, V> facade) {
+    partitions.remove(partition, facade);
+    facade.close();
   }
 
   void changed(V view) {

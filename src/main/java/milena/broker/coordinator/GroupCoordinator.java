@@ -11,10 +11,10 @@ import milena.broker.coordinator.PartitionMessage.GroupIdle;
  * The actor of a group with members. It owns the group's {@link Coordinator}, so that one group's
  * rebalance delays no other group.
  *
- * <p>Request threads and its parent, the {@link HostedPartition}, reach it through a {@link
- * GroupAddress}, which counts their messages. When the group is empty and idle, this actor reports
- * how many it has received. If none is on its way, the parent takes the group back as a value and
- * stops this actor.
+ * <p>Request threads and its parent, the {@link CoordinatorPartitionActor}, reach it through a
+ * {@link GroupAddress}, which counts their messages. When the group is empty and idle, this actor
+ * reports how many it has received. If none is on its way, the parent takes the group back as a
+ * value and stops this actor.
  */
 final class GroupCoordinator {
   private final Coordinator<?, ?, ?> coordinator;

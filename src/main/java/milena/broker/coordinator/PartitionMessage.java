@@ -1,14 +1,21 @@
 package milena.broker.coordinator;
 
-import akka.actor.typed.Behavior;
+import akka.actor.typed.ActorRef;
 import java.util.Map;
 import java.util.Set;
+import milena.common.TopicIdPartition;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The messages of a {@link HostedPartition}. */
+/** The messages of a {@link CoordinatorPartitionActor}. */
 public sealed interface PartitionMessage {
-  /** The first message of the sharded entity. */
-  record Start(Behavior<PartitionMessage> behavior) implements PartitionMessage {}
+  /**
+   * The first message of the sharded entity.
+   *
+   * @param leaderEpoch in which the metadata has made this node the leader
+   */
+  record Start(
+      String topic, TopicIdPartition id, int leaderEpoch, ActorRef<CoordinatorHost.Started> replyTo)
+      implements PartitionMessage {}
 
   /** A request to the coordinator with this id. */
   record Route(String id, CoordinatorMessage.Request<?, ?> request) implements PartitionMessage {}

@@ -10,7 +10,7 @@ import milena.broker.coordinator.CoordinatorMessage.Timeout;
  * actor. All other coordinators run here, in the partition's actor, and are values while idle.
  */
 final class PartitionRouter<Q, R, V> {
-  private final PartitionEndpoint<Q, R, V> endpoint;
+  private final CoordinatorPartitionFacade<Q, R, V> facade;
   private final CoordinatorEnvironment environment;
   private final PartitionWriter writer;
 
@@ -21,10 +21,10 @@ final class PartitionRouter<Q, R, V> {
               .thenComparing(handle -> handle.id));
 
   PartitionRouter(
-      PartitionEndpoint<Q, R, V> endpoint,
+      CoordinatorPartitionFacade<Q, R, V> facade,
       CoordinatorEnvironment environment,
       PartitionWriter writer) {
-    this.endpoint = endpoint;
+    this.facade = facade;
     this.environment = environment;
     this.writer = writer;
   }
@@ -32,7 +32,7 @@ final class PartitionRouter<Q, R, V> {
   /** Adds a coordinator that was loaded from the log. */
   void restore(String id, CoordinatorState<Q, R, V> state) {
     CoordinatorHandle<Q, R, V> handle = add(id, state);
-    endpoint.publish(handle);
+    facade.publish(handle);
     if (state.hasMembers()) {
       startActor(handle);
     } else {
@@ -42,7 +42,7 @@ final class PartitionRouter<Q, R, V> {
 
   CoordinatorHandle<Q, R, V> add(String id, CoordinatorState<Q, R, V> state) {
     CoordinatorHandle<Q, R, V> handle = new CoordinatorHandle<>(id, state);
-    endpoint.handles.put(id, handle);
+    facade.handles.put(id, handle);
     return handle;
   }
 
@@ -71,7 +71,7 @@ final class PartitionRouter<Q, R, V> {
 
   private Coordinator<Q, R, V> coordinatorOf(CoordinatorHandle<Q, R, V> handle) {
     if (handle.coordinator == null) {
-      handle.coordinator = new Coordinator<>(handle, endpoint, environment, writer::write);
+      handle.coordinator = new Coordinator<>(handle, facade, environment, writer::write);
     }
     return handle.coordinator;
   }
@@ -83,7 +83,7 @@ final class PartitionRouter<Q, R, V> {
 
   /** Takes a group back from its actor, unless a message is on its way there. */
   void onGroupIdle(String id, long received) {
-    CoordinatorHandle<Q, R, V> handle = endpoint.handles.get(id);
+    CoordinatorHandle<Q, R, V> handle = facade.handles.get(id);
     if (handle.actor.stopAfter(received)) {
       handle.actor = null;
       rest(handle);
@@ -94,7 +94,7 @@ final class PartitionRouter<Q, R, V> {
     handle.coordinator = null;
     if (handle.view == null) {
       setDeadline(handle, DeadlineTimer.NEVER);
-      endpoint.handles.remove(handle.id);
+      facade.handles.remove(handle.id);
     } else {
       setDeadline(handle, handle.state.nextDeadlineMs());
     }

@@ -4,17 +4,17 @@
  * <p>A group or transactional id belongs to one partition of an internal topic. Its coordinator
  * runs on that partition's leader. {@link milena.broker.coordinator.CoordinatorHost}, one per node
  * and kind, follows the cluster image and starts a {@link
- * milena.broker.coordinator.HostedPartition} for each partition that this node leads. That actor
- * owns the partition's writer and all idle state, and starts a {@link
+ * milena.broker.coordinator.CoordinatorPartitionActor} for each partition that this node leads.
+ * That actor owns the partition's writer and all idle state, and starts a {@link
  * milena.broker.coordinator.GroupCoordinator} for each group with members. Their protocols are
  * {@link milena.broker.coordinator.PartitionMessage} and {@link
  * milena.broker.coordinator.CoordinatorMessage}. A simulation runs the same classes behind a {@link
  * milena.broker.coordinator.CoordinatorEnvironment}.
  *
- * <p>A request takes this path: {@code Coordinators} → {@code PartitionEndpoint} → {@code
- * ServedPartition} → {@code PartitionRouter} → {@code GroupCoordinator}, for a group with members →
- * {@code Coordinator}. Its records return to the partition's {@code PartitionWriter}, which appends
- * those of many coordinators in one batch.
+ * <p>A request takes this path: {@code Coordinators} → {@code CoordinatorPartitionFacade} → {@code
+ * CoordinatorPartitionState} → {@code PartitionRouter} → {@code GroupCoordinator}, for a group with
+ * members → {@code Coordinator}. Its records return to the partition's {@code PartitionWriter},
+ * which appends those of many coordinators in one batch.
  *
  * <p>An idle transactional id takes about 0.4 KB of heap, and a group with one offset 1.4 KB. Each
  * change applies in memory at once, and its response waits until the records that it depends on are

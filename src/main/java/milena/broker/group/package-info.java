@@ -2,10 +2,10 @@
  * This package runs groups on the coordinator runtime, and stores them in {@code
  * __consumer_offsets}.
  *
- * <p>Every request takes the path {@code GroupCoordinators} → {@code HostedPartition} → {@code
- * GroupCoordinator} → {@code Coordinator} → {@code StoredGroup} → {@code Group}. The resulting
- * events take {@code GroupRecords} → {@code PartitionWriter} → {@code PartitionReplica}. Events of
- * many groups share one batch, which is appended on the same node with {@code acks=all}.
+ * <p>Every request takes the path {@code GroupCoordinators} → {@code CoordinatorPartitionActor} →
+ * {@code GroupCoordinator} → {@code Coordinator} → {@code StoredGroup} → {@code Group}. The
+ * resulting events take {@code GroupRecords} → {@code PartitionWriter} → {@code PartitionReplica}.
+ * Events of many groups share one batch, which is appended on the same node with {@code acks=all}.
  *
  * <p><b>Offset commit:</b> {@code OffsetCommitHandler} → {@code Group} → {@code CommittedOffsets}.
  * The group checks that the sender may commit. Once the batch is replicated, the offsets become

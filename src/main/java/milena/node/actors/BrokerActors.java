@@ -79,17 +79,17 @@ public final class BrokerActors {
   private final ReplicationThrottles throttles;
   private final ReplicaHost host;
   private final LocalShard<PartitionReplica.Command> replicas;
-  private final LocalShard<PartitionMessage> coordinatorShard;
   private final RegistrationState registration = new RegistrationState();
   private final NodeKeys keys = new NodeKeys();
   private NodeCore core;
   private CoordinatorActors coordinators;
+  private LocalShard<PartitionMessage> coordinatorShard;
   private Endpoints endpoints;
   private Directories.Loaded loaded;
   private ActorRef<BrokerLifecycle.Command> lifecycle;
   private ActorRef<ReplicaReconciler.Command> reconciler;
 
-  /** Starts sharding, which needs only the actor system. */
+  /** Starts the replicas' shard, which needs only the actor system. */
   BrokerActors(ActorContext<NodeGuardian.Command> context, NodeGuardian.Setup setup) {
     this.context = context;
     this.config = setup.config();
@@ -120,10 +120,12 @@ public final class BrokerActors {
             entityId -> PartitionReplica.create(PartitionReplica.idOf(entityId), host),
             replicaProps(broker),
             new PartitionReplica.Stop(true, stopped -> {}));
-    this.coordinatorShard = CoordinatorActors.startShard(context.getSystem());
   }
 
-  /** Completes when this broker can open replicas and start coordinators. */
+  /**
+   * Completes when this broker can open replicas and start coordinators. Call it after {@link
+   * #begin}.
+   */
   CompletionStage<Void> shardsStarted() {
     return replicas.started().thenCompose(done -> coordinatorShard.started());
   }
@@ -140,6 +142,7 @@ public final class BrokerActors {
     core = present;
     coordinators =
         CoordinatorActors.of(core, registry, features.groupPlugins(), registration.lease());
+    coordinatorShard = coordinators.startShard();
     host.settings().follow(core.images(), core.settings());
     host.settings().confirmBy(registration.lease());
     core.metrics().add(host.counters());

@@ -1,13 +1,15 @@
 package milena.node.actors;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.cluster.sharding.typed.ShardingEnvelope;
 import java.time.Duration;
+import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import milena.broker.coordinator.CoordinatorHost;
+import milena.broker.coordinator.CoordinatorPartitionActor;
 import milena.broker.coordinator.Coordinators;
 import milena.broker.coordinator.PartitionMessage;
 import milena.broker.group.GroupContext;
@@ -65,11 +67,15 @@ public record CoordinatorActors(
         new ShareStateCoordinators(Time.SYSTEM, config.shareState().updatesPerSnapshot()));
   }
 
-  static LocalShard<PartitionMessage> startShard(ActorSystem<?> system) {
+  /** Starts the shard in which the partitions of all three internal topics run. */
+  LocalShard<PartitionMessage> startShard() {
+    Map<String, CoordinatorHost.Setup<?, ?, ?>> setups =
+        setups().values().stream()
+            .collect(Collectors.toMap(each -> each.coordinators().topic(), each -> each));
     return LocalShard.start(
-        system,
-        CoordinatorHost.ENTITY_TYPE_KEY,
-        entityId -> CoordinatorHost.entity(),
+        core.system(),
+        CoordinatorPartitionActor.ENTITY_TYPE_KEY,
+        entityId -> CoordinatorPartitionActor.create(setups),
         DISPATCHER,
         PartitionMessage.Signal.CLOSE);
   }
@@ -84,9 +90,7 @@ public record CoordinatorActors(
       ActorRef<ShardingEnvelope<PartitionMessage>> entities,
       BiConsumer<Behavior<CoordinatorHost.Command>, String> spawn) {
     BrokerConfig config = core.config();
-    spawn.accept(host(entities, groups, config.offsetsTopic()), "groups");
-    spawn.accept(host(entities, transactions, config.transactions().topic()), "transactions");
-    spawn.accept(host(entities, shareStates, config.shareState().topic()), "share-states");
+    setups().forEach((name, setup) -> spawn.accept(CoordinatorHost.create(setup, entities), name));
     if (plugins.descriptions().isPresent()) {
       Duration interval =
           Duration.ofMillis(
@@ -95,22 +99,27 @@ public record CoordinatorActors(
     }
   }
 
-  private <Q, R, V> Behavior<CoordinatorHost.Command> host(
-      ActorRef<ShardingEnvelope<PartitionMessage>> entities,
-      Coordinators<Q, R, V> coordinators,
-      BrokerConfig.InternalTopic topic) {
+  /** Returns each kind's setup, by the name of its host actor. */
+  private Map<String, CoordinatorHost.Setup<?, ?, ?>> setups() {
+    BrokerConfig config = core.config();
+    return Map.of(
+        "groups", setup(groups, config.offsetsTopic()),
+        "transactions", setup(transactions, config.transactions().topic()),
+        "share-states", setup(shareStates, config.shareState().topic()));
+  }
+
+  private <Q, R, V> CoordinatorHost.Setup<Q, R, V> setup(
+      Coordinators<Q, R, V> coordinators, BrokerConfig.InternalTopic topic) {
     boolean mayWait = coordinators == groups && plugins.hasOwnAssignor();
-    return CoordinatorHost.create(
-        new CoordinatorHost.Setup<>(
-            core.config().nodeId(),
-            core.images(),
-            replicas,
-            entities,
-            coordinators,
-            topic.loadBufferBytes(),
-            Duration.ofMillis(topic.writeTimeoutMs()),
-            Time.SYSTEM,
-            mayWait ? WAITING : DISPATCHER,
-            mayWait));
+    return new CoordinatorHost.Setup<>(
+        core.config().nodeId(),
+        core.images(),
+        replicas,
+        coordinators,
+        topic.loadBufferBytes(),
+        Duration.ofMillis(topic.writeTimeoutMs()),
+        Time.SYSTEM,
+        mayWait ? WAITING : DISPATCHER,
+        mayWait);
   }
 }

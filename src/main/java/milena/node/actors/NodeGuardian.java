@@ -61,9 +61,9 @@ import milena.tiering.runtime.TierWork;
  * stops the node when a child terminates. A start has these messages:
  *
  * <pre>
- *   (created)        on a broker: sharding starts
- *   Begin            the metadata log is open: the controller gateway and the images start, and the
- *                    node joins the Akka cluster
+ *   (created)        on a broker: the replicas' shard starts
+ *   Begin            the metadata log is open: the controller gateway, the images and a broker's
+ *                    coordinator shard start, and the node joins the Akka cluster
  *   ClusterKnown     the metadata contains this run: the log directories are assigned to the
  *                    cluster and loaded
  *   Joined           the node is a member and, on a broker, its shards run

@@ -97,30 +97,30 @@ public final class CoordinatorWorld implements AutoCloseable {
                 new GroupCounters(),
                 GroupPlugins.BUILT_IN,
                 nowMs -> permitsExpiry.test(nowMs)));
-    kit.spawn(
-        CoordinatorHost.create(
-            new CoordinatorHost.Setup<>(
-                NODE,
-                images,
-                replicas,
-                kit.spawn(region()),
-                groups,
-                1_024,
-                Duration.ofSeconds(5),
-                new VirtualTime(clockMs::get),
-                DispatcherSelector.defaultDispatcher(),
-                false)));
+    CoordinatorHost.Setup<?, ?, ?> setup =
+        new CoordinatorHost.Setup<>(
+            NODE,
+            images,
+            replicas,
+            groups,
+            1_024,
+            Duration.ofSeconds(5),
+            new VirtualTime(clockMs::get),
+            DispatcherSelector.defaultDispatcher(),
+            false);
+    kit.spawn(CoordinatorHost.create(setup, kit.spawn(region(Map.of(groups.topic(), setup)))));
   }
 
   /** Stands for sharding, which needs a cluster: a message starts its entity if none runs. */
-  private static Behavior<ShardingEnvelope<PartitionMessage>> region() {
+  private static Behavior<ShardingEnvelope<PartitionMessage>> region(
+      Map<String, CoordinatorHost.Setup<?, ?, ?>> setups) {
     return Behaviors.receive(
         (context, envelope) -> {
           String name = envelope.entityId().replace('/', ':');
           context
               .getChild(name)
               .map(ActorRef::<PartitionMessage>unsafeUpcast)
-              .orElseGet(() -> context.spawn(CoordinatorHost.entity(), name))
+              .orElseGet(() -> context.spawn(CoordinatorPartitionActor.create(setups), name))
               .tell(envelope.message());
           return Behaviors.same();
         });

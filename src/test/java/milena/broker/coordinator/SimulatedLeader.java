@@ -24,7 +24,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The leader of one partition of an internal topic: its replica, with slow followers, refusals and
- * elections, and the shell of the product's own {@link ServedPartition}.
+ * elections, and the shell of the product's own {@link CoordinatorPartitionState}.
  */
 final class SimulatedLeader<Q, R, V> {
   static final int WRITE_TIMEOUT_MS = 2_000;
@@ -74,13 +74,13 @@ final class SimulatedLeader<Q, R, V> {
   }
 
   void ask(String id, Q request, long withinMs, Consumer<R> onResponse) {
-    await(shell.served.endpoint().ask(id, request), request, withinMs, onResponse);
+    await(shell.served.facade().ask(id, request), request, withinMs, onResponse);
   }
 
   void writeMarker(boolean commit, ProducerIdAndEpoch producer, Consumer<Errors> onResponse) {
     ControlRecord marker = new ControlRecord(commit, 0);
     await(
-        shell.served.endpoint().writeMarker(marker, producer, 2),
+        shell.served.facade().writeMarker(marker, producer, 2),
         marker,
         WRITE_TIMEOUT_MS,
         onResponse);
@@ -266,8 +266,8 @@ final class SimulatedLeader<Q, R, V> {
   /** One life of the partition's actor. */
   private final class Shell implements CoordinatorEnvironment {
     private final Mailbox<PartitionMessage> mailbox = new Mailbox<>(Signal.TIMEOUT);
-    private final ServedPartition<Q, R, V> served =
-        new ServedPartition<>(0, epoch, kind, this, mailbox, () -> Set.of("t"));
+    private final CoordinatorPartitionState<Q, R, V> served =
+        new CoordinatorPartitionState<>(0, epoch, kind, this, mailbox, () -> Set.of("t"));
     private final boolean mayBlock = world.random.nextInt(4) == 0;
     private int actors;
 
@@ -276,14 +276,14 @@ final class SimulatedLeader<Q, R, V> {
     }
 
     private void receive(PartitionMessage message) {
-      if (served.endpoint().isClosed()) {
+      if (served.facade().isClosed()) {
         return;
       }
       served.receive(message);
-      if (served.endpoint().isClosed()) {
+      if (served.facade().isClosed()) {
         if (++closings > breaks) {
           throw new Violation(
-              "OthersGoOn", served.endpoint() + " is read again though its leader stays");
+              "OthersGoOn", served.facade() + " is read again though its leader stays");
         }
         world.in(1, SimulatedLeader.this::host);
       }
@@ -326,7 +326,7 @@ final class SimulatedLeader<Q, R, V> {
       GroupCoordinator group = new GroupCoordinator(coordinator, this, own);
       own.actor =
           message -> {
-            if (!served.endpoint().isClosed()) {
+            if (!served.facade().isClosed()) {
               group.receive(message);
             }
           };

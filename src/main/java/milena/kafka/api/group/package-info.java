@@ -1,8 +1,9 @@
 /**
  * This package handles the APIs for consumer groups and their committed offsets. A request reaches
- * its group through {@code GroupCoordinators} → {@code ServedPartition} → {@code CoordinatorHandle}
- * → {@code Coordinator} → {@code StoredGroup} → {@code Group}. The resulting events are stored
- * through {@code GroupRecords} → {@code PartitionWriter} → {@code PartitionReplica}.
+ * its group through {@code GroupCoordinators} → {@code CoordinatorPartitionState} → {@code
+ * CoordinatorHandle} → {@code Coordinator} → {@code StoredGroup} → {@code Group}. The resulting
+ * events are stored through {@code GroupRecords} → {@code PartitionWriter} → {@code
+ * PartitionReplica}.
  *
  * <p>For {@code OffsetCommitHandler}, the group checks that the sender may commit, and updates
  * {@code CommittedOffsets}. The events of many groups form one batch, which is appended with {@code

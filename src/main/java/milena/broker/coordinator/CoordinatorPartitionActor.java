@@ -10,13 +10,15 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
+import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.function.Consumer;
+import java.util.Map;
 import milena.broker.coordinator.PartitionMessage.Loaded;
 import milena.broker.coordinator.PartitionMessage.Published;
 import milena.broker.coordinator.PartitionMessage.Signal;
+import milena.broker.coordinator.PartitionMessage.Start;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionReplica.Append;
 import milena.broker.partition.PartitionReplica.AppendListener;
@@ -28,13 +30,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The actor of a {@link ServedPartition}: it connects the partition to its replica, and is the
- * parent of its {@link GroupCoordinator}s. It is a sharded entity, pinned to the broker that leads
- * the partition. {@link CoordinatorHost} closes it when another node leads. It also stops when the
- * partition closes by itself; the host then starts another.
+ * The actor of a {@link CoordinatorPartitionState}: it connects the partition to its replica, and
+ * is the parent of its {@link GroupCoordinator}s. It is a sharded entity, pinned to the broker that
+ * leads the partition. {@link CoordinatorHost} closes it when another node leads. It also stops
+ * when the partition closes by itself; the host then starts another.
  */
-final class HostedPartition<Q, R, V> extends AbstractBehavior<PartitionMessage> {
-  private static final Logger LOG = LoggerFactory.getLogger(HostedPartition.class);
+public final class CoordinatorPartitionActor<Q, R, V> extends AbstractBehavior<PartitionMessage> {
+  /** Release 0.5 uses another name, so its shard coordinator never asks this one to hand over. */
+  public static final EntityTypeKey<PartitionMessage> ENTITY_TYPE_KEY =
+      EntityTypeKey.create(PartitionMessage.class, "CoordinatorPartition");
+
+  private static final Logger LOG = LoggerFactory.getLogger(CoordinatorPartitionActor.class);
   private static final long LOAD_RETRY_MS = 200;
   private static final short ACKS_ALL = -1;
 
@@ -42,48 +48,51 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<PartitionMessage> 
   private final CoordinatorHost.Setup<Q, R, V> setup;
   private final ActorSystem<?> system;
   private final ActorRef<PartitionMessage> self;
-  private final ServedPartition<Q, R, V> served;
+  private final CoordinatorPartitionState<Q, R, V> state;
   private final ReplicaWatcher watcher = new ReplicaWatcher();
 
   /** Null until the replica has started. */
   private PartitionHandle replica;
 
-  static <Q, R, V> Behavior<PartitionMessage> create(
-      TopicIdPartition id,
-      int leaderEpoch,
-      CoordinatorHost.Setup<Q, R, V> setup,
-      Consumer<ActorRef<PartitionMessage>> onServing) {
+  /**
+   * Creates the entity. It stops unless its first message is {@link Start}, because sharding also
+   * creates an entity for a late message to one that has stopped.
+   *
+   * @param setups by the name of the internal topic
+   */
+  public static Behavior<PartitionMessage> create(
+      Map<String, CoordinatorHost.Setup<?, ?, ?>> setups) {
     return Behaviors.withTimers(
         timers ->
-            Behaviors.setup(
-                context -> {
-                  var partition = new HostedPartition<>(context, timers, id, leaderEpoch, setup);
-                  onServing.accept(context.getSelf());
-                  return partition;
-                }));
+            Behaviors.receive(
+                (context, message) ->
+                    message instanceof Start start
+                        ? new CoordinatorPartitionActor<>(
+                            context, timers, start, setups.get(start.topic()))
+                        : Behaviors.stopped()));
   }
 
-  private HostedPartition(
+  private CoordinatorPartitionActor(
       ActorContext<PartitionMessage> context,
       TimerScheduler<PartitionMessage> timers,
-      TopicIdPartition id,
-      int leaderEpoch,
+      Start start,
       CoordinatorHost.Setup<Q, R, V> setup) {
     super(context);
-    this.id = id;
+    this.id = start.id();
     this.setup = setup;
     this.system = context.getSystem();
     this.self = context.getSelf();
-    this.served =
-        new ServedPartition<>(
+    this.state =
+        new CoordinatorPartitionState<>(
             id.partition(),
-            leaderEpoch,
+            start.leaderEpoch(),
             setup.coordinators(),
             new ActorShell(),
             DeadlineTimer.Timer.of(timers, Signal.TIMEOUT),
             () -> setup.images().current().topicIds().keySet());
-    setup.coordinators().serve(id.partition(), served.endpoint());
+    setup.coordinators().serve(id.partition(), state.facade());
     onReplicaStarted();
+    start.replyTo().tell(new CoordinatorHost.Started(id.partition(), self));
   }
 
   @Override
@@ -96,8 +105,8 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<PartitionMessage> 
   }
 
   private Behavior<PartitionMessage> serve(PartitionMessage message) {
-    served.receive(message);
-    return served.endpoint().isClosed() ? Behaviors.stopped() : this;
+    state.receive(message);
+    return state.facade().isClosed() ? Behaviors.stopped() : this;
   }
 
   private Behavior<PartitionMessage> onReplicaStarted() {
@@ -114,7 +123,7 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<PartitionMessage> 
   }
 
   private Behavior<PartitionMessage> onPostStop(PostStop stop) {
-    setup.coordinators().resign(id.partition(), served.endpoint());
+    setup.coordinators().resign(id.partition(), state.facade());
     if (replica != null) {
       replica.unwatch(watcher);
     }
@@ -140,7 +149,7 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<PartitionMessage> 
 
     @Override
     public boolean awaitsCommits() {
-      return served.awaitsCommits();
+      return state.awaitsCommits();
     }
 
     @Override
@@ -221,7 +230,7 @@ final class HostedPartition<Q, R, V> extends AbstractBehavior<PartitionMessage> 
               PartitionLoader.load(log, endOffset, readBytes, into);
               tell(new Loaded<>(into.loaded()));
             } catch (IOException | RuntimeException e) {
-              LOG.warn("Could not read {}; retrying.", served.endpoint(), e);
+              LOG.warn("Could not read {}; retrying.", state.facade(), e);
               tell(Signal.CLOSE, LOAD_RETRY_MS);
             }
           };

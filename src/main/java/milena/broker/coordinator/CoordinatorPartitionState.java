@@ -32,16 +32,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Holds the coordinators of one partition of an internal topic, for as long as this node leads it
  * without interruption. A new leader epoch of the same leader is not an interruption, since the log
- * stays as it is. This is the state of a {@link HostedPartition}, as a plain object that a
- * simulation can run.
+ * stays as it is. This is the state of a {@link CoordinatorPartitionActor}, as a plain object that
+ * a simulation can run.
  *
  * <pre>
  *   waiting for the replica --> loading --> serving --> closed
  *     (leads, and all that earlier leaders wrote is committed)
  * </pre>
  */
-final class ServedPartition<Q, R, V> {
-  private static final Logger LOG = LoggerFactory.getLogger(ServedPartition.class);
+final class CoordinatorPartitionState<Q, R, V> {
+  private static final Logger LOG = LoggerFactory.getLogger(CoordinatorPartitionState.class);
 
   /** The backoff before a rejected request of this node is repeated. */
   private static final long RETRY_MS = 1_000;
@@ -51,7 +51,7 @@ final class ServedPartition<Q, R, V> {
   private final CoordinatorEnvironment environment;
   private final Supplier<Set<String>> topicNames;
   private final DeadlineTimer timer;
-  private final PartitionEndpoint<Q, R, V> endpoint;
+  private final CoordinatorPartitionFacade<Q, R, V> facade;
   private final PartitionWriter writer;
   private final PartitionRouter<Q, R, V> router;
   private final OpenTransactions transactions = new OpenTransactions();
@@ -74,7 +74,7 @@ final class ServedPartition<Q, R, V> {
    * @param timer sends {@link Signal#TIMEOUT}
    * @param topicNames all topics that exist now
    */
-  ServedPartition(
+  CoordinatorPartitionState(
       int partition,
       int leaderEpoch,
       Coordinators<Q, R, V> kind,
@@ -87,13 +87,13 @@ final class ServedPartition<Q, R, V> {
     this.environment = environment;
     this.timer = new DeadlineTimer(timer);
     this.topicNames = topicNames;
-    this.endpoint = new PartitionEndpoint<>(partition, kind, environment);
+    this.facade = new CoordinatorPartitionFacade<>(partition, kind, environment);
     this.writer = new PartitionWriter(environment, this::reload);
-    this.router = new PartitionRouter<>(endpoint, environment, writer);
+    this.router = new PartitionRouter<>(facade, environment, writer);
   }
 
-  PartitionEndpoint<Q, R, V> endpoint() {
-    return endpoint;
+  CoordinatorPartitionFacade<Q, R, V> facade() {
+    return facade;
   }
 
   /** Whether a write waits for the followers. Any thread may call it. */
@@ -101,13 +101,13 @@ final class ServedPartition<Q, R, V> {
     return writer.awaitsCommits();
   }
 
-  /** Afterwards the endpoint may be closed. If this node still leads, it must load again. */
+  /** Afterwards the facade may be closed. If this node still leads, it must load again. */
   void receive(PartitionMessage message) {
-    if (endpoint.isClosed()) {
+    if (facade.isClosed()) {
       return;
     }
     dispatch(message);
-    while (writer.hasResult() && !endpoint.isClosed()) {
+    while (writer.hasResult() && !facade.isClosed()) {
       deliver(writer.takeResult());
     }
     timer.fireBy(Math.min(router.nextDeadlineMs(), transactions.nextDeadlineMs()), environment);
@@ -117,7 +117,7 @@ final class ServedPartition<Q, R, V> {
   private void dispatch(PartitionMessage message) {
     if (message instanceof Route route) {
       router.send(findOrCreate(route.id()), route.request());
-      endpoint.onRouted();
+      facade.onRouted();
     } else if (message instanceof Append append) {
       onAppend(append.entry());
     } else if (message instanceof Written written) {
@@ -141,12 +141,12 @@ final class ServedPartition<Q, R, V> {
       transactions.expire(environment.steadyMs());
       router.expire(environment.steadyMs());
     } else if (message == Signal.CLOSE) {
-      endpoint.close();
+      facade.close();
     }
   }
 
   private CoordinatorHandle<Q, R, V> findOrCreate(String id) {
-    CoordinatorHandle<Q, R, V> known = endpoint.handles.get(id);
+    CoordinatorHandle<Q, R, V> known = facade.handles.get(id);
     return known != null ? known : router.add(id, kind.create(id, firstEpoch));
   }
 
@@ -159,7 +159,7 @@ final class ServedPartition<Q, R, V> {
       loadTo = view.logEndOffset();
       writer.startAt(loadTo);
     } else if (!view.leads() || view.epoch() > leaderEpoch + 1) {
-      endpoint.close(); // another node may have coordinated in an epoch that the replica has missed
+      facade.close(); // another node may have coordinated in an epoch that the replica has missed
       return;
     }
     leaderEpoch = view.epoch();
@@ -176,8 +176,8 @@ final class ServedPartition<Q, R, V> {
           state.openTransactions().forEach(producer -> transactions.join(producer, id));
           router.restore(id, state);
         });
-    endpoint.onLoaded();
-    LOG.debug("Loaded {}: {} coordinators", endpoint, states.size());
+    facade.onLoaded();
+    LOG.debug("Loaded {}: {} coordinators", facade, states.size());
     // Commits are accepted only for topics in the image, and the leader's image includes all events
     // before its epoch. So what the image lacks was deleted.
     Set<String> deleted = Set.copyOf(deletedMeanwhile);
@@ -230,7 +230,7 @@ final class ServedPartition<Q, R, V> {
 
   /** False if nothing is left of that coordinator. */
   private boolean send(String id, CoordinatorMessage message) {
-    CoordinatorHandle<Q, R, V> handle = endpoint.handles.get(id);
+    CoordinatorHandle<Q, R, V> handle = facade.handles.get(id);
     if (handle != null) {
       router.send(handle, message);
     }
@@ -238,7 +238,7 @@ final class ServedPartition<Q, R, V> {
   }
 
   private void onTopicsDeleted(Set<String> names) {
-    if (endpoint.isServing()) {
+    if (facade.isServing()) {
       removeTopics(names::contains);
     } else {
       deletedMeanwhile.addAll(names);
@@ -248,23 +248,23 @@ final class ServedPartition<Q, R, V> {
   private void removeTopics(Predicate<String> isDeleted) {
     Q request = kind.topicsDeleted(isDeleted);
     if (request != null) {
-      endpoint.handles.keySet().forEach(id -> askUntilAccepted(id, request));
+      facade.handles.keySet().forEach(id -> askUntilAccepted(id, request));
     }
   }
 
   private void askUntilAccepted(String id, Q request) {
-    endpoint
+    facade
         .ask(id, request)
         .thenAccept(
             response -> {
-              if (kind.isRejected(response) && !endpoint.isClosed()) {
+              if (kind.isRejected(response) && !facade.isClosed()) {
                 environment.tell(new Retry<>(id, request), RETRY_MS);
               }
             });
   }
 
   private void reload(String reason) {
-    LOG.warn("Reading {} again, since {}.", endpoint, reason);
-    endpoint.close();
+    LOG.warn("Reading {} again, since {}.", facade, reason);
+    facade.close();
   }
 }

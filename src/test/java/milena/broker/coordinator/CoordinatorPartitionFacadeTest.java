@@ -15,29 +15,29 @@ import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Which of the two actors gets a request for the group "g". */
-public class PartitionEndpointTest extends JUnitSuite {
+public class CoordinatorPartitionFacadeTest extends JUnitSuite {
   private final List<Object> routed = new ArrayList<>();
   private final List<Object> direct = new ArrayList<>();
   private final CoordinatorHandle<String, Errors, String> handle =
       new CoordinatorHandle<>("g", null);
   private final GroupAddress actor = new GroupAddress(new RecordingGroup());
-  private final PartitionEndpoint<String, Errors, String> endpoint =
-      new PartitionEndpoint<>(0, new UnusedKind(), recordingPartition());
+  private final CoordinatorPartitionFacade<String, Errors, String> facade =
+      new CoordinatorPartitionFacade<>(0, new UnusedKind(), recordingPartition());
 
   @Before
   public void serve() {
-    endpoint.handles.put("g", handle);
-    endpoint.onLoaded();
+    facade.handles.put("g", handle);
+    facade.onLoaded();
   }
 
   @Test
   public void noRequestOvertakesOneThatIsBeingRouted() {
-    endpoint.ask("g", "first");
+    facade.ask("g", "first");
     handle.actor = actor;
-    endpoint.ask("g", "second");
-    endpoint.onRouted();
-    endpoint.onRouted();
-    endpoint.ask("g", "third");
+    facade.ask("g", "second");
+    facade.onRouted();
+    facade.onRouted();
+    facade.ask("g", "third");
     assertEquals(List.of("first", "second"), routed);
     assertEquals(List.of("third"), direct);
   }
@@ -45,10 +45,10 @@ public class PartitionEndpointTest extends JUnitSuite {
   @Test
   public void noRequestIsLostWithAnIdleActor() {
     handle.actor = actor;
-    endpoint.ask("g", "first");
+    facade.ask("g", "first");
     assertFalse(actor.stopAfter(0));
     assertTrue(actor.stopAfter(1));
-    endpoint.ask("g", "second");
+    facade.ask("g", "second");
     assertEquals(List.of("first"), direct);
     assertEquals(List.of("second"), routed);
   }

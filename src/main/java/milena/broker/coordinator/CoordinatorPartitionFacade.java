@@ -19,11 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects other threads to a {@link ServedPartition}: it takes their requests, and shows them the
- * views. It keeps the pending replies, since a stopped actor drops its mailbox. Thread-safe.
+ * Connects other threads to a {@link CoordinatorPartitionState}: it takes their requests, and shows
+ * them the views. It keeps the pending replies, since a stopped actor drops its mailbox.
+ * Thread-safe.
  */
-final class PartitionEndpoint<Q, R, V> {
-  private static final Logger LOG = LoggerFactory.getLogger(PartitionEndpoint.class);
+final class CoordinatorPartitionFacade<Q, R, V> {
+  private static final Logger LOG = LoggerFactory.getLogger(CoordinatorPartitionFacade.class);
 
   /** Only the partition's actor changes this map. */
   final Map<String, CoordinatorHandle<Q, R, V>> handles = new ConcurrentHashMap<>();
@@ -59,7 +60,8 @@ final class PartitionEndpoint<Q, R, V> {
     }
   }
 
-  PartitionEndpoint(int partition, Coordinators<Q, R, V> kind, CoordinatorEnvironment environment) {
+  CoordinatorPartitionFacade(
+      int partition, Coordinators<Q, R, V> kind, CoordinatorEnvironment environment) {
     this.name = kind.topic() + "-" + partition;
     this.kind = kind;
     this.environment = environment;
