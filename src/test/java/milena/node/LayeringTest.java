@@ -64,7 +64,7 @@ public class LayeringTest extends JUnitSuite {
               "tiering.core"),
           List.of("balancer.core"),
           List.of("tiering.store", "client"),
-          List.of("broker tiering.runtime"),
+          List.of("broker tiering.runtime schemas.runtime"),
           List.of("kafka mirror.api schemas.api balancer.api", "streams"),
           List.of(
               "lag",

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import milena.broker.schema.SchemaRegistry;
 import milena.record.RecordCursor;
 import milena.schemas.core.Contexts;
 import milena.schemas.core.SchemaImage;
@@ -20,6 +19,7 @@ import milena.schemas.core.format.InvalidSchema;
 import milena.schemas.core.format.ParsedSchema;
 import milena.schemas.core.view.RecordDecoder;
 import milena.schemas.core.view.RecordEncoder;
+import milena.schemas.runtime.SchemaRegistry;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 

@@ -9,10 +9,10 @@ import milena.broker.controller.RegistrationState;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.reconciler.ReplicaReconciler;
-import milena.broker.schema.SchemaRegistry;
 import milena.broker.throttle.ReplicationThrottle;
 import milena.encryption.runtime.KeyScan;
 import milena.encryption.runtime.NodeKeys;
+import milena.schemas.runtime.SchemaRegistry;
 import milena.tiering.store.SegmentStore;
 
 /**

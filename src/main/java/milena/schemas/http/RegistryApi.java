@@ -12,7 +12,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import milena.broker.schema.SchemaRegistry;
 import milena.http.HttpHandler;
 import milena.http.HttpReply;
 import milena.http.HttpRequest;
@@ -20,6 +19,7 @@ import milena.kafka.api.RateLimitedLog;
 import milena.schemas.core.Contexts;
 import milena.schemas.core.RegistryError;
 import milena.schemas.core.format.InvalidSchema;
+import milena.schemas.runtime.SchemaRegistry;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.LoggerFactory;
 

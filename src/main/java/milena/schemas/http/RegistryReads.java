@@ -13,7 +13,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import milena.broker.schema.SchemaRegistry;
 import milena.http.HttpReply;
 import milena.schemas.core.Contexts;
 import milena.schemas.core.RegistryError;
@@ -21,6 +20,7 @@ import milena.schemas.core.SchemaImage;
 import milena.schemas.core.SchemaVersion;
 import milena.schemas.core.SubjectAccess;
 import milena.schemas.core.Visibility;
+import milena.schemas.runtime.SchemaRegistry;
 import org.apache.kafka.common.acl.AclOperation;
 
 /**

@@ -8,7 +8,6 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import milena.broker.schema.SchemaRegistry;
 import milena.http.HttpReply;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.changes.ChangeLog;
@@ -18,6 +17,7 @@ import milena.schemas.core.SchemaChange;
 import milena.schemas.core.SchemaImage;
 import milena.schemas.core.SchemaVersion;
 import milena.schemas.core.format.SchemaType;
+import milena.schemas.runtime.SchemaRegistry;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 

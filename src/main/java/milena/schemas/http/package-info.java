@@ -6,6 +6,6 @@
  * milena.schemas.http.RegistryApi} authenticates a request and finds its route, whose handler is in
  * {@code RegistryReads} or {@code RegistryWrites}. The handlers apply the ACLs with {@link
  * milena.schemas.http.RegistryUser}, and leave all other decisions to {@link
- * milena.broker.schema.SchemaRegistry}.
+ * milena.schemas.runtime.SchemaRegistry}.
  */
 package milena.schemas.http;

@@ -3,13 +3,13 @@ package milena.schemas.node;
 import java.util.List;
 import java.util.function.Supplier;
 import milena.broker.partition.PartitionRegistry;
-import milena.broker.schema.RegistryContext;
-import milena.broker.schema.SchemaRegistry;
 import milena.metadata.ClusterImage;
 import milena.metadata.NewTopic;
 import milena.metadata.ownership.TopicOwnership;
 import milena.node.actors.NodeCore;
 import milena.schemas.core.SchemaImage;
+import milena.schemas.runtime.RegistryContext;
+import milena.schemas.runtime.SchemaRegistry;
 
 /**
  * Starts a broker's schema registry on its first use, or when {@code _schemas} exists, because

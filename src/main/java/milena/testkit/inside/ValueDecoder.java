@@ -2,11 +2,11 @@ package milena.testkit.inside;
 
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import milena.broker.schema.SchemaRegistry;
 import milena.schemas.core.SchemaImage;
 import milena.schemas.core.format.Framing;
 import milena.schemas.core.format.ParsedSchema;
 import milena.schemas.core.view.RecordDecoder;
+import milena.schemas.runtime.SchemaRegistry;
 import milena.testkit.inside.Wait.NotYet;
 import org.apache.kafka.common.record.internal.Record;
 

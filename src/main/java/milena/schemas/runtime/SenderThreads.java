@@ -1,4 +1,4 @@
-package milena.broker.schema;
+package milena.schemas.runtime;
 
 import java.util.ArrayDeque;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package milena.broker.schema;
+package milena.schemas.runtime;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
@@ -17,6 +17,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import milena.broker.schema.SchemaFollower;
+import milena.broker.schema.SchemaWriter;
 import milena.common.threads.ThreadFactories;
 import milena.common.threads.Threads;
 import milena.schemas.core.ChangeResult;
@@ -69,14 +71,14 @@ public final class SchemaRegistry {
     this.context = context;
     this.follower =
         spawn(
-            SchemaFollower.create(context, loaded -> image = loaded),
-            SchemaFollower.NAME,
+            SchemaFollowerActor.create(context, loaded -> image = loaded),
+            SchemaFollowerActor.NAME,
             SupervisorStrategy.restart());
     // A restart would forget the append in progress.
     spawn(
         Behaviors.<SchemaWriter.Command>setup(
-            actor -> new SchemaWriter(actor, context, this::catchUp, cache, parsers)),
-        SchemaWriter.NAME,
+            actor -> new SchemaWriterActor(actor, context, this::catchUp, cache, parsers)),
+        SchemaWriterActor.NAME,
         SupervisorStrategy.resume());
     context.system().getWhenTerminated().thenRun(parsers::shutdown).thenRun(validators::shutdown);
   }
@@ -99,7 +101,7 @@ public final class SchemaRegistry {
    * Returns an image with every acknowledged change, or fails if the leader is silent for a second.
    */
   public CompletableFuture<SchemaImage> freshImage() {
-    return catchUp().thenApply(SchemaFollower.Loaded::image);
+    return catchUp().thenApply(SchemaFollowerActor.Loaded::image);
   }
 
   /**
@@ -242,9 +244,9 @@ public final class SchemaRegistry {
     return senders.of(sender);
   }
 
-  private CompletableFuture<SchemaFollower.Loaded> catchUp() {
-    CompletableFuture<SchemaFollower.Loaded> result = new CompletableFuture<>();
-    follower.tell(new SchemaFollower.CatchUp(result));
+  private CompletableFuture<SchemaFollowerActor.Loaded> catchUp() {
+    CompletableFuture<SchemaFollowerActor.Loaded> result = new CompletableFuture<>();
+    follower.tell(new SchemaFollowerActor.CatchUp(result));
     return result;
   }
 }

@@ -1,4 +1,4 @@
-package milena.broker.schema;
+package milena.schemas.runtime;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
@@ -12,6 +12,7 @@ import java.util.function.Function;
 import milena.broker.controller.Controller;
 import milena.broker.membership.ActorAddresses;
 import milena.broker.partition.PartitionRegistry;
+import milena.broker.schema.SchemaWriter;
 import milena.common.Outcome;
 import milena.common.Problems;
 import milena.common.config.QuorumConfig.Address;
@@ -78,7 +79,7 @@ public record RegistryContext(
         .map(
             address ->
                 ActorRefResolver.get(system)
-                    .resolveActorRef(address + "/system/" + SchemaWriter.NAME));
+                    .resolveActorRef(address + "/system/" + SchemaWriterActor.NAME));
   }
 
   /**

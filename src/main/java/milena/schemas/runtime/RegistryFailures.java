@@ -1,4 +1,4 @@
-package milena.broker.schema;
+package milena.schemas.runtime;
 
 import java.util.concurrent.TimeoutException;
 import milena.schemas.core.RegistryError;

@@ -1,4 +1,4 @@
-package milena.broker.schema;
+package milena.schemas.runtime;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -9,11 +9,14 @@ import milena.broker.partition.PartitionView;
 import milena.broker.reading.FetchIsolation;
 import milena.broker.reading.PartitionReader;
 import milena.broker.reading.ReadRecords;
+import milena.broker.schema.SchemaFollower.Chunk;
+import milena.broker.schema.SchemaFollower.Entry;
+import milena.broker.schema.SchemaFollower.Position;
+import milena.broker.schema.SchemaFollower.Status;
 import milena.record.RecordBatch;
 import milena.record.RecordBatches;
 import milena.record.RecordCursor;
 import milena.schemas.core.SchemaRecord;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Utils;
 
 /** Reads the committed records of {@code _schemas} from one view of its leader. Reads block. */
@@ -25,30 +28,6 @@ record SchemaLog(PartitionHandle replica, PartitionView view) {
   private static final int CHUNK_BYTES = 512 << 10;
   private static final int ENTRY_BYTES = 40;
   private static final int MAX_DECOMPRESSED_BYTES = 16 << 20;
-
-  /**
-   * How far a follower has read.
-   *
-   * @param lastEpoch the leader epoch before the offset, which reveals a truncation
-   */
-  record Position(Uuid topicId, long offset, int lastEpoch) {
-    static final Position START = new Position(Uuid.ZERO_UUID, 0, -1);
-  }
-
-  record Entry(long offset, byte[] key, byte[] value) {}
-
-  enum Status {
-    /** More committed records follow. */
-    PARTIAL,
-    /** The follower now has every change that was acknowledged before its fetch. */
-    COMPLETE,
-    /** The follower has all that this leader can serve, but acknowledged changes may be missing. */
-    UNCONFIRMED,
-    /** The log was truncated or recreated, so the follower must reload it. */
-    DIVERGED
-  }
-
-  record Chunk(List<Entry> entries, Position next, Status status) {}
 
   /** Returns the log's end, including uncommitted records. */
   Position end() {
