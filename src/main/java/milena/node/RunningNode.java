@@ -49,7 +49,6 @@ import milena.node.storage.DiskWatch;
 import milena.node.storage.EncryptedDisks;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.LocalBroker;
-import milena.tiering.runtime.TierWork;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,7 +66,7 @@ final class RunningNode implements NodeGuardian.EndListener {
   private final Runnable onRemoved;
   private final NodeShutdown shutdown;
   private final RunState state = new RunState();
-  private final NodeFeatures features = new NodeFeatures();
+  private final NodeFeatures features;
   private final Readiness readiness;
   private final CompletableFuture<NodeGuardian.Up> up = new CompletableFuture<>();
   private final CompletableFuture<BrokerLink> streams = new CompletableFuture<>();
@@ -89,6 +88,7 @@ final class RunningNode implements NodeGuardian.EndListener {
    */
   RunningNode(Settings settings, ClientFilter filter, Runnable onEnd, Runnable onRemoved) {
     this.config = NodeConfig.of(settings);
+    this.features = new NodeFeatures(config);
     this.readiness =
         new Readiness(config.broker().nodeId(), System.nanoTime(), config.readinessTimeout());
     this.shutdown = new NodeShutdown(config.stopTimeout());
@@ -181,7 +181,7 @@ final class RunningNode implements NodeGuardian.EndListener {
         directories.requireNoHistory(settings.directories().metadata());
       }
     }
-    NodeGuardian.Features opened = features.open(config, this::image, this::controller, streams);
+    NodeGuardian.Features opened = features.open(this::image, this::controller, streams);
     CompletableFuture<MetadataLog> openLog = new CompletableFuture<>();
     nodes = new NodeNetwork(config, openLog);
     QuorumPeers peers = new QuorumPeers(config, nodes.port());
@@ -193,7 +193,7 @@ final class RunningNode implements NodeGuardian.EndListener {
     nodes.followSettings(core);
     if (network.isPresent()) {
       codecs.orElseThrow().get();
-      serveClients(network.get(), opened);
+      serveClients(network.get());
     }
     nodes.serveTools(core, peers, network);
     core.metrics().add(disks);
@@ -249,10 +249,9 @@ final class RunningNode implements NodeGuardian.EndListener {
     broker = parts.broker();
   }
 
-  private void serveClients(BrokerNetwork listeners, NodeGuardian.Features opened)
-      throws Exception {
-    parts().startKeys(opened.tierWork().map(TierWork::store));
-    LocalBroker own = listeners.open(parts(), nodes.port(), features.all(), filter::around);
+  private void serveClients(BrokerNetwork listeners) throws Exception {
+    features.all().forEach(feature -> feature.beforeClients(parts()));
+    LocalBroker own = listeners.open(parts(), nodes.port(), filter::around);
     system.tell(new NodeGuardian.ServeStreams(own, streams));
     streams.thenAccept(link -> listeners.showLag(parts(), link));
     features.all().forEach(feature -> feature.startBroker(parts(), advertised()));
@@ -291,7 +290,14 @@ final class RunningNode implements NodeGuardian.EndListener {
   /** The web console; never completed on a node that is only a controller. */
   CompletionStage<HttpHandler> console(boolean mayWrite) {
     return streams.thenApply(
-        link -> NodeConsole.of(core, network.get(), link, mayWrite, NodeFeatures.consolePages()));
+        link ->
+            NodeConsole.of(
+                core,
+                network.get(),
+                link,
+                mayWrite,
+                features.consolePages(),
+                features::topicSchemas));
   }
 
   /** Why this node should get no clients yet; empty if it should. */
@@ -303,9 +309,9 @@ final class RunningNode implements NodeGuardian.EndListener {
       return Optional.empty();
     }
     boolean isFenced = parts().registration().fenced();
-    return parts()
-        .keys()
-        .obstacle()
+    return features.all().stream()
+        .flatMap(feature -> feature.obstacle().stream())
+        .findFirst()
         .or(() -> readiness.obstacle(core.images().current(), isFenced, System.nanoTime()));
   }
 

@@ -54,6 +54,7 @@ final class SettingsCheck {
     try {
       BrokerConfig.Parsed parsed = settings.parse();
       NodeConfig config = NodeConfig.of(parsed.config(), settings);
+      new NodeFeatures(config); // rejects wrong settings of features
       requireSecure(parsed.config());
       EncryptedDisks.check(config.broker(), config.local());
       AclSettings.of(parsed.config());

@@ -74,7 +74,8 @@ public class LayeringTest extends JUnitSuite {
               "encryption.runtime",
               "backup.restore"),
           List.of("http mirror.http schemas.http balancer.http"),
-          List.of("node mirror.node schemas.node tiering.node backup.node balancer.node"),
+          List.of(
+              "node mirror.node schemas.node tiering.node encryption.node backup.node balancer.node"),
           List.of("cli mirror.cli schemas.cli encryption.cli backup.cli balancer.cli", "testkit"));
 
   /** The layers below the Akka line: plain objects that a simulation can run by the thousand. */
@@ -128,15 +129,51 @@ public class LayeringTest extends JUnitSuite {
 
   @Test
   public void fewClassesKnowTheMirror() {
+    assertEquals(Set.of("Main", "NodeFeatures", "TopicChanges"), usersOf("milena.mirror.."));
+  }
+
+  @Test
+  public void fewClassesKnowTheSchemaRegistry() {
     assertEquals(
-        Set.of("Main", "NodeFeatures", "TopicChanges"),
-        classes.stream()
-            .filter(resideInAnyPackage("milena.mirror.."))
-            .flatMap(type -> type.getDirectDependenciesToSelf().stream())
-            .map(Dependency::getOriginClass)
-            .filter(resideInAnyPackage("milena.mirror..").negate())
-            .map(JavaClass::getSimpleName)
-            .collect(Collectors.toSet()));
+        Set.of(
+            // assemble the command line, a run, and the ports that outlive a run
+            "Main",
+            "NodeFeatures",
+            "NodeRuns",
+            // encode or decode records
+            "ConsumeCommand",
+            "ProduceCommand",
+            "ValueDecoder",
+            // skips the ids that a backup may lack
+            "RestoredSchemas"),
+        usersOf("milena.schemas..", "milena.broker.schema"));
+  }
+
+  @Test
+  public void fewClassesKnowEncryption() {
+    assertEquals(
+        Set.of(
+            // assemble the command line and a run
+            "Main",
+            "NodeFeatures",
+            // tools that read encrypted logs without a running node
+            "BackupCommand",
+            "LogCommand",
+            "LogKeysCommand",
+            "NodeFiles",
+            "RemoteKeyUse"),
+        usersOf("milena.encryption.."));
+  }
+
+  /** Returns the top-level classes outside a feature that depend on it. */
+  private static Set<String> usersOf(String... feature) {
+    return classes.stream()
+        .filter(resideInAnyPackage(feature))
+        .flatMap(type -> type.getDirectDependenciesToSelf().stream())
+        .map(Dependency::getOriginClass)
+        .filter(resideInAnyPackage(feature).negate())
+        .map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""))
+        .collect(Collectors.toSet());
   }
 
   @Test

@@ -40,7 +40,7 @@ public final class BrokerQueries {
   private BrokerQueries() {}
 
   /** The brokers that are up, by ascending id. */
-  static List<Integer> live(ClusterImage image) {
+  public static List<Integer> live(ClusterImage image) {
     return image.brokers().values().stream()
         .filter(broker -> !broker.fenced())
         .map(BrokerImage::id)

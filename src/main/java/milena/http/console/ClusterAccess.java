@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import milena.client.BrokerClient;
@@ -12,7 +11,6 @@ import milena.common.Problem;
 import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
 import milena.metadata.ClusterImage;
-import milena.schemas.runtime.SchemaRegistry;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
@@ -31,8 +29,8 @@ public interface ClusterAccess extends BrokerClient {
   /** The topic's effective settings. */
   LogConfig settingsOf(String topic);
 
-  /** The schema registry, which applies no ACLs; empty if the cluster has no schemas. */
-  Optional<SchemaRegistry> schemas();
+  /** Returns the schemas that the user may read, for one request. */
+  TopicSchemas schemas();
 
   /** Returns the named resources on which the user may perform this operation. */
   Set<String> allowed(AclOperation operation, ResourceType type, Collection<String> names);

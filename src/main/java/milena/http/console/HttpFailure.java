@@ -36,7 +36,7 @@ public final class HttpFailure extends RuntimeException {
     return new HttpFailure(404, what + " doesn't exist, or you may not see it.");
   }
 
-  static HttpFailure invalid(String message) {
+  public static HttpFailure invalid(String message) {
     return new HttpFailure(400, message);
   }
 

@@ -81,8 +81,7 @@ final class RecordActions {
     if (plain == null || !body.path("encode").asBoolean()) {
       return plain;
     }
-    Optional<byte[]> encoded =
-        UserSchemas.of(cluster).flatMap(schemas -> schemas.fromJson(topic, text.asText(), isKey));
+    Optional<byte[]> encoded = cluster.schemas().fromJson(topic, text.asText(), isKey);
     return isKey
         ? encoded.orElse(plain)
         : encoded.orElseThrow(() -> HttpFailure.notFound("The subject " + topic + "-value"));

@@ -102,12 +102,13 @@ final class RecordSearch {
   private Function<RecordCursor, Optional<DecodedRecord>> matcher(
       ClusterAccess cluster, String topic, Query query) {
     RecordFilter filter = new RecordFilter(query.text("key", ""), query.text("text", ""));
-    Optional<UserSchemas> schemas = UserSchemas.of(cluster);
+    TopicSchemas schemas = cluster.schemas();
     long began = nanos.getAsLong();
     return record -> {
-      boolean mayDecode = schemas.isPresent() && nanos.getAsLong() - began < DECODING_NANOS_MAX;
-      return Optional.of(DecodedRecord.of(topic, record, mayDecode ? schemas : Optional.empty()))
-          .filter(filter::accepts);
+      boolean mayDecode = nanos.getAsLong() - began < DECODING_NANOS_MAX;
+      DecodedRecord shown =
+          mayDecode ? DecodedRecord.of(topic, record, schemas) : DecodedRecord.asStored(record);
+      return Optional.of(shown).filter(filter::accepts);
     };
   }
 

@@ -114,6 +114,7 @@ record TopicPage(
               Replicas.of(
                   cluster.image(), partition, bytes, distances.getOrDefault(index, Map.of()))));
     }
+    TopicSchemas schemas = cluster.schemas();
     return new TopicPage(
         name,
         Topic.isInternal(name),
@@ -133,10 +134,8 @@ record TopicPage(
         isTiered ? Tiered.of(tiered.values()) : null,
         unwritable(cluster, topic, settings),
         cluster.may(AclOperation.READ, ResourceType.TOPIC, name),
-        UserSchemas.of(cluster)
-            .filter(schemas -> !schemas.versions(name + "-value").isEmpty())
-            .isPresent(),
-        InvalidRecords.of(cluster, topic).orElse(null),
+        schemas.hasValueSchema(name),
+        schemas.invalidRecords(topic).orElse(null),
         page.with(rows));
   }
 

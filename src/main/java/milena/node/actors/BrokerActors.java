@@ -39,8 +39,6 @@ import milena.broker.throttle.ReplicationThrottles;
 import milena.common.Cordon;
 import milena.common.config.BrokerConfig;
 import milena.common.config.ThrottleConfig;
-import milena.encryption.runtime.KeyWatch;
-import milena.encryption.runtime.NodeKeys;
 import milena.log.disk.DiskSpace;
 import milena.metadata.AnnouncedLogDirs;
 import milena.metadata.BrokerIdentity;
@@ -80,7 +78,6 @@ public final class BrokerActors {
   private final ReplicaHost host;
   private final LocalShard<PartitionReplica.Command> replicas;
   private final RegistrationState registration = new RegistrationState();
-  private final NodeKeys keys = new NodeKeys();
   private NodeCore core;
   private CoordinatorActors coordinators;
   private LocalShard<PartitionMessage> coordinatorShard;
@@ -111,8 +108,8 @@ public final class BrokerActors {
             upkeep,
             this::onDirectoryFailed,
             replication,
-            keys,
-            setup.features().tierWork());
+            features.keys(),
+            features.tierWork());
     this.replicas =
         LocalShard.start(
             context.getSystem(),
@@ -151,17 +148,6 @@ public final class BrokerActors {
             new ReplicaGauges(
                 host, core.images(), core.settings(), config.broker().transactions()));
     endpoints = shown;
-    spawn(
-        keys.watch(
-            new KeyWatch.Setup(
-                config.keys(),
-                core.images(),
-                core.settings(),
-                core.controllerClient(),
-                core.blocking(),
-                core.metrics(),
-                core.problems())),
-        "keys");
     core.onConfigChange(
         now -> {
           BrokerConfig settings = core.settings().broker(now);
@@ -322,8 +308,7 @@ public final class BrokerActors {
         throttles.leaders(),
         coordinators,
         loaded.directories(),
-        keys,
-        features.schemas().apply(core, registry),
+        features.all(),
         registration,
         lifecycle,
         reconciler);

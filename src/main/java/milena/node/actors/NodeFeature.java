@@ -12,6 +12,7 @@ import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.ReplicaDirectory;
 import milena.common.TaggedField;
 import milena.kafka.api.ApiHandler;
+import milena.kafka.api.data.ProduceCheck;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterImage;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -34,6 +35,14 @@ public interface NodeFeature {
       List<ReplicaDirectory> directories,
       BiConsumer<Behavior<?>, String> spawn) {}
 
+  /** Runs only on a broker, once it is unfenced. Clients wait until it returns. */
+  default void beforeClients(BrokerParts broker) {}
+
+  /** Checks produced batches before their replica gets them. At most one feature may do so. */
+  default Optional<ProduceCheck> produceCheck() {
+    return Optional.empty();
+  }
+
   /** Serves a broker's requests that have these fields, behind their API's permission check. */
   default Map<TaggedField, ApiHandler<ApiMessage>> taggedHandlers() {
     return Map.of();
@@ -52,6 +61,11 @@ public interface NodeFeature {
 
   /** Runs every second while the node is up, and must not block. */
   default void check(ClusterImage image) {}
+
+  /** Returns why a running broker is not ready; empty if it is. Any thread may call it. */
+  default Optional<String> obstacle() {
+    return Optional.empty();
+  }
 
   /** Releases the threads and plugins that actors used, after the actor system has terminated. */
   default void stop() {}

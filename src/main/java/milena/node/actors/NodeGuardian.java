@@ -23,8 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
-import java.util.function.Supplier;
 import milena.broker.membership.ClusterMember;
 import milena.broker.membership.CommittedDowning;
 import milena.broker.membership.FastGossip;
@@ -33,7 +31,6 @@ import milena.broker.membership.JoinBlockers;
 import milena.broker.membership.PeerWatch;
 import milena.broker.membership.RemovedMembers;
 import milena.broker.membership.UnreachablePorts;
-import milena.broker.partition.PartitionRegistry;
 import milena.broker.raft.MetadataLog;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
@@ -47,7 +44,7 @@ import milena.node.network.NodeSystem;
 import milena.node.network.QuorumPeers;
 import milena.node.settings.NodeConfig;
 import milena.node.storage.Directories;
-import milena.schemas.runtime.SchemaRegistry;
+import milena.record.KeySource;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.LocalBroker;
 import milena.streams.link.MemberLink;
@@ -146,14 +143,14 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
    * Lists a node's open features, and the services that they provide to its actors.
    *
    * @param tierWork empty without tiered storage
-   * @param schemas gives a running broker its schema registry, which starts on first use
+   * @param keys the keys of encrypted topics
    */
   public record Features(
       List<NodeFeature> all,
       Policies policies,
       GroupPlugins groupPlugins,
       Optional<TierWork> tierWork,
-      BiFunction<NodeCore, PartitionRegistry, Supplier<SchemaRegistry>> schemas) {}
+      KeySource keys) {}
 
   /**
    * Holds the dependencies of a run's actors.

@@ -20,6 +20,7 @@ import milena.broker.raft.StoredMetadata;
 import milena.common.config.BrokerConfig;
 import milena.encryption.runtime.KeyFile;
 import milena.encryption.runtime.KeyLine;
+import milena.encryption.runtime.KeySettings;
 import milena.log.ClosedLog;
 import milena.log.disk.LogDirectory;
 import milena.log.disk.LogFiles;
@@ -53,11 +54,13 @@ final class NodeFiles {
 
   private final NodeConfig config;
   private final Directories directories;
+  private final KeySettings keys;
   private Map<KeyId, String> keyNames;
 
   NodeFiles(NodeConfig config, Directories directories) {
     this.config = config;
     this.directories = directories;
+    this.keys = new KeySettings(config.local(), config.broker().layers().given());
   }
 
   static boolean isStray(Replica replica) {
@@ -76,7 +79,7 @@ final class NodeFiles {
         directories.clusterId().orElse(null),
         nowMs,
         allowsWithoutAcls(node),
-        config.keys().file().isPresent(),
+        keys.file().isPresent(),
         coordinators,
         node.isController() ? metadata(node.directories().metadata()) : List.of(),
         replicas);
@@ -171,13 +174,11 @@ final class NodeFiles {
   private Map<KeyId, String> keyNames() throws IOException {
     if (keyNames == null) {
       keyNames = new HashMap<>();
-      Optional<Path> file = config.keys().file().filter(Files::exists);
+      Optional<Path> file = keys.file().filter(Files::exists);
       for (KeyLine line :
           (file.isPresent() ? KeyFile.read(file.get()) : KeyFile.EMPTY).keys().values()) {
         // A key that can't be opened is reported as missing.
-        config
-            .keys()
-            .open(line)
+        keys.open(line)
             .handle((key, failure) -> Optional.ofNullable(key))
             .join()
             .ifPresent(key -> keyNames.putIfAbsent(key.id(), line.name()));

@@ -172,7 +172,6 @@ public final class BrokerNetwork {
   public LocalBroker open(
       BrokerParts parts,
       Optional<NodePort> port,
-      List<NodeFeature> features,
       BiFunction<ApiRegistry, BrokerParts, ApiRegistry> filter)
       throws ExecutionException, InterruptedException {
     served = parts;
@@ -193,8 +192,8 @@ public final class BrokerNetwork {
             selector,
             new ServerCertificates(Optional.of(server()), port),
             this::callSelf,
-            names -> reservedBy(features, names));
-    features.forEach(feature -> apis = apis.extendedBy(feature.taggedHandlers()));
+            names -> reservedBy(parts.features(), names));
+    parts.features().forEach(feature -> apis = apis.extendedBy(feature.taggedHandlers()));
     unchecked = apis.unchecked();
     wiring.startActors();
     ApiRegistry forClients =

@@ -20,6 +20,7 @@ import milena.kafka.api.admin.config.Certificates;
 import milena.kafka.api.admin.config.ConfigWiring;
 import milena.kafka.api.admin.topic.TopicWiring;
 import milena.kafka.api.data.DataWiring;
+import milena.kafka.api.data.ProduceCheck;
 import milena.kafka.api.data.SilentFollowers;
 import milena.kafka.api.group.CoordinatorTopic;
 import milena.kafka.api.group.FindCoordinatorHandler;
@@ -59,8 +60,6 @@ import milena.node.actors.CoordinatorActors;
 import milena.node.actors.NodeCore;
 import milena.node.logging.LogbackLevels;
 import milena.node.plugins.NodeTelemetry;
-import milena.schemas.api.CheckedAppends;
-import milena.schemas.api.ValidationFailures;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -177,21 +176,16 @@ public final class BrokerWiring {
             coordinatorTopic(InternalTopics.transactions(parts.config())),
             stateTopic,
             core.refusing()::contains);
-    ValidationFailures invalidRecords = new ValidationFailures(parts.images());
-    core.metrics().add(invalidRecords);
-    CheckedAppends checks = new CheckedAppends(node.schemas(), parts.settings(), invalidRecords);
+    ProduceCheck checks =
+        node.features().stream()
+            .flatMap(feature -> feature.produceCheck().stream())
+            .findAny()
+            .orElse(ProduceCheck.NONE);
     return new ApiTable(
         announced(telemetry.isTaken()),
         List.of(
             DataWiring.apis(
-                parts,
-                verifier,
-                node.throttle(),
-                readAhead,
-                selector,
-                checks,
-                invalidRecords,
-                followers),
+                parts, verifier, node.throttle(), readAhead, selector, checks, followers),
             TransactionWiring.apis(parts, transactions, markers),
             TopicWiring.apis(parts, core.refusing()::contains, reservations),
             ConfigWiring.apis(

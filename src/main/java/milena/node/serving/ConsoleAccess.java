@@ -7,19 +7,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import milena.common.Problem;
 import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
 import milena.http.console.ClusterAccess;
 import milena.http.console.ReachableImage;
+import milena.http.console.TopicSchemas;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.permission.Access;
 import milena.kafka.api.wiring.ApiTable;
 import milena.metadata.ClusterImage;
 import milena.node.actors.NodeCore;
-import milena.schemas.core.SchemaImage;
-import milena.schemas.runtime.SchemaRegistry;
 import milena.streams.core.Chunk;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.ReadRequest;
@@ -40,7 +39,7 @@ import org.apache.kafka.server.authorizer.Authorizer;
  */
 record ConsoleAccess(
     NodeCore core,
-    Supplier<SchemaRegistry> registry,
+    Function<ClusterAccess, TopicSchemas> schemasOf,
     ReachableImage images,
     BrokerLink link,
     ApiTable apis,
@@ -65,10 +64,8 @@ record ConsoleAccess(
   }
 
   @Override
-  public Optional<SchemaRegistry> schemas() {
-    return image().topic(SchemaImage.TOPIC) == null
-        ? Optional.empty()
-        : Optional.of(registry.get());
+  public TopicSchemas schemas() {
+    return schemasOf.apply(this);
   }
 
   @Override

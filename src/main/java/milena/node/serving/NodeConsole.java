@@ -3,15 +3,18 @@ package milena.node.serving;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import milena.access.Requester;
 import milena.common.config.ListenerSecurity;
 import milena.common.config.ListenersConfig;
 import milena.common.config.ListenersConfig.Listener;
 import milena.http.HttpHandler;
+import milena.http.console.ClusterAccess;
 import milena.http.console.Console;
 import milena.http.console.ConsolePage;
 import milena.http.console.ReachableImage;
+import milena.http.console.TopicSchemas;
 import milena.http.login.PasswordLogin;
 import milena.node.actors.NodeCore;
 import milena.streams.link.BrokerLink;
@@ -26,7 +29,8 @@ public final class NodeConsole {
       BrokerNetwork network,
       BrokerLink link,
       boolean mayWrite,
-      Map<String, ConsolePage> featurePages) {
+      Map<String, ConsolePage> featurePages,
+      Function<ClusterAccess, TopicSchemas> schemas) {
     Optional<ListenerSecurity> withPasswords = withPasswords(core);
     Optional<Authorizer> authorizer = network.authorizer();
     if (isClosed(core, network)) {
@@ -41,7 +45,7 @@ public final class NodeConsole {
         (rules, user) ->
             new ConsoleAccess(
                 core,
-                network.parts().schemas(),
+                schemas,
                 images,
                 link,
                 network.apis(),

@@ -14,7 +14,6 @@ import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.common.config.LocalConfig;
 import milena.common.config.QuorumConfig.Voter;
-import milena.encryption.runtime.KeySettings;
 import milena.metadata.SecurityEvent.ScramKeysSet;
 import milena.metadata.mirror.MirrorSource;
 import org.slf4j.Logger;
@@ -29,7 +28,6 @@ import org.slf4j.LoggerFactory;
  * @param initialUsers the SCRAM users of a new cluster
  * @param voters see {@link InitialVoters#of}
  * @param remoting the addresses of Akka's remoting
- * @param keys where the keys of encrypted topics come from
  * @param rest empty unless the node serves the schema registry
  * @param stopTimeout the timeout of a clean stop
  * @param schemaMaxBytes the limit of the schema registry's size
@@ -43,7 +41,6 @@ public record NodeConfig(
     List<ScramKeysSet> initialUsers,
     List<Voter> voters,
     Remoting remoting,
-    KeySettings keys,
     Optional<RestSettings> rest,
     Duration stopTimeout,
     long schemaMaxBytes,
@@ -89,7 +86,6 @@ public record NodeConfig(
         InitialUsers.parse(local.text(InitialUsers.SETTING)),
         voters,
         Remoting.of(broker, voters, local.integer(REMOTE_PORT)),
-        new KeySettings(local, broker.layers().given()),
         servesRest ? Optional.of(RestSettings.of(broker, local)) : Optional.empty(),
         withUnit(settings, STOP_TIMEOUT, Config::getDuration),
         schemaBytes == 0 ? Runtime.getRuntime().maxMemory() / 10 : schemaBytes,

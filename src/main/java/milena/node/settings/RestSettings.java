@@ -6,7 +6,6 @@ import java.util.Optional;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.common.config.LocalConfig;
-import milena.schemas.http.AllowedOrigins;
 
 /**
  * Holds the settings of the schema registry's port.
@@ -17,6 +16,7 @@ import milena.schemas.http.AllowedOrigins;
 public record RestSettings(HttpPort port, Optional<String> securedAs, List<String> origins) {
   public static final String LISTENER = "milena.rest.listener";
   public static final String ANY_PORT_IF_TAKEN = "milena.rest.any-port-if-taken";
+  public static final String ORIGINS = "milena.rest.origins";
   private static final String SECURED_AS = "milena.rest.secured-as";
 
   /**
@@ -36,6 +36,6 @@ public record RestSettings(HttpPort port, Optional<String> securedAs, List<Strin
     return new RestSettings(
         HttpPort.of(local, LISTENER, ANY_PORT_IF_TAKEN).orElseThrow(),
         Optional.of(securedAs).filter(name -> !name.isEmpty()),
-        local.list(AllowedOrigins.SETTING));
+        local.list(ORIGINS));
   }
 }

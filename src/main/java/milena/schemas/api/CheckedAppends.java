@@ -11,6 +11,7 @@ import milena.common.ValidationConfig;
 import milena.common.config.TopicSettings;
 import milena.kafka.api.RequestBody;
 import milena.kafka.api.RequestContext;
+import milena.kafka.api.data.ProduceCheck;
 import milena.metadata.ClusterImage;
 import milena.metadata.EffectiveSettings;
 import milena.record.RecordBatch;
@@ -26,7 +27,7 @@ import org.apache.kafka.common.record.internal.CompressionType;
  * two queues, so they keep their order in each partition, and leave the other threads to other
  * senders and topics. The queues are bounded by the memory for requests.
  */
-public final class CheckedAppends {
+public final class CheckedAppends implements ProduceCheck {
 
   private static final String MAX_DECOMPRESSED = "max.decompressed.message.bytes";
   private static final int DEFAULT_MAX_RECORD_BYTES = 16 << 20;
@@ -51,11 +52,12 @@ public final class CheckedAppends {
   }
 
   /** Returns whether a topic's batches need validation, or could overtake batches that did. */
+  @Override
   public boolean applies(ClusterImage image, String topic) {
     return ValidationConfig.isOn(configOf(image, topic)) || !lastPending.isEmpty();
   }
 
-  /** Returns a destination that passes valid batches on to the replica, and rejects the others. */
+  @Override
   public Consumer<Append> before(
       Consumer<Append> replica,
       RequestContext context,

@@ -21,12 +21,9 @@ import org.apache.kafka.common.utils.Utils;
 /**
  * Requests and serves a topic's {@link ValidationFailures}. The request is a tagged field of
  * DescribeProducers, which needs READ on the topic: a reason can name the keys in a JSON record.
- *
- * @param producers serves the requests without the tag
  */
-public record ValidationFailuresQuery(
-    ApiHandler<DescribeProducersRequestData> producers, ValidationFailures failures)
-    implements ApiHandler<DescribeProducersRequestData> {
+public record ValidationFailuresQuery(ValidationFailures failures)
+    implements ApiHandler<ApiMessage> {
   private static final short VERSION = 0;
 
   /** Returns the sum and the latest reason of the brokers that respond. */
@@ -51,13 +48,9 @@ public record ValidationFailuresQuery(
   }
 
   @Override
-  public CompletionStage<? extends ApiMessage> handle(
-      RequestContext context, DescribeProducersRequestData request) {
-    if (!TaggedField.VALIDATION_FAILURES.isIn(request)) {
-      return producers.handle(context, request);
-    }
+  public CompletionStage<? extends ApiMessage> handle(RequestContext context, ApiMessage request) {
     var response = new DescribeProducersResponseData();
-    LibraryBridge.topics(request).stream()
+    LibraryBridge.topics((DescribeProducersRequestData) request).stream()
         .findFirst()
         .flatMap(topic -> failures.of(topic.name()))
         .ifPresent(tally -> TaggedField.VALIDATION_FAILURES.put(response, encode(tally)));

@@ -12,10 +12,11 @@ import milena.http.HttpRequest;
  * Rejects requests that a browser sends for a web page, unless the page's origin is listed. Any
  * site could otherwise reach the registry through its visitors. Listed origins get the CORS
  * headers.
+ *
+ * @param setting the name of the list, for error messages
  */
-public record AllowedOrigins(List<String> origins, HttpHandler handler) implements HttpHandler {
-  public static final String SETTING = "milena.rest.origins";
-
+public record AllowedOrigins(String setting, List<String> origins, HttpHandler handler)
+    implements HttpHandler {
   @Override
   public CompletionStage<HttpReply> respond(HttpRequest request) {
     String origin = request.headers().get(HttpHeaderNames.ORIGIN);
@@ -24,7 +25,7 @@ public record AllowedOrigins(List<String> origins, HttpHandler handler) implemen
     }
     if (origins.stream().noneMatch(origin::equalsIgnoreCase)) {
       return CompletableFuture.completedFuture(
-          RegistryResponses.error(403, "This origin is not listed in " + SETTING + "."));
+          RegistryResponses.error(403, "This origin is not listed in " + setting + "."));
     }
     CompletionStage<HttpReply> response =
         request.method().equals("OPTIONS") ? preflight() : handler.respond(request);

@@ -11,7 +11,6 @@ import milena.http.console.ClusterAccess;
 import milena.http.console.HttpFailure;
 import milena.http.console.Query;
 import milena.http.console.TopicList;
-import milena.http.console.UserSchemas;
 import milena.schemas.core.SchemaVersion;
 import milena.schemas.core.Visibility;
 import milena.schemas.core.format.SchemaType;
@@ -43,19 +42,15 @@ public record SchemasPage(List<String> subjects, Version shown) {
       List<String> lines,
       int omittedLines) {}
 
-  public static SchemasPage of(ClusterAccess cluster, Query query) {
+  public static SchemasPage of(ClusterAccess cluster, UserSchemas schemas, Query query) {
     String name = query.text("name", "");
     String topic = TopicList.find(cluster, name).name();
-    return UserSchemas.of(cluster)
-        .map(schemas -> of(schemas, patterns(cluster, topic), query))
-        .orElse(new SchemasPage(List.of(), null));
+    return of(schemas, patterns(cluster, topic), query);
   }
 
   /** Describes one subject, which need not belong to a topic. */
-  public static SchemasPage ofSubject(ClusterAccess cluster, Query query) {
+  public static SchemasPage ofSubject(UserSchemas schemas, Query query) {
     String subject = query.text("subject", "");
-    UserSchemas schemas =
-        UserSchemas.of(cluster).orElseThrow(() -> HttpFailure.notFound("The subject " + subject));
     return new SchemasPage(List.of(subject), version(schemas, subject, query));
   }
 

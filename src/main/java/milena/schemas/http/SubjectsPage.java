@@ -3,10 +3,8 @@ package milena.schemas.http;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import milena.http.console.ClusterAccess;
 import milena.http.console.PagedRows;
 import milena.http.console.Query;
-import milena.http.console.UserSchemas;
 import milena.schemas.core.format.SchemaType;
 
 /** Lists the subjects that the user may read, with their latest versions. */
@@ -24,13 +22,10 @@ public record SubjectsPage(PagedRows<Row> subjects) {
           "id",
           Comparator.comparing(Row::id));
 
-  public static SubjectsPage of(ClusterAccess cluster, Query query) {
+  public static SubjectsPage of(UserSchemas schemas, Query query) {
     List<Row> rows =
-        UserSchemas.of(cluster).stream()
-            .flatMap(
-                schemas ->
-                    schemas.subjects().stream()
-                        .flatMap(subject -> schemas.image().latest(subject).stream()))
+        schemas.subjects().stream()
+            .flatMap(subject -> schemas.image().latest(subject).stream())
             .map(
                 latest ->
                     new Row(

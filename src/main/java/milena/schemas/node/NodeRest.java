@@ -55,7 +55,7 @@ public final class NodeRest implements AutoCloseable {
     } catch (IOException e) {
       throw new StartFailure(RestSettings.LISTENER + ": " + e.getMessage(), e);
     }
-    server.serve("/", new AllowedOrigins(settings.origins(), this::respond));
+    server.serve("/", new AllowedOrigins(RestSettings.ORIGINS, settings.origins(), this::respond));
     int configured = settings.port().address().getPort();
     if (configured != 0 && configured != server.address().getPort()) {
       LOG.warn(

@@ -95,7 +95,7 @@ public final class RegistryEndpoint implements HttpHandler {
       BrokerParts broker = network.parts();
       api =
           new RegistryApi(
-              broker.schemas().get(),
+              broker.feature(NodeSchemas.class).get(),
               broker.core().images().current().clusterId().orElseThrow(),
               this::authenticate);
     }

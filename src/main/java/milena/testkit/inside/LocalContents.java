@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
+import milena.common.config.LogConfig;
 import milena.lag.GroupDescription;
 import milena.metadata.TopicImage;
-import milena.schemas.core.SchemaImage;
 import milena.testkit.Contents;
 import milena.testkit.TopicRecord;
 import milena.testkit.inside.Wait.NotYet;
@@ -61,9 +61,9 @@ record LocalContents(LiveBrokers brokers, Transactions transactions, ResetStarts
           BoundedRecords all = new BoundedRecords(topic);
           List<PartitionRecords> partitions = partitions(topic);
           Function<Record, String> toJson =
-              brokers.image().topic(SchemaImage.TOPIC) == null
+              brokers.image().topic(LogConfig.SCHEMAS_TOPIC) == null
                   ? record -> null
-                  : new ValueDecoder(brokers.any().schemas().get(), topic)::toJson;
+                  : new ValueDecoder(brokers.any(), topic)::toJson;
           partitions.forEach(partition -> partition.forEach(committedOnly, toJson, all));
           return List.copyOf(all.records);
         });

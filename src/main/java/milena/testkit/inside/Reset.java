@@ -8,10 +8,10 @@ import milena.broker.partition.PartitionReplica.DeleteRecords;
 import milena.broker.partition.PartitionView;
 import milena.common.Keyed;
 import milena.common.TopicIdPartition;
+import milena.common.config.LogConfig;
 import milena.metadata.ClusterImage;
 import milena.metadata.TopicImage;
 import milena.node.actors.NodeCore;
-import milena.schemas.core.SchemaImage;
 import milena.testkit.inside.Wait.NotYet;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.config.ConfigResource;
@@ -56,7 +56,8 @@ final class Reset {
     Map<TopicIdPartition, Long> ends = new HashMap<>();
     for (TopicImage topic : brokers.image().topics().values()) {
       // Serializers cache the ids of their schemas.
-      boolean isKept = Topic.isInternal(topic.name()) || topic.name().equals(SchemaImage.TOPIC);
+      boolean isKept =
+          Topic.isInternal(topic.name()) || topic.name().equals(LogConfig.SCHEMAS_TOPIC);
       for (int i = 0; !isKept && i < topic.partitions().size(); i++) {
         PartitionView leader = brokers.replica(topic, i).view();
         if (leader.log().logEndOffset() > 0) {

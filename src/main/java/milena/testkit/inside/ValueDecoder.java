@@ -2,10 +2,12 @@ package milena.testkit.inside;
 
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import milena.node.actors.BrokerParts;
 import milena.schemas.core.SchemaImage;
 import milena.schemas.core.format.Framing;
 import milena.schemas.core.format.ParsedSchema;
 import milena.schemas.core.view.RecordDecoder;
+import milena.schemas.node.NodeSchemas;
 import milena.schemas.runtime.SchemaRegistry;
 import milena.testkit.inside.Wait.NotYet;
 import org.apache.kafka.common.record.internal.Record;
@@ -17,9 +19,9 @@ final class ValueDecoder {
   private final RecordDecoder decoder = new RecordDecoder(this::schemaOf);
   private boolean isFresh;
 
-  ValueDecoder(SchemaRegistry registry, String topic) {
+  ValueDecoder(BrokerParts broker, String topic) {
     this.topic = topic;
-    this.registry = registry;
+    this.registry = broker.feature(NodeSchemas.class).get();
   }
 
   /** Returns null if the value can't be decoded. */

@@ -29,7 +29,9 @@ public class ConsoleFuzzTest extends JUnitSuite {
           cluster,
           user -> cluster,
           Optional.empty(),
-          Map.of("topic/schemas", (access, self, query) -> SchemasPage.of(access, query)));
+          Map.of(
+              "topic/schemas",
+              (access, self, query) -> SchemasPage.of(access, cluster.schemas(), query)));
 
   public ConsoleFuzzTest() {
     cluster.create("t", 1, 1);

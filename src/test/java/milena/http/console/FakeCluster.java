@@ -25,7 +25,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicEvent;
 import milena.record.BatchBuilder;
-import milena.schemas.runtime.SchemaRegistry;
+import milena.schemas.http.UserSchemas;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.compress.Compression;
@@ -134,8 +134,12 @@ final class FakeCluster implements ClusterAccess {
   }
 
   @Override
-  public Optional<SchemaRegistry> schemas() {
-    return Optional.empty();
+  public UserSchemas schemas() {
+    return new UserSchemas(
+        this,
+        () -> {
+          throw new AssertionError("This cluster has no schemas");
+        });
   }
 
   @Override

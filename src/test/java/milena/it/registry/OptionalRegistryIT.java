@@ -32,7 +32,7 @@ public class OptionalRegistryIT extends JUnitSuite {
   public void aNodeWithoutTheRegistryLoadsNoneOfItsClasses() throws IOException {
     String registryClass = "milena\\.(.*schema|.*Rest\\b|.*RestSettings|http\\.HttpServer).*";
     // Every broker has these, which find out whether the registry is needed.
-    String entryPoint = ".*\\.(LazyRegistry|CheckedAppends|ValidationFailures(Query)?)(\\$.*)?";
+    String entryPoint = ".*\\.(NodeSchemas|CheckedAppends|ValidationFailures(Query)?)(\\$.*)?";
     StockTool run = run("", "-Xlog:class+load::none");
     run.printed("milena.node.MilenaNode source", "topics: [orders]");
     assertEquals(

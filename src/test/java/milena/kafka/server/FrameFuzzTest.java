@@ -29,12 +29,12 @@ import milena.kafka.api.data.ListOffsetsHandler;
 import milena.kafka.api.data.LocalPartitions;
 import milena.kafka.api.data.LocalTopics;
 import milena.kafka.api.data.OffsetForLeaderEpochHandler;
+import milena.kafka.api.data.ProduceCheck;
 import milena.kafka.api.data.ProduceHandler;
 import milena.kafka.authentication.ListenerSettings;
 import milena.kafka.authentication.SecureListener;
 import milena.kafka.server.limits.Logins;
 import milena.metadata.ClusterImage;
-import milena.schemas.api.CheckedAppends;
 import milena.testing.Cases;
 import milena.testing.CombinedNode;
 import milena.testing.SeedRule;
@@ -93,7 +93,7 @@ public class FrameFuzzTest extends JUnitSuite {
                             .collect(
                                 Collectors.toMap(each -> each, each -> Errors.INVALID_TXN_STATE))),
                 CombinedNode.config().transactions(),
-                new CheckedAppends(null, null, null)),
+                ProduceCheck.NONE),
             ApiKeys.FETCH,
             topics.fetchHandler(5),
             ApiKeys.LIST_OFFSETS,

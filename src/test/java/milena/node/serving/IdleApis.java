@@ -49,7 +49,7 @@ final class IdleApis {
     return new ApiTable(
         BrokerWiring.announced(true),
         List.of(
-            DataWiring.apis(parts, null, null, null, Optional.empty(), null, null, null),
+            DataWiring.apis(parts, null, null, null, Optional.empty(), null, null),
             TransactionWiring.apis(parts, new TransactionAccess(null, null), null),
             TopicWiring.apis(parts, broker -> false, TopicWiring.Reservations.NONE),
             ConfigWiring.apis(parts, false, null, null, BrokerClient.NONE, "sticky"),

@@ -11,9 +11,6 @@ import milena.kafka.api.permission.DataPermissions;
 import milena.kafka.api.wiring.Api;
 import milena.kafka.api.wiring.ApiParts;
 import milena.kafka.transaction.TransactionVerifier;
-import milena.schemas.api.CheckedAppends;
-import milena.schemas.api.ValidationFailures;
-import milena.schemas.api.ValidationFailuresQuery;
 import org.apache.kafka.common.replica.ReplicaSelector;
 
 /** Wires the APIs that read and write the records of this broker's partitions. */
@@ -25,7 +22,7 @@ public final class DataWiring {
    * @param throttle limits what followers fetch from this broker
    * @param readAhead loads old records into the page cache
    * @param selector sends consumers to followers
-   * @param checks validates produced records against their schemas
+   * @param checks may reject produced batches
    * @param followers learns of each follower's fetches
    */
   public static List<Api<?>> apis(
@@ -34,8 +31,7 @@ public final class DataWiring {
       ReplicationThrottle throttle,
       ReadAhead readAhead,
       Optional<ReplicaSelector> selector,
-      CheckedAppends checks,
-      ValidationFailures invalidRecords,
+      ProduceCheck checks,
       SilentFollowers followers) {
     BrokerConfig config = parts.config();
     LocalPartitions partitions =
@@ -69,7 +65,7 @@ public final class DataWiring {
             .logged(TopicChanges::truncated),
         Api.of(
             ApiSpec.DESCRIBE_PRODUCERS,
-            new ValidationFailuresQuery(new DescribeProducersHandler(partitions), invalidRecords),
+            new DescribeProducersHandler(partitions),
             DataPermissions::describeProducers));
   }
 }

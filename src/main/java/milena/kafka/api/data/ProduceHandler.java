@@ -16,7 +16,6 @@ import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 import milena.record.AppendOrigin;
 import milena.record.RecordBatch;
-import milena.schemas.api.CheckedAppends;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -42,14 +41,14 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
   private final OpeningReplicas opening;
   private final TransactionVerifier verifier;
   private final BrokerConfig.Transactions transactions;
-  private final CheckedAppends checks;
+  private final ProduceCheck checks;
 
   public ProduceHandler(
       LocalPartitions partitions,
       int nodeId,
       TransactionVerifier verifier,
       BrokerConfig.Transactions transactions,
-      CheckedAppends checks) {
+      ProduceCheck checks) {
     this.partitions = partitions;
     this.opening = new OpeningReplicas(nodeId, partitions.registry());
     this.verifier = verifier;

@@ -21,7 +21,6 @@ import milena.kafka.api.RequestContext;
 import milena.kafka.api.RequestContexts;
 import milena.record.BatchBuilder;
 import milena.record.BatchValidator.InvalidRecord;
-import milena.schemas.api.CheckedAppends;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -42,18 +41,9 @@ public class ProduceHandlerTest extends JUnitSuite {
   private final LocalTopics topics = new LocalTopics();
   private final ProduceHandler handler =
       new ProduceHandler(
-          topics.partitions(),
-          LocalTopics.BROKER + 1,
-          null,
-          null,
-          new CheckedAppends(null, null, null));
+          topics.partitions(), LocalTopics.BROKER + 1, null, null, ProduceCheck.NONE);
   private final ProduceHandler atLeader =
-      new ProduceHandler(
-          topics.partitions(),
-          LocalTopics.BROKER,
-          null,
-          null,
-          new CheckedAppends(null, null, null));
+      new ProduceHandler(topics.partitions(), LocalTopics.BROKER, null, null, ProduceCheck.NONE);
   private final EmbeddedChannel loop = new EmbeddedChannel();
   private final AtomicInteger holds = new AtomicInteger();
 

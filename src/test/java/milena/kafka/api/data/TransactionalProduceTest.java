@@ -23,7 +23,6 @@ import milena.kafka.transaction.TransactionVerifier.Mode;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
 import milena.record.VerificationGuard;
-import milena.schemas.api.CheckedAppends;
 import milena.testing.CombinedNode;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
@@ -69,7 +68,7 @@ public class TransactionalProduceTest extends JUnitSuite {
                 "add.partitions.to.txn.retry.backoff.ms=1",
                 "add.partitions.to.txn.retry.backoff.max.ms=" + retryMaxMs)
             .transactions(),
-        new CheckedAppends(null, null, null));
+        ProduceCheck.NONE);
   }
 
   private final VerificationGuard guard = new VerificationGuard();

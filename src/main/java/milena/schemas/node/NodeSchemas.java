@@ -1,33 +1,63 @@
 package milena.schemas.node;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import milena.broker.partition.PartitionRegistry;
+import milena.common.TaggedField;
+import milena.kafka.api.ApiHandler;
+import milena.kafka.api.data.ProduceCheck;
 import milena.metadata.ClusterImage;
 import milena.metadata.NewTopic;
 import milena.metadata.ownership.TopicOwnership;
+import milena.node.actors.BrokerParts;
 import milena.node.actors.NodeCore;
+import milena.node.actors.NodeFeature;
+import milena.schemas.api.CheckedAppends;
+import milena.schemas.api.ValidationFailures;
+import milena.schemas.api.ValidationFailuresQuery;
 import milena.schemas.core.SchemaImage;
 import milena.schemas.runtime.RegistryContext;
 import milena.schemas.runtime.SchemaRegistry;
+import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Starts a broker's schema registry on its first use, or when {@code _schemas} exists, because
- * other brokers may then need this one as the leader. Until then, none of the registry's classes is
- * loaded.
+ * Adds the schema registry and validation to a broker. It starts the registry on its first use, or
+ * when {@code _schemas} exists, because other brokers may then need this one as the leader. Until
+ * then, none of the registry's classes is loaded.
  */
-public final class LazyRegistry implements Supplier<SchemaRegistry> {
-
-  private final NodeCore core;
-  private final PartitionRegistry replicas;
+public final class NodeSchemas implements NodeFeature, Supplier<SchemaRegistry> {
   private final long maxBytes;
+
+  // These three are set before the broker serves clients.
+  private volatile NodeCore core;
+  private volatile PartitionRegistry replicas;
+  private volatile ValidationFailures failures;
+
   private volatile SchemaRegistry started;
 
-  public LazyRegistry(NodeCore core, PartitionRegistry replicas, long maxBytes) {
-    this.core = core;
-    this.replicas = replicas;
+  public NodeSchemas(long maxBytes) {
     this.maxBytes = maxBytes;
+  }
+
+  @Override
+  public void beforeClients(BrokerParts broker) {
+    core = broker.core();
+    replicas = broker.registry();
+    failures = new ValidationFailures(core.images());
+    core.metrics().add(failures);
     core.images().subscribe(this::onImage);
+  }
+
+  @Override
+  public Optional<ProduceCheck> produceCheck() {
+    return Optional.of(new CheckedAppends(this, core.settings(), failures));
+  }
+
+  @Override
+  public Map<TaggedField, ApiHandler<ApiMessage>> taggedHandlers() {
+    return Map.of(TaggedField.VALIDATION_FAILURES, new ValidationFailuresQuery(failures));
   }
 
   @Override

@@ -1,4 +1,4 @@
-package milena.http.console;
+package milena.schemas.http;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -7,7 +7,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
+import milena.common.ValidationConfig;
+import milena.http.console.BrokerQueries;
+import milena.http.console.ClusterAccess;
+import milena.http.console.DecodedRecord;
+import milena.http.console.HttpFailure;
+import milena.http.console.InvalidRecords;
+import milena.http.console.TopicSchemas;
+import milena.metadata.TopicImage;
 import milena.record.RecordCursor;
+import milena.schemas.api.ValidationFailures;
+import milena.schemas.api.ValidationFailuresQuery;
 import milena.schemas.core.Contexts;
 import milena.schemas.core.SchemaImage;
 import milena.schemas.core.SchemaVersion;
@@ -21,36 +32,35 @@ import milena.schemas.core.view.RecordDecoder;
 import milena.schemas.core.view.RecordEncoder;
 import milena.schemas.runtime.SchemaRegistry;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Gives one console request the schemas that its user may read, under the same ACLs as the REST
  * API. The request waits for the registry only when it first needs a schema. Not thread-safe.
  */
-public final class UserSchemas {
+public final class UserSchemas implements TopicSchemas {
   private final ClusterAccess cluster;
+
+  /** Null if the cluster has no schemas, so that the console starts no registry. */
   private final SchemaRegistry registry;
+
   private final RecordDecoder decoder = new RecordDecoder(this::lookUp);
   private final Map<List<Object>, DecodedRecord.SchemaLink> links = new HashMap<>();
   private SchemaImage image;
 
-  private UserSchemas(ClusterAccess cluster, SchemaRegistry registry) {
+  public UserSchemas(ClusterAccess cluster, Supplier<SchemaRegistry> registry) {
     this.cluster = cluster;
-    this.registry = registry;
-  }
-
-  /** Returns nothing if the cluster has no schemas. */
-  public static Optional<UserSchemas> of(ClusterAccess cluster) {
-    Optional<SchemaRegistry> registry = cluster.schemas();
-    return registry.isEmpty()
-        ? Optional.empty()
-        : Optional.of(new UserSchemas(cluster, registry.get()));
+    this.registry = cluster.image().topic(SchemaImage.TOPIC) == null ? null : registry.get();
   }
 
   /** Without a leader for the registry's topic, returns what this node already has. */
-  public SchemaImage image() {
+  SchemaImage image() {
     if (image == null) {
-      image = registry.freshImage().exceptionally(failure -> registry.image()).join();
+      image =
+          registry == null
+              ? SchemaImage.EMPTY
+              : registry.freshImage().exceptionally(failure -> registry.image()).join();
     }
     return image;
   }
@@ -62,14 +72,22 @@ public final class UserSchemas {
   }
 
   /** Returns the live versions of a subject or of its alias's target, oldest first. */
-  public List<SchemaVersion> versions(String subject) {
+  List<SchemaVersion> versions(String subject) {
     String target = image().resolveAlias(subject);
     return mayRead(target) ? image().findVersions(target, Visibility.LIVE) : List.of();
   }
 
-  /** Returns the key or value as JSON with its schema version, or as it is stored. */
-  DecodedRecord.Part decode(String topic, RecordCursor record, boolean isKey) {
+  @Override
+  public boolean hasValueSchema(String topic) {
+    return !versions(topic + "-value").isEmpty();
+  }
+
+  @Override
+  public DecodedRecord.Part decode(String topic, RecordCursor record, boolean isKey) {
     ByteBuffer stored = isKey ? record.key() : record.value();
+    if (registry == null) {
+      return new DecodedRecord.Part(stored, null);
+    }
     return decoder
         .toJson(topic, stored, record.headers(), isKey)
         .map(
@@ -98,12 +116,12 @@ public final class UserSchemas {
   }
 
   /** Returns the live subjects that the user may read, in all contexts. */
-  public List<String> subjects() {
+  List<String> subjects() {
     return image().subjects(Contexts.ALL, Visibility.LIVE).stream().filter(this::mayRead).toList();
   }
 
-  /** Encodes a key or value with the latest version of its subject, if there is one. */
-  Optional<byte[]> fromJson(String topic, String json, boolean isKey) {
+  @Override
+  public Optional<byte[]> fromJson(String topic, String json, boolean isKey) {
     String subject = topic + (isKey ? "-key" : "-value");
     try {
       return versions(subject).stream()
@@ -113,6 +131,25 @@ public final class UserSchemas {
     } catch (InvalidPayload | InvalidSchema e) {
       throw HttpFailure.invalid("The record does not match " + subject + ": " + e.getMessage());
     }
+  }
+
+  @Override
+  public Optional<InvalidRecords> invalidRecords(TopicImage topic) {
+    Map<String, String> configs =
+        cluster.image().config(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
+    if (!ValidationConfig.isOn(configs)
+        || !cluster.may(AclOperation.READ, ResourceType.TOPIC, topic.name())) {
+      return Optional.empty();
+    }
+    Optional<ValidationFailures.Tally> sum =
+        BrokerQueries.one(
+            ValidationFailuresQuery.send(
+                topic.name(),
+                BrokerQueries.live(cluster.image()),
+                BrokerQueries.withShortTimeout(cluster)));
+    boolean rejects = ValidationConfig.of(configs).rejects();
+    return sum.map(
+        each -> new InvalidRecords(each.records(), each.lastReason(), each.lastTimeMs(), rejects));
   }
 
   private Optional<ParsedSchema> lookUp(Framing framing, String subject) {
