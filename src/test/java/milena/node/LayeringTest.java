@@ -75,7 +75,8 @@ public class LayeringTest extends JUnitSuite {
               "backup.restore"),
           List.of("http mirror.http schemas.http balancer.http"),
           List.of(
-              "node mirror.node schemas.node tiering.node encryption.node backup.node balancer.node"),
+              "node mirror.node schemas.node tiering.node encryption.node backup.node"
+                  + " balancer.node"),
           List.of("cli mirror.cli schemas.cli encryption.cli backup.cli balancer.cli", "testkit"));
 
   /** The layers below the Akka line: plain objects that a simulation can run by the thousand. */
