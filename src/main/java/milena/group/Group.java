@@ -211,11 +211,15 @@ public final class Group<A> {
       String topic, CommittedOffset offset, TopicsDeleted deleted, GroupTurn<?> turn) {
     Uuid id = offset.topicId();
     GroupTopics topics = turn.topics();
-    boolean isGone =
-        id.equals(Uuid.ZERO_UUID)
-            ? deleted.isDeleted().test(topic)
-            : topics.find(id) == null
-                && (topics.wasDeleted(id) || topics.find(topic) != null && !topics.mayBeOutdated());
+    boolean isNamed = deleted.isDeleted().test(topic);
+    boolean isReplaced = topics.find(topic) != null;
+    // After a rollback, a recorded deletion alone proves nothing: the topic may have been
+    // undeleted.
+    boolean isProven =
+        topics.mayBeOutdated()
+            ? topics.wasDeleted(id) && (isNamed || isReplaced)
+            : topics.wasDeleted(id) || isReplaced;
+    boolean isGone = id.equals(Uuid.ZERO_UUID) ? isNamed : topics.find(id) == null && isProven;
     return isGone && !topics.inherits(topic, offset.commitTimestampMs());
   }
 

@@ -65,7 +65,10 @@ public record Rollback(
                 .map(numbers -> new Age(Integer.parseInt(numbers[0]), Long.parseLong(numbers[1]))));
   }
 
-  /** Whether the settings may be outdated, so that nothing may be deleted because of them. */
+  /**
+   * Whether the settings may be outdated. This is for reports; deletions need a {@link
+   * VerifiedImage}.
+   */
   public static boolean isPending(ClusterImage image) {
     return !of(image).isAccepted;
   }

@@ -61,17 +61,16 @@ public final class SettingsLease {
   }
 
   /**
-   * Suspends the lease while the settings or this broker's clock are in doubt. Call it before
-   * {@link #onHeartbeat}.
+   * Suspends the lease while this broker's clock is in doubt. Call it before {@link #onHeartbeat}.
    *
    * @param clusterTimeMs from the response; 0 if there is no other clock, -1 if it is not known yet
    */
-  public void verify(boolean isRollbackPending, long sentMs, long clusterTimeMs) {
+  public void verifyClock(long sentMs, long clusterTimeMs) {
     if (clusterTimeMs >= 0) {
       boolean isAhead = clusterTimeMs > 0 && sentMs - clusterTimeMs > CLOCK_AHEAD_MAX_MS;
       clockAheadMs = isAhead ? sentMs - clusterTimeMs : 0;
     }
-    isSuspended = isRollbackPending || clockAheadMs != 0;
+    isSuspended = clockAheadMs != 0;
   }
 
   /** Positive if the lease is suspended because this broker's clock is that far ahead. */

@@ -178,6 +178,21 @@ public class GroupOffsetsTest extends JUnitSuite {
   }
 
   @Test
+  public void aDeletionFromBeforeARollbackRemovesOffsetsOnlyOnceThatIsAccepted() {
+    g.topics.with("deleted", 1);
+    g.send(commitOf(g.topics.find("deleted").id(), "deleted", -1));
+    g.topics.delete("deleted");
+
+    g.topics.mayBeOutdated = true;
+    g.send(new TopicsDeleted("other"::equals));
+    assertEquals(List.of("deleted"), topicsWithOffsets());
+
+    g.topics.mayBeOutdated = false;
+    g.send(new TopicsDeleted("other"::equals));
+    assertEquals(List.of(), topicsWithOffsets());
+  }
+
+  @Test
   public void anOffsetDoesNotExpireWhileANewerCommitIsBeingWritten() {
     g.commit("", -1, "t", 5);
     g.pass(RETENTION_MS - 1);

@@ -41,9 +41,9 @@ public class SettingsLeaseTest extends JUnitSuite {
   public void theLeaseIsSuspendedOnlyWhileTheClockIsFarAheadOfTheClusters() {
     long nowMs = 10_000_000;
     lease.onHeartbeat(nowMs, 7, 7, LEASE_MS);
-    lease.verify(false, nowMs, nowMs - SettingsLease.CLOCK_AHEAD_MAX_MS);
+    lease.verifyClock(nowMs, nowMs - SettingsLease.CLOCK_AHEAD_MAX_MS);
     assertTrue(lease.permitsExpiry(nowMs));
-    lease.verify(false, nowMs, nowMs - 3_600_000);
+    lease.verifyClock(nowMs, nowMs - 3_600_000);
     assertFalse(lease.permitsExpiry(nowMs));
     assertEquals(3_600_000, lease.clockAheadMs());
   }

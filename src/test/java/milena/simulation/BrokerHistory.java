@@ -105,8 +105,7 @@ final class BrokerHistory {
     long sentMs = broker.nowMs();
     Consumer<Long> onReply =
         sequence -> {
-          boolean isPending = Rollback.isPending(broker.image());
-          lease.verify(isPending && world.bug != Bug.EXPIRE_AFTER_A_ROLLBACK, sentMs, 0);
+          lease.verifyClock(sentMs, 0);
           lease.onHeartbeat(
               sentMs, sequence, broker.image().lastSequence(), MetadataRollbacks.LEASE_MS);
         };

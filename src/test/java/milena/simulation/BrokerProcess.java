@@ -35,6 +35,7 @@ import milena.metadata.ImageSource;
 import milena.metadata.PartitionImage;
 import milena.metadata.PreviousStop;
 import milena.metadata.RecoveryEntries;
+import milena.metadata.Rollback;
 import milena.node.storage.Directories;
 import milena.node.storage.TestDirectories;
 import milena.record.KeySource;
@@ -183,7 +184,9 @@ final class BrokerProcess implements ImageSource {
 
   @Override
   public ClusterImage current() {
-    return image;
+    return world.bug == Bug.EXPIRE_AFTER_A_ROLLBACK && Rollback.isPending(image)
+        ? image.apply(Rollback.of(image).accepted())
+        : image;
   }
 
   @Override

@@ -25,6 +25,7 @@ import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
 import milena.log.LogView;
 import milena.metadata.PartitionImage;
+import milena.metadata.Permits;
 import milena.record.AppendOrigin;
 import milena.record.RecordBatch;
 import org.apache.kafka.common.protocol.Errors;
@@ -150,7 +151,7 @@ final class ReplicaDriver {
       isLeaving = true;
       tell(
           new Delete(
-              false,
+              Permits.toDelete(name().topicId()),
               stopped -> world.happenings.in(0, broker.alive(() -> broker.process().reconcile()))));
     }
   }

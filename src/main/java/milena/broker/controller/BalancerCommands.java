@@ -6,6 +6,7 @@ import milena.common.Outcome;
 import milena.metadata.BalancerChange;
 import milena.metadata.BalancerStep;
 import milena.metadata.ClusterImage;
+import milena.metadata.VerifiedImage;
 import milena.metadata.decision.BalancerDecisions;
 import milena.metadata.decision.Proposal;
 
@@ -43,7 +44,10 @@ public final class BalancerCommands {
       implements BalancingCommand {
     @Override
     public Proposal<Outcome> propose(ClusterImage image, ControllerTerm term) {
-      return new BalancerDecisions(term.settings.elections()).step(image, step, term.random);
+      BalancerDecisions decisions = new BalancerDecisions(term.settings.elections());
+      return VerifiedImage.of(image)
+          .map(verified -> decisions.step(verified, step, term.random))
+          .orElse(Proposal.reply(Outcome.SUCCESS));
     }
   }
 

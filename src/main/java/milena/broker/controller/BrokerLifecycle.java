@@ -30,7 +30,6 @@ import milena.metadata.ClusterImage;
 import milena.metadata.Complaints;
 import milena.metadata.ImageSource;
 import milena.metadata.MetadataHistory;
-import milena.metadata.Rollback;
 import milena.replication.SettingsLease;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -323,7 +322,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
       ClusterImage image = setup.images.current();
       long leaseMs = session.toMillis();
       SettingsLease lease = setup.state.lease();
-      lease.verify(Rollback.isPending(image), pendingSinceMs, response.clusterTimeMs());
+      lease.verifyClock(pendingSinceMs, response.clusterTimeMs());
       lease.onHeartbeat(pendingSinceMs, response.sequence(), image.lastSequence(), leaseMs);
     }
     pendingSinceMs = -1;

@@ -10,6 +10,7 @@ import milena.common.Outcome;
 import milena.metadata.ClusterImage;
 import milena.metadata.DeletedTopic;
 import milena.metadata.TieredTopics;
+import milena.metadata.VerifiedImage;
 import milena.metadata.decision.ControllerRegistrations;
 import milena.metadata.decision.CordonDecisions;
 import milena.metadata.decision.DeletionGrace;
@@ -130,7 +131,10 @@ public final class ClusterCommands {
 
     @Override
     public Proposal<GracePeriodsEnded> decide(ClusterImage image, ControllerTerm term) {
-      return DeletionGrace.expireTiered(image, deletedUpToMs).map(GracePeriodsEnded::new);
+      return VerifiedImage.of(image)
+          .map(verified -> DeletionGrace.expireTiered(verified, deletedUpToMs))
+          .orElse(Proposal.reply(Outcome.SUCCESS))
+          .map(GracePeriodsEnded::new);
     }
   }
 

@@ -25,6 +25,7 @@ import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
 import milena.metadata.MetadataEvent;
 import milena.metadata.MetadataHistory;
+import milena.metadata.VerifiedImage;
 import milena.metadata.decision.FeatureLevels;
 import milena.metadata.decision.Proposal;
 import milena.metadata.decision.RandomIds;
@@ -192,10 +193,16 @@ final class ControllerBehavior extends MetadataBehavior<Command> {
       case ELECT_MISSING -> persist(image, term.elections.electMissing(image));
       case CHECK_SESSIONS -> onCheckSessions(image);
       case BALANCE -> onBalance(image);
-      case EXPIRE_DELETED_TOPICS ->
-          persist(image, term.settings.deletionGrace().expire(image, System.currentTimeMillis()));
+      case EXPIRE_DELETED_TOPICS -> onExpireDeletedTopics(image);
       case EXPIRE_TOKENS -> onExpireTokens(image);
     };
+  }
+
+  private Effect<MetadataEvent, ClusterImage> onExpireDeletedTopics(ClusterImage image) {
+    long nowMs = System.currentTimeMillis();
+    return VerifiedImage.of(image)
+        .map(verified -> persist(image, term.settings.deletionGrace().expire(verified, nowMs)))
+        .orElseGet(() -> Effect().none());
   }
 
   private Effect<MetadataEvent, ClusterImage> onCheckSessions(ClusterImage image) {

@@ -14,7 +14,7 @@ import org.apache.kafka.common.utils.Time;
  * Provides the inputs of group decisions: the time, the cluster's topics and the group configs.
  *
  * @param counters count the stored events
- * @param permitsExpiry whether committed offsets may expire at this time
+ * @param permitsExpiry whether the lease on the settings lets committed offsets expire at this time
  */
 public record GroupContext(
     Time time,

@@ -7,8 +7,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import milena.group.message.GroupTopics;
 import milena.metadata.ClusterImage;
-import milena.metadata.Rollback;
 import milena.metadata.TopicImage;
+import milena.metadata.VerifiedImage;
 import milena.metadata.mirror.MirrorTopic;
 import org.apache.kafka.common.Uuid;
 
@@ -43,7 +43,7 @@ record ImageTopics(ClusterImage image, boolean hashesRacks) implements GroupTopi
 
   @Override
   public boolean mayBeOutdated() {
-    return Rollback.isPending(image);
+    return VerifiedImage.of(image).isEmpty();
   }
 
   private static GroupTopic shown(TopicImage topic) {

@@ -155,7 +155,7 @@ final class StoredGroup implements CoordinatorState<GroupRequest, GroupResponse,
   public Decision<GroupResponse> tick(long pausedMs) {
     group.prolongSessions(pausedMs); // no heartbeats were received meanwhile
     GroupTurn<CompletableFuture<GroupResponse>> turn = turn();
-    if (!context.permitsExpiry().test(turn.wallMs())) {
+    if (turn.topics().mayBeOutdated() || !context.permitsExpiry().test(turn.wallMs())) {
       group.skipExpiry(turn.nowMs());
     }
     group.tick(turn);

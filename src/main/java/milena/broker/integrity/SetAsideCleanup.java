@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.PartitionView;
@@ -20,7 +21,7 @@ import milena.log.segment.LogClosedException;
 import milena.log.segment.StrayBatches;
 import milena.metadata.ClusterImage;
 import milena.metadata.DeletedTopic;
-import milena.metadata.Rollback;
+import milena.metadata.VerifiedImage;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,13 +53,17 @@ final class SetAsideCleanup {
    * Returns the directories that need an operator: old ones, and those with acknowledged records.
    */
   List<Path> run(ClusterImage image, long nowMs) {
+    Optional<VerifiedImage> verified = VerifiedImage.of(image);
     List<Path> overdue = new ArrayList<>();
     try {
       List<Kept> all = directory.isOnline() ? TruncatedRecords.in(directory.path()) : List.of();
       contents.keySet().retainAll(all);
       for (Kept kept : all) {
         boolean isOld = nowMs - kept.sinceMs() > MIN_AGE_MS;
-        if (isOld && isDeleted(image, kept.id().topicId()) || isSuperseded(kept, isOld)) {
+        if (isOld && verified.isPresent() && eraseIfDeleted(verified.get(), kept)) {
+          continue;
+        }
+        if (isSuperseded(kept, isOld)) {
           LOG.info(
               "Deleting {}: its records were fetched again, or have expired.", kept.directory());
           directory.erase(kept.directory());
@@ -72,10 +77,16 @@ final class SetAsideCleanup {
     return overdue;
   }
 
-  private static boolean isDeleted(ClusterImage image, Uuid topicId) {
-    return image.removals().hasTopic(topicId)
-        && DeletedTopic.find(image, topicId).isEmpty()
-        && !Rollback.isPending(image);
+  private boolean eraseIfDeleted(VerifiedImage verified, Kept kept) throws IOException {
+    ClusterImage image = verified.image();
+    Uuid topicId = kept.id().topicId();
+    boolean isDeleted =
+        image.removals().hasTopic(topicId) && DeletedTopic.find(image, topicId).isEmpty();
+    if (isDeleted) {
+      LOG.info("Deleting {}: its topic was deleted.", kept.directory());
+      directory.erase(kept.directory());
+    }
+    return isDeleted;
   }
 
   private boolean isSuperseded(Kept kept, boolean isOld) throws IOException {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -13,8 +14,9 @@ import milena.log.DeletedSegments;
 import milena.log.disk.DiskSpace;
 import milena.metadata.ClusterImage;
 import milena.metadata.DeletedTopic;
+import milena.metadata.DeletionPermit;
 import milena.metadata.PartitionImage;
-import milena.metadata.Rollback;
+import milena.metadata.VerifiedImage;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,9 +37,16 @@ public final class DirectoryTasks {
   private final List<DeletedSegments> deletedSegments = new ArrayList<>();
   private long runs;
 
+  /**
+   * The last verified image, or this run's first. While a rollback is pending, it shows which grace
+   * periods an operator has ended since.
+   */
+  private ClusterImage baseline;
+
   public DirectoryTasks(ReplicaHost host, ReplicaDirectory directory) {
     this.host = host;
     this.directory = directory;
+    this.baseline = host.replication().cluster();
   }
 
   public void run() {
@@ -77,8 +86,9 @@ public final class DirectoryTasks {
         directory.deleted().ids().stream()
             .collect(Collectors.groupingBy(TopicIdPartition::topicId));
     inGracePeriod.retainAll(kept.keySet());
-    boolean mayErase = !kept.isEmpty() && host.settings().confirmedMs(host.nowMs()) >= 0;
+    boolean mayErase = !kept.isEmpty() && host.settings().isLeased(host.nowMs());
     ClusterImage image = host.replication().cluster();
+    Optional<VerifiedImage> verified = VerifiedImage.of(image);
     for (Uuid topicId : kept.keySet()) {
       if (DeletedTopic.keepsFiles(image, topicId)) {
         inGracePeriod.add(topicId);
@@ -86,23 +96,35 @@ public final class DirectoryTasks {
       }
       List<TopicIdPartition> unused =
           kept.get(topicId).stream().filter(id -> !isReturning(image, id)).toList();
-      if (!hasGracePeriodEnded(image, topicId)) {
+      Optional<DeletionPermit> seenEnding =
+          DeletionPermit.ofEndedGracePeriod(baseline, image, topicId);
+      if (seenEnding.isEmpty() && !hasGracePeriodEnded(image, topicId)) {
         for (TopicIdPartition id : unused) {
           directory.setDeletedAside(id, "the metadata has lost the deletion of its topic");
         }
-      } else if (mayErase) {
-        erase(unused);
+      } else if (mayErase && seenEnding.isPresent()) {
+        erase(seenEnding.get(), unused);
+      } else if (mayErase && verified.isPresent()) {
+        erase(DeletionPermit.of(verified.get(), topicId), unused);
       }
     }
-    if (mayErase && directory.space().isScarce()) {
-      for (DeletedTopic oldest : DeletedTopic.all(image)) {
-        if (kept.containsKey(oldest.id()) && !oldest.isHeld() && directory.space().isScarce()) {
-          LOG.warn(
-              "Erasing the deleted topic {} in {} before its grace period ends: the disk needs the space.",
-              oldest.name(),
-              directory);
-          erase(kept.get(oldest.id()));
-        }
+    if (verified.isPresent()) {
+      baseline = image;
+      if (mayErase && directory.space().isScarce()) {
+        eraseForSpace(verified.get(), kept);
+      }
+    }
+  }
+
+  private void eraseForSpace(VerifiedImage verified, Map<Uuid, List<TopicIdPartition>> kept)
+      throws IOException {
+    for (DeletedTopic oldest : DeletedTopic.all(verified.image())) {
+      if (kept.containsKey(oldest.id()) && !oldest.isHeld() && directory.space().isScarce()) {
+        LOG.warn(
+            "Erasing the deleted topic {} in {} before its grace period ends: the disk needs the space.",
+            oldest.name(),
+            directory);
+        erase(DeletionPermit.of(verified, oldest.id()), kept.get(oldest.id()));
       }
     }
   }
@@ -111,7 +133,7 @@ public final class DirectoryTasks {
   private boolean hasGracePeriodEnded(ClusterImage image, Uuid topicId) {
     return inGracePeriod.contains(topicId)
         || image.removals().hasTopic(topicId)
-        || image.topic(topicId) != null && !Rollback.isPending(image);
+        || image.topic(topicId) != null && VerifiedImage.of(image).isPresent();
   }
 
   /** Whether the topic was undeleted, and this replica has yet to open. */
@@ -123,9 +145,9 @@ public final class DirectoryTasks {
         && (open == null || open.view().leaderEpoch() < partition.leaderEpoch());
   }
 
-  private void erase(List<TopicIdPartition> replicas) throws IOException {
+  private void erase(DeletionPermit permit, List<TopicIdPartition> replicas) throws IOException {
     for (TopicIdPartition id : replicas) {
-      directory.deleted().erase(id);
+      directory.deleted().erase(new TopicIdPartition(permit.topicId(), id.partition()));
     }
   }
 }

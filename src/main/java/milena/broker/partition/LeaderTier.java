@@ -3,6 +3,8 @@ package milena.broker.partition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import milena.broker.partition.NewestSettings.Confirmed;
 import milena.broker.partition.PartitionReplica.SkipGap;
 import milena.broker.partition.PartitionReplica.StoreResponded;
 import milena.broker.partition.PartitionReplica.Tick;
@@ -264,12 +266,12 @@ final class LeaderTier implements LeaderRole.Tier {
         activeBytes,
         config.retention(),
         config.tiering(),
-        confirmedMs());
+        confirmSettings().map(Confirmed::asOfMs).orElse(-1L));
   }
 
   /** Any thread. */
-  private long confirmedMs() {
-    return role.host.settings().confirmedMs(role.host.nowMs());
+  private Optional<Confirmed> confirmSettings() {
+    return role.host.settings().confirm(role.host.nowMs());
   }
 
   private void start(TierTask next) {
@@ -285,7 +287,9 @@ final class LeaderTier implements LeaderRole.Tier {
               .orElseThrow();
       call = work.copy(partition, segment, leader.leaderEpoch(), role.handle::respond);
     } else {
-      call = work.start(partition, next, () -> confirmedMs() >= 0, role.handle::respond);
+      call =
+          work.start(
+              partition, next, () -> confirmSettings().map(Confirmed::image), role.handle::respond);
     }
   }
 

@@ -1,12 +1,14 @@
 package milena.broker.partition;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import milena.common.config.LogConfig;
 import milena.metadata.ClusterImage;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
 import milena.metadata.TopicImage;
+import milena.metadata.VerifiedImage;
 import milena.replication.SettingsLease;
 import org.apache.kafka.common.Uuid;
 
@@ -28,6 +30,13 @@ public final class NewestSettings {
     }
   }
 
+  /**
+   * Allows retention and compaction to delete records.
+   *
+   * @param asOfMs when the settings were last known to be current
+   */
+  record Confirmed(VerifiedImage image, long asOfMs) {}
+
   private volatile ImageSource images;
   private volatile SettingsLease lease;
   private volatile Version version = new Version(ClusterImage.EMPTY, null, Map.of());
@@ -48,8 +57,20 @@ public final class NewestSettings {
     return lease == null || lease.isCurrent(nowMs);
   }
 
-  /** As {@link SettingsLease#confirmedMs}. Call it before {@link #current}. */
-  long confirmedMs(long nowMs) {
+  /** Whether the lease is held. Call it before you read the image. */
+  boolean isLeased(long nowMs) {
+    return confirmedMs(nowMs) >= 0;
+  }
+
+  /** Empty unless the lease is held and the image is verified. Call it before {@link #current}. */
+  Optional<Confirmed> confirm(long nowMs) {
+    long asOfMs = confirmedMs(nowMs);
+    return asOfMs < 0
+        ? Optional.empty()
+        : VerifiedImage.of(current().image()).map(image -> new Confirmed(image, asOfMs));
+  }
+
+  private long confirmedMs(long nowMs) {
     return lease == null ? nowMs : lease.confirmedMs(nowMs);
   }
 

@@ -5,6 +5,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import milena.common.OffsetRange;
@@ -14,6 +15,7 @@ import milena.log.LogFlush;
 import milena.log.PartitionLog;
 import milena.log.compaction.Compaction;
 import milena.log.journal.JournalWrite;
+import milena.metadata.DeletionPermit;
 import milena.metadata.PartitionImage;
 import milena.record.AppendOrigin;
 import milena.record.BatchValidator.InvalidRecord;
@@ -206,9 +208,10 @@ public final class PartitionReplica {
   /**
    * The topic or this replica was deleted: delete the log and stop.
    *
-   * @param keepsFiles whether the topic can be undeleted
+   * @param permit empty to keep the files, so that the topic can be undeleted
    */
-  public record Delete(boolean keepsFiles, Recipient<Stopped> replyTo) implements LocalCommand {}
+  public record Delete(Optional<DeletionPermit> permit, Recipient<Stopped> replyTo)
+      implements LocalCommand {}
 
   /**
    * The node is stopping.

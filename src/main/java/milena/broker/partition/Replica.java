@@ -2,6 +2,8 @@ package milena.broker.partition;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
+import milena.broker.partition.NewestSettings.Confirmed;
 import milena.broker.partition.PartitionReplica.Append;
 import milena.broker.partition.PartitionReplica.BecomeReplica;
 import milena.broker.partition.PartitionReplica.Command;
@@ -26,8 +28,8 @@ import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
-import milena.metadata.Rollback;
 import milena.metadata.TieredTopics;
+import milena.metadata.VerifiedImage;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -274,7 +276,7 @@ public final class Replica {
     ClusterImage cluster = host.settings().current().image();
     int epoch = TieredTopics.tierEpoch(cluster, handle.id().topicId());
     // Metadata that was lost in a rollback may have enabled tiering.
-    boolean isOff = !config.tiering().enabled() && !Rollback.isPending(cluster);
+    boolean isOff = !config.tiering().enabled() && VerifiedImage.of(cluster).isPresent();
     boolean wasOff = log.get().enterTierEpoch(epoch) || isOff;
     if (wasOff && log.get().leaveTier()) {
       LOG.info(
@@ -301,11 +303,11 @@ public final class Replica {
     }
   }
 
-  /** Takes the newest settings, and returns as of when they are current; negative if unknown. */
-  private long confirmSettings() throws IOException {
-    long confirmedMs = host.settings().confirmedMs(host.nowMs());
+  /** Takes the newest settings, and returns empty if records must not be deleted by them. */
+  private Optional<Confirmed> confirmSettings() throws IOException {
+    Optional<Confirmed> confirmed = host.settings().confirm(host.nowMs());
     followSettings();
-    return confirmedMs;
+    return confirmed;
   }
 
   // Upkeep.
@@ -325,11 +327,11 @@ public final class Replica {
   }
 
   private void onRetention() throws IOException {
-    long asOfMs = confirmSettings();
-    if (log.isOpen() && asOfMs >= 0) {
+    Optional<Confirmed> settings = confirmSettings();
+    if (log.isOpen() && settings.isPresent()) {
       role.write();
       long start = log.get().logStartOffset();
-      if (log.cleanup().applyRetention(role.highWatermark(), role.tieredEnd(), asOfMs)) {
+      if (log.cleanup().applyRetention(role.highWatermark(), role.tieredEnd(), settings.get())) {
         role.publish();
       } else if (log.cleanup().awaitsFlush()) {
         log.startFlush();
@@ -343,10 +345,13 @@ public final class Replica {
   private void onCompact() throws IOException {
     boolean started = false;
     try {
-      long asOfMs = confirmSettings();
-      if (log.isOpen() && asOfMs >= 0 && !log.cleanup().isCompacting() && pendingDelete == null) {
+      Optional<Confirmed> settings = confirmSettings();
+      if (log.isOpen()
+          && settings.isPresent()
+          && !log.cleanup().isCompacting()
+          && pendingDelete == null) {
         role.write();
-        started = log.cleanup().startCompaction(role.confirmedHighWatermark(), asOfMs);
+        started = log.cleanup().startCompaction(role.confirmedHighWatermark(), settings.get());
       }
     } finally {
       if (!started) {
@@ -431,7 +436,7 @@ public final class Replica {
       return;
     }
     close(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-    stopped(delete.replyTo(), image == null || log.delete(delete.keepsFiles()));
+    stopped(delete.replyTo(), image == null || log.delete(delete.permit()));
   }
 
   private void onStop(Stop stop) {

@@ -3,6 +3,7 @@ package milena.broker.partition;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Optional;
+import milena.broker.partition.NewestSettings.Confirmed;
 import milena.broker.partition.PartitionReplica.Compacted;
 import milena.common.FileErrors;
 import milena.log.DeletedSegments;
@@ -71,11 +72,11 @@ final class ReplicaCleanup {
    * Deletes expired segments; false when there are none, or a compaction or a flush must end first.
    *
    * @param tieredEnd remote storage is known to have the records below it
-   * @param asOfMs when the settings were last known to be current
    */
-  boolean applyRetention(long highWatermark, long tieredEnd, long asOfMs) throws IOException {
+  boolean applyRetention(long highWatermark, long tieredEnd, Confirmed settings)
+      throws IOException {
     long nowMs = host.nowMs();
-    RetentionPlan plan = log.cleanup().planRetention(asOfMs, highWatermark, tieredEnd);
+    RetentionPlan plan = log.cleanup().planRetention(settings.asOfMs(), highWatermark, tieredEnd);
     retentionWaits = compaction != null && !plan.isEmpty();
     if (retentionWaits && plan.segmentCount() >= compaction.segmentCount()) {
       log.cleanup().cancelCompaction(); // nothing of its result would stay
@@ -107,13 +108,13 @@ final class ReplicaCleanup {
   }
 
   /** Starts a compaction while none is running; false when there is too little to gain. */
-  boolean startCompaction(long highWatermark, long asOfMs) throws IOException {
+  boolean startCompaction(long highWatermark, Confirmed settings) throws IOException {
     if (handle.uncompactable) {
       return false;
     }
     host.compactions().began(host.nowMs());
     Optional<Compaction> plan =
-        log.cleanup().planCompaction(asOfMs, log.lastStableOffset(highWatermark));
+        log.cleanup().planCompaction(settings.asOfMs(), log.lastStableOffset(highWatermark));
     if (plan.isEmpty()) {
       return false;
     }

@@ -16,6 +16,7 @@ import milena.common.config.BrokerConfig.Upkeep;
 import milena.log.compaction.Compaction;
 import milena.log.compaction.CompactionLimits;
 import milena.log.disk.DiskSpace;
+import milena.metadata.DeletionPermit;
 import milena.metrics.ReplicaCounters;
 import milena.record.BatchValidator;
 import milena.record.KeySource;
@@ -141,13 +142,18 @@ public record ReplicaHost(
     return !directory.isOnline();
   }
 
+  /** As {@link #erase}, for a replica that the metadata has removed. */
+  public boolean delete(ReplicaDirectory directory, TopicPartition name, DeletionPermit permit) {
+    return erase(directory, name, permit.topicId());
+  }
+
   /**
    * Deletes the partition's directory if it is this topic's: frees its name now, and erases it
    * later.
    *
    * @return false after an I/O error, which is logged
    */
-  public boolean delete(ReplicaDirectory directory, TopicPartition name, Uuid topicId) {
+  boolean erase(ReplicaDirectory directory, TopicPartition name, Uuid topicId) {
     return onDisk(
         directory,
         () ->

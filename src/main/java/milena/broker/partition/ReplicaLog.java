@@ -18,6 +18,7 @@ import milena.log.ReplicaFacts;
 import milena.log.disk.LogDirectory.Checkpoint;
 import milena.log.journal.JournalWrite;
 import milena.log.segment.DamagedLogException;
+import milena.metadata.DeletionPermit;
 import milena.metadata.PartitionImage;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -274,17 +275,19 @@ final class ReplicaLog {
   /**
    * Deletes the closed log. Files that remain after an error are strays at the next start.
    *
+   * @param permit empty to keep the files for an undelete
    * @return false after an error
    */
-  boolean delete(boolean keepsFiles) {
+  boolean delete(Optional<DeletionPermit> permit) {
     ReplicaDirectory directory = handle.directory();
-    return keepsFiles
-        ? host.onDisk(directory, () -> directory.keepDeleted(handle.name(), handle.id().topicId()))
-        : deleteIn(directory);
+    return permit.isPresent()
+        ? host.delete(directory, handle.name(), permit.get())
+        : host.onDisk(directory, () -> directory.keepDeleted(handle.name(), handle.id().topicId()));
   }
 
-  private boolean deleteIn(ReplicaDirectory directory) {
-    return host.delete(directory, handle.name(), handle.id().topicId());
+  /** Deletes one of the two copies of a move. */
+  private void deleteIn(ReplicaDirectory directory) {
+    host.erase(directory, handle.name(), handle.id().topicId());
   }
 
   // Checkpoints.

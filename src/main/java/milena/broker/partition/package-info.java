@@ -40,6 +40,6 @@
  * data uploads a bridge, which is a segment without records, and restarts its log after it. A
  * follower uploads the records of a gap that only it still has ({@code GapUpload}). Retention and
  * compaction run only while heartbeats confirm that the broker's settings are current ({@code
- * SettingsLease}).
+ * SettingsLease}), and no rollback is pending ({@code VerifiedImage}).
  */
 package milena.broker.partition;

@@ -20,10 +20,11 @@ import milena.log.disk.LogDirectory.PartitionDirectory;
 import milena.log.disk.LogFiles;
 import milena.metadata.ClusterImage;
 import milena.metadata.DeletedTopic;
+import milena.metadata.DeletionPermit;
 import milena.metadata.PartitionImage;
 import milena.metadata.Removals;
-import milena.metadata.Rollback;
 import milena.metadata.TopicImage;
+import milena.metadata.VerifiedImage;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -101,6 +102,8 @@ final class PartitionsOnDisk {
    * @param image must be up to date
    */
   void sortOut(ClusterImage image) {
+    // After a rollback, the lost changes may have brought a removed replica back.
+    Optional<VerifiedImage> verified = VerifiedImage.of(image);
     Map<PartitionDirectory, ReplicaDirectory> withoutId = new LinkedHashMap<>();
     for (ReplicaDirectory directory : directories) {
       List<PartitionDirectory> removed = new ArrayList<>();
@@ -110,16 +113,16 @@ final class PartitionsOnDisk {
           keep(directory, dir, partition.directoryOf(host.brokerId()));
         } else if (dir.topicId().equals(Uuid.ZERO_UUID)) {
           withoutId.put(dir, directory);
-        } else if (DeletedTopic.keepsFiles(image, dir.topicId()) && !Rollback.isPending(image)) {
+        } else if (DeletedTopic.keepsFiles(image, dir.topicId()) && verified.isPresent()) {
           host.onDisk(directory, () -> directory.keepDeleted(dir.name(), dir.topicId()));
-        } else if (wasRemoved(image, dir)) {
+        } else if (verified.isPresent() && wasRemoved(verified.get(), dir)) {
           removed.add(dir);
         } else {
           setAside(directory, dir.name(), NOT_REMOVED);
         }
       }
       if (!removed.isEmpty()) {
-        delete(directory, removed);
+        delete(verified.orElseThrow(), directory, removed);
       }
     }
     withoutId.forEach(
@@ -135,7 +138,7 @@ final class PartitionsOnDisk {
         && (has(idOf(directory)) || !directories.stream().allMatch(ReplicaDirectory::isOnline))) {
       return true;
     }
-    if (!isOurs && wasRemoved(image, directory)) {
+    if (!isOurs && VerifiedImage.of(image).filter(it -> wasRemoved(it, directory)).isPresent()) {
       dropCopy(directory.name(), copy);
     } else {
       String why = isOurs ? "the log that it was copied from is missing" : NOT_REMOVED;
@@ -195,10 +198,8 @@ final class PartitionsOnDisk {
         : null;
   }
 
-  private boolean wasRemoved(ClusterImage image, PartitionDirectory directory) {
-    if (Rollback.isPending(image)) {
-      return false; // the lost changes may have brought the replica back
-    }
+  private boolean wasRemoved(VerifiedImage verified, PartitionDirectory directory) {
+    ClusterImage image = verified.image();
     if (image.topic(directory.topicId()) == null) {
       return image.removals().hasTopic(directory.topicId());
     }
@@ -251,13 +252,16 @@ final class PartitionsOnDisk {
     host.blocking(directory).execute(() -> host.onDisk(directory, () -> directory.dropCopy(name)));
   }
 
-  private void delete(ReplicaDirectory directory, List<PartitionDirectory> strays) {
+  private void delete(
+      VerifiedImage verified, ReplicaDirectory directory, List<PartitionDirectory> strays) {
     LOG.info(
         "Deleting {} partitions in {} that this node no longer hosts: {}{}",
         strays.size(),
         directory,
         strays.stream().limit(NAMED).map(stray -> stray.name().toString()).collect(joining(", ")),
         strays.size() > NAMED ? ", ..." : "");
-    strays.forEach(stray -> host.delete(directory, stray.name(), stray.topicId()));
+    for (PartitionDirectory stray : strays) {
+      host.delete(directory, stray.name(), DeletionPermit.of(verified, stray.topicId()));
+    }
   }
 }

@@ -46,6 +46,7 @@ import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.Degradation;
 import milena.metadata.DeletedTopic;
+import milena.metadata.DeletionPermit;
 import milena.metadata.ImageSource;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
@@ -67,8 +68,8 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
     /** Whether it leaves without proof that the cluster has removed it, so that its files stay. */
     boolean isStray;
 
-    /** Whether it leaves because its topic was deleted with a grace period. */
-    boolean keepsFiles;
+    /** Empty unless its files are to be erased. A topic in its grace period keeps them. */
+    Optional<DeletionPermit> permit = Optional.empty();
 
     Local(TopicPartition name, ReplicaDirectory directory, PartitionImage image) {
       this.name = name;
@@ -191,8 +192,8 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
       }
     }
     ours.forEach(each -> become(each.id(), each.topic(), each.partition()));
-    changes.othersNow().forEach(this::remove);
-    changes.deleted().forEach(this::remove);
+    changes.othersNow().forEach(id -> remove(before, id));
+    changes.deleted().forEach(topic -> remove(before, topic));
     if (before.configs() != now.configs()) {
       reconfigure(before, now);
     }
@@ -269,7 +270,7 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
             id,
             local.isStray
                 ? new Stop(true, stoppedAdapter)
-                : new Delete(local.keepsFiles, stoppedAdapter));
+                : new Delete(local.permit, stoppedAdapter));
   }
 
   private void sendDecision(TopicIdPartition id, Local local) {
@@ -299,20 +300,21 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
     return this;
   }
 
-  private void remove(TopicImage topic) {
+  private void remove(ClusterImage before, TopicImage topic) {
     for (int i = 0; i < topic.partitions().size(); i++) {
-      remove(new TopicIdPartition(topic.id(), i));
+      remove(before, new TopicIdPartition(topic.id(), i));
     }
     configs.forget(topic.id());
   }
 
-  private void remove(TopicIdPartition id) {
+  private void remove(ClusterImage before, TopicIdPartition id) {
     Local local = locals.get(id);
     if (local != null && !local.leaving) {
       local.leaving = true;
-      local.isStray =
-          !image.removals().hasReplica(id, setup.host().brokerId(), local.image.leaderEpoch());
-      local.keepsFiles = DeletedTopic.keepsFiles(image, id.topicId());
+      Optional<DeletionPermit> permit =
+          DeletionPermit.ofRemovedReplica(before, image, id, setup.host().brokerId());
+      local.isStray = permit.isEmpty();
+      local.permit = DeletedTopic.keepsFiles(image, id.topicId()) ? Optional.empty() : permit;
       moves.cancel(id);
       if (!openings.isWaiting(id)) {
         sendRemoval(id, local);

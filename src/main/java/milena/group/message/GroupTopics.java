@@ -26,7 +26,10 @@ public interface GroupTopics {
     return false;
   }
 
-  /** Whether the metadata was rolled back, so that a name may belong to an earlier topic. */
+  /**
+   * Whether the metadata was rolled back, so that a name may belong to an earlier topic, and no
+   * offset may expire.
+   */
   default boolean mayBeOutdated() {
     return false;
   }

@@ -25,7 +25,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.HiddenConfig;
 import milena.metadata.NewReplicas;
 import milena.metadata.PartitionImage;
-import milena.metadata.Rollback;
+import milena.metadata.VerifiedImage;
 import milena.metadata.decision.ElectionDecisions.Named;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Uuid;
@@ -111,10 +111,8 @@ public record BalancerDecisions(ElectionRules rules) {
   }
 
   /** Skips the parts of the step that are outdated or not allowed. */
-  public Proposal<Outcome> step(ClusterImage image, BalancerStep step, RandomGenerator random) {
-    if (Rollback.isPending(image)) {
-      return Proposal.reply(Outcome.SUCCESS);
-    }
+  public Proposal<Outcome> step(VerifiedImage verified, BalancerStep step, RandomGenerator random) {
+    ClusterImage image = verified.image();
     MetadataDelta delta = new MetadataDelta(image);
     BalancerState before = BalancerState.of(image);
     List<NewReplicas> wanted = new ArrayList<>();

@@ -8,8 +8,8 @@ import milena.common.Outcome;
 import milena.metadata.ClusterImage;
 import milena.metadata.DeletedTopic;
 import milena.metadata.MetadataEvent;
-import milena.metadata.Rollback;
 import milena.metadata.TopicEvent;
+import milena.metadata.VerifiedImage;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -37,9 +37,9 @@ public record DeletionGrace(long periodMs, boolean hasRemoteGrace) {
     return new Proposal<>(events, deletion.reply());
   }
 
-  /** Ends the periods that are over. After a rollback, such a topic may have been undeleted. */
-  public Proposal<Outcome> expire(ClusterImage image, long nowMs) {
-    List<DeletedTopic> kept = Rollback.isPending(image) ? List.of() : kept(image);
+  /** Ends the periods that are over. */
+  public Proposal<Outcome> expire(VerifiedImage verified, long nowMs) {
+    List<DeletedTopic> kept = kept(verified.image());
     List<MetadataEvent> events =
         IntStream.range(0, kept.size())
             .filter(
@@ -49,7 +49,10 @@ public record DeletionGrace(long periodMs, boolean hasRemoteGrace) {
     return new Proposal<>(events, Outcome.SUCCESS);
   }
 
-  /** Ends the period of a deleted topic, if it has one of the names that the caller may delete. */
+  /**
+   * Ends the period of a deleted topic, if it has one of the names that the caller may delete. The
+   * operator names the topic, so this needs no {@link VerifiedImage}.
+   */
   public Proposal<Outcome> purge(ClusterImage image, Uuid id, Set<String> names) {
     return new Proposal<>(
         DeletedTopic.find(image, id).stream()
@@ -74,9 +77,9 @@ public record DeletionGrace(long periodMs, boolean hasRemoteGrace) {
   }
 
   /** Ends the grace period of the tiered topics that were deleted up to this time. */
-  public static Proposal<Outcome> expireTiered(ClusterImage image, long deletedUpToMs) {
+  public static Proposal<Outcome> expireTiered(VerifiedImage verified, long deletedUpToMs) {
     return new Proposal<>(
-        DeletedTopic.all(image).stream()
+        DeletedTopic.all(verified.image()).stream()
             .filter(topic -> topic.hasRemoteGraceEnded(deletedUpToMs))
             .map(DeletedTopic::removed)
             .toList(),

@@ -2,6 +2,7 @@ package milena.tiering.runtime;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -9,6 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import milena.common.OffsetRange;
 import milena.common.Problems;
 import milena.common.RateLimiter;
@@ -16,6 +18,7 @@ import milena.common.config.TierConfig;
 import milena.common.threads.Threads;
 import milena.log.ClosedSegment;
 import milena.log.segment.LeaderEpochs;
+import milena.metadata.VerifiedImage;
 import milena.metrics.Distribution;
 import milena.metrics.Family;
 import milena.metrics.Metrics;
@@ -143,12 +146,12 @@ public final class TierWork implements Metrics.Source {
   /**
    * As {@link #copy}, for any other task.
    *
-   * @param mayDelete asked right before a deletion, which may have waited long for a thread
+   * @param verified called right before a deletion, which may have waited long for a thread
    */
   public StoreCall start(
       TieredPartition partition,
       TierTask task,
-      BooleanSupplier mayDelete,
+      Supplier<Optional<VerifiedImage>> verified,
       BiConsumer<StoreCall, TierResult> ended) {
     if (task instanceof TierTask.Verify verify && verify.isFinal()) {
       // A download takes as long as an upload, and must not delay the listings of new leaders.
@@ -157,10 +160,15 @@ public final class TierWork implements Metrics.Source {
           .start();
     }
     StoreCall.Action action =
-        call ->
-            task instanceof TierTask.Delete && !mayDelete.getAsBoolean()
-                ? new TierResult.Failed(false)
-                : run(partition, task);
+        call -> {
+          if (task instanceof TierTask.Delete delete) {
+            Optional<VerifiedImage> image = verified.get();
+            return image.isPresent()
+                ? delete(partition, delete.segment(), image.get())
+                : new TierResult.Failed(false);
+          }
+          return run(partition, task);
+        };
     return new StoreCall(threads.listings(), action, ended).start();
   }
 
@@ -237,11 +245,15 @@ public final class TierWork implements Metrics.Source {
       store.verify(partition, verify.segment());
     } else if (task instanceof TierTask.Note made) {
       store.noteLogStart(partition, made.note());
-    } else if (task instanceof TierTask.Forget forget) {
-      store.forgetLogStart(partition, forget.note());
     } else {
-      store.delete(partition, ((TierTask.Delete) task).segment());
+      store.forgetLogStart(partition, ((TierTask.Forget) task).note());
     }
+    return new TierResult.Done();
+  }
+
+  private TierResult delete(
+      TieredPartition partition, StoredSegment segment, VerifiedImage verified) throws IOException {
+    store.delete(partition, segment);
     return new TierResult.Done();
   }
 

@@ -29,6 +29,7 @@ import milena.metadata.Images;
 import milena.metadata.InSyncChange;
 import milena.metadata.NewReplicas;
 import milena.metadata.PartitionImage;
+import milena.metadata.VerifiedImage;
 import milena.metadata.decision.BalancerDecisions;
 import milena.metadata.decision.BrokerDecisions;
 import milena.metadata.decision.DegradationDecisions;
@@ -164,7 +165,8 @@ final class BalancedCluster {
 
   private void commitStep(BalancerStep step) {
     ClusterImage before = image;
-    commit(new BalancerDecisions(RULES).step(image, step, random));
+    VerifiedImage.of(image)
+        .ifPresent(verified -> commit(new BalancerDecisions(RULES).step(verified, step, random)));
     step.starts().stream()
         .filter(
             each ->

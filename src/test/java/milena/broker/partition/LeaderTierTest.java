@@ -37,6 +37,7 @@ import milena.common.config.TierConfig;
 import milena.log.TieredHistory;
 import milena.log.disk.LogDirectory;
 import milena.log.segment.LeaderEpochs;
+import milena.metadata.Permits;
 import milena.replication.FollowerState;
 import milena.replication.SettingsLease;
 import milena.testing.ShownMetrics;
@@ -196,7 +197,7 @@ public class LeaderTierTest extends JUnitSuite {
     leaderOf(1, 0, tiered());
 
     TestProbe<Stopped> probe = node.kit.createTestProbe();
-    leader.tell(new PartitionReplica.Delete(false, probe.ref()::tell));
+    leader.tell(new PartitionReplica.Delete(Permits.toDelete(Replicas.TOPIC), probe.ref()::tell));
     assertTrue(probe.receiveMessage(Duration.ofSeconds(60)).safe());
     endTheHungCopy();
     assertEquals(List.of(), store.baseOffsets());

@@ -35,6 +35,7 @@ import milena.log.disk.LogDirectory.Checkpoint;
 import milena.metadata.ClusterImage;
 import milena.metadata.HiddenConfig;
 import milena.metadata.PartitionImage;
+import milena.metadata.Permits;
 import milena.metadata.RecoveryEntries;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
@@ -443,7 +444,7 @@ public class PartitionReplicaTest extends ReplicaFixture {
     node.append(leader, 1, node.batch("a")).await();
     assertTrue(Files.exists(node.directory.path().resolve("t-0")));
     var probe = node.kit.<Stopped>createTestProbe();
-    leader.tell(new Delete(false, probe.getRef()::tell));
+    leader.tell(new Delete(Permits.toDelete(Replicas.TOPIC), probe.getRef()::tell));
     assertTrue(probe.receiveMessage().safe());
     probe.expectTerminated(leader, Duration.ofSeconds(30));
     assertFalse(Files.exists(node.directory.path().resolve("t-0")));
@@ -471,7 +472,7 @@ public class PartitionReplicaTest extends ReplicaFixture {
               return null;
             });
     var probe = node.kit.<Stopped>createTestProbe();
-    leader.tell(new Delete(false, probe.getRef()::tell));
+    leader.tell(new Delete(Permits.toDelete(Replicas.TOPIC), probe.getRef()::tell));
     assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, response.await().error());
     assertTrue(Files.exists(node.directory.path().resolve("t-0")));
     disk.countDown();
@@ -491,7 +492,7 @@ public class PartitionReplicaTest extends ReplicaFixture {
             any));
     subscribed.await();
     ActorRef<Command> leader = node.leader(0, DEFAULT);
-    leader.tell(new Delete(false, node.kit.system().ignoreRef()::tell));
+    leader.tell(new Delete(Permits.toDelete(Replicas.TOPIC), node.kit.system().ignoreRef()::tell));
     Response response = node.append(leader, 1, node.batch("a"));
     assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, response.await().error());
     assertEquals(List.of("released", "completed"), response.calls());

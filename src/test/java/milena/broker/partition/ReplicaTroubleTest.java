@@ -32,6 +32,7 @@ import milena.common.config.TestSettings;
 import milena.common.config.ThrottleConfig.Windows;
 import milena.log.disk.LogDirectory;
 import milena.log.segment.DamagedLogException;
+import milena.metadata.Permits;
 import milena.record.BatchBuilder;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -181,7 +182,7 @@ public class ReplicaTroubleTest extends JUnitSuite {
     ActorRef<Command> leader = node.leader(0, LogConfig.DEFAULT);
     Files.move(partition, folder.getRoot().toPath().resolve("gone"));
     var probe = node.kit.<Stopped>createTestProbe();
-    leader.tell(new Delete(false, probe.getRef()::tell));
+    leader.tell(new Delete(Permits.toDelete(Replicas.TOPIC), probe.getRef()::tell));
     assertTrue(probe.receiveMessage(Duration.ofSeconds(30)).safe());
   }
 

@@ -205,6 +205,35 @@ public class RecoverIT extends JUnitSuite {
   }
 
   @Test
+  public void aPurgeErasesATopicBeforeTheRollbackIsAccepted() throws Exception {
+    SingleNode.config(path(""), "1");
+    start(1);
+    for (String topic : List.of("earlier", "later", "spared")) {
+      create(topic, List.of(1));
+    }
+    node().admin().deleteTopics(List.of("earlier", "spared")).all().get();
+    Await.until("the files are kept", () -> Files.notExists(path("1/earlier-0")));
+    Await.until("the files are kept", () -> Files.notExists(path("1/spared-0")));
+    running.remove(1).close();
+    recover(1, "--yes").succeeded();
+    start(1);
+    assertEquals(VALUES, node().read("later"));
+
+    node().admin().deleteTopics(List.of("later")).all().get();
+    node().run("topics", "purge", "later", "--yes").printed("Purged later");
+    node().run("topics", "purge", "earlier", "--yes").printed("Purged earlier");
+
+    Await.until(
+        "only the files of the other topic are left",
+        () ->
+            LogFiles.namesIn(path("1")).stream()
+                .noneMatch(name -> name.matches("(earlier|later)-0.*")));
+    node().run("topics", "undelete", "spared").succeeded();
+    assertEquals(VALUES, node().read("spared"));
+    acceptRollback(1);
+  }
+
+  @Test
   public void groupsKeepTheirOffsetsIfTheLastPartitionAndTheSettingAreLost() throws Exception {
     SingleNode.config(path(""), "1", "offsets.topic.num.partitions=3");
     start(1);

@@ -14,6 +14,7 @@ import milena.metadata.Images;
 import milena.metadata.MemberNode;
 import milena.metadata.Rollback;
 import milena.metadata.TopicEvent;
+import milena.metadata.VerifiedImage;
 import org.apache.kafka.common.Uuid;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -44,7 +45,7 @@ public class DeletionGraceTest extends JUnitSuite {
               new DeletedTopic(new Uuid(77, i), "t" + i, 1, 1, 2, 0, Map.of(), assignment)
                   .stored());
     }
-    assertEquals(1, grace.expire(image, 1).events().size());
+    assertEquals(1, grace.expire(VerifiedImage.of(image).orElseThrow(), 1).events().size());
     assertFalse(keepsFilesAt(1));
   }
 
@@ -61,6 +62,10 @@ public class DeletionGraceTest extends JUnitSuite {
   }
 
   private boolean keepsFilesAt(long nowMs) {
-    return DeletedTopic.keepsFiles(Images.after(image, grace.expire(image, nowMs)), ID);
+    ClusterImage after =
+        VerifiedImage.of(image)
+            .map(it -> Images.after(image, grace.expire(it, nowMs)))
+            .orElse(image);
+    return DeletedTopic.keepsFiles(after, ID);
   }
 }

@@ -33,6 +33,7 @@ import milena.metadata.NewPartitions;
 import milena.metadata.NewTopic;
 import milena.metadata.NodeVersion;
 import milena.metadata.PartitionImage;
+import milena.metadata.VerifiedImage;
 import milena.metadata.format.ImageCodec;
 import milena.metadata.mirror.AclDifference;
 import milena.metadata.mirror.MirrorSource;
@@ -264,7 +265,7 @@ public class MirrorDecisionsTest extends JUnitSuite {
     assertTrue(topic("t").ownsCommitAt(START_MS));
 
     DeletionGrace grace = new DeletionGrace(0, true);
-    commit(grace.expire(image, Long.MAX_VALUE));
+    commit(grace.expire(VerifiedImage.of(image).orElseThrow(), Long.MAX_VALUE));
     assertTrue(DeletedTopic.keepsFiles(image, old));
     commit(grace.purge(image, old, Set.of("t")));
     assertFalse(DeletedTopic.keepsFiles(image, old));

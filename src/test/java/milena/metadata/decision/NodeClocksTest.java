@@ -26,7 +26,7 @@ public class NodeClocksTest extends JUnitSuite {
 
   private boolean expires(long wallMs, long sinceStartMs) {
     SettingsLease lease = new SettingsLease();
-    lease.verify(false, wallMs, clocks.clusterTimeMs(image, sinceStartMs));
+    lease.verifyClock(wallMs, clocks.clusterTimeMs(image, sinceStartMs));
     lease.onHeartbeat(wallMs, 1, 1, 3_000);
     return lease.permitsExpiry(wallMs);
   }

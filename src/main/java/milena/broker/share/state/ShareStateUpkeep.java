@@ -15,8 +15,8 @@ import milena.broker.partition.PartitionView;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
-import milena.metadata.Rollback;
 import milena.metadata.TopicImage;
+import milena.metadata.VerifiedImage;
 import milena.share.state.SharePartitionKey;
 import milena.share.state.ShareStateRequest.Delete;
 import milena.share.state.ShareStateRequest.StoreAgain;
@@ -82,9 +82,7 @@ public final class ShareStateUpkeep {
       }
       PartitionView view = replica.view();
       settled.put(view.id(), view.highWatermark());
-      if (!Rollback.isPending(image)) {
-        deleteOrphans(states, image);
-      }
+      VerifiedImage.of(image).ifPresent(verified -> deleteOrphans(states, verified));
       Long settledBefore = before.get(view.id());
       if (settledBefore != null) {
         prune(replica, states, settledBefore);
@@ -93,9 +91,9 @@ public final class ShareStateUpkeep {
     return Behaviors.same();
   }
 
-  private void deleteOrphans(Collection<ShareStateView> states, ClusterImage image) {
+  private void deleteOrphans(Collection<ShareStateView> states, VerifiedImage verified) {
     for (ShareStateView state : states) {
-      if (!image.topics().containsKey(state.key().partition().topicId())) {
+      if (!verified.image().topics().containsKey(state.key().partition().topicId())) {
         coordinators.ask(state.key().coordinatorKey(), new Delete());
       }
     }

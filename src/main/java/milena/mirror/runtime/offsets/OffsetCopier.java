@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import milena.client.BrokerClient;
 import milena.metadata.ClusterImage;
+import milena.metadata.VerifiedImage;
 import milena.metadata.mirror.MirrorSource;
 import milena.mirror.core.Difference;
 import milena.mirror.core.MirrorReport;
@@ -254,6 +255,7 @@ public final class OffsetCopier {
   private void removeCopies(String group) {
     if (!ownGroups.containsKey(group)
         || source.options().deletionDelayMs() > 0
+        || VerifiedImage.of(image).isEmpty()
         || !failures.isEmpty()) {
       return;
     }

@@ -13,6 +13,7 @@ import milena.common.config.MirrorConfig;
 import milena.common.config.MirrorConfig.StopReason;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
+import milena.metadata.VerifiedImage;
 import milena.metadata.mirror.MirrorSource;
 import milena.metadata.mirror.StoppedPartition;
 import milena.mirror.core.FetchBudget;
@@ -106,7 +107,11 @@ public final class MirrorFetchers implements AutoCloseable {
               found -> {
                 budget.limit(found.options().bytesPerSecond());
                 isPaused = found.policy().isPaused();
-                deletionDelayMs = found.options().deletionDelayMs();
+                // A rollback may have lost a longer delay, a pause or a promotion.
+                deletionDelayMs =
+                    VerifiedImage.of(image).isPresent()
+                        ? found.options().deletionDelayMs()
+                        : Long.MAX_VALUE;
               });
     }
     List<Map.Entry<TopicPartition, MirrorStatus>> statuses = new ArrayList<>();

@@ -4,7 +4,7 @@ import java.util.Optional;
 import milena.broker.raft.MetadataLog;
 import milena.broker.raft.QuorumState;
 import milena.metadata.ClusterImage;
-import milena.metadata.Rollback;
+import milena.metadata.VerifiedImage;
 
 /**
  * Tracks whether this node leads the metadata log, and therefore has the newest image. This class
@@ -40,14 +40,14 @@ final class MetadataLeadership implements MetadataLog.Observer {
    * The image, if this node leads and a majority of the voters has just responded to it. After a
    * rollback, remote storage may have a newer image, which must stay until the operator accepts.
    */
-  Optional<ClusterImage> newestImage() {
+  Optional<VerifiedImage> newestImage() {
     QuorumState quorum = log.quorum();
     long heard =
         quorum.progress().stream()
             .filter(voter -> voter.heardMsAgo() >= 0 && voter.heardMsAgo() <= SILENCE_MS_MAX)
             .count();
     return isLeading && quorum.leader() == nodeId && 2 * heard > quorum.progress().size()
-        ? Optional.of(log.image()).filter(image -> !Rollback.isPending(image))
+        ? VerifiedImage.of(log.image())
         : Optional.empty();
   }
 

@@ -13,6 +13,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.DeletedTopic;
 import milena.metadata.Rollback;
 import milena.metadata.TopicImage;
+import milena.metadata.VerifiedImage;
 import milena.tiering.core.ObjectName;
 import milena.tiering.core.TieredPartition;
 import milena.tiering.core.upkeep.SnapshotObject;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 record MetadataUploads(
     ObjectStore objects,
-    Supplier<Optional<ClusterImage>> newest,
+    Supplier<Optional<VerifiedImage>> newest,
     LongSupplier wallMs,
     long deletedTopicsMs,
     Consumer<List<TieredPartition>> onUnknown) {
@@ -50,7 +51,7 @@ record MetadataUploads(
 
   /** Returns whether all is done. */
   boolean round() throws IOException {
-    Optional<String> clusterId = newest.get().flatMap(ClusterImage::clusterId);
+    Optional<String> clusterId = newest.get().flatMap(verified -> verified.image().clusterId());
     if (clusterId.isEmpty()) {
       return false;
     }
@@ -58,10 +59,11 @@ record MetadataUploads(
     List<String> directories = cluster.names();
     Map<String, Long> sizes = objects.sizes(cluster.metadata());
     List<String> names = ClusterDirectory.intact(sizes);
-    ClusterImage image = newest.get().orElse(null);
-    if (image == null) {
+    VerifiedImage verified = newest.get().orElse(null);
+    if (verified == null) {
       return false;
     }
+    ClusterImage image = verified.image();
     int owner = StoredImage.owner(image).number();
     int lead =
         SnapshotObject.among(names).stream()
@@ -81,7 +83,7 @@ record MetadataUploads(
             deletedTopicsMs);
     onUnknown.accept(spareUnknown(sweep, directories, image));
     List<TieredPartition> toEmpty =
-        sweep.toEmpty().stream().filter(topic -> isUnused(image, topic)).toList();
+        sweep.toEmpty().stream().filter(topic -> isUnused(verified, topic)).toList();
     try {
       copy(cluster, sizes, sweep, lead < 0 ? image : null);
     } catch (StoreException e) {
@@ -124,10 +126,13 @@ record MetadataUploads(
       for (TieredPartition partition : cluster.partitionsBeside(topic)) {
         String directory = cluster.of(partition);
         for (String name : objects.list(directory).stream().filter(Sweep::isOwn).toList()) {
-          if (deleted++ == DELETIONS_MAX || !isStillUnused(topic)) {
+          if (deleted++ == DELETIONS_MAX) {
             return false;
           }
-          objects.delete(directory + name);
+          Optional<VerifiedImage> now = newest.get();
+          if (now.isEmpty() || !deleteIfUnused(now.get(), topic, directory + name)) {
+            return false;
+          }
         }
       }
       if (deleted > before) {
@@ -139,8 +144,13 @@ record MetadataUploads(
   }
 
   /** Tiering may have been switched on again, here or by another controller. */
-  private boolean isStillUnused(TieredPartition topic) {
-    return newest.get().filter(image -> isUnused(image, topic)).isPresent();
+  private boolean deleteIfUnused(VerifiedImage verified, TieredPartition topic, String key)
+      throws IOException {
+    boolean isUnused = isUnused(verified, topic);
+    if (isUnused) {
+      objects.delete(key);
+    }
+    return isUnused;
   }
 
   /**
@@ -177,7 +187,8 @@ record MetadataUploads(
   }
 
   /** A topic that can still be undeleted is marked, but keeps its objects. */
-  private static boolean isUnused(ClusterImage image, TieredPartition directory) {
+  private static boolean isUnused(VerifiedImage verified, TieredPartition directory) {
+    ClusterImage image = verified.image();
     return !isNeeded(image, directory) && DeletedTopic.find(image, directory.topicId()).isEmpty();
   }
 

@@ -17,9 +17,9 @@ import milena.log.disk.CheckpointLines;
 import milena.log.disk.DurableFiles;
 import milena.metadata.ClusterImage;
 import milena.metadata.DeletedTopic;
-import milena.metadata.Rollback;
 import milena.metadata.TieredTopics;
 import milena.metadata.TopicImage;
+import milena.metadata.VerifiedImage;
 import milena.tiering.core.TieredPartition;
 import milena.tiering.store.StoreException;
 import org.apache.kafka.common.Uuid;
@@ -146,10 +146,9 @@ final class PluginCleanup {
       throws StoreException {
     TopicImage topic = image.topic(partition.topicId());
     if (deleted.containsKey(partition)) {
-      if (topic == null
-          && !DeletedTopic.keepsFiles(image, partition.topicId())
-          && !Rollback.isPending(image)) {
-        deleteAll(partition);
+      Optional<VerifiedImage> verified = VerifiedImage.of(image);
+      if (topic == null && verified.isPresent()) {
+        deleteAll(partition, verified.get());
       }
     } else if (topic != null && topic.partition(partition.index()) != null) {
       if (topic.partition(partition.index()).leader() == brokerId) {
@@ -161,7 +160,10 @@ final class PluginCleanup {
     }
   }
 
-  private void deleteAll(TieredPartition partition) throws StoreException {
+  private void deleteAll(TieredPartition partition, VerifiedImage verified) throws StoreException {
+    if (DeletedTopic.keepsFiles(verified.image(), partition.topicId())) {
+      return;
+    }
     if (deleted.merge(partition, -1, (runs, step) -> Math.max(-1, runs + step)) < 0) {
       for (RemoteLogSegmentMetadata segment : catalog.list(partition)) {
         changes.delete(segment);

@@ -36,6 +36,7 @@ import milena.metadata.SecurityEvent;
 import milena.metadata.TieredTopics;
 import milena.metadata.TopicEvent.TopicCreated;
 import milena.metadata.TopicEvent.TopicDeleted;
+import milena.metadata.VerifiedImage;
 import milena.metadata.decision.FeatureLevels;
 import milena.metadata.format.ImageCodec;
 import milena.record.BatchBuilder;
@@ -265,7 +266,7 @@ public class UpkeepTest extends JUnitSuite {
     round();
     nowMs += DAY_MS;
     int[] responses = {2};
-    assertFalse(round(() -> responses[0]-- > 0 ? Optional.of(image) : Optional.empty()));
+    assertFalse(round(() -> responses[0]-- > 0 ? VerifiedImage.of(image) : Optional.empty()));
     store.put(cluster.metadata() + new SnapshotObject(0, 0, 99, 1, 0).name(), NOTHING);
     Assert.assertThrows(IOException.class, this::round);
     assertEquals(2, store.list(cluster.of(ORDERS)).size());
@@ -277,7 +278,7 @@ public class UpkeepTest extends JUnitSuite {
     MetadataLeadership leadership = new MetadataLeadership(1, ledLog(() -> silenceMs[0]), () -> {});
     assertEquals(Optional.empty(), leadership.newestImage());
     leadership.onLeaderReady(1);
-    assertEquals(Optional.of(image), leadership.newestImage());
+    assertEquals(Optional.of(image), leadership.newestImage().map(VerifiedImage::image));
     silenceMs[0] = 60_000;
     assertEquals(Optional.empty(), leadership.newestImage());
   }
@@ -311,7 +312,7 @@ public class UpkeepTest extends JUnitSuite {
     apply(new TopicDeleted(ORDERS.topicId()));
     round();
     nowMs += DAY_MS;
-    assertFalse(round(() -> Optional.of(image)));
+    assertFalse(round(() -> VerifiedImage.of(image)));
     assertEquals(2, store.list(cluster.of(ORDERS)).size());
     round();
     assertEquals(List.of("metadata/"), cluster.names());
@@ -448,10 +449,10 @@ public class UpkeepTest extends JUnitSuite {
   }
 
   private void round() throws IOException {
-    assertTrue(round(() -> Optional.of(image)));
+    assertTrue(round(() -> VerifiedImage.of(image)));
   }
 
-  private boolean round(Supplier<Optional<ClusterImage>> newest) throws IOException {
+  private boolean round(Supplier<Optional<VerifiedImage>> newest) throws IOException {
     return new MetadataUploads(store, newest, () -> nowMs, DAY_MS, found -> unknown = found)
         .round();
   }
