@@ -1,10 +1,11 @@
 package milena.metadata;
 
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Records a change to one broker. All events but the registration refer to an existing incarnation.
+ * Records a change to one broker. An event with a broker epoch refers to an existing incarnation.
  */
 public sealed interface BrokerEvent extends MetadataEvent {
 
@@ -37,6 +38,22 @@ public sealed interface BrokerEvent extends MetadataEvent {
     public ClusterImage applyTo(ClusterImage image) {
       return image.withBroker(
           image.brokerWithEpoch(brokerId, brokerEpoch).withDirectories(directories));
+    }
+  }
+
+  /**
+   * Replaces a broker's {@link Degradation}s, which outlast its restarts; an empty map ends them.
+   * The broker may be unknown, since release 0.5 keeps this event when it unregisters one.
+   */
+  record DegradationsReplaced(int brokerId, Map<Uuid, Degradation> degradations)
+      implements BrokerEvent {
+    public DegradationsReplaced {
+      degradations = Map.copyOf(degradations);
+    }
+
+    @Override
+    public ClusterImage applyTo(ClusterImage image) {
+      return image.withDegradations(brokerId, degradations);
     }
   }
 

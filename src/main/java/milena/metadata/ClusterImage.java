@@ -20,6 +20,7 @@ import org.pcollections.PMap;
  * @param lastSequence number of the last applied event, 0 before the first
  * @param clusterId empty before the first event
  * @param brokers every registered broker by id, fenced ones too
+ * @param degradations by broker id, see {@link Degradation#of(ClusterImage, int)}
  * @param topics every topic by id
  * @param topicIds the id of every topic by name
  * @param configs dynamic settings by resource: topics by name, brokers by id, the cluster-wide
@@ -35,6 +36,7 @@ public record ClusterImage(
     long lastSequence,
     Optional<String> clusterId,
     PMap<Integer, BrokerImage> brokers,
+    PMap<Integer, Map<Uuid, Degradation>> degradations,
     PMap<Uuid, TopicImage> topics,
     PMap<String, Uuid> topicIds,
     PMap<ConfigResource, PMap<String, String>> configs,
@@ -49,6 +51,7 @@ public record ClusterImage(
       new ClusterImage(
           0,
           Optional.empty(),
+          HashTreePMap.empty(),
           HashTreePMap.empty(),
           HashTreePMap.empty(),
           HashTreePMap.empty(),
@@ -164,6 +167,13 @@ public record ClusterImage(
     return with(next -> next.brokers = brokers.minus(id));
   }
 
+  ClusterImage withDegradations(int id, Map<Uuid, Degradation> all) {
+    return with(
+        next ->
+            next.degradations =
+                all.isEmpty() ? degradations.minus(id) : degradations.plus(id, all));
+  }
+
   ClusterImage withTopic(TopicImage topic, TopicTotals totalsNow) {
     return with(
         next -> {
@@ -231,6 +241,7 @@ public record ClusterImage(
     private long lastSequence;
     private Optional<String> clusterId;
     private PMap<Integer, BrokerImage> brokers;
+    private PMap<Integer, Map<Uuid, Degradation>> degradations;
     private PMap<Uuid, TopicImage> topics;
     private PMap<String, Uuid> topicIds;
     private PMap<ConfigResource, PMap<String, String>> configs;
@@ -245,6 +256,7 @@ public record ClusterImage(
       lastSequence = last.lastSequence;
       clusterId = last.clusterId;
       brokers = last.brokers;
+      degradations = last.degradations;
       topics = last.topics;
       topicIds = last.topicIds;
       configs = last.configs;
@@ -261,6 +273,7 @@ public record ClusterImage(
           lastSequence,
           clusterId,
           brokers,
+          degradations,
           topics,
           topicIds,
           configs,
@@ -278,7 +291,7 @@ public record ClusterImage(
   public String toString() {
     return "ClusterImage[lastSequence=%d, clusterId=%s, brokers=%s, topics=%s, configs=%s"
             .formatted(lastSequence, clusterId, brokers, topics, configs.keySet())
-        + ", nextProducerId=%d, membership=%s, security=%s]"
-            .formatted(nextProducerId, membership, security);
+        + ", nextProducerId=%d, membership=%s, security=%s, degradations=%s]"
+            .formatted(nextProducerId, membership, security, degradations);
   }
 }

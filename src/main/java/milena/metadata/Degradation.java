@@ -2,12 +2,9 @@ package milena.metadata;
 
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -36,10 +33,6 @@ public record Degradation(
 
   public static final Degradation NONE =
       new Degradation(Stage.HEALTHY, Cause.OPERATOR, 0, 0, List.of());
-
-  static final EntryCodec<Map<Uuid, Degradation>> CODEC =
-      new EntryCodec<>(
-          EntryCodec.ofMap(Uuid::fromString, Degradation::decode).decoder(), Degradation::encode);
 
   /** From the best leader to the worst. The names are a stored format. */
   public enum Stage {
@@ -74,7 +67,7 @@ public record Degradation(
 
   /** A broker's degradations, by directory id, {@link #WHOLE_BROKER} or {@link #DEMOTION}. */
   public static Map<Uuid, Degradation> of(ClusterImage image, int broker) {
-    return HiddenConfig.degradations(broker).in(image);
+    return image.degradations().getOrDefault(broker, Map.of());
   }
 
   /** The worst of the broker's degradations and that of its directory, which may be null. */
@@ -128,27 +121,5 @@ public record Degradation(
 
   public Degradation onProbation() {
     return new Degradation(Stage.PROBATION, cause, sinceMs, relapses, peers);
-  }
-
-  private static Degradation decode(String text) {
-    String[] fields = text.split(" ");
-    return new Degradation(
-        Stage.valueOf(fields[0]),
-        Cause.valueOf(fields[1]),
-        Long.parseLong(fields[2]),
-        Integer.parseInt(fields[3]),
-        Stream.of(fields).skip(4).map(Integer::valueOf).toList());
-  }
-
-  private static Map<String, String> encode(Map<Uuid, Degradation> all) {
-    Map<String, String> entries = new HashMap<>();
-    all.forEach((directory, each) -> entries.put(directory.toString(), each.encode()));
-    return entries;
-  }
-
-  private String encode() {
-    return Stream.concat(Stream.<Object>of(stage, cause, sinceMs, relapses), peers.stream())
-        .map(String::valueOf)
-        .collect(Collectors.joining(" "));
   }
 }

@@ -38,7 +38,10 @@ public final class FormatVersion {
   /** The latest version that release 0.5 reads. Nodes that read less can't run beside this one. */
   public static final int OF_PREVIOUS_RELEASE = 10;
 
-  /** Added leaders that keep degraded replicas out of the ISR, but no events. */
+  /**
+   * Added {@link BrokerEvent.DegradationsReplaced}, and leaders that keep such replicas out of the
+   * ISR.
+   */
   public static final int WITH_DEGRADATION = 11;
 
   /** The latest version that this release reads. */
@@ -65,6 +68,9 @@ public final class FormatVersion {
       return TieredTopics.isTiered(replaced.resource(), replaced.settings())
           ? WITH_TIERING
           : HiddenConfig.Flag.versionOf(replaced);
+    }
+    if (event instanceof BrokerEvent.DegradationsReplaced) {
+      return WITH_DEGRADATION;
     }
     return event instanceof SecurityEvent ? WITH_SECURITY : OLDEST;
   }

@@ -75,7 +75,6 @@ public record HiddenConfig<T>(String name, EntryCodec<T> codec) {
       new HiddenConfig<>("balancer", BalancerState.CODEC);
 
   private static final String NODE = "node-";
-  private static final String DEGRADED = "degraded-";
   private static final String RECOVERY = "recovery-";
   private static final String DELETED_TOPIC = "deleted/";
   private static final String MIRROR_SOURCE = "mirror/";
@@ -99,11 +98,6 @@ public record HiddenConfig<T>(String name, EntryCodec<T> codec) {
   /** A broker's {@link AnnouncedLogDirs}. */
   public static HiddenConfig<Map<String, String>> logDirs(int brokerId) {
     return new HiddenConfig<>("log-dirs-" + brokerId, EntryCodec.TEXTS);
-  }
-
-  /** The {@link Degradation}s of a broker and its directories. */
-  public static HiddenConfig<Map<Uuid, Degradation>> degradations(int brokerId) {
-    return new HiddenConfig<>(DEGRADED + brokerId, Degradation.CODEC);
   }
 
   /** A partition's {@link RecoveryEntries}. */
@@ -201,8 +195,6 @@ public record HiddenConfig<T>(String name, EntryCodec<T> codec) {
       return MirrorPolicy.CODEC;
     } else if (name.startsWith(PROMOTION)) {
       return PromotionOffsets.CODEC;
-    } else if (name.startsWith(DEGRADED)) {
-      return Degradation.CODEC;
     }
     return name.matches(NODE + "\\d+") ? NodeVersion.CODEC : EntryCodec.TEXTS;
   }

@@ -25,6 +25,7 @@ public final class ClusterImages {
             lastSequence,
             clusterId,
             brokers,
+            HashTreePMap.empty(),
             topics,
             topicIds,
             HashTreePMap.empty(),

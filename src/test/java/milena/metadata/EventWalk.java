@@ -50,14 +50,26 @@ final class EventWalk {
     if (broker == null) {
       return new BrokerEvent.BrokerRegistered(broker());
     }
-    return switch (random.nextInt(3)) {
+    return switch (random.nextInt(4)) {
       case 0 -> new BrokerEvent.BrokerUnregistered(broker.id(), broker.epoch());
       case 1 ->
           new BrokerEvent.BrokerStateChanged(
               broker.id(), broker.epoch(), random.nextBoolean(), random.nextBoolean());
+      case 2 ->
+          new BrokerEvent.DegradationsReplaced(
+              broker.id(), random.nextBoolean() ? Map.of() : Map.of(id(), degradation()));
       default ->
           new BrokerEvent.BrokerDirectoriesChanged(broker.id(), broker.epoch(), List.of(id()));
     };
+  }
+
+  private Degradation degradation() {
+    return new Degradation(
+        any(List.of(Degradation.Stage.values())),
+        any(List.of(Degradation.Cause.values())),
+        random.nextLong(),
+        random.nextInt(9),
+        List.of(random.nextInt(5)));
   }
 
   private MetadataEvent memberEvent(ClusterImage image) {

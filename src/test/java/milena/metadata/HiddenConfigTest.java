@@ -11,8 +11,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
-import milena.metadata.Degradation.Cause;
-import milena.metadata.Degradation.Stage;
 import milena.metadata.HiddenConfig.Flag;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -44,7 +42,6 @@ public class HiddenConfigTest extends JUnitSuite {
   public void configsOfNodesAndPartitionsKeepTheirNames() {
     assertStored(true, "node-3", HiddenConfig.nodeVersion(3));
     assertStored(true, "keys-3", HiddenConfig.brokerKeys(3));
-    assertStored(true, "degraded-3", HiddenConfig.degradations(3));
     assertStored(true, "log-dirs-3", HiddenConfig.logDirs(3));
     assertStored(true, "missing-libraries-3", HiddenConfig.missingLibraries(3));
     assertStored(
@@ -80,10 +77,6 @@ public class HiddenConfigTest extends JUnitSuite {
         HiddenConfig.ROLLBACK,
         new Rollback(2, 3, "why", LostChanges.NONE, false, Optional.of(new Rollback.Age(1, 9))),
         "epoch=2,declared.ms=3,cause=why,lost=,accepted=false,base.age=1 9");
-    assertEntries(
-        HiddenConfig.degradations(3),
-        Map.of(TOPIC, new Degradation(Stage.PROBATION, Cause.DISK_FULL, 7, 2, List.of(1, 4))),
-        TOPIC + "=PROBATION DISK_FULL 7 2 1 4");
     assertEntries(HiddenConfig.HISTORY, List.of(new MetadataHistory.Term(4, -7)), "4=-7");
     assertEntries(HiddenConfig.FORMER_VOTERS, Set.of(1, 2), "1=,2=");
     assertEntries(HiddenConfig.TIER_EPOCHS, Map.of(TOPIC, 2), TOPIC + "=2");

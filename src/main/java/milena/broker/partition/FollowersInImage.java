@@ -17,6 +17,7 @@ final class FollowersInImage implements FollowerBrokers {
   private boolean isAnyDegraded;
 
   private Object checkedConfigs;
+  private Object checkedDegradations;
   private PartitionImage checkedPartition;
 
   FollowersInImage(ReplicaRole leader) {
@@ -42,8 +43,11 @@ final class FollowersInImage implements FollowerBrokers {
   @Override
   public boolean isExcluded(int broker, Set<Integer> inSync) {
     ClusterImage cluster = cluster();
-    if (cluster.hidden() != checkedConfigs || leader.image != checkedPartition) {
+    if (cluster.hidden() != checkedConfigs
+        || cluster.degradations() != checkedDegradations
+        || leader.image != checkedPartition) {
       checkedConfigs = cluster.hidden();
+      checkedDegradations = cluster.degradations();
       checkedPartition = leader.image;
       isAnyDegraded =
           leader.image.replicas().stream().anyMatch(id -> Degradation.affects(cluster, id))

@@ -52,7 +52,7 @@ public final class BrokerRequests implements BrokerClient {
     this.listener = listener;
     images.subscribe(
         (old, now) -> {
-          if (old.brokers() != now.brokers() || old.hidden() != now.hidden()) {
+          if (old.brokers() != now.brokers() || old.degradations() != now.degradations()) {
             closeUnreachable(old, now);
           }
         });

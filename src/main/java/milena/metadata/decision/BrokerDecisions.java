@@ -223,7 +223,7 @@ public record BrokerDecisions(ElectionRules rules) {
     NodeReleases.forget(delta, id);
     delta.replaceConfig(HiddenConfig.brokerKeys(id), Map.of());
     delta.replaceConfig(HiddenConfig.logDirs(id), Map.of());
-    delta.replaceConfig(HiddenConfig.degradations(id), Map.of());
+    delta.replaceDegradations(id, Map.of());
     delta.replaceConfig(HiddenConfig.missingLibraries(id), Map.of());
     ConfigResource resource = new ConfigResource(ConfigResource.Type.BROKER, "" + id);
     Map<String, String> settings = new HashMap<>(delta.image().config(resource));

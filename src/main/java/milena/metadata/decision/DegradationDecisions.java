@@ -15,7 +15,6 @@ import milena.metadata.Degradation;
 import milena.metadata.Degradation.Cause;
 import milena.metadata.Degradation.Stage;
 import milena.metadata.FormatVersion;
-import milena.metadata.HiddenConfig;
 import milena.metadata.MetadataEvent;
 import milena.metadata.decision.Diagnosis.Finding;
 import milena.metadata.decision.Diagnosis.Subject;
@@ -203,7 +202,7 @@ public final class DegradationDecisions {
     Map<Uuid, Degradation> all = new HashMap<>(Degradation.of(delta.image(), subject.broker()));
     all.put(subject.directory(), next);
     all.values().remove(Degradation.NONE);
-    delta.replaceConfig(HiddenConfig.degradations(subject.broker()), all);
+    delta.replaceDegradations(subject.broker(), all);
     new PartitionSweep(rules, delta).onBroker(subject.broker(), Election::withoutDegraded);
   }
 }

@@ -6,10 +6,13 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import milena.common.Outcome;
+import milena.metadata.BrokerEvent;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
+import milena.metadata.Degradation;
 import milena.metadata.HiddenConfig;
 import milena.metadata.MetadataEvent;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
 
@@ -62,6 +65,12 @@ final class MetadataDelta {
   <T> void replaceConfig(HiddenConfig<T> config, T value) {
     if (!config.in(image).equals(value)) {
       add(config.replacedBy(value));
+    }
+  }
+
+  void replaceDegradations(int brokerId, Map<Uuid, Degradation> all) {
+    if (!Degradation.of(image, brokerId).equals(all)) {
+      add(new BrokerEvent.DegradationsReplaced(brokerId, all));
     }
   }
 

@@ -19,7 +19,7 @@ import milena.metadata.format.EventKinds.Kind;
  * </pre>
  *
  * {@link EventKinds} lists the kinds. A new field or kind needs a new version; earlier versions
- * stay readable.
+ * stay readable. An event that must not prevent a downgrade is written in an {@link EventEnvelope}.
  */
 public final class EventCodec {
   /** Version 1 lacks reassignments. It is still read, but never written. */
@@ -53,11 +53,19 @@ public final class EventCodec {
   }
 
   static void write(Layout.Output out, List<MetadataEvent> events) {
+    writeBare(out, events.stream().map(EventEnvelope::wrap).toList());
+  }
+
+  static List<MetadataEvent> read(ByteBuffer bytes) {
+    return readBare(bytes).stream().map(EventEnvelope::unwrap).toList();
+  }
+
+  static void writeBare(Layout.Output out, List<MetadataEvent> events) {
     Layout.BYTE.write(out, (byte) FormatVersion.of(events));
     EVENTS.write(out, events);
   }
 
-  static List<MetadataEvent> read(ByteBuffer bytes) {
+  static List<MetadataEvent> readBare(ByteBuffer bytes) {
     byte version = bytes.get();
     if (version > FormatVersion.LATEST) {
       throw new LaterReleaseException("version " + version);

@@ -8,8 +8,10 @@ import static milena.metadata.format.Layout.TEXT;
 import static milena.metadata.format.Layout.VARINT;
 import static milena.metadata.format.Layout.VARLONG;
 import static milena.metadata.format.Layout.byName;
+import static milena.metadata.format.Layout.constant;
 import static milena.metadata.format.Layout.fields;
 import static milena.metadata.format.Layout.list;
+import static milena.metadata.format.Layout.map;
 import static milena.metadata.format.Layout.optional;
 
 import java.util.List;
@@ -18,6 +20,7 @@ import milena.common.TopicIdPartition;
 import milena.metadata.BrokerEvent;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterEvent;
+import milena.metadata.Degradation;
 import milena.metadata.DelegationToken;
 import milena.metadata.MemberEvent;
 import milena.metadata.MemberNode;
@@ -53,6 +56,15 @@ final class EventKinds {
           list(ID),
           BOOLEAN,
           BOOLEAN);
+
+  private static final Layout<Degradation> DEGRADATION =
+      fields(
+          Degradation.class,
+          constant(Degradation.Stage.class),
+          constant(Degradation.Cause.class),
+          VARLONG,
+          VARINT,
+          BROKER_IDS);
 
   private static final Layout<PartitionImage> PARTITION =
       fields(
@@ -112,6 +124,7 @@ final class EventKinds {
           kind(11, BrokerEvent.BrokerStateChanged.class, VARINT, VARLONG, BOOLEAN, BOOLEAN),
           kind(12, BrokerEvent.BrokerDirectoriesChanged.class, VARINT, VARLONG, list(ID)),
           kind(13, BrokerEvent.BrokerUnregistered.class, VARINT, VARLONG),
+          kind(14, BrokerEvent.DegradationsReplaced.class, VARINT, map(ID, DEGRADATION)),
           kind(20, TopicEvent.TopicCreated.class, ID, TEXT, list(PARTITION)),
           kind(21, TopicEvent.TopicDeleted.class, ID),
           kind(22, TopicEvent.PartitionsAdded.class, ID, list(PARTITION)),

@@ -84,6 +84,9 @@ public final class ImageCodec {
         .brokers()
         .values()
         .forEach(broker -> events.add(new BrokerEvent.BrokerRegistered(broker)));
+    image
+        .degradations()
+        .forEach((id, all) -> events.add(new BrokerEvent.DegradationsReplaced(id, all)));
     for (TopicImage topic : image.topics().values()) {
       events.add(new TopicEvent.TopicCreated(topic.id(), topic.name(), topic.partitions()));
     }

@@ -96,21 +96,30 @@ record Layout<T>(BiConsumer<Output, T> writer, Function<Input, T> reader) {
         });
   }
 
-  /** The count, then each key with its value. */
+  /** The name of the constant. */
+  static <E extends Enum<E>> Layout<E> constant(Class<E> type) {
+    return TEXT.as(name -> Enum.valueOf(type, name), Enum::name);
+  }
+
   static <V> Layout<Map<String, V>> byName(Layout<V> value) {
+    return map(TEXT, value);
+  }
+
+  /** The count, then each key with its value. */
+  static <K, V> Layout<Map<K, V>> map(Layout<K> key, Layout<V> value) {
     return new Layout<>(
         (out, map) -> {
           VARINT.write(out, map.size());
           map.forEach(
               (name, its) -> {
-                TEXT.write(out, name);
+                key.write(out, name);
                 value.write(out, its);
               });
         },
         in -> {
-          Map<String, V> map = new HashMap<>();
+          Map<K, V> map = new HashMap<>();
           for (int left = in.readSize(); left > 0; left--) {
-            map.put(TEXT.read(in), value.read(in));
+            map.put(key.read(in), value.read(in));
           }
           return map;
         });
