@@ -213,8 +213,7 @@ public final class Group<A> {
     GroupTopics topics = turn.topics();
     boolean isNamed = deleted.isDeleted().test(topic);
     boolean isReplaced = topics.find(topic) != null;
-    // After a rollback, a recorded deletion alone proves nothing: the topic may have been
-    // undeleted.
+    // A recorded deletion may have been undone by a change that a rollback has lost.
     boolean isProven =
         topics.mayBeOutdated()
             ? topics.wasDeleted(id) && (isNamed || isReplaced)

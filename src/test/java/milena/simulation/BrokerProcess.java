@@ -101,7 +101,8 @@ final class BrokerProcess implements ImageSource {
             KeySource.NONE,
             Optional.ofNullable(calls).map(store -> store.work(problems)));
     this.upkeep = new UpkeepTasks(host, directory);
-    host.settings().follow(this, SETTINGS);
+    host.settings()
+        .follow(world.bug == Bug.EXPIRE_AFTER_A_ROLLBACK ? new WithoutRollback() : this, SETTINGS);
     // Small files are overwritten often.
     this.groupCommit = new GroupCommit(host, directory, 32 << 10, this::tellGroupCommit);
     directory.commitThrough(this::tellGroupCommit);
@@ -184,14 +185,25 @@ final class BrokerProcess implements ImageSource {
 
   @Override
   public ClusterImage current() {
-    return world.bug == Bug.EXPIRE_AFTER_A_ROLLBACK && Rollback.isPending(image)
-        ? image.apply(Rollback.of(image).accepted())
-        : image;
+    return image;
   }
 
   @Override
   public Subscription subscribe(Listener listener) {
     throw new UnsupportedOperationException();
+  }
+
+  /** Hides a pending rollback from retention. */
+  private final class WithoutRollback implements ImageSource {
+    @Override
+    public ClusterImage current() {
+      return Rollback.isPending(image) ? image.apply(Rollback.of(image).accepted()) : image;
+    }
+
+    @Override
+    public Subscription subscribe(Listener listener) {
+      throw new UnsupportedOperationException();
+    }
   }
 
   private ClusterImage imageForReplicas() {
