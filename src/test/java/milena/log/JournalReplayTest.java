@@ -14,9 +14,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import milena.common.config.LogConfig;
 import milena.log.disk.LogDirectory;
+import milena.log.disk.LogDirectory.Checkpoint;
 import milena.log.disk.LogFiles;
 import milena.log.journal.FlushJournal;
 import milena.log.journal.JournalCheckpoint;
@@ -237,6 +239,63 @@ public class JournalReplayTest extends JUnitSuite {
     Files.write(segment, flushed);
     directory.markCleanShutdown(1);
     assertUnchangedByReplay(segment);
+  }
+
+  @Test
+  public void aSegmentThatAnEarlierReleaseCompactedNeedsNoJournal() throws IOException {
+    assertCompactedSegmentNeedsNoJournal();
+  }
+
+  @Test
+  public void aSegmentThatAnEarlierReleaseCompactedAndClosedNeedsNoJournal() throws IOException {
+    directory.markCleanShutdown(1);
+    assertCompactedSegmentNeedsNoJournal();
+  }
+
+  private void assertCompactedSegmentNeedsNoJournal() throws IOException {
+    Path segment = compactedByAnEarlierRelease(3, 3);
+    byte[] compacted = Files.readAllBytes(segment);
+    JournalReplay.run(directory);
+    assertArrayEquals(compacted, Files.readAllBytes(segment));
+    assertEquals(List.of(), journalFiles());
+  }
+
+  @Test
+  public void compactionDoesNotHideThatAnEarlierReleaseReusedOffsetsAfterAPowerLoss()
+      throws IOException {
+    assertUnchangedByReplay(compactedByAnEarlierRelease(2, 3));
+  }
+
+  @Test
+  public void compactionDoesNotExplainRecordsThatItHasNotReached() throws IOException {
+    assertUnchangedByReplay(compactedByAnEarlierRelease(3, 2));
+  }
+
+  @Test
+  public void compactionDoesNotExplainADamagedSegment() throws IOException {
+    Path segment = compactedByAnEarlierRelease(3, 3);
+    Files.writeString(segment, "junk", StandardOpenOption.APPEND);
+    assertUnchangedByReplay(segment);
+  }
+
+  /**
+   * The journal has offsets 1 and 2. The segment keeps only offset 2, and so ends where the first
+   * entry starts.
+   *
+   * @param resumedAt the offset at which the earlier release began its leader epoch
+   */
+  private Path compactedByAnEarlierRelease(long resumedAt, long cleanedUpTo) throws IOException {
+    PartitionLog log = joined();
+    Path segment = segmentOf(log);
+    commit("other");
+    int lastBatch = (int) Files.size(segment);
+    commit("third");
+    byte[] all = Files.readAllBytes(segment);
+    Files.write(segment, Arrays.copyOfRange(all, lastBatch, all.length));
+    Files.createFile(LogFiles.path(log.directory(), 3, LogFiles.LOG));
+    log.epochs().with(1, resumedAt).write(log.directory().resolve(LogFiles.LEADER_EPOCHS));
+    directory.writeCheckpoint(Checkpoint.CLEANED_UP_TO, Map.of(log.name(), cleanedUpTo));
+    return segment;
   }
 
   private void assertUnchangedByReplay(Path segment) throws IOException {

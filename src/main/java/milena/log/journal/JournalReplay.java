@@ -17,8 +17,12 @@ import milena.common.Amounts;
 import milena.log.disk.DurableFiles;
 import milena.log.disk.JournalMark;
 import milena.log.disk.LogDirectory;
+import milena.log.disk.LogDirectory.Checkpoint;
 import milena.log.disk.LogFiles;
 import milena.log.segment.BatchHeaders;
+import milena.log.segment.LeaderEpochs;
+import milena.record.RecordBatch;
+import milena.record.RecordBatches;
 import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,10 +58,15 @@ public final class JournalReplay {
         }
       }
     }
+    Map<Path, Long> cleanedUpTo = marks.isEmpty() ? Map.of() : cleanedUpTo(directory);
     List<JournalMark> conflicts = new ArrayList<>();
     for (JournalMark mark : marks) {
+      List<JournalEntry> entries = byToken.get(mark.token());
+      // Restoring comes first, because a power loss may leave a cleaner checkpoint that is too
+      // high.
       if (Files.exists(mark.segment())
-          && !restore(mark, byToken.get(mark.token()), directory.wasStoppedCleanly())) {
+          && !restore(mark, entries, directory.wasStoppedCleanly())
+          && !wasCompacted(mark, entries, cleanedUpTo.getOrDefault(mark.directory(), 0L))) {
         conflicts.add(mark);
       }
     }
@@ -68,6 +77,14 @@ public final class JournalReplay {
         keep(file, conflicts);
       }
     }
+  }
+
+  private static Map<Path, Long> cleanedUpTo(LogDirectory directory) throws IOException {
+    Map<Path, Long> offsets = new HashMap<>();
+    directory
+        .readCheckpoint(Checkpoint.CLEANED_UP_TO)
+        .forEach((name, offset) -> offsets.put(directory.partitionPath(name), offset));
+    return offsets;
   }
 
   /** The marks in the subdirectories with these names. */
@@ -116,7 +133,7 @@ public final class JournalReplay {
         end = Math.max(end, entriesEnd);
       }
       boolean hasLoss = firstLost < Long.MAX_VALUE;
-      if (hasLoss && (isClean || firstLost < intactBytes(file, mark.baseOffset()))) {
+      if (hasLoss && (isClean || !intact(file, mark).isContinuedBy(entries, firstLost))) {
         return false;
       }
       // After a failed fsync, the page cache may have bytes that it will never write.
@@ -127,19 +144,52 @@ public final class JournalReplay {
         LOG.info("Restored the end of {} from the journal, from byte {} on.", segment, firstLost);
       }
       file.force(false);
-      return reached == entries.size()
-          && (!hasLoss || intactBytes(file, mark.baseOffset()) >= entriesEnd);
+      return reached == entries.size() && (!hasLoss || intact(file, mark).bytes >= entriesEnd);
+    }
+  }
+
+  /**
+   * Whether a release without a journal has compacted the entries' records, and left the mark
+   * behind. Had a power loss taken them first, that release would have written others at their
+   * offsets, in a later leader epoch.
+   */
+  private static boolean wasCompacted(
+      JournalMark mark, List<JournalEntry> entries, long cleanedUpTo) throws IOException {
+    LeaderEpochs epochs = LeaderEpochs.read(mark.directory().resolve(LogFiles.LEADER_EPOCHS));
+    for (JournalEntry entry : entries) {
+      for (RecordBatches batches = new RecordBatches().wrap(entry.bytes()); batches.next(); ) {
+        long offset = batches.batch().lastOffset();
+        if (offset >= cleanedUpTo
+            || epochs == null
+            || epochs.epochOf(offset) != batches.batch().partitionLeaderEpoch()) {
+          return false;
+        }
+      }
+    }
+    try (FileChannel file = FileChannel.open(mark.segment(), StandardOpenOption.READ)) {
+      return intact(file, mark).bytes == file.size();
+    }
+  }
+
+  /** The valid batches at the start of a segment. */
+  private record Intact(int bytes, long nextOffset) {
+    /** A compacted segment may end where an entry starts, and yet have later offsets. */
+    boolean isContinuedBy(List<JournalEntry> entries, long firstLost) {
+      return firstLost >= bytes
+          && entries.stream()
+              .filter(entry -> entry.position() >= bytes)
+              .allMatch(entry -> entry.bytes().getLong(RecordBatch.BASE_OFFSET) >= nextOffset);
     }
   }
 
   /** A torn batch may have lost only its offset, which no checksum covers. */
-  private static int intactBytes(FileChannel file, long baseOffset) throws IOException {
+  private static Intact intact(FileChannel file, JournalMark mark) throws IOException {
     BatchHeaders batches = BatchHeaders.forScan(file, 0, (int) file.size());
-    long nextOffset = baseOffset;
+    long nextOffset = mark.baseOffset();
     while (batches.next() && batches.header().baseOffset() >= nextOffset && batches.isCrcValid()) {
       nextOffset = batches.header().nextOffset();
     }
-    return batches.position();
+    return new Intact(batches.position(), nextOffset);
   }
 
   private static List<Path> segmentsLacking(List<JournalEntry> entries, List<JournalMark> marks)
@@ -153,7 +203,7 @@ public final class JournalReplay {
     for (JournalMark mark : marks) {
       if (endsByToken.containsKey(mark.token()) && Files.exists(mark.segment())) {
         try (FileChannel file = FileChannel.open(mark.segment(), StandardOpenOption.READ)) {
-          if (intactBytes(file, mark.baseOffset()) < endsByToken.get(mark.token())) {
+          if (intact(file, mark).bytes < endsByToken.get(mark.token())) {
             segments.add(mark.segment());
           }
         }
