@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
+import java.util.List;
 import milena.common.Platform;
 
 /**
@@ -13,16 +13,18 @@ import milena.common.Platform;
  * cache, flushed or not, except for what the disk rejected.
  *
  * <p>A copy that was taken while the broker ran has the same boot id, but may lack records. So a
- * second file records the inode and ctime of the first, which no copy of the files preserves.
+ * second file stores the {@link CopyDetector}'s fingerprint of the first.
  */
 public final class BootMark {
   /** The state of the mark at startup. */
   public enum Found {
     /** These very files were last used in this boot. */
     SAME_BOOT,
+    /** These very files were last used in another boot, or the system has no boot ids. */
+    OTHER_BOOT,
     /** The files are copies of those that the broker wrote. */
     COPY,
-    /** Another boot, no mark, or files that were touched and may be copies. */
+    /** No mark, or files that may be copies. */
     UNKNOWN
   }
 
@@ -37,18 +39,20 @@ public final class BootMark {
     Path file = directory.resolve(FILE);
     String now = thisBoot();
     String recorded = read(directory.resolve(INODE_FILE));
-    Found found = !now.isEmpty() && now.equals(read(file)) ? Found.SAME_BOOT : Found.UNKNOWN;
-    // Earlier releases recorded no inode. A chown changes the ctime, too, so that proves no copy.
-    if (recorded.contains(" ") && Files.exists(file) && !recorded.equals(inodeOf(file))) {
-      boolean isSameInode = recorded.split(" ")[0].equals(inodeOf(file).split(" ")[0]);
-      found = isSameInode ? Found.UNKNOWN : Found.COPY;
+    boolean isSameBoot = !now.isEmpty() && now.equals(read(file));
+    // Releases before 0.4 stored no fingerprint.
+    if (!recorded.contains(" ") || Files.notExists(file)) {
+      return isSameBoot ? Found.SAME_BOOT : Found.UNKNOWN;
     }
-    return found;
+    return switch (detector(file).compare(recorded)) {
+      case ORIGINAL -> isSameBoot ? Found.SAME_BOOT : Found.OTHER_BOOT;
+      case COPY -> Found.COPY;
+      case UNKNOWN -> Found.UNKNOWN;
+    };
   }
 
-  /** Stores this boot's id in the directory, and returns what was found before. */
-  public static Found replace(Path directory) throws IOException {
-    Found found = find(directory);
+  /** Stores this boot's id in the directory. */
+  public static void replace(Path directory) throws IOException {
     Path file = directory.resolve(FILE);
     Path inodeFile = directory.resolve(INODE_FILE);
     if (Files.notExists(file)) {
@@ -56,11 +60,10 @@ public final class BootMark {
       Files.deleteIfExists(inodeFile);
     }
     // A crash between the two writes must not spoil a mark that is valid already.
-    if (found != Found.SAME_BOOT || read(inodeFile).isEmpty()) {
+    if (find(directory) != Found.SAME_BOOT || read(inodeFile).isEmpty()) {
       Files.writeString(file, thisBoot() + "\n");
-      Files.writeString(inodeFile, inodeOf(file) + "\n");
+      Files.writeString(inodeFile, detector(file).fingerprint() + "\n");
     }
-    return found;
   }
 
   private static String thisBoot() throws IOException {
@@ -73,13 +76,8 @@ public final class BootMark {
         : "";
   }
 
-  /** The inode number and the ctime; empty on file systems without them. */
-  private static String inodeOf(Path file) throws IOException {
-    if (!file.getFileSystem().supportedFileAttributeViews().contains("unix")) {
-      return "";
-    }
-    Map<String, Object> attributes = Files.readAttributes(file, "unix:ino,ctime");
-    return attributes.get("ino") + " " + attributes.get("ctime");
+  private static CopyDetector detector(Path file) {
+    return new CopyDetector(List.of(file), true);
   }
 
   /**

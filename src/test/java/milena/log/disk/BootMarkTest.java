@@ -1,5 +1,6 @@
 package milena.log.disk;
 
+import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertNotEquals;
 import static org.junit.Assert.assertTrue;
 
@@ -8,10 +9,43 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import milena.simulation.disk.MemoryDisk;
+import milena.testing.FileTrees;
+import org.junit.Rule;
 import org.junit.Test;
+import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 public class BootMarkTest extends JUnitSuite {
+  @Rule public final TemporaryFolder folder = new TemporaryFolder();
+
+  @Test
+  public void theFingerprintOfEarlierReleasesTellsTheOriginalFromACopy() throws IOException {
+    Path directory = folder.newFolder().toPath();
+    Path boot = Files.writeString(directory.resolve("milena.boot"), "another\n");
+    assertEquals(BootMark.Found.UNKNOWN, BootMark.find(directory));
+
+    Path stored = directory.resolve("milena.boot.inode");
+    Files.writeString(stored, inodeAndCtime(boot));
+    assertEquals(BootMark.Found.OTHER_BOOT, BootMark.find(directory));
+
+    Path copy = directory.resolveSibling("copy");
+    FileTrees.copy(directory, copy);
+    assertEquals(BootMark.Found.COPY, BootMark.find(copy));
+
+    Files.writeString(stored, Files.getAttribute(boot, "unix:ino") + " 2020-01-01T00:00:00Z\n");
+    assertEquals("as after a chown", BootMark.Found.UNKNOWN, BootMark.find(directory));
+
+    BootMark.replace(directory);
+    assertEquals(inodeAndCtime(boot), Files.readString(stored));
+  }
+
+  private static String inodeAndCtime(Path file) throws IOException {
+    return Files.getAttribute(file, "unix:ino")
+        + " "
+        + Files.getAttribute(file, "unix:ctime")
+        + "\n";
+  }
+
   /** The controller would treat the broker's intact replicas as restored from a backup. */
   @Test
   public void aRecreatedMarkDoesNotLookLikeACopyAfterACrashOrAPowerLoss() throws IOException {

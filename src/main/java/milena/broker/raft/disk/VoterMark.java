@@ -4,16 +4,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.StringJoiner;
 import milena.log.disk.ChecksummedLine;
+import milena.log.disk.CopyDetector;
 import milena.log.disk.DurableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Lets a voter notice at startup that it may lack entries which it has acknowledged. The mark
- * records the last applied entry, whether the voter runs, and the inodes of the log's directories,
- * which a copy doesn't preserve. A block-level snapshot goes unnoticed. Thread-safe.
+ * records the last applied entry, whether the voter runs, and the {@link CopyDetector}'s
+ * fingerprint. The mark is inside the log's directory, which may be restored alone. Thread-safe.
  */
 public final class VoterMark {
   private static final Logger LOG = LoggerFactory.getLogger(VoterMark.class);
@@ -31,7 +31,7 @@ public final class VoterMark {
   }
 
   private final Path file;
-  private final Path group;
+  private final CopyDetector detector;
   private long recordedIndex = Long.MIN_VALUE;
   private boolean isStopped;
   private boolean isCopy;
@@ -41,7 +41,8 @@ public final class VoterMark {
    */
   public VoterMark(Path group) {
     this.file = group.resolveSibling("voter");
-    this.group = group;
+    this.detector =
+        new CopyDetector(List.of(file, file.getParent(), group, group.resolve("current")), false);
   }
 
   /**
@@ -52,7 +53,7 @@ public final class VoterMark {
     if (fields.length < 3) {
       return Found.ORIGINAL;
     }
-    isCopy = !fields[2].equals(inodes());
+    isCopy = detector.compare(fields[2]) != CopyDetector.Origin.ORIGINAL;
     if (lastIndex < Long.parseLong(fields[0]) || isCopy && fields[1].equals(RUNNING)) {
       return Found.INCOMPLETE;
     }
@@ -81,20 +82,9 @@ public final class VoterMark {
         DurableFiles.replace(file, new byte[0], false);
         isCopy = false;
       }
-      ChecksummedLine.write(file, index + " " + state + " " + inodes());
+      ChecksummedLine.write(file, index + " " + state + " " + detector.fingerprint());
     } catch (IOException e) {
       LOG.debug("Can't write {}; the voter continues without it", file, e);
     }
-  }
-
-  /** File systems reuse the inodes of deleted files, so one inode would often be the same. */
-  private String inodes() throws IOException {
-    StringJoiner inodes = new StringJoiner(" ");
-    if (file.getFileSystem().supportedFileAttributeViews().contains("unix")) {
-      for (Path path : List.of(file, file.getParent(), group, group.resolve("current"))) {
-        inodes.add(Files.getAttribute(path, "unix:ino").toString());
-      }
-    }
-    return inodes.toString();
   }
 }
