@@ -9,10 +9,17 @@ import org.apache.kafka.common.Uuid;
  *
  * @param brokerEpoch the last epoch that the directory has recorded; -1 if it has none
  * @param incarnations those that have used it since, and may have died before recording their epoch
+ * @param original for a {@linkplain #showsCopy copy}, the history of its original; null if the node
+ *     has evidence that the original has gone on, and from releases before 0.6
  */
-public record DirectoryHistory(Uuid directory, long brokerEpoch, List<Uuid> incarnations) {
+public record DirectoryHistory(
+    Uuid directory, long brokerEpoch, List<Uuid> incarnations, DirectoryHistory original) {
   public DirectoryHistory {
     incarnations = List.copyOf(incarnations);
+  }
+
+  public DirectoryHistory(Uuid directory, long brokerEpoch, List<Uuid> incarnations) {
+    this(directory, brokerEpoch, incarnations, null);
   }
 
   public boolean wasUsedBy(BrokerImage broker) {
@@ -29,7 +36,12 @@ public record DirectoryHistory(Uuid directory, long brokerEpoch, List<Uuid> inca
     return brokerEpoch >= 0 && brokerEpoch < broker.epoch() && !wasUsedBy(broker);
   }
 
-  /** Whether the broker itself has found the directory to be a copy of a running broker's. */
+  /** Whether it was copied during or after this incarnation's run, and so may be complete. */
+  public boolean wasCopiedFrom(BrokerImage broker) {
+    return original != null && original.wasUsedBy(broker);
+  }
+
+  /** Whether the broker itself has found the directory to be copied without a clean shutdown. */
   public boolean showsCopy() {
     return brokerEpoch == 0;
   }

@@ -27,6 +27,7 @@ import milena.it.fixture.ToolProcess;
 import milena.log.ClosedLog;
 import milena.metadata.ClusterImage;
 import milena.metadata.Rollback;
+import milena.node.storage.HistoryMark;
 import milena.testing.FileTrees;
 import milena.testing.LogLines;
 import milena.testing.Slow;
@@ -205,6 +206,56 @@ public class MetadataRollbackIT extends JUnitSuite {
     }
     start(1, 2, 3);
     awaitHealth("All is well");
+  }
+
+  @Test
+  public void aKilledSingleNodeMovesToAnotherDiskWithoutAnAlarm() throws Exception {
+    controllers = List.of(1);
+    brokers = List.of(1);
+    start(1);
+    create(TOPIC, 1);
+    keepForever();
+    write();
+    ClusterImage before = image(1);
+    kill(1);
+    snapshot(1);
+    restoreFiles(1);
+    try (LogLines problems = new LogLines(Problems.class)) {
+      start(1);
+      write();
+      assertEquals(List.of(), problems.containing("may be lost"));
+    }
+
+    assertFalse(Rollback.isPending(image(1)));
+    awaitHealth("All is well");
+    assertEquals(20, records());
+    assertTrue(
+        "the original may have gone on",
+        image(1).topic(TOPIC).partition(0).leaderEpoch() >= Rollback.EPOCHS_SKIPPED
+            && image(1).nextProducerId() > before.nextProducerId() + 1_000_000);
+  }
+
+  @Test
+  public void aSingleNodeNoticesThatOnlyItsMetadataLogWasRestored() throws Exception {
+    controllers = List.of(1);
+    brokers = List.of(1);
+    start(1);
+    create(TOPIC, 1);
+    snapshot(1);
+    keepForever();
+    write();
+    ClusterImage lost = image(1);
+    Await.until(
+        "the node has stored its history",
+        () -> HistoryMark.read(List.of(data(1))).orElseThrow().sequence() >= lost.lastSequence());
+    kill(1);
+    Path log = data(1).resolve("__metadata.raft");
+    Files.move(log, folder.newFolder().toPath().resolve("replaced"));
+    Files.move(data(1).resolveSibling("snapshot-1").resolve(log.getFileName()), log);
+    start(1);
+
+    awaitRollbackOf(lost);
+    assertEquals(10, records());
   }
 
   @Test

@@ -524,6 +524,8 @@ public final class Controller {
    * @param applied identifies that metadata; null from earlier releases
    * @param stored identifies the metadata that it had before its restart; null if unknown
    * @param wallMs its system clock; 0 from earlier releases
+   * @param soleUncleanCopy whether it is the only voter, and runs on a copy that was made without a
+   *     clean shutdown. Only its own controller is told so
    */
   public record AnnounceNode(
       MemberNode node,
@@ -532,7 +534,8 @@ public final class Controller {
       long appliedSequence,
       MetadataHistory applied,
       MetadataHistory stored,
-      long wallMs)
+      long wallMs,
+      boolean soleUncleanCopy)
       implements DecidingCommand<NodeAnnounced> {
 
     @Override
@@ -548,7 +551,12 @@ public final class Controller {
 
     @Override
     public Optional<Proposal<Outcome>> checkHistory(ClusterImage image, long nowMs) {
-      return RollbackDecisions.checkNode(image, node, applied, stored, nowMs);
+      return RollbackDecisions.checkNode(image, node, applied, stored, nowMs)
+          .or(
+              () ->
+                  soleUncleanCopy
+                      ? RollbackDecisions.checkCopy(image, node.id(), stored, nowMs)
+                      : Optional.empty());
     }
 
     @Override

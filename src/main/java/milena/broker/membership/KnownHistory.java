@@ -38,7 +38,8 @@ public record KnownHistory(
         image.lastSequence(),
         MetadataHistory.endOf(image),
         mayBeLost ? stored.withUnknownEnd() : stored,
-        System.currentTimeMillis());
+        System.currentTimeMillis(),
+        voter.filter(RatisMetadataLog::isSoleUncleanCopy).isPresent());
   }
 
   /** The controller has committed that the cluster continues without events of this image. */

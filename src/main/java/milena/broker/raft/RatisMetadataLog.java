@@ -67,6 +67,7 @@ public final class RatisMetadataLog implements MetadataLog {
   private final AtomicLong calls = new AtomicLong();
   private volatile boolean closing;
   private volatile boolean mayQuorumLackEntries;
+  private volatile boolean isSoleUncleanCopy;
 
   /**
    * Opens the log and starts to vote, unless the directory was empty and other voters may have a
@@ -310,7 +311,8 @@ public final class RatisMetadataLog implements MetadataLog {
   public void electNewest(List<VoterLog> others) {
     VoterLog own = describe();
     if (own != null) {
-      mayQuorumLackEntries = own.mayAllLackEntries(others);
+      isSoleUncleanCopy = others.isEmpty() && found == VoterMark.Found.UNCLEAN_COPY;
+      mayQuorumLackEntries = !isSoleUncleanCopy && own.mayAllLackEntries(others);
       gate.elect(own.newest(others));
     }
   }
@@ -318,6 +320,14 @@ public final class RatisMetadataLog implements MetadataLog {
   /** Whether {@link #electNewest} has found that even the newest log may lack committed entries. */
   public boolean mayQuorumLackEntries() {
     return mayQuorumLackEntries;
+  }
+
+  /**
+   * Whether {@link #electNewest} has found this to be the only voter, with a log that was copied
+   * without a clean shutdown and shows no loss. It doesn't count for {@link #mayQuorumLackEntries}.
+   */
+  public boolean isSoleUncleanCopy() {
+    return isSoleUncleanCopy;
   }
 
   /** Makes the next run set this log aside, and start with an empty one. */

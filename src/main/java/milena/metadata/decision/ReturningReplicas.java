@@ -33,6 +33,7 @@ record ReturningReplicas(ElectionRules rules, MetadataDelta delta, int broker) {
             .filter(
                 history ->
                     history.showsCopy() || !NodeReleases.leftNoRunMark(delta.image(), earlier))
+            .filter(history -> !isMovedSingleNode(history, earlier))
             .toList();
     List<Uuid> restored =
         outdated.stream()
@@ -63,6 +64,15 @@ record ReturningReplicas(ElectionRules rules, MetadataDelta delta, int broker) {
               isGone ? Loss.DIRECTORY : hasLostCache ? Loss.UNFLUSHED_RECORDS : Loss.NOTHING;
           recovery.apply(delta, id, new Returned(broker, loss));
         });
+  }
+
+  /**
+   * Nothing shows that such a copy lacks records, and no other replica could lead in its place. It
+   * counts as a power loss, so each log reports only what its checkpoints show to be missing.
+   */
+  private boolean isMovedSingleNode(DirectoryHistory history, BrokerImage earlier) {
+    return history.wasCopiedFrom(earlier)
+        && RollbackDecisions.isWholeCluster(delta.image(), broker);
   }
 
   /** Only these log directories of the running broker still work. */

@@ -2,16 +2,19 @@ package milena.metadata.decision;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import milena.common.Outcome;
 import milena.common.TopicIdPartition;
 import milena.metadata.BrokerEvent.BrokerStateChanged;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.HiddenConfig;
 import milena.metadata.MemberEvent;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataHistory;
 import milena.metadata.PartitionImage;
 import milena.metadata.Rollback;
+import milena.metadata.TieredTopics;
 import milena.metadata.TopicEvent.PartitionChanged;
 import milena.metadata.TopicImage;
 import milena.metadata.recovery.PartitionRecovery;
@@ -59,7 +62,42 @@ public final class RollbackDecisions {
     return delta.size() == 0 ? Optional.empty() : Optional.of(delta.propose(RETRY));
   }
 
-  /** Checks a broker's request in the same way, since it may come before the next announcement. */
+  /**
+   * Checks the announcement of the only voter, whose log was copied without a clean shutdown. The
+   * original may have gone on, so ids and epochs always skip ahead. If the node {@link
+   * #isWholeCluster}, no later evidence is to be expected, and deletions don't wait for any.
+   *
+   * @param stored as for {@link #checkNode}, which has found no loss
+   */
+  public static Optional<Proposal<Outcome>> checkCopy(
+      ClusterImage image, int nodeId, MetadataHistory stored, long nowMs) {
+    if (Rollback.of(image).covers(stored.rollbackEpoch())) {
+      return Optional.empty(); // the run repeats its announcement
+    }
+    MetadataDelta delta = new MetadataDelta(image);
+    onLost(delta, nodeId, stored.withUnknownEnd(), nowMs);
+    if (isWholeCluster(image, nodeId) && !Rollback.isPending(image)) {
+      delta.add(Rollback.of(delta.image()).accepted());
+    }
+    return Optional.of(delta.propose(RETRY));
+  }
+
+  /** Whether no other node and no remote storage can have data that a copy of this node lacks. */
+  static boolean isWholeCluster(ClusterImage image, int nodeId) {
+    Set<Integer> self = Set.of(nodeId);
+    return self.containsAll(image.brokers().keySet())
+        && self.containsAll(image.membership().nodes().keySet())
+        && image.topics().values().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .allMatch(partition -> self.containsAll(partition.replicas()))
+        && HiddenConfig.REMOTE_STORAGE.in(image).isEmpty()
+        && TieredTopics.first(image).isEmpty();
+  }
+
+  /**
+   * Checks a broker's request as {@link #checkNode} does, since it may come before the next
+   * announcement.
+   */
   public static Optional<Proposal<Outcome>> checkBroker(
       ClusterImage image, int brokerId, MetadataHistory applied, long nowMs) {
     if (!isLost(image, applied)) {

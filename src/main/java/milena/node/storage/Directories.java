@@ -357,12 +357,22 @@ public final class Directories implements Closeable {
   /** Adds this run to the directory's mark before it registers, and returns the earlier ones. */
   private DirectoryHistory markRun(ReplicaDirectory directory, boolean isCopy, boolean hasNewId)
       throws IOException {
-    boolean isLiveCopy = isCopy && directory.cleanStopEpoch().isEmpty();
-    RunMark mark = isLiveCopy ? RunMark.OUTDATED : RunMark.read(directory.path());
+    RunMark mark = RunMark.read(directory.path());
+    DirectoryHistory original = null;
+    if (isCopy && directory.cleanStopEpoch().isEmpty()) {
+      LOG.warn(
+          "The log directory {} was copied without a clean shutdown. It lacks any changes that its broker made after the copy.",
+          directory.path());
+      // Later metadata in another directory proves that the node has run on.
+      if (HistoryMark.read(List.of(directory.path())).equals(HistoryMark.read(paths()))) {
+        original = new DirectoryHistory(directory.id(), mark.brokerEpoch(), mark.incarnations());
+      }
+      mark = RunMark.OUTDATED;
+    }
     long epoch = Math.max(mark.brokerEpoch(), directory.cleanStopEpoch().orElse(-1));
     long recorded = epoch < 0 && hasNewId ? RunMark.FIRST_EPOCH : epoch;
     new RunMark(recorded, mark.incarnations()).plus(incarnation).write(directory.path());
-    return new DirectoryHistory(directory.id(), epoch, mark.incarnations());
+    return new DirectoryHistory(directory.id(), epoch, mark.incarnations(), original);
   }
 
   /** The id with which this run registers. */

@@ -204,7 +204,8 @@ public abstract class ControllerFixture extends JUnitSuite {
     return ask(
             Controller.NodeAnnounced.class,
             replyTo ->
-                new Controller.AnnounceNode(run, FormatVersion.LATEST, replyTo, 0, null, null, 0))
+                new Controller.AnnounceNode(
+                    run, FormatVersion.LATEST, replyTo, 0, null, null, 0, false))
         .outcome();
   }
 }

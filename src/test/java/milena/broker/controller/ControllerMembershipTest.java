@@ -138,7 +138,8 @@ public class ControllerMembershipTest extends ControllerFixture {
     ask(
         Controller.NodeAnnounced.class,
         replyTo ->
-            new Controller.AnnounceNode(run, FormatVersion.LATEST, replyTo, 0, null, null, 0));
+            new Controller.AnnounceNode(
+                run, FormatVersion.LATEST, replyTo, 0, null, null, 0, false));
     heartbeat(epoch);
     Uuid newDisk = new Uuid(8, 8);
     assertEquals(
@@ -149,7 +150,8 @@ public class ControllerMembershipTest extends ControllerFixture {
     ask(
         Controller.NodeAnnounced.class,
         replyTo ->
-            new Controller.AnnounceNode(next, FormatVersion.LATEST, replyTo, 0, null, null, 0));
+            new Controller.AnnounceNode(
+                next, FormatVersion.LATEST, replyTo, 0, null, null, 0, false));
     assertTrue(register(1, new Uuid(2, 2), newDisk).outcome().ok());
   }
 }

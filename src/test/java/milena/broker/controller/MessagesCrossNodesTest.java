@@ -131,7 +131,9 @@ public class MessagesCrossNodesTest extends JUnitSuite {
             List.of(ID),
             PreviousStop.PROCESS_CRASH,
             ref(Controller.Registered.class),
-            List.of(new DirectoryHistory(ID, 4, List.of(ID))),
+            List.of(
+                new DirectoryHistory(ID, 4, List.of(ID)),
+                new DirectoryHistory(ID, 0, List.of(), new DirectoryHistory(ID, 4, List.of(ID)))),
             Map.of()),
         new RecoveryCommands.ReportLogs(
             1,
@@ -282,7 +284,8 @@ public class MessagesCrossNodesTest extends JUnitSuite {
             0,
             MetadataHistory.of(ClusterImage.EMPTY),
             MetadataHistory.of(ClusterImage.EMPTY),
-            0),
+            0,
+            true),
         new Controller.NodeAnnounced(Outcome.SUCCESS, List.of(2), 3_000),
         new Controller.SuspectNode(1, -7),
         new Controller.NodeEnds(1, -7, ref(Controller.NodeEnded.class)),

@@ -17,6 +17,7 @@ import milena.metadata.MemberNode;
 import milena.metadata.MetadataHistory;
 import milena.metadata.NewPartitions;
 import milena.metadata.Rollback;
+import milena.metadata.TieredTopics;
 import milena.metadata.format.ImageCodec;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -129,6 +130,45 @@ public class RollbackDecisionsTest extends JUnitSuite {
 
     assertEquals(Optional.empty(), RollbackDecisions.checkNode(image, NODE, null, ofCopy, NOW_MS));
     assertTrue(Rollback.isPending(revealed(image, lost)));
+  }
+
+  @Test
+  public void aCopyOfASingleNodeSkipsItsNumbersAndPausesOnlyOnEvidence() {
+    ClusterImage single = singleNode();
+    ClusterImage image = copied(single);
+    assertFalse(Rollback.isPending(image));
+    assertTrue(image.nextProducerId() > withEvents(single, 1_000).nextProducerId());
+    assertTrue(image.topic("t").partition(0).leaderEpoch() >= Rollback.EPOCHS_SKIPPED);
+
+    ClusterImage grown = image.applyAll(TieredTopics.sealedWith(image, "seal"));
+    assertEquals(
+        Optional.empty(),
+        RollbackDecisions.checkCopy(grown, 1, MetadataHistory.endOf(single), NOW_MS));
+    assertTrue(Rollback.isPending(revealed(image, withEvents(single, 1))));
+  }
+
+  @Test
+  public void aCopyOfTheOnlyVoterPausesIfNewerDataMayExistElsewhere() {
+    ClusterImage single = singleNode();
+    assertTrue(Rollback.isPending(copied(copy)));
+    assertTrue(
+        Rollback.isPending(copied(single.applyAll(TieredTopics.sealedWith(single, "seal")))));
+  }
+
+  @Test
+  public void copyingASingleNodeAcceptsNoEarlierRollback() {
+    ClusterImage single = singleNode();
+    assertTrue(Rollback.isPending(copied(revealed(single, withEvents(single, 1)))));
+  }
+
+  private static ClusterImage singleNode() {
+    return inTerm(Images.withTopic(Images.brokers(1), "t", Images.partition(1)), 1, 5);
+  }
+
+  private static ClusterImage copied(ClusterImage original) {
+    ClusterImage image = inTerm(original, 2, 0);
+    MetadataHistory stored = MetadataHistory.endOf(original);
+    return Images.after(image, RollbackDecisions.checkCopy(image, 1, stored, NOW_MS).orElseThrow());
   }
 
   @Test

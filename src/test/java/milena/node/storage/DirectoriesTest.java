@@ -16,6 +16,7 @@ import milena.broker.partition.ReplicaDirectory;
 import milena.broker.raft.RaftSettings;
 import milena.common.StartFailure;
 import milena.metadata.BrokerImage;
+import milena.metadata.Images;
 import milena.metadata.PreviousStop;
 import org.apache.kafka.common.Uuid;
 import org.junit.Assert;
@@ -177,6 +178,27 @@ public class DirectoriesTest extends JUnitSuite {
       replaceBootMarkWithACopy();
       assertEquals(PreviousStop.CLEAN, directories.read().previousStop());
       assertFalse(directories.histories().get(0).predates(second));
+    }
+  }
+
+  @Test
+  public void aCopyNamesItsRunUnlessAnotherDirectoryKnowsLaterMetadata() throws Exception {
+    try (Directories directories = Directories.open(1, paths("a"), paths("metadata").get(0))) {
+      directories.read();
+      BrokerImage first = register(directories, 5);
+      HistoryMark.write(directories.paths(), Images.brokers(1));
+      replaceBootMarkWithACopy();
+      directories.read();
+      assertTrue(directories.histories().get(0).wasCopiedFrom(first));
+
+      BrokerImage second = register(directories, 7);
+      assertFalse(directories.histories().get(0).wasCopiedFrom(second));
+
+      HistoryMark.write(paths("metadata"), Images.brokers(2));
+      replaceBootMarkWithACopy();
+      directories.read();
+      assertTrue(directories.histories().get(0).predates(second));
+      assertFalse(directories.histories().get(0).wasCopiedFrom(second));
     }
   }
 

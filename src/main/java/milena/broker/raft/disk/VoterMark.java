@@ -26,8 +26,10 @@ public final class VoterMark {
     ORIGINAL,
     /** A copy of a stopped voter's log, which was either moved or restored. */
     COPY,
-    /** A shortened log, or a copy of a running or crashed voter's log. */
-    INCOMPLETE
+    /** A copy of a running or crashed voter's log; nothing in the files tells which. */
+    UNCLEAN_COPY,
+    /** A log that lacks entries which the voter has applied. */
+    SHORTENED
   }
 
   private final Path file;
@@ -54,10 +56,13 @@ public final class VoterMark {
       return Found.ORIGINAL;
     }
     isCopy = detector.compare(fields[2]) != CopyDetector.Origin.ORIGINAL;
-    if (lastIndex < Long.parseLong(fields[0]) || isCopy && fields[1].equals(RUNNING)) {
-      return Found.INCOMPLETE;
+    if (lastIndex < Long.parseLong(fields[0])) {
+      return Found.SHORTENED;
     }
-    return isCopy ? Found.COPY : Found.ORIGINAL;
+    if (!isCopy) {
+      return Found.ORIGINAL;
+    }
+    return fields[1].equals(RUNNING) ? Found.UNCLEAN_COPY : Found.COPY;
   }
 
   /** Replaces what {@link #find} has seen, so call it only when the voter has caught up. */
