@@ -62,8 +62,7 @@ public final class JournalReplay {
     List<JournalMark> conflicts = new ArrayList<>();
     for (JournalMark mark : marks) {
       List<JournalEntry> entries = byToken.get(mark.token());
-      // Restoring comes first, because a power loss may leave a cleaner checkpoint that is too
-      // high.
+      // Restoring comes first: a power loss may leave a cleaner checkpoint that is too high.
       if (Files.exists(mark.segment())
           && !restore(mark, entries, directory.wasStoppedCleanly())
           && !wasCompacted(mark, entries, cleanedUpTo.getOrDefault(mark.directory(), 0L))) {
