@@ -1,6 +1,8 @@
 package milena.metadata;
 
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -11,15 +13,31 @@ import org.apache.kafka.common.Uuid;
  * @param incarnations those that have used it since, and may have died before recording their epoch
  * @param original for a {@linkplain #showsCopy copy}, the history of its original; null if the node
  *     has evidence that the original has gone on, and from releases before 0.6
+ * @param fsyncedTopics those whose replicas have all that the last run has acknowledged, even after
+ *     a power loss; releases before 0.6 send none
  */
 public record DirectoryHistory(
-    Uuid directory, long brokerEpoch, List<Uuid> incarnations, DirectoryHistory original) {
+    Uuid directory,
+    long brokerEpoch,
+    List<Uuid> incarnations,
+    DirectoryHistory original,
+    Set<Uuid> fsyncedTopics) {
   public DirectoryHistory {
     incarnations = List.copyOf(incarnations);
+    fsyncedTopics = fsyncedTopics == null ? Set.of() : Set.copyOf(fsyncedTopics);
   }
 
   public DirectoryHistory(Uuid directory, long brokerEpoch, List<Uuid> incarnations) {
-    this(directory, brokerEpoch, incarnations, null);
+    this(directory, brokerEpoch, incarnations, null, Set.of());
+  }
+
+  public DirectoryHistory withFsynced(Set<Uuid> topics) {
+    return new DirectoryHistory(directory, brokerEpoch, incarnations, original, topics);
+  }
+
+  public DirectoryHistory withoutFsynced(Set<Uuid> topics) {
+    return withFsynced(
+        fsyncedTopics.stream().filter(each -> !topics.contains(each)).collect(Collectors.toSet()));
   }
 
   public boolean wasUsedBy(BrokerImage broker) {

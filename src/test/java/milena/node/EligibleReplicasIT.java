@@ -160,6 +160,26 @@ public class EligibleReplicasIT extends JUnitSuite {
   }
 
   @Test
+  public void withFsyncAPowerLossIsOnlyACrash() throws Exception {
+    try (Warnings warnings = new Warnings(Controller.class);
+        MilenaCluster cluster = builder.config("log.flush.interval.messages", "1").start()) {
+      fill(cluster);
+      await(cluster, now -> inSync(now, 2, 3));
+      loseBoth(cluster, false);
+      pretendNewBoot(2);
+      pretendNewBoot(3);
+
+      cluster.startNode(3);
+
+      assertEquals(3, await(cluster, now -> now.leader() != PartitionImage.NO_LEADER).leader());
+      cluster.startNode(2);
+      await(cluster, now -> inSync(now, 2, 3));
+      assertComplete(cluster);
+      assertEquals(List.of(), warnings.containing("may be lost"));
+    }
+  }
+
+  @Test
   public void whereNobodyIsEligibleAnyMoreTheLastLeaderAloneGoesOn() throws Exception {
     try (Warnings warnings = new Warnings(Controller.class);
         MilenaCluster cluster = builder.start()) {

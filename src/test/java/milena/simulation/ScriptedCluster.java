@@ -222,7 +222,7 @@ final class ScriptedCluster extends ExternalResource {
     onFilesChanged(broker);
   }
 
-  private void onFilesChanged(int broker) {
+  void onFilesChanged(int broker) {
     assertFalse("broker " + broker + " is running", world.broker(broker).isUp());
     world.broker(broker).onFilesLost();
     world.invariants(0).excuseDestroyedRecords();

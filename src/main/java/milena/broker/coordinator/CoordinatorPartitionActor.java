@@ -25,6 +25,7 @@ import milena.broker.partition.PartitionReplica.AppendListener;
 import milena.broker.partition.PartitionView;
 import milena.common.TopicIdPartition;
 import milena.log.LogView;
+import milena.metadata.VerifiedImage;
 import milena.record.AppendOrigin;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,7 +90,7 @@ public final class CoordinatorPartitionActor<Q, R, V> extends AbstractBehavior<P
             setup.coordinators(),
             new ActorShell(),
             DeadlineTimer.Timer.of(timers, Signal.TIMEOUT),
-            () -> setup.images().current().topicIds().keySet());
+            () -> VerifiedImage.of(setup.images().current()));
     setup.coordinators().serve(id.partition(), state.facade());
     onReplicaStarted();
     start.replyTo().tell(new CoordinatorHost.Started(id.partition(), self));

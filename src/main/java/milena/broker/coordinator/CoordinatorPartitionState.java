@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -25,6 +26,8 @@ import milena.broker.coordinator.PartitionMessage.TopicsDeleted;
 import milena.broker.coordinator.PartitionMessage.Written;
 import milena.broker.coordinator.PartitionWriter.Marker;
 import milena.broker.coordinator.PartitionWriter.Write;
+import milena.metadata.ClusterImage;
+import milena.metadata.VerifiedImage;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +52,7 @@ final class CoordinatorPartitionState<Q, R, V> {
   private final int partition;
   private final Coordinators<Q, R, V> kind;
   private final CoordinatorEnvironment environment;
-  private final Supplier<Set<String>> topicNames;
+  private final Supplier<Optional<VerifiedImage>> metadata;
   private final DeadlineTimer timer;
   private final CoordinatorPartitionFacade<Q, R, V> facade;
   private final PartitionWriter writer;
@@ -72,7 +75,7 @@ final class CoordinatorPartitionState<Q, R, V> {
   /**
    * @param leaderEpoch in which the metadata has made this node the leader
    * @param timer sends {@link Signal#TIMEOUT}
-   * @param topicNames all topics that exist now
+   * @param metadata the newest; empty while it can't show that a topic was deleted
    */
   CoordinatorPartitionState(
       int partition,
@@ -80,13 +83,13 @@ final class CoordinatorPartitionState<Q, R, V> {
       Coordinators<Q, R, V> kind,
       CoordinatorEnvironment environment,
       DeadlineTimer.Timer timer,
-      Supplier<Set<String>> topicNames) {
+      Supplier<Optional<VerifiedImage>> metadata) {
     this.partition = partition;
     this.firstEpoch = leaderEpoch;
     this.kind = kind;
     this.environment = environment;
     this.timer = new DeadlineTimer(timer);
-    this.topicNames = topicNames;
+    this.metadata = metadata;
     this.facade = new CoordinatorPartitionFacade<>(partition, kind, environment);
     this.writer = new PartitionWriter(environment, this::reload);
     this.router = new PartitionRouter<>(facade, environment, writer);
@@ -181,8 +184,9 @@ final class CoordinatorPartitionState<Q, R, V> {
     // Commits are accepted only for topics in the image, and the leader's image includes all events
     // before its epoch. So what the image lacks was deleted.
     Set<String> deleted = Set.copyOf(deletedMeanwhile);
-    Set<String> existing = topicNames.get();
-    removeTopics(topic -> deleted.contains(topic) || !existing.contains(topic));
+    Optional<ClusterImage> image = metadata.get().map(VerifiedImage::image);
+    removeTopics(
+        topic -> deleted.contains(topic) || image.isPresent() && image.get().topic(topic) == null);
   }
 
   private void onAppend(PartitionWriter.Entry entry) {

@@ -256,6 +256,7 @@ public final class Replica {
     role.propose();
     handle.mustScan = log.recovery().mustScan(image);
     handle.enter();
+    log.updateFsyncPromise();
   }
 
   /** A log that is closed after an error gets the settings when it opens again. */

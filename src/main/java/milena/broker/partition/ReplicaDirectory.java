@@ -33,6 +33,7 @@ import milena.log.disk.LogDirectory;
 import milena.log.disk.LogDirectory.Checkpoint;
 import milena.log.disk.LogDirectory.PartitionDirectory;
 import milena.log.disk.LogFiles;
+import milena.log.disk.RunMark;
 import milena.log.journal.JournalReplay;
 import milena.log.segment.LeaderEpochs;
 import org.apache.kafka.common.TopicPartition;
@@ -53,6 +54,7 @@ public final class ReplicaDirectory {
   /** The id of an unreadable directory. */
   public static final Uuid UNKNOWN = Uuid.ZERO_UUID;
 
+  final FsyncPromise fsyncPromise = new FsyncPromise(this);
   private final LogDirectory files;
   private final DeletedReplicas deleted;
   private final Uuid id;
@@ -77,6 +79,9 @@ public final class ReplicaDirectory {
   private final AtomicInteger replicas = new AtomicInteger();
   private final AtomicReference<IOException> failure = new AtomicReference<>();
 
+  /** The topics of which the last run's replicas here have lost no acknowledged record. */
+  private volatile Set<Uuid> fsyncedTopics = Set.of();
+
   /** Null where replicas fsync only their own files. */
   private volatile Recipient<GroupCommit.Command> groupCommit;
 
@@ -97,7 +102,7 @@ public final class ReplicaDirectory {
 
   /** Reads a directory that this node has locked. */
   public static ReplicaDirectory load(LogDirectory files, Uuid id) throws IOException {
-    JournalReplay.run(files);
+    boolean hasReplayed = JournalReplay.run(files);
     Map<Checkpoint, Map<TopicPartition, Long>> found = new HashMap<>();
     for (Checkpoint checkpoint : Checkpoint.values()) {
       found.put(checkpoint, files.readCheckpoint(checkpoint));
@@ -115,7 +120,20 @@ public final class ReplicaDirectory {
       loaded.noteStray(stray);
     }
     loaded.deleted.load();
+    if (hasReplayed) {
+      loaded.fsyncedTopics = RunMark.read(files.path()).fsyncedTopics(files.path());
+    }
     return loaded;
+  }
+
+  /** The topics that the last run's {@link FsyncPromise} covers, if it still holds. */
+  public Set<Uuid> fsyncedTopics() {
+    return fsyncedTopics;
+  }
+
+  /** Stores this run's broker epoch in the directory's {@link RunMark}. */
+  public void recordRegistration(long brokerEpoch, Uuid incarnation) throws IOException {
+    fsyncPromise.recordRegistration(brokerEpoch, incarnation);
   }
 
   /** A directory that can't be used in this run. Its id is unknown. */

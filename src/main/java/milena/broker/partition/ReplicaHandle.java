@@ -68,6 +68,9 @@ final class ReplicaHandle implements PartitionHandle {
    */
   volatile boolean mayBeOlderCopy;
 
+  /** Whether the replica has fsynced all that it has acknowledged, and will go on doing so. */
+  volatile boolean fsyncsAll;
+
   /** Whether the replica needs periodic checks of its followers. */
   volatile boolean needsChecks;
 

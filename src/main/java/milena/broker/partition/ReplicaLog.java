@@ -46,6 +46,7 @@ final class ReplicaLog {
   private final ReplicaTimers timers;
   private final ReplicaCleanup cleanup;
   private final ReplicaRecovery recovery;
+  private final ReplicaFsync fsync;
 
   /** The open log; null while it is closed. */
   private PartitionLog log;
@@ -78,6 +79,7 @@ final class ReplicaLog {
     this.timers = timers;
     this.cleanup = new ReplicaCleanup(host, handle);
     this.recovery = new ReplicaRecovery(host, handle, this);
+    this.fsync = new ReplicaFsync(host, handle);
   }
 
   boolean isOpen() {
@@ -178,6 +180,7 @@ final class ReplicaLog {
     flush = null;
     journalWrite = null;
     cleanup.use(opened);
+    fsync.onNewLog();
     savedStart = log.logStartOffset();
     savingStart = savedStart;
     handle.recoveryPoint = log.recoveryPoint();
@@ -186,6 +189,7 @@ final class ReplicaLog {
   void reconfigure(LogConfig config) {
     log.reconfigure(config);
     handle.compacted = config.compaction().enabled();
+    updateFsyncPromise();
     scheduleFlush();
   }
 
@@ -230,6 +234,8 @@ final class ReplicaLog {
     target.noteHighWatermark(moved.name(), moved.topicId(), highWatermark, moved.epochs());
     handle.moved(target);
     use(moved);
+    updateFsyncPromise();
+    target.fsyncPromise.requestUpdate(host);
     publish.run();
     old.closeWithoutFlush();
     deleteIn(source);
@@ -358,8 +364,11 @@ final class ReplicaLog {
 
   /** Whether {@code flush.messages} requires a flush before further acknowledgements. */
   boolean needsFlush() {
-    long unflushed = log.writtenEndOffset() - log.durableEnd();
-    return unflushed > 0 && unflushed >= log.config().flush().messages();
+    return fsync.isDue(log);
+  }
+
+  void updateFsyncPromise() {
+    fsync.update(log, recovery.isIntact());
   }
 
   /** Flushes the records that were just written, now or later. */
@@ -404,6 +413,7 @@ final class ReplicaLog {
     journalWrite = null;
     if (done.isDurable()) {
       log.journaled(done.write());
+      updateFsyncPromise();
     } else {
       startFlush();
     }
@@ -449,6 +459,7 @@ final class ReplicaLog {
       throw new IllegalStateException("The flush failed", forced.failure());
     }
     log.flushed(forced.flush(), host.nowMs());
+    updateFsyncPromise();
     handle.recoveryPoint = log.recoveryPoint();
     if (forced.flush().hasRolledSegment()) {
       // Saved within seconds, so that a start after a crash doesn't read the segment.

@@ -80,6 +80,10 @@ final class ReplicaRecovery {
     fitsMetadata = false;
   }
 
+  boolean isIntact() {
+    return state instanceof Intact;
+  }
+
   private void on(ReplicaTransition.Event event) throws IOException {
     ReplicaState before = state;
     state = ReplicaTransition.next(before, event);
@@ -94,6 +98,7 @@ final class ReplicaRecovery {
     } else if (state.loss().isPresent() && !state.loss().equals(before.loss())) {
       state.loss().get().write(log.get().directory());
     }
+    log.updateFsyncPromise();
   }
 
   /** A checkpoint above the log end would count as a further loss after a crash. */

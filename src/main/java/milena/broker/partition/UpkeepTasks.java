@@ -56,6 +56,7 @@ public record UpkeepTasks(ReplicaHost host, ReplicaDirectory directory) {
         writeNoted(Checkpoint.COMMITTED_EPOCH);
         writeNoted(Checkpoint.HIGH_WATERMARK);
         writeNoted(Checkpoint.RECOVERY_POINT); // replicas note it after they roll a segment
+        onDisk(() -> directory.fsyncPromise.update(host)); // no replica reports its own removal
       }
       case LOG_STARTS -> writeCheckpoint(Checkpoint.LOG_START);
       case RECOVERY_POINTS -> writeCheckpoint(Checkpoint.RECOVERY_POINT);

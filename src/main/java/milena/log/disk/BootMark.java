@@ -20,11 +20,11 @@ public final class BootMark {
   public enum Found {
     /** These very files were last used in this boot. */
     SAME_BOOT,
-    /** These very files were last used in another boot, or the system has no boot ids. */
-    OTHER_BOOT,
     /** The files are copies of those that the broker wrote. */
     COPY,
-    /** No mark, or files that may be copies. */
+    /** There is no mark: the directory is new, or its disk has had an error. */
+    NONE,
+    /** Another boot, or files that may be copies. */
     UNKNOWN
   }
 
@@ -37,15 +37,18 @@ public final class BootMark {
   /** Systems without boot ids never find the same boot. */
   public static Found find(Path directory) throws IOException {
     Path file = directory.resolve(FILE);
+    if (Files.notExists(file)) {
+      return Found.NONE;
+    }
     String now = thisBoot();
     String recorded = read(directory.resolve(INODE_FILE));
     boolean isSameBoot = !now.isEmpty() && now.equals(read(file));
     // Releases before 0.4 stored no fingerprint.
-    if (!recorded.contains(" ") || Files.notExists(file)) {
+    if (!recorded.contains(" ")) {
       return isSameBoot ? Found.SAME_BOOT : Found.UNKNOWN;
     }
     return switch (detector(file).compare(recorded)) {
-      case ORIGINAL -> isSameBoot ? Found.SAME_BOOT : Found.OTHER_BOOT;
+      case ORIGINAL -> isSameBoot ? Found.SAME_BOOT : Found.UNKNOWN;
       case COPY -> Found.COPY;
       case UNKNOWN -> Found.UNKNOWN;
     };

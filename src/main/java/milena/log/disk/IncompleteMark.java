@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * Marks a replica that has lost records, until it follows a leader or is elected regardless.
  * Opening a log removes the traces of the loss, so a further restart would not find it again. The
- * file needs no fsync: after a crash of its machine no replica counts as complete.
+ * file needs no fsync: after a crash of its machine, such a replica never counts as complete.
  *
  * @param intactEnd the records below this offset are there
  * @param committedEnd the high watermark that the replica had; 0 if it is unknown

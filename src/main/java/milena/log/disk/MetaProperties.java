@@ -11,7 +11,7 @@ import org.apache.kafka.common.Uuid;
 
 /** Reads and writes a log directory's {@code meta.properties}, which hold its identity. */
 final class MetaProperties {
-  private static final String FILE = "meta.properties";
+  static final String FILE = "meta.properties";
   private static final String VERSION = "1";
 
   private MetaProperties() {}

@@ -7,17 +7,30 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.zip.CRC32C;
 import org.apache.kafka.common.Uuid;
 
 /**
  * Records which incarnations of a broker last used a log directory, so that the controller can
  * detect a restored snapshot however the broker stopped. The file has a line with the broker epoch,
- * then a line for each incarnation.
+ * then a line for each incarnation. A promise follows after an empty line. Earlier releases take
+ * its ids for incarnations, and drop it when they start.
  *
  * @param brokerEpoch the last one that was registered; -1 if it is unknown
  * @param incarnations those that have started since, and may have been registered too
  */
-public record RunMark(long brokerEpoch, List<Uuid> incarnations) {
+public record RunMark(long brokerEpoch, List<Uuid> incarnations, Promise promise) {
+  /**
+   * Names the topics whose replicas in this directory have fsynced all that the last run has
+   * acknowledged.
+   *
+   * @param files stands for the {@link CopyDetector}'s fingerprint, so it doesn't hold for a copy
+   */
+  public record Promise(Uuid files, Set<Uuid> topics) {
+    static final Promise NONE = new Promise(Uuid.ZERO_UUID, Set.of());
+  }
+
   /** Older than every registered run: for a copy that may lack records of the run that it names. */
   public static final RunMark OUTDATED = new RunMark(0, List.of());
 
@@ -31,20 +44,53 @@ public record RunMark(long brokerEpoch, List<Uuid> incarnations) {
     incarnations = List.copyOf(incarnations);
   }
 
+  public RunMark(long brokerEpoch, List<Uuid> incarnations) {
+    this(brokerEpoch, incarnations, Promise.NONE);
+  }
+
   /** A missing or invalid file gives a mark that says nothing. */
   public static RunMark read(Path directory) throws IOException {
     try {
       byte[] bytes = Files.readAllBytes(directory.resolve(FILE));
-      List<String> lines = List.of(new String(bytes, StandardCharsets.UTF_8).split("\n", -1));
+      String[] parts = new String(bytes, StandardCharsets.UTF_8).split("\n\n", 2);
+      List<Uuid> promised =
+          parts.length > 1 ? parts[1].lines().map(Uuid::fromString).toList() : List.of();
       return new RunMark(
-          Long.parseLong(lines.get(0)),
-          lines.stream().skip(1).filter(line -> !line.isEmpty()).map(Uuid::fromString).toList());
+          Long.parseLong(parts[0].lines().findFirst().orElse("")),
+          parts[0].lines().skip(1).map(Uuid::fromString).toList(),
+          promised.isEmpty()
+              ? Promise.NONE
+              : new Promise(promised.get(0), Set.copyOf(promised.subList(1, promised.size()))));
     } catch (NoSuchFileException | IllegalArgumentException unknown) {
       return new RunMark(-1, List.of());
     }
   }
 
-  /** Keeps the oldest incarnation: in a series of failed starts, it is the one that registered. */
+  public RunMark promising(Set<Uuid> topics, Path directory) throws IOException {
+    Promise made = topics.isEmpty() ? Promise.NONE : new Promise(filesOf(directory), topics);
+    return new RunMark(brokerEpoch, incarnations, made);
+  }
+
+  /** The promised topics, if the directory has the very files that the promise was made for. */
+  public Set<Uuid> fsyncedTopics(Path directory) throws IOException {
+    boolean holds =
+        !promise.files.equals(Uuid.ZERO_UUID) && promise.files.equals(filesOf(directory));
+    return holds ? promise.topics : Set.of();
+  }
+
+  /** Unlike the boot mark, {@code meta.properties} is fsynced. Zero without inode numbers. */
+  private static Uuid filesOf(Path directory) throws IOException {
+    String fingerprint =
+        new CopyDetector(List.of(directory.resolve(MetaProperties.FILE)), true).fingerprint();
+    CRC32C crc = new CRC32C();
+    crc.update(fingerprint.getBytes(StandardCharsets.UTF_8));
+    return new Uuid(fingerprint.length(), crc.getValue());
+  }
+
+  /**
+   * Adds a run, which has promised nothing yet. Keeps the oldest incarnation: in a series of failed
+   * starts, it is the one that registered.
+   */
   public RunMark plus(Uuid incarnation) {
     List<Uuid> all = new ArrayList<>(incarnations);
     all.add(incarnation);
@@ -55,12 +101,19 @@ public record RunMark(long brokerEpoch, List<Uuid> incarnations) {
   }
 
   public void write(Path directory) throws IOException {
+    // If a power loss dropped a further incarnation, the directory would look like an older
+    // snapshot, or keep the last run's promise.
+    write(directory, incarnations.size() > 1);
+  }
+
+  public void write(Path directory, boolean fsyncs) throws IOException {
     StringBuilder text = new StringBuilder().append(brokerEpoch).append('\n');
     incarnations.forEach(incarnation -> text.append(incarnation).append('\n'));
+    if (!promise.topics.isEmpty()) {
+      text.append('\n').append(promise.files).append('\n');
+      promise.topics.stream().sorted().forEach(topic -> text.append(topic).append('\n'));
+    }
     byte[] bytes = text.toString().getBytes(StandardCharsets.UTF_8);
-    // If a power loss dropped a further incarnation, the directory would look like an older
-    // snapshot.
-    boolean isRestart = incarnations.size() > 1;
-    DurableFiles.replace(directory.resolve(FILE), bytes, isRestart);
+    DurableFiles.replace(directory.resolve(FILE), bytes, fsyncs);
   }
 }

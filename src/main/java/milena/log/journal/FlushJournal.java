@@ -51,6 +51,12 @@ public final class FlushJournal {
     return List.of(directory.resolve("milena.journal.0"), directory.resolve("milena.journal.1"));
   }
 
+  /** Creates an empty journal if there is none. It counts after an fsync of the directory. */
+  public static void createIn(Path directory) throws IOException {
+    FileChannel.open(filesIn(directory).get(0), StandardOpenOption.CREATE, StandardOpenOption.WRITE)
+        .close();
+  }
+
   /** How many of the first writes fit into one commit. */
   public static int fitting(List<JournalWrite> writes) {
     int count = 0;

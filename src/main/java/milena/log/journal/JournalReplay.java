@@ -40,8 +40,12 @@ public final class JournalReplay {
 
   private JournalReplay() {}
 
-  /** Call it while none of the directory's logs is open. Blocks. */
-  public static void run(LogDirectory directory) throws IOException {
+  /**
+   * Call it while none of the directory's logs is open. Blocks.
+   *
+   * @return whether there was a journal, and the segments now have all its entries
+   */
+  public static boolean run(LogDirectory directory) throws IOException {
     List<Path> files =
         FlushJournal.filesIn(directory.path()).stream().filter(Files::exists).toList();
     List<JournalMark> marks =
@@ -69,13 +73,18 @@ public final class JournalReplay {
         conflicts.add(mark);
       }
     }
+    boolean isComplete =
+        conflicts.isEmpty() && files.contains(FlushJournal.filesIn(directory.path()).get(0));
     for (Path file : files) {
       if (conflicts.isEmpty()) {
-        remove(file, segmentsLacking(tornByFile.get(file), marks));
+        List<Path> lacking = segmentsLacking(tornByFile.get(file), marks);
+        isComplete &= lacking.isEmpty();
+        remove(file, lacking);
       } else {
         keep(file, conflicts);
       }
     }
+    return isComplete;
   }
 
   private static Map<Path, Long> cleanedUpTo(LogDirectory directory) throws IOException {

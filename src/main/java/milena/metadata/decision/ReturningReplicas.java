@@ -2,7 +2,9 @@ package milena.metadata.decision;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import milena.common.TopicIdPartition;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage;
@@ -41,6 +43,7 @@ record ReturningReplicas(ElectionRules rules, MetadataDelta delta, int broker) {
             .map(DirectoryHistory::directory)
             .toList();
     List<Uuid> renamed = earlier == null ? List.of() : renamed(candidate, earlier);
+    Set<Uuid> fsynced = fsyncedTopics(candidate, earlier);
     forEach(
         (id, directory) -> {
           boolean isGone =
@@ -59,11 +62,20 @@ record ReturningReplicas(ElectionRules rules, MetadataDelta delta, int broker) {
                 new TopicEvent.PartitionChanged(
                     id, partition.withDirectory(broker, Uuid.ZERO_UUID)));
           }
-          boolean hasLostCache = candidate.previousStop() == PreviousStop.LOSSY;
+          boolean hasLostCache =
+              candidate.previousStop() == PreviousStop.LOSSY && !fsynced.contains(id.topicId());
           Loss loss =
               isGone ? Loss.DIRECTORY : hasLostCache ? Loss.UNFLUSHED_RECORDS : Loss.NOTHING;
           recovery.apply(delta, id, new Returned(broker, loss));
         });
+  }
+
+  /** Only the last run's own directories can vouch for what that run has acknowledged. */
+  private static Set<Uuid> fsyncedTopics(BrokerIdentity candidate, BrokerImage earlier) {
+    return candidate.histories().stream()
+        .filter(history -> earlier != null && history.wasUsedBy(earlier))
+        .flatMap(history -> history.fsyncedTopics().stream())
+        .collect(Collectors.toSet());
   }
 
   /**

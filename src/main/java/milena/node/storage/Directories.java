@@ -7,10 +7,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.raft.RaftSettings;
@@ -20,6 +22,7 @@ import milena.common.config.BrokerConfig;
 import milena.log.disk.BootMark;
 import milena.log.disk.LogDirectory;
 import milena.log.disk.LogDirectory.Identity;
+import milena.log.disk.LogDirectory.PartitionDirectory;
 import milena.log.disk.RunMark;
 import milena.metadata.DirectoryHistory;
 import milena.metadata.PreviousStop;
@@ -52,6 +55,9 @@ public final class Directories implements Closeable {
   private volatile Uuid incarnation;
 
   private volatile List<DirectoryHistory> histories = List.of();
+
+  /** The directories that {@link #read} has loaded. */
+  private volatile List<ReplicaDirectory> online = List.of();
 
   /**
    * The directories whose boot marker shows a possible data loss that the controller doesn't know
@@ -324,6 +330,8 @@ public final class Directories implements Closeable {
     boolean sameBoot = true;
     List<DirectoryHistory> found = new ArrayList<>();
     List<ReplicaDirectory> doubted = new ArrayList<>();
+    // A topic counts as fsynced only if it does in each directory that has one of its replicas.
+    Set<Uuid> unsynced = new HashSet<>();
     incarnation = Uuid.randomUuid();
     for (Owned entry : List.copyOf(owned)) {
       try {
@@ -339,13 +347,19 @@ public final class Directories implements Closeable {
         } else {
           doubted.add(loaded);
         }
-        found.add(history);
+        Set<Uuid> fsynced = boot == BootMark.Found.NONE ? Set.of() : loaded.fsyncedTopics();
+        found.add(history.withFsynced(fsynced));
+        loaded.unopened().stream()
+            .map(PartitionDirectory::topicId)
+            .filter(topicId -> topicId != null && !fsynced.contains(topicId))
+            .forEach(unsynced::add);
         read.add(loaded);
       } catch (IOException e) {
         drop(entry, e);
       }
     }
-    histories = List.copyOf(found);
+    online = List.copyOf(read);
+    histories = found.stream().map(each -> each.withoutFsynced(unsynced)).toList();
     inDoubt = List.copyOf(doubted);
     boolean isClean = read.stream().allMatch(each -> each.cleanStopEpoch().isPresent());
     read.addAll(failed);
@@ -372,7 +386,7 @@ public final class Directories implements Closeable {
     long epoch = Math.max(mark.brokerEpoch(), directory.cleanStopEpoch().orElse(-1));
     long recorded = epoch < 0 && hasNewId ? RunMark.FIRST_EPOCH : epoch;
     new RunMark(recorded, mark.incarnations()).plus(incarnation).write(directory.path());
-    return new DirectoryHistory(directory.id(), epoch, mark.incarnations(), original);
+    return new DirectoryHistory(directory.id(), epoch, mark.incarnations(), original, Set.of());
   }
 
   /** The id with which this run registers. */
@@ -390,18 +404,15 @@ public final class Directories implements Closeable {
    * incarnation, and the next crash counts as one of the machine.
    */
   public synchronized void registered(long brokerEpoch) {
-    for (Owned entry : owned) {
+    for (ReplicaDirectory directory : online) {
       try {
-        Path path = entry.directory.path();
-        new RunMark(brokerEpoch, List.of(incarnation)).write(path);
-        if (inDoubt.stream().anyMatch(each -> each.path().equals(path) && each.isOnline())) {
-          BootMark.replace(path);
+        directory.recordRegistration(brokerEpoch, incarnation);
+        if (inDoubt.contains(directory) && directory.isOnline()) {
+          BootMark.replace(directory.path());
         }
       } catch (IOException e) {
         LOG.warn(
-            "Can't record the broker epoch in {}: {}.",
-            entry.directory.path(),
-            FileErrors.reason(e));
+            "Can't record the broker epoch in {}: {}.", directory.path(), FileErrors.reason(e));
       }
     }
   }
@@ -426,6 +437,7 @@ public final class Directories implements Closeable {
   public synchronized void close() {
     each().forEach(Directories::close);
     owned.clear();
+    online = List.of();
     forMetadata.clear();
   }
 

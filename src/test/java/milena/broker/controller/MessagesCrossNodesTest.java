@@ -133,7 +133,8 @@ public class MessagesCrossNodesTest extends JUnitSuite {
             ref(Controller.Registered.class),
             List.of(
                 new DirectoryHistory(ID, 4, List.of(ID)),
-                new DirectoryHistory(ID, 0, List.of(), new DirectoryHistory(ID, 4, List.of(ID)))),
+                new DirectoryHistory(
+                    ID, 0, List.of(), new DirectoryHistory(ID, 4, List.of(ID)), Set.of(ID))),
             Map.of()),
         new RecoveryCommands.ReportLogs(
             1,

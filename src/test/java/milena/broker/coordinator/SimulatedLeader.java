@@ -5,7 +5,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -15,6 +14,8 @@ import milena.broker.coordinator.PartitionMessage.Signal;
 import milena.broker.partition.PartitionReplica.AppendListener;
 import milena.broker.partition.PartitionReplica.AppendResult;
 import milena.common.ProducerIdAndEpoch;
+import milena.metadata.Images;
+import milena.metadata.VerifiedImage;
 import milena.record.AppendOrigin;
 import milena.record.ControlRecord;
 import milena.record.RecordBatch;
@@ -267,7 +268,13 @@ final class SimulatedLeader<Q, R, V> {
   private final class Shell implements CoordinatorEnvironment {
     private final Mailbox<PartitionMessage> mailbox = new Mailbox<>(Signal.TIMEOUT);
     private final CoordinatorPartitionState<Q, R, V> served =
-        new CoordinatorPartitionState<>(0, epoch, kind, this, mailbox, () -> Set.of("t"));
+        new CoordinatorPartitionState<>(
+            0,
+            epoch,
+            kind,
+            this,
+            mailbox,
+            () -> VerifiedImage.of(Images.withTopic(Images.brokers(1), "t", Images.partition(1))));
     private final boolean mayBlock = world.random.nextInt(4) == 0;
     private int actors;
 

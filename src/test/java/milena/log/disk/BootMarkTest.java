@@ -26,7 +26,7 @@ public class BootMarkTest extends JUnitSuite {
 
     Path stored = directory.resolve("milena.boot.inode");
     Files.writeString(stored, inodeAndCtime(boot));
-    assertEquals(BootMark.Found.OTHER_BOOT, BootMark.find(directory));
+    assertEquals(BootMark.Found.UNKNOWN, BootMark.find(directory));
 
     Path copy = directory.resolveSibling("copy");
     FileTrees.copy(directory, copy);

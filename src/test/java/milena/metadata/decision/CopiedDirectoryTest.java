@@ -7,6 +7,7 @@ import static org.junit.Assert.assertTrue;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import milena.common.TopicIdPartition;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.ClusterImage;
@@ -16,6 +17,9 @@ import milena.metadata.PartitionImage;
 import milena.metadata.PreviousStop;
 import milena.metadata.TieredTopics;
 import milena.metadata.decision.BrokerDecisions.Heartbeat;
+import milena.metadata.recovery.RecoveryCodec;
+import milena.metadata.recovery.ReplicaEvidence;
+import milena.metadata.recovery.ReplicaState;
 import org.apache.kafka.common.Uuid;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -52,7 +56,8 @@ public class CopiedDirectoryTest extends JUnitSuite {
 
   private static boolean leadsWithLoss(ClusterImage image) {
     assertEquals(1, image.partition(ID).leader());
-    return new ReplicaEvidence(ID, 1, image.partition(ID), image).isElectedWithLoss();
+    return new ReplicaEvidence(1, new ReplicaState.Intact(), RecoveryCodec.read(image, ID))
+        .isElectedWithLoss();
   }
 
   private static BrokerDecisions decisions() {
@@ -76,7 +81,7 @@ public class CopiedDirectoryTest extends JUnitSuite {
             Optional.empty(),
             List.of(directory),
             PreviousStop.LOSSY,
-            List.of(new DirectoryHistory(directory, 0, List.of(), original)));
+            List.of(new DirectoryHistory(directory, 0, List.of(), original, Set.of())));
     ClusterImage image = fenced(before, 1);
     image = Images.after(image, decisions().register(image, identity, false));
     long epoch = image.brokers().get(1).epoch();

@@ -1,0 +1,124 @@
+package milena.broker.partition;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import milena.common.TopicIdPartition;
+import milena.log.disk.RunMark;
+import milena.log.journal.FlushJournal;
+import milena.metadata.ClusterImage;
+import milena.metadata.PartitionImage;
+import milena.metadata.TopicImage;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Records in a log directory's {@link RunMark} the topics whose replicas there have fsynced all
+ * that they have acknowledged. For those, a power loss is only a crash.
+ *
+ * <p>The record is a promise: a replica keeps fsyncing until its topic has left it, whatever its
+ * settings say by then ({@link ReplicaFsync}). This class is thread-safe.
+ */
+final class FsyncPromise {
+  /** The broker's next registration carries them. Further topics get no promise. */
+  private static final int TOPICS_MAX = 4_096;
+
+  private final ReplicaDirectory directory;
+  private final AtomicBoolean isUpdateDue = new AtomicBoolean();
+
+  /** Includes each topic that the file may have. */
+  private volatile Set<Uuid> binding = Set.of();
+
+  private Set<Uuid> stored = Set.of();
+
+  FsyncPromise(ReplicaDirectory directory) {
+    this.directory = directory;
+  }
+
+  boolean binds(Uuid topicId) {
+    return binding.contains(topicId);
+  }
+
+  /** Updates the file on a blocking thread, once for all requests that arrive until then. */
+  void requestUpdate(ReplicaHost host) {
+    if (isUpdateDue.compareAndSet(false, true)) {
+      host.blocking(directory)
+          .execute(
+              () -> {
+                isUpdateDue.set(false);
+                if (directory.isOnline()) {
+                  host.onDisk(directory, () -> update(host));
+                }
+              });
+    }
+  }
+
+  synchronized void update(ReplicaHost host) throws IOException {
+    Set<Uuid> topics = fsyncedTopics(host);
+    if (topics.equals(stored) && topics.equals(binding)) {
+      return;
+    }
+    Set<Uuid> both = new HashSet<>(binding);
+    both.addAll(topics);
+    binding = both;
+    // A replica that stops fsyncing after this second look finds itself bound.
+    topics.retainAll(fsyncedTopics(host));
+    if (!topics.isEmpty()) {
+      FlushJournal.createIn(directory.path()); // or its loss would go unnoticed
+    }
+    RunMark.read(directory.path())
+        .promising(topics, directory.path())
+        .write(directory.path(), true);
+    stored = topics;
+    binding = topics;
+  }
+
+  /** Shares the lock, because it writes the same file. */
+  synchronized void recordRegistration(long brokerEpoch, Uuid incarnation) throws IOException {
+    new RunMark(brokerEpoch, List.of(incarnation))
+        .promising(stored, directory.path())
+        .write(directory.path(), !binding.isEmpty());
+  }
+
+  private Set<Uuid> fsyncedTopics(ReplicaHost host) {
+    ClusterImage cluster = host.replication().cluster();
+    return host.registry().all().stream()
+        .filter(
+            each -> each instanceof ReplicaHandle replica && isHere(replica) && replica.fsyncsAll)
+        .map(each -> each.id().topicId())
+        .distinct()
+        .filter(topicId -> fsyncsAll(host, cluster.topic(topicId)))
+        .sorted()
+        .limit(TOPICS_MAX)
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  private boolean fsyncsAll(ReplicaHost host, TopicImage topic) {
+    if (topic == null) {
+      return false;
+    }
+    for (int index = 0; index < topic.partitions().size(); index++) {
+      PartitionImage partition = topic.partition(index);
+      boolean isInDoubt =
+          host.registry().find(new TopicIdPartition(topic.id(), index))
+                  instanceof ReplicaHandle replica
+              ? isHere(replica) && !replica.fsyncsAll
+              : mayBeHere(partition.directoryOf(host.brokerId()));
+      if (isInDoubt) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean isHere(ReplicaHandle replica) {
+    return replica.directory() == directory;
+  }
+
+  /** A replica that has yet to open may have records of an earlier run in the page cache. */
+  private boolean mayBeHere(Uuid assigned) {
+    return directory.id().equals(assigned) || ReplicaDirectory.UNKNOWN.equals(assigned);
+  }
+}

@@ -1,0 +1,144 @@
+package milena.simulation;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertTrue;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import milena.log.disk.BootMark;
+import milena.log.disk.RunMark;
+import milena.testing.SeedRule;
+import org.junit.Rule;
+import org.junit.Test;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** When a replica that requires fsync stays eligible after a power loss. */
+public class FsyncPromiseScriptTest extends JUnitSuite {
+  private static final String FLUSH_MESSAGES = "flush.messages";
+
+  @Rule public final SeedRule seeds = new SeedRule();
+  @Rule public final ScriptedCluster cluster = new ScriptedCluster(seeds);
+
+  @Test
+  public void twoOfThreeReplicasServeWithoutTheLastLeader() {
+    List<Entry> acknowledged = writeWithFsync();
+    losePowerInOrder();
+
+    cluster.start(2, 3);
+
+    cluster.awaitIsr(2, 3);
+    assertEquals(acknowledged, cluster.records(2));
+    assertEquals(acknowledged, cluster.records(3));
+  }
+
+  @Test
+  public void recordsFromBeforeTheSettingAreFsyncedBeforeThePromise() {
+    cluster.create(3, Map.of("min.insync.replicas", "2"));
+    List<Entry> acknowledged = cluster.write(3);
+    cluster.configure(FLUSH_MESSAGES, "1");
+    cluster.await("the promise", () -> hasPromised(2));
+    losePowerInOrder();
+
+    cluster.start(2);
+
+    cluster.awaitLeader(2);
+    assertEquals(acknowledged, cluster.records(2));
+  }
+
+  @Test
+  public void aReplicaFsyncsUntilItHasWithdrawnItsPromise() {
+    cluster.create(3, Map.of("min.insync.replicas", "2"));
+    cluster.configure(FLUSH_MESSAGES, "1");
+    cluster.await("the promise", () -> hasPromised(2));
+    cluster.configure(FLUSH_MESSAGES, "1000");
+    while (hasPromised(2)) {
+      Entry record = cluster.write(1).get(0);
+      assertTrue(!hasPromised(2) || !cluster.replica(2).files.isUnflushed(record));
+    }
+    assertTrue(cluster.replica(2).files.isUnflushed(cluster.write(1).get(0)));
+    losePowerInOrder();
+
+    assertReturnsIneligible();
+  }
+
+  @Test
+  public void aCopyIsNotEligible() {
+    writeWithFsync();
+    losePowerInOrder();
+    cluster.restoreDisk(cluster.snapshot(2, false));
+
+    assertReturnsIneligible();
+  }
+
+  @Test
+  public void aReplicaWithoutItsJournalIsNotEligible() throws IOException {
+    writeWithFsync();
+    losePowerInOrder();
+    Files.delete(directory(2).resolve("milena.journal.0"));
+    cluster.onFilesChanged(2);
+
+    assertReturnsIneligible();
+  }
+
+  @Test
+  public void aReplicaWithADamagedJournalIsNotEligible() throws IOException {
+    writeWithFsync();
+    losePowerInOrder();
+    Path journal = directory(2).resolve("milena.journal.0");
+    byte[] bytes = Files.readAllBytes(journal);
+    int lastByte = bytes.length - 1;
+    while (bytes[lastByte] == 0) {
+      lastByte--;
+    }
+    bytes[lastByte] ^= 1;
+    Files.write(journal, bytes);
+    cluster.onFilesChanged(2);
+
+    assertReturnsIneligible();
+  }
+
+  @Test
+  public void aDiskThatHasHadAnErrorIsNotEligible() {
+    writeWithFsync();
+    losePowerInOrder();
+    BootMark.remove(directory(2));
+
+    assertReturnsIneligible();
+  }
+
+  private List<Entry> writeWithFsync() {
+    cluster.create(3, Map.of(FLUSH_MESSAGES, "1", "min.insync.replicas", "2"));
+    return cluster.write(3);
+  }
+
+  /** Leaves brokers 2 and 1 eligible. */
+  private void losePowerInOrder() {
+    cluster.losePower(3);
+    cluster.losePower(2);
+    cluster.losePower(1);
+    assertTrue(cluster.partition().elr().contains(2));
+  }
+
+  private void assertReturnsIneligible() {
+    cluster.start(2);
+    cluster.await("the registration", () -> !cluster.partition().elr().contains(2));
+    assertFalse(cluster.partition().hasLeader());
+  }
+
+  private boolean hasPromised(int broker) {
+    try {
+      return !RunMark.read(directory(broker)).promise().topics().isEmpty();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Path directory(int broker) {
+    return cluster.disk(broker).getPath(SimulatedBroker.LOG_DIRECTORY);
+  }
+}
