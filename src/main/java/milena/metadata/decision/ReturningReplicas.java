@@ -62,10 +62,13 @@ record ReturningReplicas(ElectionRules rules, MetadataDelta delta, int broker) {
                 new TopicEvent.PartitionChanged(
                     id, partition.withDirectory(broker, Uuid.ZERO_UUID)));
           }
-          boolean hasLostCache =
-              candidate.previousStop() == PreviousStop.LOSSY && !fsynced.contains(id.topicId());
-          Loss loss =
-              isGone ? Loss.DIRECTORY : hasLostCache ? Loss.UNFLUSHED_RECORDS : Loss.NOTHING;
+          Loss loss = Loss.NOTHING;
+          if (isGone) {
+            loss = Loss.DIRECTORY;
+          } else if (candidate.previousStop() == PreviousStop.LOSSY) {
+            boolean hasFsynced = fsynced.contains(id.topicId());
+            loss = hasFsynced ? Loss.UNACKNOWLEDGED_RECORDS : Loss.UNFLUSHED_RECORDS;
+          }
           recovery.apply(delta, id, new Returned(broker, loss));
         });
   }

@@ -139,6 +139,12 @@ public final class RecoveryTransition {
     givenUp = BrokerSets.minus(givenUp, broker);
     switch (loss) {
       case NOTHING -> {}
+      case UNACKNOWLEDGED_RECORDS -> {
+        if (partition.elr().contains(broker)) {
+          // Followers fetch a leader's records before its own fsync, and may now have more of them.
+          dropAsLastLeader(broker);
+        }
+      }
       case UNFLUSHED_RECORDS -> onPowerLoss(broker);
       case DIRECTORY -> {
         onReplaced(broker);
@@ -329,9 +335,14 @@ public final class RecoveryTransition {
     }
     int claimant = disputed.claimant();
     Optional<LogEnd> claimed = disputed.ends().of(claimant);
+    // Whether the claimant has all that the stopped leader may have committed.
+    boolean hasAll =
+        testimony.stream().anyMatch(claim::covers)
+            || claim.isCertain()
+                && claimed.filter(end -> testimony.stream().anyMatch(end::continues)).isPresent();
     if (claimed.filter(end -> end.offset() <= claim.commonEnd()).isPresent()) {
       resumeWith(witnesses); // the claimant has lost its records since
-    } else if (testimony.stream().anyMatch(claim::covers)) {
+    } else if (hasAll) {
       if (claimed.isPresent() && terms.canLead().test(claimant)) {
         verification = verification.overruling(witnesses);
         resumeWith(List.of(claimant));

@@ -233,6 +233,17 @@ public class LogComparisonTest extends JUnitSuite {
   }
 
   @Test
+  public void aCertainClaimWinsIfAWitnessHasTheClaimedRecords() {
+    offline(disputed(true));
+    report(1, end(1, 8));
+    report(3, end(0, 9));
+    assertFalse(partition().hasLeader());
+
+    report(2, end(0, 7));
+    assertEquals(3, partition().leader());
+  }
+
+  @Test
   public void onlyACertainClaimWaitsForItsStoppedClaimant() {
     for (boolean isCertain : List.of(true, false)) {
       offline(disputed(isCertain));

@@ -32,6 +32,8 @@ import milena.metadata.recovery.LogFacts;
 import milena.metadata.recovery.LogReport;
 import milena.metadata.recovery.PartitionRecovery;
 import milena.metadata.recovery.RecoveryCodec;
+import milena.metadata.recovery.RecoveryEvent.Loss;
+import milena.metadata.recovery.RecoveryEvent.Returned;
 import milena.metadata.recovery.RecoveryState.AfterPowerLoss;
 import milena.metadata.recovery.ReplicaEvidence;
 import milena.metadata.recovery.ReplicaEvidence.Cut;
@@ -297,6 +299,19 @@ public class RecoveryDecisionsTest extends JUnitSuite {
 
     assertLed(1, 1, 2, 3);
     assertEquals(RecoveryEntries.NONE, RecoveryEntries.of(image, ID));
+  }
+
+  @Test
+  public void aLeaderThatHasFsyncedMayLackRecordsThatItHadNotAcknowledged() {
+    stop(3, 2, 1);
+    MetadataDelta delta = new MetadataDelta(image);
+    new RecoveryDecisions(rules).apply(delta, ID, new Returned(1, Loss.UNACKNOWLEDGED_RECORDS));
+    image = delta.image();
+    unfence(1);
+
+    assertEquals(1, partition().leader());
+    assertFalse(evidence(1).isElectedWithLoss());
+    assertEquals(Verdict.SET_ASIDE, evidence(2).judge(new Cut(5, 0, 5, 6)));
   }
 
   @Test

@@ -1,0 +1,198 @@
+package milena.metadata.recovery.model;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import milena.common.TopicIdPartition;
+import milena.metadata.BrokerIdentity;
+import milena.metadata.BrokerImage;
+import milena.metadata.ClusterImage;
+import milena.metadata.DirectoryHistory;
+import milena.metadata.Images;
+import milena.metadata.InSyncChange;
+import milena.metadata.PartitionImage;
+import milena.metadata.PreviousStop;
+import milena.metadata.decision.BrokerDecisions;
+import milena.metadata.decision.BrokerDecisions.Heartbeat;
+import milena.metadata.decision.ElectionRules;
+import milena.metadata.decision.InSyncDecisions;
+import milena.metadata.decision.LogEndWaits;
+import milena.metadata.decision.Proposal;
+import milena.metadata.decision.RecoveryDecisions;
+import milena.metadata.recovery.LogReport;
+import milena.metadata.recovery.PartitionRecovery;
+import milena.metadata.recovery.RecoveryCodec;
+import milena.metadata.recovery.ReplicaReport;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Holds one state of the metadata, and runs the controller's decisions on it. Equal states are one
+ * object, which remembers its successors.
+ */
+final class ModelController {
+  static final List<Integer> BROKERS = List.of(1, 2, 3);
+  private static final String TOPIC = "t";
+  private static final TopicIdPartition ID = new TopicIdPartition(Images.topicId(TOPIC), 0);
+
+  /** What a registration says about the broker's log directory. */
+  enum Directory {
+    SAME_BOOT,
+    REBOOTED,
+    FSYNCED,
+    OLDER_COPY
+  }
+
+  final PartitionRecovery recovery;
+  private final ClusterImage image;
+  private final ElectionRules rules;
+  private final Map<List<Object>, ModelController> all;
+  private final Map<List<Object>, ModelController> successors = new HashMap<>();
+
+  private ModelController(
+      ClusterImage image, ElectionRules rules, Map<List<Object>, ModelController> all) {
+    this.recovery = RecoveryCodec.read(image, ID);
+    this.image = image;
+    this.rules = rules;
+    this.all = all;
+  }
+
+  static ModelController first(int minInSync) {
+    ClusterImage image = Images.withTopic(Images.brokers(3), TOPIC, Images.partition(1, 2, 3));
+    return new ModelController(image, new ElectionRules(minInSync, false), new HashMap<>());
+  }
+
+  PartitionImage partition() {
+    return recovery.partition();
+  }
+
+  int minInSync() {
+    return rules.minInSyncDefault();
+  }
+
+  boolean isFenced(int broker) {
+    return broker(broker).fenced();
+  }
+
+  ModelController fence(int broker) {
+    return after(
+        List.of("fence", broker),
+        () -> new BrokerDecisions(rules).fence(image, List.of(broker(broker))));
+  }
+
+  ModelController register(int broker, Directory found) {
+    return after(
+        List.of("register", broker, found),
+        () -> {
+          long epoch = broker(broker).epoch();
+          Uuid directory = Images.directory(broker);
+          long recordedEpoch = found == Directory.OLDER_COPY ? epoch - 1 : epoch;
+          BrokerIdentity identity =
+              new BrokerIdentity(
+                  broker,
+                  new Uuid(4, epoch),
+                  Optional.empty(),
+                  Map.of(),
+                  Optional.empty(),
+                  List.of(directory),
+                  found == Directory.SAME_BOOT ? PreviousStop.PROCESS_CRASH : PreviousStop.LOSSY,
+                  List.of(
+                      new DirectoryHistory(directory, recordedEpoch, List.of())
+                          .withFsynced(
+                              found == Directory.FSYNCED ? Set.of(ID.topicId()) : Set.of())));
+          return new BrokerDecisions(rules).register(image, identity, false);
+        });
+  }
+
+  ModelController unfence(int broker) {
+    return after(
+        List.of("unfence", broker),
+        () -> {
+          long epoch = broker(broker).epoch();
+          Heartbeat beat = new Heartbeat(broker, epoch, epoch, false, false, List.of());
+          return new BrokerDecisions(rules).heartbeat(image, beat, 0);
+        });
+  }
+
+  ModelController addToIsr(int broker) {
+    return after(
+        List.of("join", broker),
+        () -> {
+          PartitionImage partition = partition();
+          List<Integer> isr = new ArrayList<>(partition.isr());
+          isr.add(broker);
+          InSyncChange change =
+              new InSyncChange(
+                  ID,
+                  partition.leaderEpoch(),
+                  partition.partitionEpoch(),
+                  isr.stream().sorted().map(id -> new InSyncChange.Member(id, -1)).toList());
+          int leader = partition.leader();
+          return new InSyncDecisions(rules)
+              .alter(image, leader, broker(leader).epoch(), List.of(change));
+        });
+  }
+
+  /** The report arrives so many session timeouts after the wait for log ends could begin. */
+  ModelController report(int broker, ReplicaReport report, int sessionsLate) {
+    return after(
+        List.of(report, broker, sessionsLate),
+        () -> {
+          long[] nowMs = {0};
+          LogEndWaits waits = new LogEndWaits(1, () -> nowMs[0]);
+          waits.onImage(image);
+          List<LogReport> sent = List.of(LogReport.of(ID, partition().leaderEpoch(), report));
+          RecoveryDecisions decisions = new RecoveryDecisions(rules);
+          Proposal<?> early = decisions.report(image, broker, broker(broker).epoch(), sent, waits);
+          nowMs[0] = sessionsLate;
+          return Images.after(image, early).partition(ID).awaitsLogEnds()
+              ? decisions.report(image, broker, broker(broker).epoch(), sent, waits)
+              : early;
+        });
+  }
+
+  private ModelController after(List<Object> command, Supplier<Proposal<?>> decision) {
+    return successors.computeIfAbsent(
+        command,
+        any -> {
+          ModelController next =
+              new ModelController(Images.after(image, decision.get()), rules, all);
+          return all.computeIfAbsent(next.essence(), same -> next);
+        });
+  }
+
+  /** Broker epochs and partition epochs only order the changes. */
+  private List<Object> essence() {
+    PartitionImage partition = partition();
+    return List.of(
+        partition.isr(),
+        partition.elr().stream().sorted().toList(),
+        List.of(partition.leader(), partition.lastKnownLeader(), partition.leaderEpoch()),
+        recovery.state(),
+        recovery.verification(),
+        recovery.losses(),
+        BROKERS.stream().map(this::isFenced).toList());
+  }
+
+  private BrokerImage broker(int id) {
+    return image.brokers().get(id);
+  }
+
+  @Override
+  public String toString() {
+    PartitionImage partition = partition();
+    return "leader %d in epoch %d, ISR %s, ELR %s, last leader %d, %s, %s, %s"
+        .formatted(
+            partition.leader(),
+            partition.leaderEpoch(),
+            partition.isr(),
+            partition.elr(),
+            partition.lastKnownLeader(),
+            recovery.state(),
+            recovery.verification(),
+            recovery.losses());
+  }
+}

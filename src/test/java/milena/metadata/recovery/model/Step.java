@@ -1,0 +1,45 @@
+package milena.metadata.recovery.model;
+
+/**
+ * One thing that can happen to a broker or its replica.
+ *
+ * @param amount the log's new end after a loss, or the session timeouts by which a report is late
+ */
+record Step(Kind kind, int broker, int amount) {
+  enum Kind {
+    WRITE,
+    DELETE_RECORDS,
+    /** The high watermark's checkpoint is up to date. */
+    STOP,
+    /** The checkpoint is that of the broker's start. */
+    CRASH,
+
+    // The ways in which a broker returns.
+    RETURN,
+    POWER_LOSS,
+    /** It has fsynced all that was acknowledged. */
+    POWER_LOSS_WITH_FSYNC,
+    /** From an older copy, which the registration reveals. */
+    RESTORE,
+    /** From a block-level snapshot of its last run, which nothing reveals. */
+    RESTORE_UNNOTICED,
+    /** The checkpoint reveals that the log's end is gone. */
+    LOSE_END,
+    LOSE_FIRST_RECORD,
+
+    // What the running processes do by themselves.
+    UNFENCE,
+    LEAD,
+    REPORT,
+    FETCH;
+
+    boolean isAutomatic() {
+      return compareTo(UNFENCE) >= 0;
+    }
+  }
+
+  @Override
+  public String toString() {
+    return kind + " " + broker + (amount >= 0 ? " (" + amount + ")" : "");
+  }
+}
