@@ -287,7 +287,7 @@ public final class RecoveryTransition {
     }
     LogEnd best = ends.of(winner).orElseThrow();
     boolean mayHaveLost =
-        ends.of(brokers).stream()
+        ends.of(partition.replicas()).stream()
             .anyMatch(each -> !best.includesCommitted(each) || each.hasUnknownLoss());
     boolean isPowerLoss = state instanceof AfterPowerLoss;
     int epoch = nextEpoch();

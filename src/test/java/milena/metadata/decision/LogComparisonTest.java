@@ -208,6 +208,7 @@ public class LogComparisonTest extends JUnitSuite {
     nowMs += AfterPowerLoss.SESSIONS_FOR_STOPPED_BROKER;
     report(1, end(0, 5));
     assertEquals(2, partition().leader());
+    assertEquals(partition().leaderEpoch(), recovery().losses().acceptedEpoch());
   }
 
   @Test
