@@ -44,7 +44,7 @@ public class ReplicaFailureTest extends ReplicaFixture {
     assertTrue(node.view(0).offline());
     assertFalse(node.view(0).leading());
     assertEquals(List.of(node.directory), node.failed);
-    assertEquals(BootMark.Found.UNKNOWN, BootMark.find(node.directory.path()));
+    assertEquals(BootMark.Found.NONE, BootMark.find(node.directory.path()));
     neighbour.tell(PartitionReplica.Tick.DIRECTORY_FAILED);
     assertEquals(
         Errors.KAFKA_STORAGE_ERROR, node.append(neighbour, 1, node.batch("y")).await().error());
