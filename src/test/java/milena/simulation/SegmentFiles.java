@@ -125,12 +125,20 @@ final class SegmentFiles {
    * Whether the record is in a part of a segment that was fsynced neither there nor in the journal.
    */
   boolean isUnflushed(Entry entry) {
-    List<Entry> unflushed = new ArrayList<>();
     for (String each : names()) {
       MemoryFile file = (MemoryFile) directory().get(each);
-      Entry.parse(file.content().position(durableSize(each)), unflushed);
+      // Searching the journal takes long, so only the record's own segment gets that far.
+      if (hasFrom(file, file.flushedSize(), entry) && hasFrom(file, durableSize(each), entry)) {
+        return true;
+      }
     }
-    return unflushed.contains(entry);
+    return false;
+  }
+
+  private static boolean hasFrom(MemoryFile file, int position, Entry entry) {
+    List<Entry> found = new ArrayList<>();
+    Entry.parse(file.content().position(position), found);
+    return found.contains(entry);
   }
 
   /** The records that were fsynced only in the journal. */
