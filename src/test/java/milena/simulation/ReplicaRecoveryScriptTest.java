@@ -168,6 +168,29 @@ public class ReplicaRecoveryScriptTest extends JUnitSuite {
     assertEquals(cluster.records(1), cluster.records(2));
   }
 
+  @Test
+  public void anEmptyEligibleFollowerAlsoFetchesTheRecordsBelowItsOldLogStart() {
+    cluster.create(2, Map.of("min.insync.replicas", "2"));
+    cluster.write(1);
+    Snapshot undetectable = cluster.snapshot(1, true);
+    cluster.write(3);
+    cluster.awaitUpkeep();
+    cluster.crash(1);
+    cluster.awaitLeader(2);
+    cluster.deleteRecordsBefore(4);
+    cluster.awaitUpkeep();
+    cluster.crash(2);
+    cluster.restoreDisk(undetectable);
+    cluster.start(1);
+    cluster.awaitLeader(1);
+    cluster.writeToLeader(4);
+
+    cluster.start(2);
+
+    cluster.awaitIsr(1, 2);
+    assertEquals(cluster.records(1), cluster.records(2));
+  }
+
   /** Leaves broker 1 as the leader with only offset 0, and broker 2 stopped. */
   private void rollBackLeaderBelowFollowersLogStart(int logEnd, int logStart) {
     cluster.create(2, UNCLEAN_ELECTIONS);

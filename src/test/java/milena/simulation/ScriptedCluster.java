@@ -82,6 +82,11 @@ final class ScriptedCluster extends ExternalResource {
     return write(records, true);
   }
 
+  /** Produces with acks=1. */
+  List<Entry> writeToLeader(int records) {
+    return write(records, false);
+  }
+
   /** Produces while the leader is cut off from its followers, and then crashes the leader. */
   List<Entry> writeUncommittedAndCrash(int records) {
     int leader = partition().leader();
@@ -169,6 +174,13 @@ final class ScriptedCluster extends ExternalResource {
   void start(int... brokers) {
     IntStream.of(brokers).forEach(id -> world.broker(id).startIn(0));
     await("the start", () -> IntStream.of(brokers).allMatch(id -> world.broker(id).isUp()));
+  }
+
+  /** Returns as soon as the controller has registered the broker. */
+  void startAndRegister(int broker) {
+    long earlier = world.quorum.image().brokers().get(broker).epoch();
+    start(broker);
+    await("the registration", () -> world.quorum.image().brokers().get(broker).epoch() > earlier);
   }
 
   void cutNetwork(int fromBroker, int toBroker) {

@@ -87,7 +87,7 @@ final class FollowerRole extends ReplicaRole {
     return open.latestEpoch() < 0
         && open.logEndOffset() > 0
         && open.localStartOffset() == open.logEndOffset()
-        && !image.isCandidate(host.brokerId());
+        && !image.isr().contains(host.brokerId());
   }
 
   /** An incomplete replica that was elected follows nobody until the controller replaces it. */
@@ -289,8 +289,13 @@ final class FollowerRole extends ReplicaRole {
       return false;
     }
     if (isUncompared) {
+      boolean mustRestart = fetched.response().logStart() < open.logEndOffset();
+      if (mustRestart && image.isCandidate(host.brokerId())) {
+        log.recovery().leaveElr(image); // or it might lead with a lower log end
+        return false;
+      }
       isUncompared = false;
-      if (fetched.response().logStart() >= open.logEndOffset()) {
+      if (!mustRestart) {
         return true;
       }
       step = new StartAt(fetched.response().logStart());

@@ -231,6 +231,11 @@ final class ReplicaRecovery {
     return true;
   }
 
+  /** Asks the controller to remove this empty replica from the ELR, since it will be shortened. */
+  void leaveElr(PartitionImage image) {
+    send(image, new LogEnd(-1, 0, LogEnd.Condition.SHORTENED, log.get().logEndOffset()));
+  }
+
   /**
    * Decides on records that the leader lacks, and sets them aside if necessary.
    *
