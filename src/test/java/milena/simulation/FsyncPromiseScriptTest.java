@@ -8,8 +8,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import milena.log.disk.BootMark;
 import milena.log.disk.RunMark;
 import milena.testing.SeedRule;
@@ -19,6 +21,7 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** When a replica that requires fsync stays eligible after a power loss. */
 public class FsyncPromiseScriptTest extends JUnitSuite {
+  private static final int PAGE_BYTES = 4096;
   private static final String FLUSH_MESSAGES = "flush.messages";
 
   @Rule public final SeedRule seeds = new SeedRule();
@@ -79,27 +82,60 @@ public class FsyncPromiseScriptTest extends JUnitSuite {
   public void aReplicaWithoutItsJournalIsNotEligible() throws IOException {
     writeWithFsync();
     losePowerInOrder();
-    Files.delete(directory(2).resolve("milena.journal.0"));
+    Files.delete(journal());
     cluster.onFilesChanged(2);
 
     assertReturnsIneligible();
   }
 
   @Test
-  public void aReplicaWithADamagedJournalIsNotEligible() throws IOException {
+  public void aReplicaWithAnEmptiedJournalIsNotEligible() throws IOException {
+    assertIneligibleWithJournal(bytes -> new byte[0]);
+  }
+
+  @Test
+  public void aReplicaWithAShortenedJournalIsNotEligible() throws IOException {
+    assertIneligibleWithJournal(bytes -> Arrays.copyOf(bytes, PAGE_BYTES));
+  }
+
+  @Test
+  public void aReplicaWithAZeroedJournalIsNotEligible() throws IOException {
+    assertIneligibleWithJournal(bytes -> new byte[bytes.length]);
+  }
+
+  @Test
+  public void aReplicaWithAnOverwrittenJournalEntryIsNotEligible() throws IOException {
+    assertIneligibleWithJournal(
+        bytes -> {
+          Arrays.fill(bytes, PAGE_BYTES, bytes.length, (byte) 7);
+          return bytes;
+        });
+  }
+
+  @Test
+  public void aReplicaWithATornJournalEntryIsNotEligible() throws IOException {
+    assertIneligibleWithJournal(
+        bytes -> {
+          int lastByte = bytes.length - 1;
+          while (bytes[lastByte] == 0) {
+            lastByte--;
+          }
+          bytes[lastByte] ^= 1;
+          return bytes;
+        });
+  }
+
+  private void assertIneligibleWithJournal(UnaryOperator<byte[]> damage) throws IOException {
     writeWithFsync();
     losePowerInOrder();
-    Path journal = directory(2).resolve("milena.journal.0");
-    byte[] bytes = Files.readAllBytes(journal);
-    int lastByte = bytes.length - 1;
-    while (bytes[lastByte] == 0) {
-      lastByte--;
-    }
-    bytes[lastByte] ^= 1;
-    Files.write(journal, bytes);
+    Files.write(journal(), damage.apply(Files.readAllBytes(journal())));
     cluster.onFilesChanged(2);
 
     assertReturnsIneligible();
+  }
+
+  private Path journal() {
+    return directory(2).resolve("milena.journal.0");
   }
 
   @Test
@@ -125,9 +161,9 @@ public class FsyncPromiseScriptTest extends JUnitSuite {
   }
 
   private void assertReturnsIneligible() {
-    cluster.start(2);
-    cluster.await("the registration", () -> !cluster.partition().elr().contains(2));
-    assertFalse(cluster.partition().hasLeader());
+    cluster.startAndRegister(2);
+    // By now the checkpoints may reveal the loss too, but only when the log opens.
+    assertFalse(cluster.partition().isCandidate(2));
   }
 
   private boolean hasPromised(int broker) {

@@ -1,18 +1,22 @@
 package milena.broker.partition;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import milena.common.TopicIdPartition;
 import milena.log.disk.RunMark;
-import milena.log.journal.FlushJournal;
+import milena.log.disk.RunMark.Promise;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Records in a log directory's {@link RunMark} the topics whose replicas there have fsynced all
@@ -22,6 +26,8 @@ import org.apache.kafka.common.Uuid;
  * settings say by then ({@link ReplicaFsync}). This class is thread-safe.
  */
 final class FsyncPromise {
+  private static final Logger LOG = LoggerFactory.getLogger(FsyncPromise.class);
+
   /** The broker's next registration carries them. Further topics get no promise. */
   private static final int TOPICS_MAX = 4_096;
 
@@ -31,14 +37,43 @@ final class FsyncPromise {
   /** Includes each topic that the file may have. */
   private volatile Set<Uuid> binding = Set.of();
 
-  private Set<Uuid> stored = Set.of();
+  private volatile long journalBytes;
+  private Promise stored = Promise.NONE;
 
   FsyncPromise(ReplicaDirectory directory) {
     this.directory = directory;
   }
 
+  /**
+   * The topics that the directory's last run has promised; none if its files don't keep that.
+   *
+   * @param replayedBytes the size of the journal, if that was restored completely
+   */
+  static Set<Uuid> keptBy(Path directory, OptionalLong replayedBytes) throws IOException {
+    Promise promise = RunMark.read(directory).promise();
+    boolean isJournalWhole = replayedBytes.orElse(-1) >= promise.journalBytes();
+    if (promise.topics().isEmpty() || isJournalWhole && promise.isAbout(directory)) {
+      return promise.topics();
+    }
+    LOG.warn(
+        "The replicas in {} that require fsync don't count as complete after a power loss: {}.",
+        directory,
+        isJournalWhole
+            ? "its meta.properties was copied or changed"
+            : "its journal is missing, damaged or torn");
+    return Set.of();
+  }
+
   boolean binds(Uuid topicId) {
     return binding.contains(topicId);
+  }
+
+  /** The promise includes the journal's size, so that the loss of a part of it is noticed. */
+  void onJournalCommitted(long sizeBytes, ReplicaHost host) {
+    if (sizeBytes != journalBytes) {
+      journalBytes = sizeBytes;
+      requestUpdate(host);
+    }
   }
 
   /** Updates the file on a blocking thread, once for all requests that arrive until then. */
@@ -57,7 +92,9 @@ final class FsyncPromise {
 
   synchronized void update(ReplicaHost host) throws IOException {
     Set<Uuid> topics = fsyncedTopics(host);
-    if (topics.equals(stored) && topics.equals(binding)) {
+    if (topics.equals(binding)
+        && topics.equals(stored.topics())
+        && (topics.isEmpty() || journalBytes == stored.journalBytes())) {
       return;
     }
     Set<Uuid> both = new HashSet<>(binding);
@@ -65,20 +102,15 @@ final class FsyncPromise {
     binding = both;
     // A replica that stops fsyncing after this second look finds itself bound.
     topics.retainAll(fsyncedTopics(host));
-    if (!topics.isEmpty()) {
-      FlushJournal.createIn(directory.path()); // or its loss would go unnoticed
-    }
-    RunMark.read(directory.path())
-        .promising(topics, directory.path())
-        .write(directory.path(), true);
-    stored = topics;
+    Promise promise = Promise.of(directory.path(), journalBytes, topics);
+    RunMark.read(directory.path()).with(promise).write(directory.path(), true);
+    stored = promise;
     binding = topics;
   }
 
   /** Shares the lock, because it writes the same file. */
   synchronized void recordRegistration(long brokerEpoch, Uuid incarnation) throws IOException {
-    new RunMark(brokerEpoch, List.of(incarnation))
-        .promising(stored, directory.path())
+    new RunMark(brokerEpoch, List.of(incarnation), stored)
         .write(directory.path(), !binding.isEmpty());
   }
 

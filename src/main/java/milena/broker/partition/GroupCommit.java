@@ -85,7 +85,13 @@ public final class GroupCommit {
           failure.toString());
     }
     isFailing = failure != null;
-    return isFailing ? Set.of() : durable.get(0);
+    if (isFailing) {
+      return Set.of();
+    }
+    if (!durable.get(0).isEmpty()) {
+      directory.fsyncPromise.onJournalCommitted(journal.sizeBytes(), host);
+    }
+    return durable.get(0);
   }
 
   /** After a failure, the file is kept for the next start. A second fsync could succeed falsely. */

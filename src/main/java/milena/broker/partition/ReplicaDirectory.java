@@ -102,7 +102,7 @@ public final class ReplicaDirectory {
 
   /** Reads a directory that this node has locked. */
   public static ReplicaDirectory load(LogDirectory files, Uuid id) throws IOException {
-    boolean hasReplayed = JournalReplay.run(files);
+    OptionalLong replayedBytes = JournalReplay.run(files);
     Map<Checkpoint, Map<TopicPartition, Long>> found = new HashMap<>();
     for (Checkpoint checkpoint : Checkpoint.values()) {
       found.put(checkpoint, files.readCheckpoint(checkpoint));
@@ -120,8 +120,8 @@ public final class ReplicaDirectory {
       loaded.noteStray(stray);
     }
     loaded.deleted.load();
-    if (hasReplayed) {
-      loaded.fsyncedTopics = RunMark.read(files.path()).fsyncedTopics(files.path());
+    if (loaded.cleanStopEpoch.isEmpty()) {
+      loaded.fsyncedTopics = FsyncPromise.keptBy(files.path(), replayedBytes);
     }
     return loaded;
   }

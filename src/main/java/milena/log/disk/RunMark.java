@@ -25,10 +25,30 @@ public record RunMark(long brokerEpoch, List<Uuid> incarnations, Promise promise
    * Names the topics whose replicas in this directory have fsynced all that the last run has
    * acknowledged.
    *
-   * @param files stands for the {@link CopyDetector}'s fingerprint, so it doesn't hold for a copy
+   * @param fingerprint a checksum of the {@link CopyDetector}'s; 0 without inode numbers
+   * @param journalBytes the journal has at least this size
    */
-  public record Promise(Uuid files, Set<Uuid> topics) {
-    static final Promise NONE = new Promise(Uuid.ZERO_UUID, Set.of());
+  public record Promise(long fingerprint, long journalBytes, Set<Uuid> topics) {
+    public static final Promise NONE = new Promise(0, 0, Set.of());
+
+    public static Promise of(Path directory, long journalBytes, Set<Uuid> topics)
+        throws IOException {
+      return topics.isEmpty() ? NONE : new Promise(fingerprintOf(directory), journalBytes, topics);
+    }
+
+    /** Whether the directory has the very files that the promise was made for. */
+    public boolean isAbout(Path directory) throws IOException {
+      return fingerprint != 0 && fingerprint == fingerprintOf(directory);
+    }
+
+    /** Unlike the boot mark, {@code meta.properties} is fsynced. */
+    private static long fingerprintOf(Path directory) throws IOException {
+      CopyDetector detector =
+          new CopyDetector(List.of(directory.resolve(MetaProperties.FILE)), true);
+      CRC32C crc = new CRC32C();
+      crc.update(detector.fingerprint().getBytes(StandardCharsets.UTF_8));
+      return crc.getValue();
+    }
   }
 
   /** Older than every registered run: for a copy that may lack records of the run that it names. */
@@ -60,31 +80,17 @@ public record RunMark(long brokerEpoch, List<Uuid> incarnations, Promise promise
           parts[0].lines().skip(1).map(Uuid::fromString).toList(),
           promised.isEmpty()
               ? Promise.NONE
-              : new Promise(promised.get(0), Set.copyOf(promised.subList(1, promised.size()))));
+              : new Promise(
+                  promised.get(0).getMostSignificantBits(),
+                  promised.get(0).getLeastSignificantBits(),
+                  Set.copyOf(promised.subList(1, promised.size()))));
     } catch (NoSuchFileException | IllegalArgumentException unknown) {
       return new RunMark(-1, List.of());
     }
   }
 
-  public RunMark promising(Set<Uuid> topics, Path directory) throws IOException {
-    Promise made = topics.isEmpty() ? Promise.NONE : new Promise(filesOf(directory), topics);
+  public RunMark with(Promise made) {
     return new RunMark(brokerEpoch, incarnations, made);
-  }
-
-  /** The promised topics, if the directory has the very files that the promise was made for. */
-  public Set<Uuid> fsyncedTopics(Path directory) throws IOException {
-    boolean holds =
-        !promise.files.equals(Uuid.ZERO_UUID) && promise.files.equals(filesOf(directory));
-    return holds ? promise.topics : Set.of();
-  }
-
-  /** Unlike the boot mark, {@code meta.properties} is fsynced. Zero without inode numbers. */
-  private static Uuid filesOf(Path directory) throws IOException {
-    String fingerprint =
-        new CopyDetector(List.of(directory.resolve(MetaProperties.FILE)), true).fingerprint();
-    CRC32C crc = new CRC32C();
-    crc.update(fingerprint.getBytes(StandardCharsets.UTF_8));
-    return new Uuid(fingerprint.length(), crc.getValue());
   }
 
   /**
@@ -110,7 +116,7 @@ public record RunMark(long brokerEpoch, List<Uuid> incarnations, Promise promise
     StringBuilder text = new StringBuilder().append(brokerEpoch).append('\n');
     incarnations.forEach(incarnation -> text.append(incarnation).append('\n'));
     if (!promise.topics.isEmpty()) {
-      text.append('\n').append(promise.files).append('\n');
+      text.append('\n').append(new Uuid(promise.fingerprint, promise.journalBytes)).append('\n');
       promise.topics.stream().sorted().forEach(topic -> text.append(topic).append('\n'));
     }
     byte[] bytes = text.toString().getBytes(StandardCharsets.UTF_8);

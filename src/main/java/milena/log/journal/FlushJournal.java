@@ -51,10 +51,9 @@ public final class FlushJournal {
     return List.of(directory.resolve("milena.journal.0"), directory.resolve("milena.journal.1"));
   }
 
-  /** Creates an empty journal if there is none. It counts after an fsync of the directory. */
-  public static void createIn(Path directory) throws IOException {
-    FileChannel.open(filesIn(directory).get(0), StandardOpenOption.CREATE, StandardOpenOption.WRITE)
-        .close();
+  /** The size of both files. After a commit, it is durable. */
+  public long sizeBytes() {
+    return (long) allocatedBytes[0] + allocatedBytes[1];
   }
 
   /** How many of the first writes fit into one commit. */

@@ -63,6 +63,30 @@ record JournalEntry(long token, int position, ByteBuffer bytes) {
     return entries;
   }
 
+  /**
+   * Whether the file starts with an entry, and has only entries and zeros.
+   *
+   * @param mayBeReused whether it may have the rest of an entry that was overwritten
+   */
+  static boolean isWellFormed(ByteBuffer file, boolean mayBeReused) {
+    if (mayBeReused || !isIntactAt(file, 0)) {
+      return isIntactAt(file, 0);
+    }
+    int at = 0;
+    while (at < file.limit()) {
+      if (isIntactAt(file, at)) {
+        at += HEADER_BYTES + sizeAt(file, at);
+        continue;
+      }
+      for (int pageEnd = Math.min(toWholePages(at + 1), file.limit()); at < pageEnd; at++) {
+        if (file.get(at) != 0) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
   private static JournalEntry entryAt(ByteBuffer file, int at) {
     return new JournalEntry(
         file.getLong(at + 5),

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import milena.common.Amounts;
 import milena.log.disk.DurableFiles;
@@ -43,9 +44,10 @@ public final class JournalReplay {
   /**
    * Call it while none of the directory's logs is open. Blocks.
    *
-   * @return whether there was a journal, and the segments now have all its entries
+   * @return the journal's size, or 0 if there was none; empty if it shows damage, or the segments
+   *     lack some of its entries
    */
-  public static boolean run(LogDirectory directory) throws IOException {
+  public static OptionalLong run(LogDirectory directory) throws IOException {
     List<Path> files =
         FlushJournal.filesIn(directory.path()).stream().filter(Files::exists).toList();
     List<JournalMark> marks =
@@ -54,8 +56,10 @@ public final class JournalReplay {
     marks.forEach(mark -> byToken.put(mark.token(), new ArrayList<>()));
     Map<Path, List<JournalEntry>> tornByFile = new HashMap<>();
     files.forEach(file -> tornByFile.put(file, new ArrayList<>()));
+    boolean isComplete = true;
     for (Path file : marks.isEmpty() ? List.<Path>of() : files) {
       ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+      isComplete &= JournalEntry.isWellFormed(bytes, files.size() > 1);
       for (JournalEntry entry : JournalEntry.in(bytes, tornByFile.get(file)::add)) {
         if (byToken.containsKey(entry.token())) {
           byToken.get(entry.token()).add(entry);
@@ -66,6 +70,7 @@ public final class JournalReplay {
     List<JournalMark> conflicts = new ArrayList<>();
     for (JournalMark mark : marks) {
       List<JournalEntry> entries = byToken.get(mark.token());
+      isComplete &= entries.isEmpty() || Files.exists(mark.segment());
       // Restoring comes first: a power loss may leave a cleaner checkpoint that is too high.
       if (Files.exists(mark.segment())
           && !restore(mark, entries, directory.wasStoppedCleanly())
@@ -73,9 +78,9 @@ public final class JournalReplay {
         conflicts.add(mark);
       }
     }
-    boolean isComplete =
-        conflicts.isEmpty() && files.contains(FlushJournal.filesIn(directory.path()).get(0));
+    long sizeBytes = 0;
     for (Path file : files) {
+      sizeBytes += Files.size(file);
       if (conflicts.isEmpty()) {
         List<Path> lacking = segmentsLacking(tornByFile.get(file), marks);
         isComplete &= lacking.isEmpty();
@@ -84,7 +89,7 @@ public final class JournalReplay {
         keep(file, conflicts);
       }
     }
-    return isComplete;
+    return isComplete && conflicts.isEmpty() ? OptionalLong.of(sizeBytes) : OptionalLong.empty();
   }
 
   private static Map<Path, Long> cleanedUpTo(LogDirectory directory) throws IOException {
