@@ -20,6 +20,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import milena.broker.controller.Controller;
 import milena.common.Problems;
 import milena.it.fixture.Await;
 import milena.it.fixture.StockTool;
@@ -220,10 +221,12 @@ public class MetadataRollbackIT extends JUnitSuite {
     kill(1);
     snapshot(1);
     restoreFiles(1);
-    try (LogLines problems = new LogLines(Problems.class)) {
+    try (LogLines problems = new LogLines(Problems.class);
+        LogLines elections = new LogLines(Controller.class)) {
       start(1);
       write();
       assertEquals(List.of(), problems.containing("may be lost"));
+      assertEquals(List.of(), elections.containing("may be lost"));
     }
 
     assertFalse(Rollback.isPending(image(1)));
@@ -233,6 +236,25 @@ public class MetadataRollbackIT extends JUnitSuite {
         "the original may have gone on",
         image(1).topic(TOPIC).partition(0).leaderEpoch() >= Rollback.EPOCHS_SKIPPED
             && image(1).nextProducerId() > before.nextProducerId() + 1_000_000);
+  }
+
+  @Test
+  public void aCopiedSingleNodeNoticesATopicThatWasCopiedAfterItsMetadata() throws Exception {
+    controllers = List.of(1);
+    brokers = List.of(1);
+    start(1);
+    create(TOPIC, 1);
+    snapshot(1);
+    create("newer", 1);
+    Await.until(
+        "its files exist", () -> Files.exists(data(1).resolve("newer-0/partition.metadata")));
+    kill(1);
+    FileTrees.copy(data(1).resolve("newer-0"), data(1).resolveSibling("snapshot-1/newer-0"));
+    restoreFiles(1);
+
+    start(1);
+
+    assertTrue(Rollback.isPending(image(1)));
   }
 
   @Test

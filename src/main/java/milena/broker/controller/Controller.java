@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import milena.broker.raft.QuorumState;
 import milena.common.CborSerializable;
@@ -524,8 +525,8 @@ public final class Controller {
    * @param applied identifies that metadata; null from earlier releases
    * @param stored identifies the metadata that it had before its restart; null if unknown
    * @param wallMs its system clock; 0 from earlier releases
-   * @param soleUncleanCopy whether it is the only voter, and runs on a copy that was made without a
-   *     clean shutdown. Only its own controller is told so
+   * @param copiedTopics those on its disks if it is the only voter, and runs on a copy that was
+   *     made without a clean shutdown; else null. Only its own controller gets them
    */
   public record AnnounceNode(
       MemberNode node,
@@ -535,7 +536,7 @@ public final class Controller {
       MetadataHistory applied,
       MetadataHistory stored,
       long wallMs,
-      boolean soleUncleanCopy)
+      Set<Uuid> copiedTopics)
       implements DecidingCommand<NodeAnnounced> {
 
     @Override
@@ -554,8 +555,8 @@ public final class Controller {
       return RollbackDecisions.checkNode(image, node, applied, stored, nowMs)
           .or(
               () ->
-                  soleUncleanCopy
-                      ? RollbackDecisions.checkCopy(image, node.id(), stored, nowMs)
+                  copiedTopics != null
+                      ? RollbackDecisions.checkCopy(image, node.id(), stored, copiedTopics, nowMs)
                       : Optional.empty());
     }
 

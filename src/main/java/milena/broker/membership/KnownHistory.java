@@ -3,6 +3,7 @@ package milena.broker.membership;
 import akka.actor.typed.ActorRef;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
 import milena.broker.controller.Controller.AnnounceNode;
 import milena.broker.controller.Controller.NodeAnnounced;
 import milena.broker.raft.RatisMetadataLog;
@@ -10,6 +11,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.FormatVersion;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataHistory;
+import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,10 +20,14 @@ import org.slf4j.LoggerFactory;
  *
  * @param stored what the node knew before its restart
  * @param voter empty on a node that is only a broker
+ * @param copiedTopics those in the log directories, if the voter runs on an unclean copy
  * @param restart starts a new run of the node
  */
 public record KnownHistory(
-    MetadataHistory stored, Optional<RatisMetadataLog> voter, Runnable restart) {
+    MetadataHistory stored,
+    Optional<RatisMetadataLog> voter,
+    Set<Uuid> copiedTopics,
+    Runnable restart) {
   private static final Logger LOG = LoggerFactory.getLogger(KnownHistory.class);
 
   /** False while an announcement could not yet say whether the quorum may have lost entries. */
@@ -39,7 +45,7 @@ public record KnownHistory(
         MetadataHistory.endOf(image),
         mayBeLost ? stored.withUnknownEnd() : stored,
         System.currentTimeMillis(),
-        voter.filter(RatisMetadataLog::isSoleUncleanCopy).isPresent());
+        voter.filter(RatisMetadataLog::isSoleUncleanCopy).isPresent() ? copiedTopics : null);
   }
 
   /** The controller has committed that the cluster continues without events of this image. */

@@ -311,7 +311,7 @@ public final class RatisMetadataLog implements MetadataLog {
   public void electNewest(List<VoterLog> others) {
     VoterLog own = describe();
     if (own != null) {
-      isSoleUncleanCopy = others.isEmpty() && found == VoterMark.Found.UNCLEAN_COPY;
+      isSoleUncleanCopy = others.isEmpty() && isUncleanCopy();
       mayQuorumLackEntries = !isSoleUncleanCopy && own.mayAllLackEntries(others);
       gate.elect(own.newest(others));
     }
@@ -320,6 +320,11 @@ public final class RatisMetadataLog implements MetadataLog {
   /** Whether {@link #electNewest} has found that even the newest log may lack committed entries. */
   public boolean mayQuorumLackEntries() {
     return mayQuorumLackEntries;
+  }
+
+  /** Whether the log was copied without a clean shutdown. */
+  public boolean isUncleanCopy() {
+    return found == VoterMark.Found.UNCLEAN_COPY;
   }
 
   /**

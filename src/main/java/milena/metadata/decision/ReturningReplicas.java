@@ -43,6 +43,9 @@ record ReturningReplicas(ElectionRules rules, MetadataDelta delta, int broker) {
             .map(DirectoryHistory::directory)
             .toList();
     List<Uuid> renamed = earlier == null ? List.of() : renamed(candidate, earlier);
+    boolean isMoved =
+        earlier != null
+            && candidate.histories().stream().anyMatch(each -> isMovedSingleNode(each, earlier));
     Set<Uuid> fsynced = fsyncedTopics(candidate, earlier);
     forEach(
         (id, directory) -> {
@@ -65,7 +68,7 @@ record ReturningReplicas(ElectionRules rules, MetadataDelta delta, int broker) {
           Loss loss = Loss.NOTHING;
           if (isGone) {
             loss = Loss.DIRECTORY;
-          } else if (candidate.previousStop() == PreviousStop.LOSSY) {
+          } else if (candidate.previousStop() == PreviousStop.LOSSY && !isMoved) {
             boolean hasFsynced = fsynced.contains(id.topicId());
             loss = hasFsynced ? Loss.UNACKNOWLEDGED_RECORDS : Loss.UNFLUSHED_RECORDS;
           }
@@ -83,7 +86,7 @@ record ReturningReplicas(ElectionRules rules, MetadataDelta delta, int broker) {
 
   /**
    * Nothing shows that such a copy lacks records, and no other replica could lead in its place. It
-   * counts as a power loss, so each log reports only what its checkpoints show to be missing.
+   * counts as a crash, so each log reports only what its checkpoints show to be missing.
    */
   private boolean isMovedSingleNode(DirectoryHistory history, BrokerImage earlier) {
     return history.wasCopiedFrom(earlier)

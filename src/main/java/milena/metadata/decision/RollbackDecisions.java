@@ -20,6 +20,7 @@ import milena.metadata.TopicImage;
 import milena.metadata.recovery.PartitionRecovery;
 import milena.metadata.recovery.PastLosses;
 import milena.metadata.recovery.RecoveryCodec;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -68,15 +69,17 @@ public final class RollbackDecisions {
    * #isWholeCluster}, no later evidence is to be expected, and deletions don't wait for any.
    *
    * @param stored as for {@link #checkNode}, which has found no loss
+   * @param onDisk the node's topics. One that the metadata lacks was copied later than that
    */
   public static Optional<Proposal<Outcome>> checkCopy(
-      ClusterImage image, int nodeId, MetadataHistory stored, long nowMs) {
+      ClusterImage image, int nodeId, MetadataHistory stored, Set<Uuid> onDisk, long nowMs) {
     if (Rollback.of(image).covers(stored.rollbackEpoch())) {
       return Optional.empty(); // the run repeats its announcement
     }
     MetadataDelta delta = new MetadataDelta(image);
     onLost(delta, nodeId, stored.withUnknownEnd(), nowMs);
-    if (isWholeCluster(image, nodeId) && !Rollback.isPending(image)) {
+    boolean knowsAll = onDisk.stream().allMatch(image.topics()::containsKey);
+    if (knowsAll && isWholeCluster(image, nodeId) && !Rollback.isPending(image)) {
       delta.add(Rollback.of(delta.image()).accepted());
     }
     return Optional.of(delta.propose(RETRY));

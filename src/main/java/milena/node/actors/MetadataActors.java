@@ -13,6 +13,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -96,6 +97,9 @@ final class MetadataActors {
             HistoryMark.read(setup.directories().paths())
                 .orElseGet(() -> MetadataHistory.endOf(log.image())),
             own instanceof RatisMetadataLog voter ? Optional.of(voter) : Optional.empty(),
+            own instanceof RatisMetadataLog voter && voter.isUncleanCopy()
+                ? setup.directories().topicIds()
+                : Set.of(),
             setup.endListener()::removed);
     EffectiveSettings settings = new EffectiveSettings(config, images);
     images.subscribe(

@@ -316,6 +316,20 @@ public final class Directories implements Closeable {
     return false;
   }
 
+  /** The ids of the topics that have a partition here. Reads each partition's directory. */
+  public Set<Uuid> topicIds() {
+    Set<Uuid> ids = new HashSet<>();
+    for (Owned entry : owned) {
+      try {
+        entry.directory.partitions().forEach(each -> ids.add(each.topicId()));
+      } catch (IOException e) {
+        throw unusable(entry.directory.path(), e);
+      }
+    }
+    ids.remove(Uuid.ZERO_UUID);
+    return ids;
+  }
+
   /** The ids of the directories, in the order of {@code log.dirs}. */
   public List<Uuid> ids() {
     return owned.stream().map(entry -> entry.identity.directoryId()).toList();
@@ -351,7 +365,7 @@ public final class Directories implements Closeable {
         found.add(history.withFsynced(fsynced));
         loaded.unopened().stream()
             .map(PartitionDirectory::topicId)
-            .filter(topicId -> topicId != null && !fsynced.contains(topicId))
+            .filter(topicId -> !fsynced.contains(topicId))
             .forEach(unsynced::add);
         read.add(loaded);
       } catch (IOException e) {

@@ -205,7 +205,7 @@ public abstract class ControllerFixture extends JUnitSuite {
             Controller.NodeAnnounced.class,
             replyTo ->
                 new Controller.AnnounceNode(
-                    run, FormatVersion.LATEST, replyTo, 0, null, null, 0, false))
+                    run, FormatVersion.LATEST, replyTo, 0, null, null, 0, null))
         .outcome();
   }
 }

@@ -139,7 +139,7 @@ public class ControllerMembershipTest extends ControllerFixture {
         Controller.NodeAnnounced.class,
         replyTo ->
             new Controller.AnnounceNode(
-                run, FormatVersion.LATEST, replyTo, 0, null, null, 0, false));
+                run, FormatVersion.LATEST, replyTo, 0, null, null, 0, null));
     heartbeat(epoch);
     Uuid newDisk = new Uuid(8, 8);
     assertEquals(
@@ -151,7 +151,7 @@ public class ControllerMembershipTest extends ControllerFixture {
         Controller.NodeAnnounced.class,
         replyTo ->
             new Controller.AnnounceNode(
-                next, FormatVersion.LATEST, replyTo, 0, null, null, 0, false));
+                next, FormatVersion.LATEST, replyTo, 0, null, null, 0, null));
     assertTrue(register(1, new Uuid(2, 2), newDisk).outcome().ok());
   }
 }

@@ -65,7 +65,7 @@ public class LivenessDecisionsTest extends JUnitSuite {
     for (int ms = 0; ms <= 35_000; ms += 100) {
       nowMs.set(ms);
       if (ms <= 20_000) {
-        queued.arrived(new Controller.AnnounceNode(node, 0, null, 0, null, null, 0, false));
+        queued.arrived(new Controller.AnnounceNode(node, 0, null, 0, null, null, 0, null));
       }
       assertEquals("after " + ms + " ms", ms < 35_000, liveness.check(image).events().isEmpty());
     }

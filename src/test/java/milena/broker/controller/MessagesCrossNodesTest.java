@@ -286,7 +286,7 @@ public class MessagesCrossNodesTest extends JUnitSuite {
             MetadataHistory.of(ClusterImage.EMPTY),
             MetadataHistory.of(ClusterImage.EMPTY),
             0,
-            true),
+            Set.of(ID)),
         new Controller.NodeAnnounced(Outcome.SUCCESS, List.of(2), 3_000),
         new Controller.SuspectNode(1, -7),
         new Controller.NodeEnds(1, -7, ref(Controller.NodeEnded.class)),

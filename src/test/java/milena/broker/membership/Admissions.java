@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import milena.broker.controller.Controller;
 import milena.broker.raft.RatisMetadataLog;
@@ -44,7 +45,10 @@ final class Admissions {
                         others(id),
                         leader -> connected,
                         new KnownHistory(
-                            MetadataHistory.endOf(log.image()), Optional.of(log), restart),
+                            MetadataHistory.endOf(log.image()),
+                            Optional.of(log),
+                            Set.of(),
+                            restart),
                         mayFound,
                         false,
                         new VoterAdmission.Listener() {

@@ -8,6 +8,7 @@ import static org.junit.Assert.assertTrue;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import milena.common.Outcome;
 import milena.metadata.ClusterEvent.ClusterNamed;
 import milena.metadata.ClusterEvent.ProducerIdsAllocated;
@@ -143,7 +144,7 @@ public class RollbackDecisionsTest extends JUnitSuite {
     ClusterImage grown = image.applyAll(TieredTopics.sealedWith(image, "seal"));
     assertEquals(
         Optional.empty(),
-        RollbackDecisions.checkCopy(grown, 1, MetadataHistory.endOf(single), NOW_MS));
+        RollbackDecisions.checkCopy(grown, 1, MetadataHistory.endOf(single), Set.of(), NOW_MS));
     assertTrue(Rollback.isPending(revealed(image, withEvents(single, 1))));
   }
 
@@ -168,7 +169,10 @@ public class RollbackDecisionsTest extends JUnitSuite {
   private static ClusterImage copied(ClusterImage original) {
     ClusterImage image = inTerm(original, 2, 0);
     MetadataHistory stored = MetadataHistory.endOf(original);
-    return Images.after(image, RollbackDecisions.checkCopy(image, 1, stored, NOW_MS).orElseThrow());
+    return Images.after(
+        image,
+        RollbackDecisions.checkCopy(image, 1, stored, Set.of(Images.topicId("t")), NOW_MS)
+            .orElseThrow());
   }
 
   @Test
