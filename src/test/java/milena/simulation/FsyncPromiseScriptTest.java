@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import milena.log.disk.BootMark;
 import milena.log.disk.RunMark;
+import milena.log.journal.JournalReplay;
 import milena.testing.SeedRule;
 import org.junit.Rule;
 import org.junit.Test;
@@ -91,16 +92,19 @@ public class FsyncPromiseScriptTest extends JUnitSuite {
   @Test
   public void aReplicaWithAnEmptiedJournalIsNotEligible() throws IOException {
     assertIneligibleWithJournal(bytes -> new byte[0]);
+    assertTrue(Files.exists(directory(2).resolve(JournalReplay.KEPT_FILE)));
   }
 
   @Test
   public void aReplicaWithAShortenedJournalIsNotEligible() throws IOException {
     assertIneligibleWithJournal(bytes -> Arrays.copyOf(bytes, PAGE_BYTES));
+    assertTrue(Files.exists(directory(2).resolve(JournalReplay.KEPT_FILE)));
   }
 
   @Test
   public void aReplicaWithAZeroedJournalIsNotEligible() throws IOException {
     assertIneligibleWithJournal(bytes -> new byte[bytes.length]);
+    assertTrue(Files.exists(directory(2).resolve(JournalReplay.KEPT_FILE)));
   }
 
   @Test

@@ -78,7 +78,7 @@ final class RecoveryAlerts {
             .formatted(handle, logEnd, host.brokerId(), how));
   }
 
-  void keeps(OffsetRange records, int leader) {
+  void keeps(OffsetRange records, int leader, boolean areCommitted) {
     waits(
         "Broker %d keeps offsets %d to %d of %s, which its leader, broker %d, lacks. %s"
             .formatted(
@@ -87,7 +87,7 @@ final class RecoveryAlerts {
                 records.to() - 1,
                 handle,
                 leader,
-                ADVICE_FOR_WAIT));
+                areCommitted ? ADVICE_FOR_WAIT : "The controller decides whether they stay."));
   }
 
   void hasSetAside(OffsetRange records, Path kept, ReplicaEvidence evidence, Cut cut) {
@@ -132,6 +132,9 @@ final class RecoveryAlerts {
               new TreeSet<>(disputed.witnesses()),
               replicas,
               command);
+    } else if (state instanceof Disputed disputed) {
+      return "%s is offline while the controller checks the further records of broker %d. It resumes by itself when one of brokers %s runs."
+          .formatted(handle, disputed.claimant(), new TreeSet<>(disputed.witnesses()));
     } else if (state instanceof AfterPowerLoss powerLoss) {
       List<Integer> awaited =
           silent.stream().filter(powerLoss.awaited()::contains).sorted().toList();

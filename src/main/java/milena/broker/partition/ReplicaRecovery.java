@@ -248,7 +248,7 @@ final class ReplicaRecovery {
     long logEnd = log.get().logEndOffset();
     if (verdict.keeps()) {
       send(image, ReplicaEvidence.claim(cut, verdict, facts(cut.highWatermark())));
-      alerts.keeps(new OffsetRange(cut.offset(), logEnd), image.leader());
+      alerts.keeps(new OffsetRange(cut.offset(), logEnd), image.leader(), verdict == Verdict.KEEP);
     } else if (verdict == Verdict.SET_ASIDE_AS_LOST) {
       Path kept = setAside(keptFrom, true).orElse(handle.directory().path());
       saveHighWatermark(cut.offset());

@@ -20,6 +20,7 @@ import milena.log.disk.JournalMark;
 import milena.log.disk.LogDirectory;
 import milena.log.disk.LogDirectory.Checkpoint;
 import milena.log.disk.LogFiles;
+import milena.log.disk.RunMark;
 import milena.log.segment.BatchHeaders;
 import milena.log.segment.LeaderEpochs;
 import milena.record.RecordBatch;
@@ -57,10 +58,12 @@ public final class JournalReplay {
     Map<Path, List<JournalEntry>> tornByFile = new HashMap<>();
     files.forEach(file -> tornByFile.put(file, new ArrayList<>()));
     boolean isComplete = true;
+    boolean hasAnyEntry = false;
     for (Path file : marks.isEmpty() ? List.<Path>of() : files) {
       ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
       isComplete &= JournalEntry.isWellFormed(bytes, files.size() > 1);
       for (JournalEntry entry : JournalEntry.in(bytes, tornByFile.get(file)::add)) {
+        hasAnyEntry = true;
         if (byToken.containsKey(entry.token())) {
           byToken.get(entry.token()).add(entry);
         }
@@ -81,6 +84,11 @@ public final class JournalReplay {
     long sizeBytes = 0;
     for (Path file : files) {
       sizeBytes += Files.size(file);
+    }
+    if (hasLostPromisedPart(directory.path(), hasAnyEntry ? sizeBytes : 0)) {
+      conflicts = marks;
+    }
+    for (Path file : files) {
       if (conflicts.isEmpty()) {
         List<Path> lacking = segmentsLacking(tornByFile.get(file), marks);
         isComplete &= lacking.isEmpty();
@@ -90,6 +98,12 @@ public final class JournalReplay {
       }
     }
     return isComplete && conflicts.isEmpty() ? OptionalLong.of(sizeBytes) : OptionalLong.empty();
+  }
+
+  /** No power loss shortens or wipes a journal. A missing one may have been replayed already. */
+  private static boolean hasLostPromisedPart(Path directory, long usableBytes) throws IOException {
+    return Files.exists(FlushJournal.filesIn(directory).get(0))
+        && usableBytes < RunMark.read(directory).promise().journalBytes();
   }
 
   private static Map<Path, Long> cleanedUpTo(LogDirectory directory) throws IOException {
