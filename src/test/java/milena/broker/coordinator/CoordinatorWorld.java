@@ -47,6 +47,7 @@ import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
 import milena.metadata.MetadataEvent;
 import milena.metadata.PartitionImage;
+import milena.metadata.Rollback;
 import milena.metadata.TopicEvent;
 import milena.metadata.TopicImage;
 import milena.record.RecordBatch;
@@ -244,6 +245,11 @@ public final class CoordinatorWorld implements AutoCloseable {
 
   public void deleteTopic(String name) {
     apply(new TopicEvent.TopicDeleted(topicId(name)));
+  }
+
+  /** Leaves the leader epochs as they are. */
+  public void declareRollback() {
+    Rollback.declare(ClusterImage.EMPTY, 0, 0, "a test").forEach(this::apply);
   }
 
   private static PartitionImage ledBy(int leader, int epoch) {

@@ -90,6 +90,20 @@ public class DeletedTopicOffsetsTest extends GroupCoordinatorFixture {
   }
 
   @Test
+  public void loadingDuringARollbackKeepsTheOffsetsOfATopicThatMayHaveBeenUndeleted() {
+    leadsAgainOverOffsetsOf("t", "u");
+    world.deleteTopic("t");
+    world.declareRollback();
+    world.lead(1, 3);
+    await(() -> world.ask("g", new FetchOffsets(null, false, null, -1)) instanceof OffsetsFetched);
+
+    world.deleteTopic("u");
+
+    await(() -> fetch("g", "u") == -1);
+    assertEquals(1, fetch("g", "t"));
+  }
+
+  @Test
   public void offsetsAreDeletedWithTheirTopicAfterAFailedWrite() {
     world.lead(1, 1);
     assertEquals(Errors.NONE, commit("g", "t", 1));
