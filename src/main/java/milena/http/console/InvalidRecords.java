@@ -1,6 +1,5 @@
 package milena.http.console;
 
-
 /**
  * Describes the records of a topic that failed schema validation since its brokers started.
  *
