@@ -99,6 +99,13 @@ final class SegmentFiles {
       }
     }
     gone.forEach(each -> entries.remove(each.offset(), each));
+    if (gone.stream().anyMatch(each -> each.offset() == 0)) {
+      // A torn batch that has lost its offset took the place of the log's first record.
+      segments.stream()
+          .limit(1)
+          .flatMap(first -> first.entries.stream().limit(1))
+          .forEach(each -> entries.putIfAbsent(each.offset(), each));
+    }
     for (int i = 0; i < files.size(); i++) {
       if (i == segments.size() || segments.get(i).file != files.get(i)) {
         segments.add(i, new Parsed(files.get(i)));
