@@ -113,7 +113,11 @@ final class Invariants {
     if (!sound) {
       throw new Violation("OneController", before + " becomes " + now);
     }
-    lastLeader = before.lastKnownLeader() >= 0 ? before.lastKnownLeader() : lastLeader;
+    if (before.leaderEpoch() < history.latest()) {
+      lastLeader = PartitionImage.NO_LEADER; // a rollback of the metadata has erased who that was
+    } else if (before.lastKnownLeader() >= 0) {
+      lastLeader = before.lastKnownLeader();
+    }
     if (!now.replicas().containsAll(before.replicas())
         && world.electsUncleanly()
         && Collections.disjoint(before.isr(), now.replicas())) {

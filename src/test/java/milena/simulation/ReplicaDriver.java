@@ -48,6 +48,7 @@ final class ReplicaDriver {
 
   private PartitionImage decided;
   private boolean isLeaving;
+  private boolean hasFoundNoDirectory;
 
   /** The view after the last message; null while the replica doesn't run. */
   private PartitionView view;
@@ -138,6 +139,11 @@ final class ReplicaDriver {
         && entry.fits(log.epochs());
   }
 
+  /** Such a replica can't tell whether it has lost its log, or was stopped before it had one. */
+  boolean hasFoundNoDirectory() {
+    return hasFoundNoDirectory;
+  }
+
   /** Does the reconciler's part. */
   void onDecided(PartitionImage now, LogConfig config, boolean wasMissing) {
     if (isLeaving || now.equals(decided)) {
@@ -145,6 +151,7 @@ final class ReplicaDriver {
     }
     decided = now;
     if (now.replicas().contains(id)) {
+      hasFoundNoDirectory |= wasMissing;
       running = running == null ? new Mailbox() : running;
       tell(new BecomeReplica("t", now, config, broker.process().directory, wasMissing));
     } else if (running != null) {

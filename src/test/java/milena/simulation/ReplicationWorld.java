@@ -643,7 +643,8 @@ final class ReplicationWorld {
   private boolean mayHaveMore(int broker, int partition) {
     RecoveryState state = recoveryState(partition);
     return state.baseline().isEmpty()
-            && brokers.stream().anyMatch(SimulatedBroker::hasNewDirectoryId)
+            && (brokers.stream().anyMatch(SimulatedBroker::hasNewDirectoryId)
+                || replicas(partition).stream().anyMatch(ReplicaDriver::hasFoundNoDirectory))
         || decided(partition).isCandidate(broker)
         || invariants(partition).lastLeader() == broker
         || state instanceof Disputed disputed && disputed.witnesses().contains(broker);

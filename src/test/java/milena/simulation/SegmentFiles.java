@@ -100,10 +100,9 @@ final class SegmentFiles {
     }
     gone.forEach(each -> entries.remove(each.offset(), each));
     if (gone.stream().anyMatch(each -> each.offset() == 0)) {
-      // A torn batch that has lost its offset took the place of the log's first record.
+      // A torn batch that has lost its offset took the place of the log's first records.
       segments.stream()
-          .limit(1)
-          .flatMap(first -> first.entries.stream().limit(1))
+          .flatMap(each -> each.entries.stream())
           .forEach(each -> entries.putIfAbsent(each.offset(), each));
     }
     for (int i = 0; i < files.size(); i++) {
@@ -166,15 +165,22 @@ final class SegmentFiles {
       for (String each : broker.logDirectory().names()) {
         if (mark.segment().endsWith(segment) && each.startsWith("milena.journal")) {
           ByteBuffer bytes = ((MemoryFile) broker.logDirectory().get(each)).flushedContent();
-          for (int at = 0; at + 16 <= bytes.limit(); at++) {
-            if (bytes.getLong(at) == mark.token()) {
-              size = Math.max(size, bytes.getInt(at + 8) + bytes.getInt(at + 12));
-            }
+          String journal = latin1(bytes);
+          String token = latin1(ByteBuffer.allocate(Long.BYTES).putLong(mark.token()));
+          for (int at = journal.indexOf(token);
+              at >= 0 && at + 16 <= bytes.limit();
+              at = journal.indexOf(token, at + 1)) {
+            size = Math.max(size, bytes.getInt(at + 8) + bytes.getInt(at + 12));
           }
         }
       }
     }
     return Math.min(size, (int) file.size());
+  }
+
+  /** The JVM searches strings with vector instructions. */
+  private static String latin1(ByteBuffer bytes) {
+    return new String(bytes.array(), 0, bytes.limit(), StandardCharsets.ISO_8859_1);
   }
 
   /** The records that were taken out of the log, but not deleted. */

@@ -92,6 +92,14 @@ final class SimulatedStore {
         object, (any, old) -> new Shown(old.fromMs(), Math.min(old.untilMs(), untilMs)));
   }
 
+  /** Lists show every change so far. */
+  void settle() {
+    for (Map<?, Shown> objects : List.of(segments, notes)) {
+      objects.values().removeIf(shown -> shown.untilMs() < Long.MAX_VALUE);
+      objects.replaceAll((any, shown) -> new Shown(0, Long.MAX_VALUE));
+    }
+  }
+
   /** Null if it is not there. */
   Content get(StoredSegment segment) {
     return contents.get(segment);

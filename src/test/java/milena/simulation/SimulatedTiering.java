@@ -246,12 +246,20 @@ final class SimulatedTiering {
         restartIn(0, broker);
       }
     }
-    world.happenings.in(lateMs + 10, () -> store.takeAll(wrongStore));
+    world.happenings.in(
+        lateMs + 10,
+        () -> {
+          // No broker lists the objects of a topic once it has turned tiering off and deleted them.
+          if (isOn(world.quorum.image())) {
+            store.takeAll(wrongStore);
+          }
+        });
   }
 
   /** Another stretch without faults begins, an hour later: so each leader lists the store again. */
   void settle() {
     skipAnHour();
+    store.settle();
     invariants.settle();
   }
 

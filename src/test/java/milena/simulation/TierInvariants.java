@@ -27,6 +27,7 @@ final class TierInvariants {
   private long trustedUpTo;
   private boolean isWiped;
   private boolean hasTornMarker;
+  private boolean hasLedEmpty;
 
   /**
    * The metadata event that last turned tiering off, and the last event that each replica has acted
@@ -169,6 +170,7 @@ final class TierInvariants {
 
   /** After a wipe, the log still has the records that were uploaded. */
   void leadsWithout(ReplicaDriver leader, List<Entry> missing) {
+    hasLedEmpty |= leader.log().sizeInBytes() == 0;
     if (isWiped && leader.log().sizeInBytes() == 0 && missing.stream().anyMatch(this::isStored)) {
       throw new Violation("RemoteDataSurvives", leader + " lacks " + missing.get(0));
     }
@@ -240,7 +242,7 @@ final class TierInvariants {
    * them.
    */
   private boolean isForgottenDeletion(OffsetRange gap) {
-    return (world.losesMarkers || hasTornMarker || isWiped)
+    return (world.losesMarkers || hasTornMarker || isWiped || hasLedEmpty)
         && world.invariants(0).owed(gap.from(), gap.to()).stream()
             .allMatch(each -> wasDamaged(each.offset()));
   }
