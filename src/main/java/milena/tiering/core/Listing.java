@@ -3,7 +3,7 @@ package milena.tiering.core;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.IntStream;
+import java.util.function.IntPredicate;
 
 /**
  * Holds the result of listing one partition in remote storage.
@@ -27,19 +27,19 @@ public record Listing(
 
   /** Keeps only the objects of the leaders up to this epoch. */
   Listing upTo(int leaderEpoch) {
-    return new Listing(
-        segments.stream().filter(each -> each.leaderEpoch() <= leaderEpoch).toList(),
-        notes.stream().filter(each -> each.leaderEpoch() <= leaderEpoch).toList(),
-        damaged);
+    return ofEpochs(epoch -> epoch <= leaderEpoch);
   }
 
-  /** No record of a later epoch can be in remote storage, or below its log start; -1 if empty. */
-  int newestLeaderEpoch() {
-    return IntStream.concat(
-            segments.stream().mapToInt(StoredSegment::leaderEpoch),
-            notes.stream().mapToInt(StartNote::leaderEpoch))
-        .max()
-        .orElse(-1);
+  /** Drops the objects of earlier leaders, which can't continue a log that has this epoch. */
+  Listing since(int leaderEpoch) {
+    return ofEpochs(epoch -> epoch >= leaderEpoch);
+  }
+
+  private Listing ofEpochs(IntPredicate isKept) {
+    return new Listing(
+        segments.stream().filter(each -> isKept.test(each.leaderEpoch())).toList(),
+        notes.stream().filter(each -> isKept.test(each.leaderEpoch())).toList(),
+        damaged);
   }
 
   /** The log start that the newest leader has noted; -1 for none. */

@@ -44,7 +44,7 @@ public record Resumption(long logStart, long remoteEnd, long bridgeEnd, LeaderEp
         isBlank
             ? remote.highestOffset() > logEnd
             : remote.end() > logEnd
-                && own.latest() <= listing.upTo(leaderEpoch).newestLeaderEpoch()
+                && listedEnd(listing.since(own.latest()), leaderEpoch) > logEnd
                 && StoredLog.agree(own, remote.epochs(), logEnd)
                 && remote.covers(localStart, logEnd);
     if (!continues) {
