@@ -145,9 +145,12 @@ final class FollowerRole extends ReplicaRole {
     if (fsyncs != log.get().config().flush().messages() < Long.MAX_VALUE) {
       tellFetchers();
     }
-    if (!log.get().config().tiering().enabled()) {
-      state.forgetTieredEnd();
-    }
+  }
+
+  @Override
+  void onTieringSwitched() throws IOException {
+    state.forgetTieredEnd();
+    tellFetchers(); // so that the leader of an idle partition repeats what still holds
   }
 
   @Override

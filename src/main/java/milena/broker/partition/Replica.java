@@ -264,6 +264,9 @@ public final class Replica {
     if (log.isOpen()) {
       log.reconfigure(changed);
       role.onReconfigured();
+      if (changed.tiering().enabled() != config.tiering().enabled()) {
+        role.onTieringSwitched();
+      }
     }
     config = changed;
     checked = null; // a message may be older than the image
@@ -278,8 +281,11 @@ public final class Replica {
     int epoch = TieredTopics.tierEpoch(cluster, handle.id().topicId());
     // Metadata that was lost in a rollback may have enabled tiering.
     boolean isOff = !config.tiering().enabled() && VerifiedImage.of(cluster).isPresent();
-    boolean wasOff = log.get().enterTierEpoch(epoch) || isOff;
-    if (wasOff && log.get().leaveTier()) {
+    boolean wasOff = log.get().enterTierEpoch(epoch);
+    if (wasOff) {
+      role.onTieringSwitched();
+    }
+    if ((wasOff || isOff) && log.get().leaveTier()) {
       LOG.info(
           "{} starts at offset {} now: its tiering was turned off.",
           handle,

@@ -154,6 +154,9 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
   /** The log has new settings. */
   void onReconfigured() throws IOException {}
 
+  /** Tiering is or was off, so remote storage may have been emptied since the last news of it. */
+  void onTieringSwitched() throws IOException {}
+
   // Follower operations.
 
   /** Reports the follower's position to the fetchers. */

@@ -100,6 +100,14 @@ public class TieredFollowerTest extends JUnitSuite {
     assertKeeps("100 100 250");
   }
 
+  @Test
+  public void keepsSegmentsBelowAnEndThatItWasToldWhileTieringWasOff() throws Exception {
+    follow(OFF);
+    hear(told(200));
+    replica.tell(new Reconfigure(TIERED));
+    assertKeeps("100 100 250");
+  }
+
   /** A deletion would wait for a flush, so this waits for all that the blocking threads do. */
   private void assertKeeps(String expected) throws Exception {
     replica.tell(Tick.RETENTION);
