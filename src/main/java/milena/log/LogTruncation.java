@@ -59,6 +59,7 @@ record LogTruncation(
     eraseAll(offset);
     mark.remove();
     epochs.note(LeaderEpochs.EMPTY);
+    epochs.write(); // or a crash could extend the last old epoch up to the new segment
     beginAt(offset, offset);
   }
 

@@ -22,6 +22,7 @@ import milena.log.segment.OffsetMovedException;
 import milena.log.segment.OffsetOutOfLogException;
 import milena.record.AbortedTransaction;
 import milena.record.AppendOrigin;
+import milena.simulation.disk.MemoryDisk;
 import org.junit.After;
 import org.junit.Assert;
 import org.junit.Before;
@@ -362,5 +363,27 @@ public class TieredLogTest extends JUnitSuite {
     AppendOutcome next =
         TestBatches.append(tiered.log, TestBatches.of(offset / 10, 0, 10, "next"), 9, NOW);
     assertTrue(next.toString(), next instanceof AppendOutcome.Appended);
+  }
+
+  @Test
+  public void aCrashDuringARestartGivesTheSkippedOffsetsNoLeaderEpoch() throws IOException {
+    boolean hasCrashed = true;
+    for (int changes = 0; hasCrashed; changes++) {
+      MemoryDisk disk = new MemoryDisk();
+      try (TieredLog follower = new TieredLog(disk.getPath("t-0")).fill(2, 3)) {
+        disk.freezeAfter(changes);
+        try {
+          follower.log.truncateFullyAndStartAt(27);
+          hasCrashed = false;
+        } catch (IOException crash) {
+          assertTrue(disk.isFrozen());
+        }
+        disk.unfreeze();
+        follower.crash();
+
+        long end = follower.log.logEndOffset();
+        assertEquals(end == 2 ? 3 : -1, follower.log.epochs().epochOf(end - 1));
+      }
+    }
   }
 }
