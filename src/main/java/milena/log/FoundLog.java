@@ -51,6 +51,7 @@ record FoundLog(
    * @param damaged offsets whose batches are invalid, or are missing at the end
    * @param gaps offsets whose closed segments were deleted or shortened
    * @param epochs the leader epochs of the batches
+   * @param refuteMark whether valid batches follow the end that an {@link IncompleteMark} names
    */
   record Segments(
       NavigableSet<Long> baseOffsets,
@@ -59,7 +60,8 @@ record FoundLog(
       long bytes,
       List<OffsetRange> damaged,
       List<OffsetRange> gaps,
-      LeaderEpochs epochs) {}
+      LeaderEpochs epochs,
+      boolean refuteMark) {}
 
   LogVerdict judge() {
     long checkpoint = checkpoints.logStartOffset();
@@ -94,7 +96,8 @@ record FoundLog(
         start < claimedStart,
         startsRemotely,
         missing,
-        replica.flatMap(facts -> incomplete(facts, intactEnd, end)),
+        replica.flatMap(
+            facts -> incomplete(facts, intactEnd, end, restarts ? 0 : segments.bytes())),
         isTiered
             && segments.baseOffsets().isEmpty()
             && replica.filter(facts -> facts.leaderEpoch() > 0).isPresent());
@@ -178,9 +181,14 @@ record FoundLog(
     return List.copyOf(merged);
   }
 
-  /** If the log has grown since it was marked, an operator has put records back. */
+  /**
+   * If the log has grown since it was marked, an operator has put records back, or a power loss has
+   * brought back an outdated mark.
+   */
   private Optional<IncompleteMark> earlierMark() {
-    return markers.incomplete().filter(mark -> segments.bytes() <= mark.logBytes());
+    return markers
+        .incomplete()
+        .filter(mark -> segments.bytes() <= mark.logBytes() && !segments.refuteMark());
   }
 
   /** Whether the checkpoints were taken from a later log, with other records. */
@@ -193,7 +201,11 @@ record FoundLog(
         && found != facts.committedEpoch();
   }
 
-  private Optional<IncompleteMark> incomplete(ReplicaFacts facts, long intactEnd, long end) {
+  /**
+   * @param keptBytes the log's size after this recovery, which the next one will find
+   */
+  private Optional<IncompleteMark> incomplete(
+      ReplicaFacts facts, long intactEnd, long end, long keptBytes) {
     long committedEnd =
         Math.max(
             facts.highWatermark(),
@@ -207,7 +219,7 @@ record FoundLog(
         new IncompleteMark(
             earlier == null ? intactEnd : Math.min(intactEnd, earlier.intactEnd()),
             committedEnd,
-            segments.bytes(),
+            keptBytes,
             isSameLoss ? earlier.leaderEpoch() : facts.leaderEpoch()));
   }
 }

@@ -116,7 +116,7 @@ final class LogRecovery {
             replica.isPresent() ? IncompleteMark.read(directory) : Optional.empty());
     epochsOnDisk = markers.epochs().orElse(LeaderEpochs.EMPTY);
     int firstInDoubt = files.segments().isEmpty() ? 0 : readSegments(files, markers.epochs());
-    FoundLog.Segments found = describeSegments(listed);
+    FoundLog.Segments found = describeSegments(listed, markers.incomplete());
     verdict =
         new FoundLog(options, replica, markers, found, config.tiering().enabled(), mayHaveGaps())
             .judge();
@@ -149,14 +149,19 @@ final class LogRecovery {
               files.has(base, LogFiles.TRANSACTION_INDEX)));
     }
     if (found.isEmpty() && segments.stream().anyMatch(segment -> segment.size() > 0)) {
-      rebuildEpochs();
+      LOG.warn(
+          "{}: {} is missing or invalid; rebuilding it from the batches",
+          directory,
+          LogFiles.LEADER_EPOCHS);
+      epochs = withEpochsOfBatches(epochs, Long.MAX_VALUE);
     }
     int firstInDoubt = recoverSegments();
     checkSealed(firstInDoubt, files);
     return firstInDoubt;
   }
 
-  private FoundLog.Segments describeSegments(SegmentList.Content listed) throws IOException {
+  private FoundLog.Segments describeSegments(
+      SegmentList.Content listed, Optional<IncompleteMark> earlier) throws IOException {
     List<OffsetRange> gaps = listed.missing(segments);
     if (!mayHaveGaps() && replica.isPresent() && replica.get().isReplicated()) {
       gaps.addAll(SegmentGaps.between(segments));
@@ -167,6 +172,7 @@ final class LogRecovery {
       baseOffsets.add(segment.baseOffset());
       bytes += segment.size();
     }
+    long markedEnd = earlier.map(IncompleteMark::intactEnd).orElse(logEndOffset);
     return new FoundLog.Segments(
         baseOffsets,
         logEndOffset,
@@ -174,7 +180,8 @@ final class LogRecovery {
         bytes,
         damaged,
         gaps,
-        epochs);
+        epochs,
+        markedEnd < logEndOffset && SegmentGaps.isIntactFrom(segments, markedEnd));
   }
 
   private void recordVerdict(FoundLog.Markers markers) throws IOException {
@@ -225,6 +232,7 @@ final class LogRecovery {
     }
     long firstBase = segments.get(0).baseOffset();
     updateTierMark(firstBase);
+    restoreEarlierEpochs(Math.max(firstBase, verdict.logStart()));
     epochs = epochs.truncatedTo(logEndOffset).startingAt(verdict.logStart());
     recoveryPoint =
         options.cleanShutdown() ? logEndOffset : Math.min(options.recoveryPoint(), logEndOffset);
@@ -333,23 +341,35 @@ final class LogRecovery {
         where);
   }
 
-  private void rebuildEpochs() throws IOException {
-    LOG.warn(
-        "{}: {} is missing or invalid; rebuilding it from the batches",
-        directory,
-        LogFiles.LEADER_EPOCHS);
-    for (Segment segment : segments) {
+  private LeaderEpochs withEpochsOfBatches(LeaderEpochs earlier, long end) throws IOException {
+    LeaderEpochs all = earlier;
+    for (Segment segment : segments.stream().filter(each -> each.baseOffset() < end).toList()) {
       try (SegmentFile file = segment.file().retain()) {
         BatchHeaders headers = new BatchHeaders(file.channel(), 0, segment.size());
         // A torn batch may have lost its offset.
         for (long next = segment.baseOffset();
-            headers.next() && headers.header().baseOffset() >= next;
+            next < end && headers.next() && headers.header().baseOffset() >= next;
             next = headers.header().nextOffset()) {
-          epochs =
-              epochs.with(headers.header().partitionLeaderEpoch(), headers.header().baseOffset());
+          all = all.with(headers.header().partitionLeaderEpoch(), headers.header().baseOffset());
         }
       }
       segment.file().closeUntilNeeded();
+    }
+    return all;
+  }
+
+  /**
+   * Deleted records reappear if the log start offset was lost. Without their epochs, a follower
+   * could not tell whether it has the same ones.
+   */
+  private void restoreEarlierEpochs(long localStart) throws IOException {
+    List<LeaderEpochs.Start> known = epochs.starts();
+    if (!known.isEmpty() && localStart < known.get(0).offset()) {
+      long end = known.get(0).offset();
+      epochs = withEpochsOfBatches(LeaderEpochs.EMPTY, end).truncatedTo(end);
+      for (LeaderEpochs.Start start : known) {
+        epochs = epochs.with(start.epoch(), start.offset());
+      }
     }
   }
 

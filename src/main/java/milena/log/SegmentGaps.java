@@ -8,6 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import milena.common.OffsetRange;
 import milena.log.disk.LogFiles;
 import milena.log.segment.BatchHeaders;
@@ -67,6 +68,28 @@ public final class SegmentGaps {
   /** The offset after the segment's last whole batch. */
   static long endOf(Segment segment) throws IOException {
     return walk(segment, 0).end;
+  }
+
+  /** Whether valid batches run from this offset to the end of its segment, without a gap. */
+  static boolean isIntactFrom(List<Segment> segments, long offset) throws IOException {
+    Optional<Segment> holder =
+        segments.stream().filter(each -> each.baseOffset() <= offset).reduce((first, last) -> last);
+    if (holder.isEmpty()) {
+      return false;
+    }
+    long end = offset;
+    try (FileChannel file = FileChannel.open(holder.get().file().path())) {
+      BatchHeaders headers = BatchHeaders.forScan(file, 0, holder.get().size());
+      while (headers.next()) {
+        if (end > offset || headers.header().nextOffset() > offset) {
+          if (headers.header().baseOffset() > end || !headers.isCrcValid()) {
+            return false;
+          }
+          end = headers.header().nextOffset();
+        }
+      }
+      return end > offset && headers.position() == holder.get().size();
+    }
   }
 
   /** Whether the segment starts below this offset, and its batches don't reach it. */
