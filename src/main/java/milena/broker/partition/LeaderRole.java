@@ -406,7 +406,8 @@ final class LeaderRole extends ReplicaRole {
         handle.followerStartsAt(follower, fetched.logStart());
       }
       boolean moved =
-          state.onFollowerFetched(follower, fetched.brokerEpoch(), fetched.offset(), host.nowMs());
+          state.onFollowerFetched(
+              follower, fetched.brokerEpoch(), agreedEnd(fetched), host.nowMs());
       state.onFollowerLogStart(follower, fetched.brokerEpoch(), fetched.logStart());
       deletions.response();
       tier.onFollowerFetched();
@@ -415,6 +416,17 @@ final class LeaderRole extends ReplicaRole {
       }
     }
     propose();
+  }
+
+  /**
+   * No leader epoch shows whether a follower's records below the log start offset were ever
+   * committed. It must delete them before it joins the ISR, or it might serve them as the leader.
+   */
+  private long agreedEnd(FollowerFetched fetched) {
+    boolean isUncompared =
+        fetched.offset() <= handle.view().log().logStartOffset()
+            && !image.isr().contains(fetched.follower());
+    return isUncompared ? Math.min(fetched.offset(), fetched.logStart()) : fetched.offset();
   }
 
   @Override

@@ -33,6 +33,7 @@ import org.apache.kafka.common.message.FetchResponseData.NodeEndpoint;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.FetchResponse;
 
 /** Builds a Fetch response by reading each requested partition once, from its published view. */
 final class FetchPass {
@@ -440,7 +441,8 @@ final class FetchPass {
           TierFields.putGap(data, tieredEnd, gap);
         }
         each.position.sent(data.highWatermark(), data.logStartOffset(), tieredEnd, gap);
-      } else {
+      }
+      if (data.errorCode() != Errors.NONE.code() || FetchResponse.isDivergingEpoch(data)) {
         each.position.sentError();
       }
     }

@@ -131,7 +131,7 @@ final class FetchPosition {
     wasTiered |= tieredEnd >= 0 || gap != null;
   }
 
-  /** The client got an error, so the next response lists the partition in any case. */
+  /** After an error or a divergence, the next response lists the partition in any case. */
   void sentError() {
     sentHighWatermark = UNSENT;
     sentLogStart = UNSENT;

@@ -138,6 +138,20 @@ public class ReplicaFetchTest extends FetchFixture {
     assertFalse(first.inbox.hasMessages());
   }
 
+  /** It takes no offsets from a response that makes it truncate. */
+  @Test
+  public void aFollowerOfAnIdlePartitionGetsTheOffsetsAgainAfterADivergence() {
+    first.append("a").leads(true, 2).startsAt(1);
+    FetchRequestData diverged = fromReplica(at(0, 3).setLastFetchedEpoch(0));
+    int session = now(fetch(17, diverged.setSessionEpoch(0))).sessionId();
+
+    FetchRequestData truncated = fromReplica(at(0, 1).setLastFetchedEpoch(0)).setMaxWaitMs(0);
+    PartitionData part =
+        part(now(fetch(17, truncated.setSessionId(session).setSessionEpoch(1))), 0);
+
+    assertEquals(List.of(1L, 1L), List.of(part.logStartOffset(), part.highWatermark()));
+  }
+
   @Test
   public void reportsTheRangeOfTheLogToAFollowerOutsideOfIt() {
     first.append("a").append("b").startsAt(1);
