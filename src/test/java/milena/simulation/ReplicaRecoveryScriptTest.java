@@ -6,9 +6,11 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import milena.log.disk.IncompleteMark;
 import milena.log.disk.LogFiles;
 import milena.simulation.ScriptedCluster.Snapshot;
 import milena.testing.SeedRule;
@@ -105,6 +107,90 @@ public class ReplicaRecoveryScriptTest extends JUnitSuite {
 
     cluster.awaitLeader(1);
     assertEquals(kept, cluster.records(1));
+  }
+
+  @Test
+  public void aLogThatRecoveryHasEmptiedAlsoLeadsWithoutAnotherComparison() {
+    cluster.create(2, Map.of());
+    cluster.crash(2);
+    cluster.write(1);
+    cluster.sync(1);
+    cluster.write(4);
+    cluster.deleteRecordsBefore(3);
+    cluster.awaitUpkeep();
+    cluster.losePower(1);
+    cluster.start(1, 2);
+    assertEquals(1, cluster.awaitElectionByComparison());
+    cluster.crash(1, 2);
+
+    cluster.start(1);
+
+    cluster.awaitLeader(1);
+    assertEquals(3, cluster.write(1).get(0).offset());
+  }
+
+  @Test
+  public void anOutdatedMarkDoesNotMakeIntactRecordsCountAsLost() throws IOException {
+    cluster.create(1, Map.of());
+    cluster.write(1);
+    assertEquals(Errors.NONE, cluster.writeIdempotently(7, 0));
+    List<Entry> written = cluster.records(1);
+    cluster.shutDown(1);
+    // A power loss undoes the mark's removal, after retention has made the log smaller.
+    new IncompleteMark(1, 0, Long.MAX_VALUE, 0)
+        .write(cluster.disk(1).getPath(SimulatedBroker.LOG_DIRECTORY).resolve("t-0"));
+    cluster.start(1);
+    cluster.awaitLeader(1);
+
+    assertEquals(Errors.NONE, cluster.writeIdempotently(7, 0));
+
+    assertEquals(written, cluster.records(1));
+  }
+
+  @Test
+  public void deletedRecordsThatReappearReplaceAFollowersUncommittedOnes() {
+    cluster.create(2, Map.of());
+    cluster.writeUncommittedAndCrash(1);
+    cluster.awaitLeader(2);
+    List<Entry> committed = cluster.write(20); // recovery reads only past the last index entry
+    cluster.deleteRecordsBefore(2);
+    dropDeletedEpochs(2);
+    committed = concat(committed, cluster.write(1)); // this saves the epochs
+    cluster.shutDown(2);
+    cluster.replica(2).broker.logDirectory().remove("log-start-offset-checkpoint");
+    cluster.start(2);
+    cluster.awaitLeader(2);
+
+    cluster.start(1);
+
+    cluster.awaitIsr(1, 2);
+    assertEquals(committed, cluster.records(1));
+  }
+
+  @Test
+  public void aFollowerJoinsTheIsrOfAnEmptyLogOnlyWithoutItsUncomparedRecords() {
+    cluster.create(2, Map.of());
+    cluster.writeUncommittedAndCrash(2);
+    cluster.awaitLeader(2);
+    cluster.write(2);
+    cluster.deleteRecordsBefore(2);
+    dropDeletedEpochs(2);
+    cluster.cutNetwork(2, 1); // its fetches arrive, but the responses don't
+    cluster.start(1);
+    cluster.awaitUpkeep();
+    assertEquals(List.of(2), cluster.partition().isr());
+
+    cluster.healNetwork();
+
+    cluster.awaitIsr(1, 2);
+    assertEquals(List.of(), cluster.records(1));
+  }
+
+  /** A log that is opened forgets the leader epochs below its start. */
+  private void dropDeletedEpochs(int leader) {
+    cluster.shutDown(leader);
+    cluster.start(leader);
+    cluster.awaitLeader(leader);
   }
 
   @Test
@@ -248,6 +334,28 @@ public class ReplicaRecoveryScriptTest extends JUnitSuite {
     cluster.reassign(1);
     cluster.crash(1);
     cluster.restoreDisk(backup);
+    cluster.start(1);
+    cluster.awaitLeader(1);
+    List<Entry> newer = cluster.write(1);
+
+    cluster.reassign(1, 2);
+    cluster.start(2);
+
+    cluster.awaitIsr(1, 2);
+    assertEquals(concat(kept, newer), cluster.records(2));
+  }
+
+  @Test
+  public void aFormerReplicaThatIsAddedAgainAcceptsTheSoleReplicasPowerLoss() {
+    cluster.create(2, Map.of());
+    List<Entry> kept = cluster.write(1);
+    cluster.sync(1);
+    cluster.write(3);
+    cluster.shutDown(2);
+    cluster.reassign(1);
+    cluster.losePower(1);
+    cluster.replica(1).broker.logDirectory().remove("replication-offset-checkpoint");
+    cluster.onFilesChanged(1);
     cluster.start(1);
     cluster.awaitLeader(1);
     List<Entry> newer = cluster.write(1);

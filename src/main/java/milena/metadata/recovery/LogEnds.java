@@ -59,6 +59,14 @@ public record LogEnds(Set<Integer> incomplete, Map<Integer, LogEnd> reported) {
     return brokers.stream().flatMap(broker -> of(broker).stream()).toList();
   }
 
+  /**
+   * Whether these brokers' logs have all records that one of those replicas takes for committed.
+   */
+  boolean haveAllCommitted(List<Integer> brokers, List<Integer> replicas) {
+    return of(replicas).stream()
+        .allMatch(each -> of(brokers).stream().anyMatch(end -> end.includesCommitted(each)));
+  }
+
   /** The first of these brokers whose log no later one {@linkplain LogEnd#beats beats}. */
   Optional<Integer> best(List<Integer> brokers) {
     return brokers.stream()

@@ -107,8 +107,7 @@ public final class RecoveryTransition {
         return;
       }
       if (!state.incomplete().isEmpty()) {
-        // A sole replica's former followers may still have the lost records when they are added.
-        losses = (now.replicas().size() == 1 ? losses.unclean(epoch) : losses).accepted(epoch);
+        losses = losses.accepted(epoch);
       }
     }
     if (now.replicas().size() > 1) {
@@ -251,28 +250,26 @@ public final class RecoveryTransition {
   private void compareAfterPowerLoss(AfterPowerLoss powerLoss, EndReported report) {
     LogEnds ends = powerLoss.ends();
     int baseline = powerLoss.baselineBroker();
-    List<Integer> silent = ends.silent(partition.replicas());
-    List<LogEnd> all = ends.of(partition.replicas());
-    Set<Integer> awaited = Set.of();
-    if (all.stream().anyMatch(each -> all.stream().noneMatch(end -> end.includesCommitted(each)))) {
-      awaited =
+    List<Integer> all = partition.replicas();
+    List<Integer> silent = ends.silent(all);
+    List<Integer> present =
+        all.stream().filter(each -> each == baseline || terms.canLead().test(each)).toList();
+    boolean isWorthWaiting = !ends.haveAllCommitted(present, all);
+    if (!ends.haveAllCommitted(all, all)) {
+      Set<Integer> awaited =
           BrokerSets.plus(
               powerLoss.awaited(),
               silent.stream().filter(report.failedWithBaseline()::contains).toList());
       // The next controller can't tell when these brokers have failed.
       state = new AfterPowerLoss(ends, baseline, awaited);
+      isWorthWaiting = !Collections.disjoint(silent, awaited);
     }
     int sessions =
-        running(silent).isEmpty() && Collections.disjoint(silent, awaited)
-            ? AfterPowerLoss.SESSIONS_FOR_STOPPED_BROKER
-            : AfterPowerLoss.SESSIONS_FOR_RUNNING_BROKER;
+        isWorthWaiting || !running(silent).isEmpty()
+            ? AfterPowerLoss.SESSIONS_FOR_RUNNING_BROKER
+            : AfterPowerLoss.SESSIONS_FOR_STOPPED_BROKER;
     boolean hasWaited = !silent.contains(baseline) && report.sessionsWaited() >= sessions;
-    compare(
-        ends,
-        partition.replicas().stream()
-            .filter(each -> !hasWaited || each == baseline || terms.canLead().test(each))
-            .toList(),
-        hasWaited);
+    compare(ends, hasWaited ? present : all, hasWaited);
   }
 
   /** Elects the best of these brokers' logs, once no further report is awaited. */

@@ -83,7 +83,9 @@ public record ReplicaEvidence(int self, ReplicaState state, PartitionRecovery re
     boolean canTakeOver = !isOverruled && cut.leadersHighWatermark <= cut.offset;
     if (predatesUncleanElection(cut)) {
       return isCommitted ? Verdict.SET_ASIDE_AS_LOST : Verdict.SET_ASIDE;
-    } else if (predatesPowerLoss(cut) || isCommitted && state.mayBeOlderCopy() && !isLeadersOwn) {
+    } else if (predatesPowerLoss(cut)
+        || isCommitted && state.mayBeOlderCopy() && !isLeadersOwn
+        || (isCommitted || isLeadersOwn) && isAddedAgain()) {
       return canTakeOver ? Verdict.KEEP_IN_DOUBT : Verdict.SET_ASIDE_AS_LOST;
     } else if (isCommitted || isLeadersOwn) {
       return Verdict.KEEP;
@@ -94,6 +96,11 @@ public record ReplicaEvidence(int self, ReplicaState state, PartitionRecovery re
       return Verdict.DELETE;
     }
     return canTakeOver && !state.mayBeOlderCopy() ? Verdict.KEEP_IN_DOUBT : Verdict.SET_ASIDE;
+  }
+
+  /** The partition may have accepted any loss while this broker had no replica of it. */
+  private boolean isAddedAgain() {
+    return partition().reassignment().adding().contains(self) && !partition().isCandidate(self);
   }
 
   /** Whether an unclean election has since given up the records. */

@@ -199,7 +199,7 @@ public class LogComparisonTest extends JUnitSuite {
   @Test
   public void aLongerLogWhoseBrokerHasStoppedAgainIsAwaitedAsLongAsASilentOne() {
     offline(new AfterPowerLoss(LogEnds.NONE, 1, Set.of()));
-    report(3, end(0, 9));
+    report(3, new LogEnd(0, 9, Condition.INTACT, 7));
     fence(3);
     report(1, end(0, 5));
     report(2, end(0, 7));
@@ -208,6 +208,23 @@ public class LogComparisonTest extends JUnitSuite {
     nowMs += AfterPowerLoss.SESSIONS_FOR_STOPPED_BROKER;
     report(1, end(0, 5));
     assertEquals(2, partition().leader());
+  }
+
+  @Test
+  public void aStoppedBrokerIsAwaitedLongerIfOnlyItHasReportedAllCommittedRecords() {
+    offline(new AfterPowerLoss(LogEnds.NONE, 1, Set.of()));
+    fence(2);
+    report(1, shortened(5, 8));
+    report(3, new LogEnd(0, 9, Condition.INTACT, 0));
+    fence(3);
+
+    nowMs += AfterPowerLoss.SESSIONS_FOR_RUNNING_BROKER - 1;
+    report(1, shortened(5, 8));
+    assertFalse(partition().hasLeader());
+
+    nowMs++;
+    report(1, shortened(5, 8));
+    assertEquals(1, partition().leader());
     assertEquals(partition().leaderEpoch(), recovery().losses().acceptedEpoch());
   }
 
@@ -297,15 +314,6 @@ public class LogComparisonTest extends JUnitSuite {
       assertEquals(
           eligible.isEmpty() ? -1 : partition().leaderEpoch(), recovery().losses().uncleanEpoch());
     }
-  }
-
-  @Test
-  public void aSoleReplicaThatHasLostRecordsOverrulesThoseAddedLater() {
-    image = Images.withTopic(Images.brokers(1), "t", Images.partition(1));
-    report(1, shortened(5, 9));
-    image = Images.after(image, new ElectionDecisions(rules).electMissing(image));
-    assertEquals(1, partition().leader());
-    assertEquals(partition().leaderEpoch(), recovery().losses().uncleanEpoch());
   }
 
   @Test
