@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.TreeSet;
 import milena.common.OffsetRange;
 import milena.common.config.LogConfig;
+import milena.log.disk.DurableFiles;
 import milena.log.disk.IncompleteMark;
 import milena.log.disk.JournalMark;
 import milena.log.disk.LogFiles;
@@ -207,7 +208,11 @@ final class LogRecovery {
 
   /** Starts an empty log, because no batch lies at or past the log start offset. */
   private void restart() throws IOException {
-    cutFrom(0);
+    if (!segments.isEmpty()) {
+      cutFrom(0);
+      // Below the new recovery point, a torn segment that came back would count as damaged.
+      DurableFiles.forceDirectory(directory);
+    }
     logEndOffset = verdict.logEnd();
     recoveryPoint = logEndOffset;
     epochs = verdict.startsRemotely() ? mark.epochs() : LeaderEpochs.EMPTY;

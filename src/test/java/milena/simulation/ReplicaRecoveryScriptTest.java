@@ -110,7 +110,18 @@ public class ReplicaRecoveryScriptTest extends JUnitSuite {
   }
 
   @Test
-  public void aLogThatRecoveryHasEmptiedAlsoLeadsWithoutAnotherComparison() {
+  public void aSegmentThatRecoveryHasRemovedStaysRemovedAfterAnotherPowerLoss() {
+    loseAllRecordsFromTheLogStartOn();
+    cluster.start(1);
+    cluster.await("the open log", () -> cluster.replica(1).view() != null);
+
+    cluster.losePower(1);
+
+    assertFalse(cluster.replica(1).files.names().contains(segment(0)));
+  }
+
+  /** Leaves both brokers stopped, and broker 1 with one record and the log start offset 3. */
+  private void loseAllRecordsFromTheLogStartOn() {
     cluster.create(2, Map.of());
     cluster.crash(2);
     cluster.write(1);
@@ -119,6 +130,11 @@ public class ReplicaRecoveryScriptTest extends JUnitSuite {
     cluster.deleteRecordsBefore(3);
     cluster.awaitUpkeep();
     cluster.losePower(1);
+  }
+
+  @Test
+  public void aLogThatRecoveryHasEmptiedAlsoLeadsWithoutAnotherComparison() {
+    loseAllRecordsFromTheLogStartOn();
     cluster.start(1, 2);
     assertEquals(1, cluster.awaitElectionByComparison());
     cluster.crash(1, 2);
@@ -184,6 +200,24 @@ public class ReplicaRecoveryScriptTest extends JUnitSuite {
 
     cluster.awaitIsr(1, 2);
     assertEquals(List.of(), cluster.records(1));
+  }
+
+  @Test
+  public void theRetryOfAnUncommittedBatchBelowTheLogStartIsNoDuplicate() {
+    cluster.create(2, Map.of());
+    assertEquals(Errors.NONE, cluster.writeIdempotentlyAndCrash(7));
+    cluster.awaitLeader(2);
+    cluster.write(1);
+    cluster.deleteRecordsBefore(1);
+    dropDeletedEpochs(2);
+    cluster.start(1);
+    cluster.awaitIsr(1, 2);
+    cluster.crash(2);
+    cluster.awaitLeader(1);
+
+    assertEquals(Errors.NONE, cluster.writeIdempotently(7, 0));
+
+    assertEquals(List.of(7L), cluster.records(1).stream().map(Entry::producer).toList());
   }
 
   /** A log that is opened forgets the leader epochs below its start. */

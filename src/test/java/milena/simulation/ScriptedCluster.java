@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import milena.broker.partition.PartitionReplica.DeleteRecords;
@@ -89,9 +90,18 @@ final class ScriptedCluster extends ExternalResource {
 
   /** Produces while the leader is cut off from its followers, and then crashes the leader. */
   List<Entry> writeUncommittedAndCrash(int records) {
+    return whileCutOffAndCrash(() -> write(records, false));
+  }
+
+  /** The same for an idempotent producer's first record. */
+  Errors writeIdempotentlyAndCrash(long producerId) {
+    return whileCutOffAndCrash(() -> send(world.newBatch(producerId, 0, 1), false));
+  }
+
+  private <T> T whileCutOffAndCrash(Supplier<T> write) {
     int leader = partition().leader();
     world.cutOff(world.broker(leader));
-    List<Entry> written = write(records, false);
+    T written = write.get();
     crash(leader);
     healNetwork();
     return written;

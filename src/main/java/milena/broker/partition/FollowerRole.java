@@ -291,6 +291,9 @@ final class FollowerRole extends ReplicaRole {
           fetched.response());
       return false;
     }
+    if (step == FollowerState.Take.RECORDS && hasOnlyDeletedRecordsInDoubt(fetched.response())) {
+      step = new StartAt(open.logEndOffset());
+    }
     if (isUncompared) {
       boolean mustRestart = fetched.response().logStart() < open.logEndOffset();
       if (mustRestart && image.isCandidate(host.brokerId())) {
@@ -356,6 +359,17 @@ final class FollowerRole extends ReplicaRole {
       state.onTaken(fetched.response().highWatermark(), open.logEndOffset());
     }
     return true;
+  }
+
+  /**
+   * The leader has no epochs below its log start offset. If the records there were never committed,
+   * their producer state would make this replica acknowledge their retries as duplicates.
+   */
+  private boolean hasOnlyDeletedRecordsInDoubt(FollowerState.Response response) {
+    long end = log.get().logEndOffset();
+    return response.logStart() == end
+        && state.highWatermark() < end
+        && !image.isr().contains(host.brokerId());
   }
 
   private boolean isPossible(FollowerState.Step step, long leaderStart) {
