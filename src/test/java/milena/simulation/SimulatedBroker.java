@@ -62,6 +62,8 @@ final class SimulatedBroker {
   /** What the next start must restore, by replica. */
   private final Map<ReplicaDriver, List<Entry>> journaled = new LinkedHashMap<>();
 
+  private Runnable afterStart = () -> {};
+
   SimulatedBroker(int id, ReplicationWorld world) {
     this.id = id;
     this.world = world;
@@ -163,6 +165,8 @@ final class SimulatedBroker {
       return; // the power fails during this start
     }
     requireJournaled();
+    afterStart.run();
+    afterStart = () -> {};
     replicas.forEach(ReplicaDriver::requireTruncated);
     directoryIds.add(process.directory.id());
     world.trace("%s starts after %s", this, process.previousStop);
@@ -174,6 +178,10 @@ final class SimulatedBroker {
     register();
     repeat(150, this::heartbeat);
     process.startTimers();
+  }
+
+  void afterNextStart(Runnable action) {
+    afterStart = action;
   }
 
   /** Whether the record is in the journal that the next start replays. */

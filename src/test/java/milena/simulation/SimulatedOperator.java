@@ -125,12 +125,23 @@ final class SimulatedOperator {
     List<Entry> lost = replica.files.refresh();
     world.trace("an operator removes %d records from %s", lost.size(), replica);
     long checkpoint = checkpointedHighWatermark(replica);
-    if (lost.stream()
-        .noneMatch(
-            each ->
-                each.offset() < checkpoint && each.offset() >= replica.log().logStartOffset())) {
+    List<Entry> telltale =
+        lost.stream()
+            .filter(
+                each ->
+                    each.offset() < checkpoint && each.offset() >= replica.log().logStartOffset())
+            .toList();
+    if (telltale.isEmpty()) {
       world.hiddenLosses.add(replica);
     }
+    replica.broker.afterNextStart(
+        () -> {
+          // The journal may have restored all records that would have shown the loss.
+          replica.files.refresh();
+          if (telltale.stream().allMatch(replica::hasOnDisk)) {
+            world.hiddenLosses.add(replica);
+          }
+        });
     if (world.bug == Bug.LEAD_WITH_A_SHORT_LOG) {
       replica.broker.logDirectory().remove(HIGH_WATERMARKS);
     }
