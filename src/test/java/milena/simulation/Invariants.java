@@ -367,6 +367,13 @@ final class Invariants {
         offset < end;
         offset++) {
       Entry entry = leader.files.get(offset);
+      Entry committed = owed.get(offset);
+      if (entry == null
+          && committed != null
+          && world.tiering != null
+          && world.tiering.invariants.hasLeftToStore(leader, committed)) {
+        entry = committed; // the same step has applied local retention, and then failed
+      }
       if (!fates.containsKey(entry) || entry.producer() != batch.sent().producerId()) {
         throw new Violation(
             "AckedIsDurable", leader + " acknowledges the uncommitted offset " + offset);
