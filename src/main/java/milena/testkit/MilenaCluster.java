@@ -107,8 +107,38 @@ public final class MilenaCluster implements AutoCloseable {
   }
 
   /**
+   * Waits until a node that runs, and is neither paused nor cut off, leads the partition.
+   *
+   * @throws IllegalArgumentException when there is no such partition
+   * @throws AssertionError when no such node leads it within 30 s
+   */
+  public int leaderOf(String topic, int partition) {
+    return nodes.leaderOf(topic, partition);
+  }
+
+  /** The same for the coordinator of a group, which need not exist yet. */
+  public int coordinatorOf(String groupId) {
+    return nodes.coordinatorOf(groupId);
+  }
+
+  /**
+   * Waits until each ISR consists of the replicas whose nodes run, and are neither paused nor cut
+   * off.
+   *
+   * @throws AssertionError when that takes more than 30 s
+   */
+  public void awaitInSync() {
+    nodes.awaitInSync();
+  }
+
+  /** Starts all stopped and killed nodes together, so that they can form a majority. */
+  public void startStoppedNodes() {
+    nodes.startStoppedNodes();
+  }
+
+  /**
    * Starts a stopped node with its old data and waits until it serves. Its replicas rejoin the ISR
-   * later.
+   * later; see {@link #awaitInSync}.
    *
    * @throws RuntimeException when it can't start within the start timeout; it needs a majority of
    *     controllers

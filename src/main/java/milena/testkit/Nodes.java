@@ -73,7 +73,15 @@ public interface Nodes extends AutoCloseable {
 
   int controllerId();
 
+  int leaderOf(String topic, int partition);
+
+  int coordinatorOf(String groupId);
+
+  void awaitInSync();
+
   void startNode(int id);
+
+  void startStoppedNodes();
 
   void stopNode(int id);
 

@@ -4,9 +4,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -24,12 +26,15 @@ import milena.lag.GroupDescription;
 import milena.lag.GroupLag;
 import milena.lag.GroupSurvey;
 import milena.metadata.ClusterImage;
+import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 import milena.node.MilenaNode;
 import milena.node.actors.BrokerParts;
 import milena.node.actors.CoordinatorActors;
 import milena.testkit.inside.Wait.NotYet;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -133,6 +138,45 @@ final class LiveBrokers {
       throw new NotYet("the leader of " + topic.name() + "-" + partition + " doesn't serve it");
     }
     return replica;
+  }
+
+  int awaitLeader(String topic, int partition) {
+    if (topic(topic).partition(partition) == null) {
+      throw new IllegalArgumentException("The topic " + topic + " has no partition " + partition);
+    }
+    return new Wait("a leader").get(() -> replica(topic(topic), partition).view().leaderId());
+  }
+
+  int awaitCoordinator(String groupId) {
+    Wait wait = new Wait("the coordinator of " + groupId);
+    wait.until(
+        () -> {
+          if (image().topic(Topic.GROUP_METADATA_TOPIC_NAME) == null) {
+            var find = new FindCoordinatorRequestData().setKey(groupId);
+            call(anyId(), find, 3, FindCoordinatorResponseData.class); // this creates the topic
+            throw new NotYet(Topic.GROUP_METADATA_TOPIC_NAME + " doesn't exist");
+          }
+        });
+    TopicImage offsets = topic(Topic.GROUP_METADATA_TOPIC_NAME);
+    return awaitLeader(
+        offsets.name(), Coordinators.partitionFor(groupId, offsets.partitions().size()));
+  }
+
+  void awaitInSync() {
+    new Wait("the replicas to be in sync")
+        .until(() -> image().topics().values().forEach(this::requireInSync));
+  }
+
+  private void requireInSync(TopicImage topic) {
+    Set<Integer> running = reachable.get().keySet();
+    for (int i = 0; i < topic.partitions().size(); i++) {
+      PartitionImage partition = topic.partition(i);
+      Set<Integer> expected = new HashSet<>(partition.replicas());
+      expected.retainAll(running);
+      if (!expected.equals(Set.copyOf(partition.isr()))) {
+        throw new NotYet("the ISR of %s-%d is %s".formatted(topic.name(), i, partition.isr()));
+      }
+    }
   }
 
   /** All groups, or all transactional ids: what the coordinators of an internal topic have. */

@@ -123,6 +123,33 @@ final class LocalNodes implements Nodes {
   }
 
   @Override
+  public int leaderOf(String topic, int partition) {
+    return brokers.awaitLeader(topic, partition);
+  }
+
+  @Override
+  public int coordinatorOf(String groupId) {
+    return brokers.awaitCoordinator(groupId);
+  }
+
+  @Override
+  public void awaitInSync() {
+    brokers.awaitInSync();
+  }
+
+  @Override
+  public void startStoppedNodes() {
+    List<Integer> stopped;
+    synchronized (this) {
+      if (isClosed) {
+        throw new IllegalStateException("The cluster is closed");
+      }
+      stopped = nodeIds().stream().filter(id -> !running.containsKey(id)).toList();
+    }
+    startNodes(stopped);
+  }
+
+  @Override
   public void startNode(int id) {
     if (!nodeIds().contains(id)) {
       throw new IllegalArgumentException("There is no node " + id + ", only " + nodeIds());
