@@ -243,7 +243,7 @@ final class Coordinator<Q, R, V> {
     decision.committed().accept(firstOffset);
     facade.publish(handle);
     for (Reply<R> reply : decision.replies()) {
-      facade.respond(reply.to(), reply.read() == null ? reply.response() : reply.read().get());
+      facade.respond(reply.to(), reply.result());
     }
   }
 

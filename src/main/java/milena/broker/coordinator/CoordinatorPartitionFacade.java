@@ -36,6 +36,10 @@ final class CoordinatorPartitionFacade<Q, R, V> {
   private final Set<CompletableFuture<Errors>> markers = ConcurrentHashMap.newKeySet();
   private final AtomicInteger routing = new AtomicInteger();
   private volatile boolean isLoaded;
+
+  /** The views of a log whose end can't be committed; null unless it only serves reads. */
+  private volatile List<V> uncommittedViews;
+
   private volatile boolean isClosed;
 
   /** A race only repeats a hash code. */
@@ -71,13 +75,18 @@ final class CoordinatorPartitionFacade<Q, R, V> {
     return isLoaded && !isClosed;
   }
 
+  boolean isReadable() {
+    // In this order, because onLoaded changes both in the other.
+    return (uncommittedViews != null || isLoaded) && !isClosed;
+  }
+
   boolean isClosed() {
     return isClosed;
   }
 
   /** See {@link Coordinators#ask}. */
   CompletionStage<R> ask(String id, Q request) {
-    if (!isServing()) {
+    if (!isServing() && !(kind.isRead(request) && isReadable())) {
       return CompletableFuture.completedFuture(
           kind.rejected(isClosed ? Errors.NOT_COORDINATOR : Errors.COORDINATOR_LOAD_IN_PROGRESS));
     }
@@ -126,6 +135,12 @@ final class CoordinatorPartitionFacade<Q, R, V> {
     return handles.values().stream().map(handle -> handle.view).filter(Objects::nonNull).toList();
   }
 
+  /** Unlike {@link #views}, these may show what is not committed, so nothing may act on them. */
+  List<V> readableViews() {
+    List<V> uncommitted = uncommittedViews;
+    return uncommitted == null ? views() : uncommitted;
+  }
+
   /** Shows a coordinator's state, if it has changed. Only the state's owner may call it. */
   void publish(CoordinatorHandle<Q, R, V> handle) {
     V now = handle.state.view();
@@ -153,8 +168,13 @@ final class CoordinatorPartitionFacade<Q, R, V> {
     respond(reply, kind.rejected(error));
   }
 
+  void serveReads(List<V> views) {
+    uncommittedViews = views;
+  }
+
   void onLoaded() {
     isLoaded = true;
+    uncommittedViews = null;
   }
 
   /** Tells all waiting and later clients to look for the new coordinator. */

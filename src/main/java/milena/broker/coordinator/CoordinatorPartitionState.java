@@ -4,11 +4,13 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import milena.broker.coordinator.CoordinatorMessage.Request;
 import milena.broker.coordinator.CoordinatorMessage.TransactionEnded;
 import milena.broker.coordinator.CoordinatorMessage.WriteCommitted;
 import milena.broker.coordinator.CoordinatorMessage.WriteRejected;
@@ -39,15 +41,21 @@ import org.slf4j.LoggerFactory;
  * a simulation can run.
  *
  * <pre>
- *   waiting for the replica --> loading --> serving --> closed
- *     (leads, and all that earlier leaders wrote is committed)
+ *   waiting for the replica to lead --> loading --> awaiting the commit --> serving --> closed
  * </pre>
+ *
+ * <p>Below {@code min.insync.replicas}, what earlier leaders wrote may stay uncommitted for hours.
+ * The partition then serves reads from all that it has loaded: its high watermark may lie below
+ * records that an earlier leader has acknowledged.
  */
 final class CoordinatorPartitionState<Q, R, V> {
   private static final Logger LOG = LoggerFactory.getLogger(CoordinatorPartitionState.class);
 
   /** The backoff before a rejected request of this node is repeated. */
   private static final long RETRY_MS = 1_000;
+
+  /** Longer than the followers of a new leader usually take. */
+  private static final long READS_AFTER_MS = 1_000;
 
   private final int partition;
   private final Coordinators<Q, R, V> kind;
@@ -70,7 +78,10 @@ final class CoordinatorPartitionState<Q, R, V> {
   /** Where the log ended when this node began to lead; -1 before. */
   private long loadTo = -1;
 
-  private boolean isLoading;
+  private long highWatermark;
+
+  /** What is loaded, while it awaits the commit; else null. No deadline of it passes meanwhile. */
+  private Map<String, CoordinatorState<Q, R, V>> uncommitted;
 
   /**
    * @param leaderEpoch in which the metadata has made this node the leader
@@ -119,7 +130,11 @@ final class CoordinatorPartitionState<Q, R, V> {
   @SuppressWarnings("unchecked") // only this partition's own parts send Loaded and Retry
   private void dispatch(PartitionMessage message) {
     if (message instanceof Route route) {
-      router.send(findOrCreate(route.id()), route.request());
+      if (uncommitted == null) {
+        router.send(findOrCreate(route.id()), route.request());
+      } else {
+        readUncommitted(route.id(), (Request<Q, R>) route.request());
+      }
       facade.onRouted();
     } else if (message instanceof Append append) {
       onAppend(append.entry());
@@ -143,6 +158,12 @@ final class CoordinatorPartitionState<Q, R, V> {
       timer.onFired();
       transactions.expire(environment.steadyMs());
       router.expire(environment.steadyMs());
+    } else if (message == Signal.COMMIT_OVERDUE && uncommitted != null) {
+      facade.serveReads(
+          uncommitted.values().stream()
+              .map(CoordinatorState::view)
+              .filter(Objects::nonNull)
+              .toList());
     } else if (message == Signal.CLOSE) {
       facade.close();
     }
@@ -153,6 +174,15 @@ final class CoordinatorPartitionState<Q, R, V> {
     return known != null ? known : router.add(id, kind.create(id, firstEpoch));
   }
 
+  private void readUncommitted(String id, Request<Q, R> request) {
+    CoordinatorState<Q, R, V> state =
+        uncommitted.containsKey(id) ? uncommitted.get(id) : kind.create(id, firstEpoch);
+    state
+        .decide(request.request(), request.reply())
+        .replies()
+        .forEach(reply -> facade.respond(reply.to(), reply.result()));
+  }
+
   private void onPublished(Published view) {
     if (loadTo < 0) {
       if (!view.leads() || view.epoch() < firstEpoch) {
@@ -161,19 +191,31 @@ final class CoordinatorPartitionState<Q, R, V> {
       firstEpoch = view.epoch();
       loadTo = view.logEndOffset();
       writer.startAt(loadTo);
+      environment.load(loadTo, kind.load(partition, firstEpoch));
     } else if (!view.leads() || view.epoch() > leaderEpoch + 1) {
       facade.close(); // another node may have coordinated in an epoch that the replica has missed
       return;
     }
     leaderEpoch = view.epoch();
-    writer.advance(leaderEpoch, view.highWatermark());
-    if (!isLoading && view.highWatermark() >= loadTo) {
-      isLoading = true;
-      environment.load(loadTo, kind.load(partition, firstEpoch));
+    highWatermark = view.highWatermark();
+    writer.advance(leaderEpoch, highWatermark);
+    if (uncommitted != null && highWatermark >= loadTo) {
+      uncommitted.values().forEach(CoordinatorState::restore); // sessions start only now
+      serve(uncommitted);
     }
   }
 
   private void onLoaded(Map<String, CoordinatorState<Q, R, V>> states) {
+    if (highWatermark >= loadTo) {
+      serve(states);
+    } else {
+      uncommitted = states;
+      environment.tell(Signal.COMMIT_OVERDUE, READS_AFTER_MS);
+    }
+  }
+
+  private void serve(Map<String, CoordinatorState<Q, R, V>> states) {
+    uncommitted = null;
     states.forEach(
         (id, state) -> {
           state.openTransactions().forEach(producer -> transactions.join(producer, id));

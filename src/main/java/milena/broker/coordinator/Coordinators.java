@@ -66,7 +66,7 @@ public abstract class Coordinators<Q, R, V> {
   /** All that exist on this node. */
   public List<V> list() {
     List<V> views = new ArrayList<>();
-    partitions.values().forEach(facade -> views.addAll(facade.views()));
+    partitions.values().forEach(facade -> views.addAll(facade.readableViews()));
     return views;
   }
 
@@ -79,7 +79,7 @@ public abstract class Coordinators<Q, R, V> {
   /** Whether this node is still loading a partition. */
   public boolean isLoading() {
     return isStartingPartitions
-        || partitions.values().stream().anyMatch(facade -> !facade.isServing());
+        || partitions.values().stream().anyMatch(facade -> !facade.isReadable());
   }
 
   /**
@@ -88,7 +88,7 @@ public abstract class Coordinators<Q, R, V> {
    */
   public void follow(Consumer<V> listener) {
     listeners.add(listener);
-    list().forEach(listener);
+    partitions.values().forEach(facade -> facade.views().forEach(listener));
   }
 
   /**
@@ -122,6 +122,11 @@ public abstract class Coordinators<Q, R, V> {
   public abstract Loading<Q, R, V> load(int partition, int leaderEpoch);
 
   public abstract R rejected(Errors error);
+
+  /** Whether the request changes nothing, and may see records that are not committed yet. */
+  public boolean isRead(Q request) {
+    return false;
+  }
 
   /**
    * The request that removes what is stored about deleted topics; null if there is nothing to do.

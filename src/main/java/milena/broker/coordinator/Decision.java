@@ -51,6 +51,10 @@ public record Decision<R>(
     public Reply(CompletableFuture<R> to, R response) {
       this(to, response, null);
     }
+
+    R result() {
+      return read == null ? response : read.get();
+    }
   }
 
   /** Replies without anything to store. */

@@ -53,6 +53,8 @@ public sealed interface PartitionMessage {
     REPLICA_STARTED,
     /** Another node leads, the replica has stopped, or its log can't be read. */
     CLOSE,
+    /** What earlier leaders wrote may still not be committed. */
+    COMMIT_OVERDUE,
     /** A deadline of a marker, or of a coordinator without an actor, may have passed. */
     TIMEOUT
   }

@@ -21,6 +21,8 @@ import milena.group.message.GroupEvent.OffsetStored;
 import milena.group.message.GroupEvent.TransactionEnded;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.Delete;
+import milena.group.message.GroupRequest.Describe;
+import milena.group.message.GroupRequest.FetchOffsets;
 import milena.group.message.GroupRequest.Join;
 import milena.group.message.GroupRequest.TopicsDeleted;
 import milena.group.message.GroupResponse;
@@ -134,6 +136,15 @@ public final class GroupCoordinators extends Coordinators<GroupRequest, GroupRes
   @Override
   public GroupResponse rejected(Errors error) {
     return new Rejected(error);
+  }
+
+  /**
+   * An offset that is not committed yet is still one that a consumer has reached, and a marker in
+   * the log is the final outcome of its transaction.
+   */
+  @Override
+  public boolean isRead(GroupRequest request) {
+    return request instanceof FetchOffsets || request instanceof Describe;
   }
 
   @Override
