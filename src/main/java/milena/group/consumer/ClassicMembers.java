@@ -50,7 +50,7 @@ record ClassicMembers(
     } else if (request instanceof Sync sync) {
       return sync(sync, delta.turn());
     } else if (request instanceof Heartbeat heartbeat) {
-      return heartbeat(heartbeat, delta.turn());
+      return heartbeat(heartbeat, delta);
     } else if (request instanceof Leave leave) {
       return leave(leave, delta);
     }
@@ -160,7 +160,9 @@ record ClassicMembers(
             assignment.assigned().keySet(), protocol.metadata(), turn.topics()));
   }
 
-  private HeartbeatAccepted heartbeat(Heartbeat heartbeat, GroupTurn<?> turn) {
+  private HeartbeatAccepted heartbeat(
+      Heartbeat heartbeat, GroupDelta<ConsumerMember, TopicIdPartition> delta) {
+    GroupTurn<?> turn = delta.turn();
     String id = heartbeat.memberId();
     Errors error = check(id, heartbeat.instanceId(), heartbeat.generation());
     if (error != Errors.NONE) {
@@ -168,6 +170,8 @@ record ClassicMembers(
     }
     ConsumerMember member = state.member(id);
     timers.extendSession(id, turn.nowMs() + member.classic().sessionTimeoutMs());
+    // Without a member of the consumer protocol, no other heartbeat would do this.
+    group.updateTarget(false, delta);
     if (!canStep(id)) {
       return new HeartbeatAccepted(Errors.NONE);
     }

@@ -130,19 +130,28 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
     GroupTurn<?> turn = delta.turn();
     timers.extendSession(id, turn.nowMs() + sessionTimeoutMs(said, turn));
     boolean isChanged = setMember(id, said, delta);
+    updateTarget(isChanged, delta);
+    if (isChanged || !state.isReconciled(id)) {
+      step(id, owned, delta);
+    }
+    return state.assignment(id);
+  }
+
+  /**
+   * Computes a new target assignment if one is due.
+   *
+   * @param isChanged whether a member is new or has changed its subscription
+   */
+  public final void updateTarget(boolean isChanged, GroupDelta<M, P> delta) {
     updateEpoch(isChanged, delta);
-    if (isTargetDue(turn)) {
+    if (isTargetDue(delta.turn())) {
       try {
-        delta.setTarget(assign(turn));
+        delta.setTarget(assign(delta.turn()));
       } catch (AssignorFailure e) {
         hasAssignorFailed = true;
         throw e;
       }
     }
-    if (isChanged || !state.isReconciled(id)) {
-      step(id, owned, delta);
-    }
-    return state.assignment(id);
   }
 
   /** Stores a member's metadata, and returns whether the change needs a new target assignment. */
