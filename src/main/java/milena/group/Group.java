@@ -33,6 +33,7 @@ import milena.group.message.GroupResponse.Rejected;
 import milena.group.message.GroupTopics;
 import milena.group.message.GroupTurn;
 import milena.group.message.GroupType;
+import milena.group.modern.MemberHeartbeat;
 import milena.group.offsets.CommittedOffsets;
 import milena.group.offsets.CopiedOffsets;
 import milena.group.record.GroupRecords;
@@ -163,7 +164,7 @@ public final class Group<A> {
       turn.reply(from, error == Errors.NONE ? offsets.commit(pending, turn) : rejected(error));
     } else if (request instanceof FetchOffsets fetch) {
       Errors error = members.checkFetch(fetch);
-      turn.reply(from, error == Errors.NONE ? fetch(fetch) : new Rejected(error));
+      turn.reply(from, error == Errors.NONE ? fetch(fetch, turn.topics()) : new Rejected(error));
     } else if (request instanceof Describe describe
         && describe.type() == GroupType.CLASSIC
         && !isClassic()) {
@@ -177,8 +178,13 @@ public final class Group<A> {
     } else if (request instanceof Expire && !decidedOffsets().isEmpty()) {
       turn.reply(from, new Acknowledged());
     } else if (request instanceof TopicsDeleted deleted) {
-      decidedOffsets().remove((topic, offset) -> isGone(topic, offset, deleted, turn), turn);
+      removeOffsetsOfDeletedTopics(deleted.isDeleted(), turn);
       turn.reply(from, new Acknowledged());
+    } else if (request instanceof MemberHeartbeat<?, ?> heartbeat
+        && heartbeat.epoch() > 0
+        && members.type() == GroupType.CLASSIC) {
+      // The group has expired or was downgraded. GROUP_ID_NOT_FOUND would be fatal to the client.
+      turn.reply(from, new Rejected(Errors.UNKNOWN_MEMBER_ID));
     } else if (mayBecome(request.joins())) {
       change(request, from, turn);
     } else if (request.joins() == GroupType.CONSUMER
@@ -189,9 +195,9 @@ public final class Group<A> {
     }
   }
 
-  /** The offsets that are written by now. */
-  public OffsetsFetched fetch(FetchOffsets fetch) {
-    return offsets.fetch(fetch);
+  /** The offsets that are written by now, without those that are kept for an undeletion. */
+  public OffsetsFetched fetch(FetchOffsets fetch, GroupTopics topics) {
+    return offsets.fetch(fetch, (topic, offset) -> !isGone(topic, offset, false, topics));
   }
 
   /** Responds to a request for a description from the events that are written by now. */
@@ -203,15 +209,25 @@ public final class Group<A> {
     written.decide(describe, from, turn);
   }
 
+  private void removeOffsetsOfDeletedTopics(Predicate<String> isNamed, GroupTurn<A> turn) {
+    GroupTopics topics = turn.topics();
+    decidedOffsets()
+        .remove(
+            (topic, offset) ->
+                isGone(topic, offset, isNamed.test(topic), topics)
+                    && !topics.mayReturn(offset.topicId()),
+            turn);
+  }
+
   /**
    * A new topic of the same name keeps its offsets. So does a topic that is only missing from the
    * metadata, which may have been restored from an older copy; its offsets expire as usual.
+   *
+   * @param isNamed whether a topic of this name was just deleted
    */
   private static boolean isGone(
-      String topic, CommittedOffset offset, TopicsDeleted deleted, GroupTurn<?> turn) {
+      String topic, CommittedOffset offset, boolean isNamed, GroupTopics topics) {
     Uuid id = offset.topicId();
-    GroupTopics topics = turn.topics();
-    boolean isNamed = deleted.isDeleted().test(topic);
     boolean isReplaced = topics.find(topic) != null;
     // A recorded deletion may have been undone by a change that a rollback has lost.
     boolean isProven =
@@ -325,7 +341,10 @@ public final class Group<A> {
     // Membership changes must be applied before offsets expire; the next tick checks again.
     if (expiryCheckMs <= turn.nowMs() && turn.events().isEmpty()) {
       expiryCheckMs = turn.nowMs() + config.offsets().retentionCheckIntervalMs();
-      expire(turn);
+      removeOffsetsOfDeletedTopics(topic -> false, turn); // their grace period may have ended
+      if (turn.events().isEmpty()) {
+        expire(turn);
+      }
     }
   }
 

@@ -40,7 +40,7 @@ public class ConsumerGroupTest extends JUnitSuite {
   public void partitionsMoveWhenTheirOwnerHasLetGo() {
     group.play(
         "topic t 4",
-        "a at 2                     -> GROUP_ID_NOT_FOUND",
+        "a at 2                     -> UNKNOWN_MEMBER_ID",
         "a joins t                  -> 2 t0 t1 t2 t3",
         "c at 2                     -> UNKNOWN_MEMBER_ID",
         "b joins t                  -> 3 none",

@@ -93,6 +93,39 @@ public class GroupMigrationTest extends JUnitSuite {
     assertEquals(Errors.NONE, classic.get(0).heartbeat());
   }
 
+  @Test
+  public void classicMembersGetAllPartitionsIfTheGroupMayNotBeDowngraded() {
+    GroupsConfig defaults = GroupDriver.configured(0, 99);
+    ConsumerConfig upgrade = new ConsumerConfig(99, 99, MigrationPolicy.UPGRADE, 600_000);
+    driver.restart(GroupConfigs.of(defaults.classic(), upgrade, defaults.offsets()));
+    startClassic(2, null);
+    upgrade();
+    settle();
+
+    script.play("n leaves -> -1");
+    settle();
+    assertEquals(List.of(GroupType.CONSUMER, 6), List.of(type(), read()));
+
+    driver.topics.with("t", driver.topics.partitions("t") + 1);
+    settle();
+    assertEquals(List.of("Stable", 7), List.of(driver.group().view().state(), read()));
+  }
+
+  @Test
+  public void aMemberThatReturnsAfterTheDowngradeRejoins() {
+    startClassic(1, null);
+    int epoch = upgrade();
+    settle();
+    settle();
+    settle();
+    assertEquals(GroupType.CLASSIC, type());
+
+    script.play("n at " + epoch + " -> UNKNOWN_MEMBER_ID");
+
+    upgrade();
+    assertEquals(GroupType.CONSUMER, type());
+  }
+
   /** Requests may have waited while the change was written. */
   @Test
   public void aGroupThatHasJustBecomeClassicRebalances() {

@@ -21,6 +21,7 @@ import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.OffsetsDeleted;
 import milena.group.message.GroupResponse.OffsetsFetched;
+import milena.group.message.GroupTopics.GroupTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerProtocolSubscription;
@@ -178,6 +179,48 @@ public class GroupOffsetsTest extends JUnitSuite {
   }
 
   @Test
+  public void offsetsOfADeletedTopicAreHiddenUntilItIsUndeleted() {
+    GroupTopic topic = deleteWithGracePeriod();
+    assertEquals(-1, g.committed("deleted"));
+    assertEquals(
+        List.of(), g.group().fetch(new FetchOffsets(null, false, null, -1), g.topics).offsets());
+    g.restart();
+    g.pass(600_000);
+
+    g.topics.undelete(topic);
+
+    assertEquals(5, g.committed("deleted"));
+  }
+
+  @Test
+  public void aNewTopicOfTheSameNameDoesNotGetTheKeptOffsets() {
+    deleteWithGracePeriod();
+    g.topics.with("deleted", 1);
+    assertEquals(-1, g.committed("deleted"));
+  }
+
+  @Test
+  public void keptOffsetsAreDeletedAfterTheGracePeriod() {
+    deleteWithGracePeriod();
+    assertEquals(List.of("deleted"), topicsWithOffsets());
+
+    g.topics.mayReturn = false;
+    g.pass(600_000);
+
+    assertEquals(List.of(), topicsWithOffsets());
+  }
+
+  private GroupTopic deleteWithGracePeriod() {
+    GroupTopic topic = g.topics.with("deleted", 1).find("deleted");
+    var offset = new OffsetToCommit(topic.id(), "deleted", 0, 5, -1, "");
+    g.send(new CommitOffsets("", null, -1, -1, List.of(offset), true));
+    g.topics.mayReturn = true;
+    g.topics.delete("deleted");
+    g.send(new TopicsDeleted("deleted"::equals));
+    return topic;
+  }
+
+  @Test
   public void aDeletionFromBeforeARollbackRemovesOffsetsOnlyOnceThatIsAccepted() {
     g.topics.with("deleted", 1);
     g.send(commitOf(g.topics.find("deleted").id(), "deleted", -1));
@@ -237,8 +280,13 @@ public class GroupOffsetsTest extends JUnitSuite {
         "", null, -1, retentionMs, List.of(new OffsetToCommit(topicId, topic, 0, 9, -1, "")), true);
   }
 
+  /** Without metadata that shows a deletion, a fetch returns all offsets that are stored. */
   private List<String> topicsWithOffsets() {
-    return g.group().fetch(new FetchOffsets(null, false, null, -1)).offsets().stream()
+    return g
+        .group()
+        .fetch(new FetchOffsets(null, false, null, -1), new KnownTopics())
+        .offsets()
+        .stream()
         .map(offset -> offset.topic())
         .toList();
   }

@@ -20,6 +20,9 @@ public final class KnownTopics implements GroupTopics {
   /** Whether the metadata was rolled back. */
   boolean mayBeOutdated;
 
+  /** Whether the deleted topics are in their grace period. */
+  boolean mayReturn;
+
   /** Creates a topic, or gives it more partitions. */
   public KnownTopics with(String name, int partitions) {
     GroupTopic before = topics.get(name);
@@ -37,6 +40,16 @@ public final class KnownTopics implements GroupTopics {
   @Override
   public boolean wasDeleted(Uuid id) {
     return deleted.contains(id);
+  }
+
+  void undelete(GroupTopic topic) {
+    topics.put(topic.name(), topic);
+    version++;
+  }
+
+  @Override
+  public boolean mayReturn(Uuid id) {
+    return mayReturn && deleted.contains(id);
   }
 
   @Override

@@ -136,7 +136,7 @@ final class SimulatedConsumer implements SimulatedMember {
 
   private void onError(Errors error) {
     switch (error) {
-      case FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID, GROUP_ID_NOT_FOUND -> dropAll();
+      case FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID -> dropAll();
       // Another process has the instance id until its session ends.
       case UNRELEASED_INSTANCE_ID, FENCED_INSTANCE_ID -> restart();
       default -> throw new AssertionError(error);

@@ -7,6 +7,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import milena.group.message.GroupTopics;
 import milena.metadata.ClusterImage;
+import milena.metadata.DeletedTopic;
 import milena.metadata.TopicImage;
 import milena.metadata.VerifiedImage;
 import milena.metadata.mirror.MirrorTopic;
@@ -32,6 +33,11 @@ record ImageTopics(ClusterImage image, boolean hashesRacks) implements GroupTopi
   @Override
   public boolean wasDeleted(Uuid id) {
     return image.removals().hasTopic(id);
+  }
+
+  @Override
+  public boolean mayReturn(Uuid id) {
+    return DeletedTopic.find(image, id).isPresent();
   }
 
   @Override

@@ -77,7 +77,7 @@ final class StoredGroup implements CoordinatorState<GroupRequest, GroupResponse,
     group.decide(request, from, turn);
     if (request instanceof FetchOffsets fetch
         && turn.replies().get(0).response() instanceof OffsetsFetched) {
-      return Decision.read(from, () -> group.fetch(fetch));
+      return Decision.read(from, () -> group.fetch(fetch, turn.topics()));
     }
     Decision<GroupResponse> decision = decision(turn, transactionOf(request), existed);
     if (!isRoutine) {

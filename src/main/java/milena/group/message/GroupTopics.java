@@ -21,6 +21,11 @@ public interface GroupTopics {
   /** Whether the cluster is known to have deleted this topic, rather than to have lost it. */
   boolean wasDeleted(Uuid id);
 
+  /** Whether this deleted topic can still be undeleted. */
+  default boolean mayReturn(Uuid id) {
+    return false;
+  }
+
   /** Whether the topic of this name has inherited an offset that was committed at this time. */
   default boolean inherits(String name, long commitMs) {
     return false;

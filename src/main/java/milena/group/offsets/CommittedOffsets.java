@@ -142,16 +142,26 @@ public final class CommittedOffsets {
     return new OffsetsCommitted(Errors.NONE, responses);
   }
 
-  /** Returns the requested offsets, or all that are committed. */
-  public OffsetsFetched fetch(FetchOffsets fetch) {
+  /**
+   * Returns the requested offsets, or all that are committed.
+   *
+   * @param isVisible gets the topic's name and the offset
+   */
+  public OffsetsFetched fetch(FetchOffsets fetch, BiPredicate<String, CommittedOffset> isVisible) {
     List<FetchedOffset> responses = new ArrayList<>();
     if (fetch.partitions() == null) {
       committed.forEach(
-          (at, offset) -> responses.add(fetched(at, offset.offset(), fetch.requireStable())));
+          (at, placed) -> {
+            if (isVisible.test(at.topic(), placed.offset())) {
+              responses.add(fetched(at, placed.offset(), fetch.requireStable()));
+            }
+          });
     } else {
       for (OffsetQuery query : fetch.partitions()) {
         TopicPartition at = new TopicPartition(query.topic(), query.partition());
-        responses.add(fetched(at, find(at, query.topicId()), fetch.requireStable()));
+        CommittedOffset found = find(at, query.topicId());
+        boolean counts = found != null && isVisible.test(at.topic(), found);
+        responses.add(fetched(at, counts ? found : null, fetch.requireStable()));
       }
     }
     return new OffsetsFetched(responses);

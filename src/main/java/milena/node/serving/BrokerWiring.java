@@ -187,7 +187,7 @@ public final class BrokerWiring {
             DataWiring.apis(
                 parts, verifier, node.throttle(), readAhead, selector, checks, followers),
             TransactionWiring.apis(parts, transactions, markers),
-            TopicWiring.apis(parts, core.refusing()::contains, reservations),
+            TopicWiring.apis(parts, core.refusing()::contains, reservations, brokers()),
             ConfigWiring.apis(
                 parts,
                 false,

@@ -4,9 +4,9 @@ import static milena.broker.coordinator.CoordinatorWorld.await;
 import static org.junit.Assert.assertEquals;
 
 import java.util.List;
+import milena.group.GroupView;
 import milena.group.message.GroupRequest.CommitOffsets;
 import milena.group.message.GroupRequest.CommitOffsets.OffsetToCommit;
-import milena.group.message.GroupRequest.Describe;
 import milena.group.message.GroupRequest.FetchOffsets;
 import milena.group.message.GroupResponse.OffsetsCommitted;
 import milena.group.message.GroupResponse.OffsetsFetched;
@@ -34,8 +34,7 @@ public class DeletedTopicOffsetsTest extends GroupCoordinatorFixture {
 
     assertEquals(COMMITTED, world.ask("g", commitOf(again, "t", 2)));
 
-    FetchOffsets all = new FetchOffsets(null, false, null, -1);
-    await(() -> world.ask("g", all, OffsetsFetched.class).offsets().size() < 2);
+    await(() -> storedOffsets() < 2);
     assertEquals(2, fetch("g", "t"));
   }
 
@@ -49,7 +48,8 @@ public class DeletedTopicOffsetsTest extends GroupCoordinatorFixture {
 
     world.lead(1, 3);
 
-    await(() -> fetch("g", "t") == -1);
+    assertEquals(-1, fetch("g", "t"));
+    await(() -> storedOffsets() == 0);
   }
 
   @Test
@@ -71,7 +71,7 @@ public class DeletedTopicOffsetsTest extends GroupCoordinatorFixture {
     await(
         () ->
             world
-                .ask("g", new Describe())
+                .ask("g", commitOf("u", 2))
                 .equals(new Rejected(Errors.COORDINATOR_LOAD_IN_PROGRESS)));
     world.deleteTopic("t");
     world.makeTopic("t"); // another one, in which the group has read nothing
@@ -115,6 +115,10 @@ public class DeletedTopicOffsetsTest extends GroupCoordinatorFixture {
     world.rejection = Errors.NONE;
     await(() -> fetch("g", "t") == -1);
     assertEquals(1, fetch("g", "u"));
+  }
+
+  private int storedOffsets() {
+    return world.groups().list().stream().mapToInt(GroupView::offsets).sum();
   }
 
   private void leadsAgainOverOffsetsOf(String... topics) {

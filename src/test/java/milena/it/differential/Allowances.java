@@ -100,6 +100,9 @@ final class Allowances {
                     + "|.*OffsetCommit.* UNKNOWN_MEMBER_ID (GROUP_ID_NOT_FOUND|ILLEGAL_GENERATION)"
                     + "|(ShareGroupHeartbeat|AlterShareGroupOffsets).* GROUP_ID_NOT_FOUND NONE")
             .after(ApiKeys.OFFSET_COMMIT, ApiKeys.TXN_OFFSET_COMMIT, ApiKeys.JOIN_GROUP),
+        OUTCOME.of(
+            "A member whose group has expired or become classic gets UNKNOWN_MEMBER_ID",
+            ".*GroupHeartbeat.* GROUP_ID_NOT_FOUND UNKNOWN_MEMBER_ID"),
         VALUE
             .of("A committed leader epoch of -2 is stored as -1", "OffsetFetch.*leader_epoch")
             .withValues("-2", "-1"),

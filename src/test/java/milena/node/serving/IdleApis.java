@@ -51,7 +51,8 @@ final class IdleApis {
         List.of(
             DataWiring.apis(parts, null, null, null, Optional.empty(), null, null),
             TransactionWiring.apis(parts, new TransactionAccess(null, null), null),
-            TopicWiring.apis(parts, broker -> false, TopicWiring.Reservations.NONE),
+            TopicWiring.apis(
+                parts, broker -> false, TopicWiring.Reservations.NONE, BrokerClient.NONE),
             ConfigWiring.apis(parts, false, null, null, BrokerClient.NONE, "sticky"),
             ClusterWiring.apis(parts, null),
             ClusterWiring.ofDirectories(parts, List.of(), null, null),

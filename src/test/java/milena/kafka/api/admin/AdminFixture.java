@@ -130,7 +130,10 @@ final class AdminFixture {
     List<List<Api<?>>> subjects =
         List.of(
             TopicWiring.apis(
-                parts, broker -> broker == crashedBroker, TopicWiring.Reservations.NONE),
+                parts,
+                broker -> broker == crashedBroker,
+                TopicWiring.Reservations.NONE,
+                BrokerClient.NONE),
             ConfigWiring.apis(parts, false, loggers(), certificates(), BrokerClient.NONE, "sticky"),
             ClusterWiring.apis(parts, new DescribeClusterHandler(1, images)),
             ClusterWiring.ofDirectories(parts, directories, null, new Problems(1)));

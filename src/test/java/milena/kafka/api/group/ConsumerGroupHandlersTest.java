@@ -104,7 +104,7 @@ public class ConsumerGroupHandlersTest extends JUnitSuite {
     rejected(Errors.INVALID_REQUEST, request -> request.setMemberEpoch(-3));
     rejected(Errors.INVALID_REGULAR_EXPRESSION, request -> request.setSubscribedTopicRegex("("));
     rejected(Errors.UNSUPPORTED_ASSIGNOR, request -> request.setServerAssignor("mine"));
-    rejected(Errors.GROUP_ID_NOT_FOUND, request -> request.setMemberEpoch(5));
+    rejected(Errors.UNKNOWN_MEMBER_ID, request -> request.setMemberEpoch(5));
   }
 
   @Test

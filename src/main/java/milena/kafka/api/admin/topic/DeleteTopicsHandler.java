@@ -24,6 +24,7 @@ import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
 import milena.metadata.TopicImage;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
@@ -38,7 +39,8 @@ record DeleteTopicsHandler(
     EffectiveSettings settings,
     ControllerClient controller,
     ImageWaits waits,
-    MutationAdmission admission)
+    MutationAdmission admission,
+    OffsetsTopicGuard guard)
     implements ApiHandler<DeleteTopicsRequestData> {
   private static final int THROTTLED_SINCE_VERSION = 5;
 
@@ -84,6 +86,7 @@ record DeleteTopicsHandler(
             id ->
                 Keyed.add(
                     response.responses(), result(doomed.get(id), id, MutationAdmission.REJECTED)))
+        .thenCompose(admitted -> withoutGuarded(admitted, response))
         .thenCompose(admitted -> delete(admitted, doomed, request.timeoutMs(), response))
         .thenCompose(
             replaced -> {
@@ -91,6 +94,24 @@ record DeleteTopicsHandler(
               return confirmMissing(missing, request.timeoutMs(), response);
             })
         .thenApply(done -> response);
+  }
+
+  private CompletionStage<List<Uuid>> withoutGuarded(
+      List<Uuid> ids, DeleteTopicsResponseData response) {
+    TopicImage offsets = images.current().topic(Topic.GROUP_METADATA_TOPIC_NAME);
+    if (offsets == null || !ids.contains(offsets.id())) {
+      return CompletableFuture.completedFuture(ids);
+    }
+    return guard
+        .check(offsets)
+        .thenApply(
+            outcome -> {
+              if (outcome.ok()) {
+                return ids;
+              }
+              Keyed.add(response.responses(), result(offsets.name(), offsets.id(), outcome));
+              return ids.stream().filter(id -> !id.equals(offsets.id())).toList();
+            });
   }
 
   /**

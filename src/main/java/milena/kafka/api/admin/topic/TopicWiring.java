@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntPredicate;
+import milena.client.BrokerClient;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ApiSpec;
 import milena.kafka.api.ControllerClient;
@@ -32,7 +33,10 @@ public final class TopicWiring {
    * @param refusesConnections whether a broker is down, though the controller has not fenced it yet
    */
   public static List<Api<?>> apis(
-      ApiParts parts, IntPredicate refusesConnections, Reservations reservations) {
+      ApiParts parts,
+      IntPredicate refusesConnections,
+      Reservations reservations,
+      BrokerClient brokers) {
     ImageSource images = parts.images();
     EffectiveSettings settings = parts.settings();
     ControllerClient controller = parts.controller();
@@ -54,7 +58,13 @@ public final class TopicWiring {
             .logged(TopicChanges::created),
         Api.of(
                 ApiSpec.DELETE_TOPICS,
-                new DeleteTopicsHandler(images, settings, controller, parts.waits(), admission),
+                new DeleteTopicsHandler(
+                    images,
+                    settings,
+                    controller,
+                    parts.waits(),
+                    admission,
+                    new OffsetsTopicGuard(brokers)),
                 () -> TopicPermissions.deleteTopics(images))
             .logged(TopicChanges::deleted),
         Api.of(

@@ -34,7 +34,7 @@ public class ShareGroupHeartbeatHandlerTest extends JUnitSuite {
             world.groups(),
             new GroupProtocols(world.images(), List.of()),
             new GroupStates(world.groups(), (key, request) -> created));
-    CoordinatorWorld.await(() -> beat(1).errorCode() == Errors.GROUP_ID_NOT_FOUND.code());
+    CoordinatorWorld.await(() -> beat(1).errorCode() == Errors.UNKNOWN_MEMBER_ID.code());
   }
 
   @After
