@@ -133,6 +133,29 @@ public class ReplicaRecoveryScriptTest extends JUnitSuite {
   }
 
   @Test
+  public void aFailedCheckpointDoesNotMakeAnAcceptedLossCountAgain() {
+    cluster.create(2, Map.of());
+    cluster.crash(2);
+    cluster.write(1);
+    cluster.sync(1);
+    cluster.write(4);
+    cluster.awaitUpkeep();
+    cluster.losePower(1);
+    cluster.start(1, 2);
+    assertEquals(1, cluster.awaitElectionByComparison());
+    cluster.cutNetwork(2, 1);
+    cluster.disk(1).failNextOpen();
+    cluster.awaitLeader(1);
+    List<Entry> acknowledged = cluster.write(2);
+    cluster.crash(1, 2);
+
+    cluster.start(1);
+
+    cluster.awaitLeader(1);
+    assertTrue(cluster.records(1).containsAll(acknowledged));
+  }
+
+  @Test
   public void aLogThatRecoveryHasEmptiedAlsoLeadsWithoutAnotherComparison() {
     loseAllRecordsFromTheLogStartOn();
     cluster.start(1, 2);

@@ -26,6 +26,7 @@ final class TierInvariants {
 
   private long trustedUpTo;
   private boolean isWiped;
+  private int epochAtWipe;
   private boolean hasTornMarker;
   private boolean hasLedEmpty;
 
@@ -76,6 +77,7 @@ final class TierInvariants {
 
   void wiped() {
     isWiped = true;
+    epochAtWipe = world.decided(0) == null ? -1 : world.decided(0).leaderEpoch();
   }
 
   void lostPower(ReplicaDriver replica) {
@@ -168,10 +170,12 @@ final class TierInvariants {
             || limits.bytes() >= 0 && followingBytes >= limits.bytes());
   }
 
-  /** After a wipe, the log still has the records that were uploaded. */
+  /** After a wipe, the log still has the records that were uploaded before it. */
   void leadsWithout(ReplicaDriver leader, List<Entry> missing) {
     hasLedEmpty |= leader.log().sizeInBytes() == 0;
-    if (isWiped && leader.log().sizeInBytes() == 0 && missing.stream().anyMatch(this::isStored)) {
+    if (isWiped
+        && leader.log().sizeInBytes() == 0
+        && missing.stream().anyMatch(each -> each.epoch() <= epochAtWipe && isStored(each))) {
       throw new Violation("RemoteDataSurvives", leader + " lacks " + missing.get(0));
     }
   }

@@ -291,8 +291,8 @@ final class FollowerRole extends ReplicaRole {
           fetched.response());
       return false;
     }
-    if (step == FollowerState.Take.RECORDS && hasOnlyDeletedRecordsInDoubt(fetched.response())) {
-      step = new StartAt(open.logEndOffset());
+    if (endsWithUncomparedRecords(step, fetched.response().logStart())) {
+      step = new TruncateTo(state.highWatermark());
     }
     if (isUncompared) {
       boolean mustRestart = fetched.response().logStart() < open.logEndOffset();
@@ -362,14 +362,15 @@ final class FollowerRole extends ReplicaRole {
   }
 
   /**
-   * The leader has no epochs below its log start offset. If the records there were never committed,
-   * their producer state would make this replica acknowledge their retries as duplicates.
+   * The leader has no epochs below its log start offset. If this replica kept uncommitted records
+   * there, it would acknowledge their retries as duplicates, and might serve them later.
    */
-  private boolean hasOnlyDeletedRecordsInDoubt(FollowerState.Response response) {
-    long end = log.get().logEndOffset();
-    return response.logStart() == end
+  private boolean endsWithUncomparedRecords(FollowerState.Step step, long leaderStart) {
+    long end = step instanceof TruncateTo truncate ? truncate.offset() : log.get().logEndOffset();
+    return (step instanceof TruncateTo || step == FollowerState.Take.RECORDS)
+        && end <= leaderStart
         && state.highWatermark() < end
-        && !image.isr().contains(host.brokerId());
+        && !image.isCandidate(host.brokerId());
   }
 
   private boolean isPossible(FollowerState.Step step, long leaderStart) {

@@ -92,9 +92,9 @@ final class ReplicaRecovery {
     }
     handle.mayBeOlderCopy = state.mayBeOlderCopy();
     if (state instanceof Intact) {
+      saveHighWatermark(log.get().logEndOffset());
       // Not before: after a restart, only the mark shows that the last records may be uncommitted.
       IncompleteMark.remove(log.get().directory());
-      saveHighWatermark(log.get().logEndOffset());
     } else if (state.loss().isPresent() && !state.loss().equals(before.loss())) {
       state.loss().get().write(log.get().directory());
     }
@@ -104,9 +104,15 @@ final class ReplicaRecovery {
   /** A checkpoint above the log end would count as a further loss after a crash. */
   private void saveHighWatermark(long logEnd) throws IOException {
     ReplicaDirectory directory = handle.directory();
-    if (directory.highWatermark(handle.name()) > logEnd) {
+    long saved = directory.highWatermark(handle.name());
+    if (saved > logEnd) {
       directory.note(Checkpoint.HIGH_WATERMARK, handle.name(), logEnd);
-      directory.writeCheckpoint(Checkpoint.HIGH_WATERMARK);
+      try {
+        directory.writeCheckpoint(Checkpoint.HIGH_WATERMARK);
+      } catch (IOException e) {
+        directory.note(Checkpoint.HIGH_WATERMARK, handle.name(), saved); // for the retry
+        throw e;
+      }
     }
   }
 

@@ -89,7 +89,7 @@ public record ReplicaEvidence(int self, ReplicaState state, PartitionRecovery re
       return canTakeOver ? Verdict.KEEP_IN_DOUBT : Verdict.SET_ASIDE_AS_LOST;
     } else if (isCommitted || isLeadersOwn) {
       return Verdict.KEEP;
-    } else if (isOverruled) {
+    } else if (isOverruled || isAddedAgain()) {
       return Verdict.SET_ASIDE;
     } else if (cut.lastEpoch >= verification.unverifiedEpoch()
         || partition().isr().contains(self)) {

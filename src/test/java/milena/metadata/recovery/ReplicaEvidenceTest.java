@@ -66,6 +66,25 @@ public class ReplicaEvidenceTest extends JUnitSuite {
   }
 
   @Test
+  public void aReplicaThatIsAddedAgainNeitherDeletesRecordsNorStopsThePartition() {
+    PartitionImage adding =
+        new PartitionImage(
+            partition.replicas(),
+            partition.directories(),
+            partition.isr(),
+            partition.elr(),
+            1,
+            1,
+            5,
+            0,
+            new PartitionImage.Reassignment(List.of(3), List.of()));
+    recovery = PartitionRecovery.of(adding, PastLosses.NONE);
+    assertEquals(Verdict.SET_ASIDE, at(3).judge(ABOVE_HIGH_WATERMARK));
+    assertEquals(Verdict.KEEP_IN_DOUBT, at(3).judge(COMMITTED));
+    assertEquals(Verdict.SET_ASIDE_AS_LOST, at(3).judge(new Cut(7, 3, 9, 8)));
+  }
+
+  @Test
   public void bothKindsOfClaimedRecordsStayInTheLog() {
     assertEquals(
         List.of(Verdict.KEEP, Verdict.KEEP_IN_DOUBT),
