@@ -32,6 +32,13 @@ public final class ClientText {
     return shown.toString();
   }
 
+  /** Shortens a text to this length, with dots at its end; null stays null. */
+  public static String cut(String text, int charsMax) {
+    return text == null || text.length() <= charsMax
+        ? text
+        : text.substring(0, charsMax - 3) + "...";
+  }
+
   private static boolean isControl(int c) {
     return Character.isISOControl(c) || c >= 0x2028 && c <= 0x202e || c >= 0x2066 && c <= 0x2069;
   }

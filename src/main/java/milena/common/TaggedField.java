@@ -63,6 +63,9 @@ public enum TaggedField {
   /** Response member, empty: the rebalance is waiting for this member. */
   AWAITED_MEMBER(ApiKeys.DESCRIBE_GROUPS, 10_000),
 
+  /** Request for one group, empty. Response group: each {@code PastRebalance}, as JSON. */
+  REBALANCES(ApiKeys.DESCRIBE_GROUPS, 10_001),
+
   /** Request, empty. Response: each {@link Problem} of the cluster's nodes, as UTF-8 text. */
   PROBLEMS(ApiKeys.DESCRIBE_LOG_DIRS, 10_000),
 

@@ -1,6 +1,7 @@
 package milena.group;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,7 +14,10 @@ import milena.group.consumer.ConsumerGroup;
 import milena.group.consumer.Upgrade;
 import milena.group.message.CommittedOffset;
 import milena.group.message.GroupEvent;
+import milena.group.message.GroupEvent.OffsetRemoved;
 import milena.group.message.GroupMembers;
+import milena.group.message.GroupNotice.GroupExpired;
+import milena.group.message.GroupNotice.OffsetsDropped;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.CommitInTransaction;
 import milena.group.message.GroupRequest.CommitOffsets;
@@ -40,6 +44,7 @@ import milena.group.record.GroupRecords;
 import milena.group.sharemembers.ShareGroup;
 import milena.group.streams.DescriptionRequest.Expire;
 import milena.group.streams.StreamsGroup;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -125,6 +130,15 @@ public final class Group<A> {
 
   public boolean hasMembers() {
     return !members.isEmpty();
+  }
+
+  public boolean isRebalancing() {
+    return members.isRebalancing();
+  }
+
+  /** The generation, or the group epoch. */
+  public int epoch() {
+    return members.epoch();
   }
 
   /** The offsets with the commits that are being written. */
@@ -217,6 +231,7 @@ public final class Group<A> {
                 isGone(topic, offset, isNamed.test(topic), topics)
                     && !topics.mayReturn(offset.topicId()),
             turn);
+    noteRemovedOffsets("the topic was deleted", turn);
   }
 
   /**
@@ -363,8 +378,24 @@ public final class Group<A> {
                 .retentionStart()
                 .map(start -> decided.expire(members::isSubscribedTo, start, turn))
                 .orElse(false);
+    noteRemovedOffsets("they were unused for offsets.retention.minutes", turn);
     if (noneLeft && members.isVacant() && members.isStored()) {
       members.removal().forEach(turn::write);
+    }
+    if (noneLeft && members.isVacant() && !turn.events().isEmpty()) {
+      turn.note(new GroupExpired());
+    }
+  }
+
+  private static void noteRemovedOffsets(String why, GroupTurn<?> turn) {
+    List<TopicPartition> partitions = new ArrayList<>();
+    for (GroupEvent event : turn.events()) {
+      if (event instanceof OffsetRemoved removed) {
+        partitions.add(new TopicPartition(removed.topic(), removed.partition()));
+      }
+    }
+    if (!partitions.isEmpty()) {
+      turn.note(new OffsetsDropped(partitions, why));
     }
   }
 

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import milena.common.OffsetRange;
 import milena.common.config.LogConfig;
 import milena.log.compaction.Compaction;
 import milena.log.producer.ProducerSnapshots;
@@ -98,6 +99,11 @@ public final class LogCleanup {
       rebuilt |= segment.isSealed() && segment.indexes().rebuildIfOutdated(segment.size());
     }
     return rebuilt;
+  }
+
+  /** The offsets of the segments that the plan would delete. */
+  public OffsetRange offsetsOf(RetentionPlan plan) {
+    return new OffsetRange(segments.first().baseOffset(), endOf(plan));
   }
 
   private long endOf(RetentionPlan plan) {

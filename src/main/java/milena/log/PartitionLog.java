@@ -5,6 +5,7 @@ import java.io.Flushable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -443,9 +444,12 @@ public final class PartitionLog implements Closeable {
     flushed(flush, nowMs);
   }
 
-  /** Forgets producers idle for longer than this ({@code producer.id.expiration.ms}). */
-  public void expireProducers(long nowMs, int idleMs) {
-    producers.expire(nowMs, idleMs);
+  /**
+   * Forgets producers idle for longer than this ({@code producer.id.expiration.ms}), and returns
+   * their ids.
+   */
+  public List<Long> expireProducers(long nowMs, int idleMs) {
+    return producers.expire(nowMs, idleMs);
   }
 
   /**

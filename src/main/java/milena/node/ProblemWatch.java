@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import milena.broker.integrity.StorageWatch;
+import milena.broker.logging.DecisionLog;
 import milena.broker.membership.NodeOutages;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.raft.QuorumState;
@@ -159,6 +160,14 @@ final class ProblemWatch {
     logDirectories().forEach(disks::checkSpace);
     links.ifPresent(each -> each.check(image));
     clients.forEach(each -> each.report(core.problems()));
+    broker.ifPresent(
+        parts ->
+            parts
+                .coordinators()
+                .groups()
+                .histories()
+                .report(core.problems(), Time.SYSTEM.hiResClockMs()));
+    DecisionLog.reportOmitted();
     features.forEach(feature -> feature.check(image));
     if (!core.config().tier().isEnabled() && image.configs() != checkedSettings) {
       checkedSettings = image.configs();

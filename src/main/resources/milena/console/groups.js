@@ -1,6 +1,6 @@
 // Consumer groups: how far they are, who reads, and whose fault it is when one falls behind.
 import { h } from './dom.js';
-import { clock, count, duration, number } from './format.js';
+import { clock, count, duration, number, time } from './format.js';
 import { diagnose, events, remember } from './diagnosis.js';
 import { filter, grid, line, link, panel, table, tell } from './parts.js';
 
@@ -162,6 +162,8 @@ export const group = {
       ),
       data.members.length > 0 &&
         h('section', {}, h('h2', {}, 'Members'), members(data.members), rest(data.members)),
+      data.rebalances.length > 0 &&
+        h('section', {}, h('h2', {}, 'Last rebalances'), rebalances(data.rebalances)),
       data.topology.length > 0 && h('section', {}, h('h2', {}, 'Topology'), steps(data.topology)),
       happened(data.name),
     ];
@@ -222,6 +224,27 @@ const members = (all) =>
       h('td', {}, assigned(member.partitions)),
     ],
     (member) => member.id,
+  );
+
+/** A row for each cause; the first row of a rebalance says when and how long. */
+const rebalances = (all) =>
+  grid(
+    ['Started', 'Took', 'Client', 'Address', 'Cause', 'Setting to check'],
+    all.flatMap((each) => each.causes.map((cause, i) => ({ ...cause, of: i ? null : each }))),
+    ({ of, ...cause }) => [
+      h('td', {}, of && time(of.startMs).slice(0, 19)),
+      h('td', {}, of && (of.durationMs === null ? 'in progress' : duration(of.durationMs))),
+      h('td', { class: 'name', title: cause.member }, cause.instance || cause.client || '–'),
+      h('td', {}, cause.host?.replace(/^\//, '')),
+      h(
+        'td',
+        { class: 'name' },
+        cause.text,
+        cause.reason && h('span', { class: 'quiet' }, ` “${cause.reason}”`),
+        of?.omittedCauses > 0 && `, and ${count(of.omittedCauses, 'more change')}`,
+      ),
+      h('td', {}, cause.setting),
+    ],
   );
 
 const steps = (all) =>

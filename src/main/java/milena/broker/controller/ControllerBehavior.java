@@ -8,6 +8,7 @@ import akka.persistence.typed.javadsl.Effect;
 import akka.persistence.typed.javadsl.EffectBuilder;
 import akka.persistence.typed.javadsl.SignalHandler;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -20,11 +21,14 @@ import java.util.function.Consumer;
 import milena.broker.controller.Controller.Command;
 import milena.broker.controller.Controller.SuspectNode;
 import milena.broker.controller.LivenessDecisions.Probed;
+import milena.broker.logging.DecisionLog;
 import milena.common.Outcome;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
+import milena.metadata.DelegationToken;
 import milena.metadata.MetadataEvent;
 import milena.metadata.MetadataHistory;
+import milena.metadata.SecurityEvent;
 import milena.metadata.VerifiedImage;
 import milena.metadata.decision.FeatureLevels;
 import milena.metadata.decision.Proposal;
@@ -300,8 +304,25 @@ final class ControllerBehavior extends MetadataBehavior<Command> {
                     context.getSelf().tell(Internal.COMMIT_REST);
                   }
                   risky.forEach(this::report);
+                  logExpiredTokens(image, events);
                 });
     return isLast ? committed.thenUnstashAll() : committed;
+  }
+
+  private static void logExpiredTokens(ClusterImage before, List<MetadataEvent> events) {
+    for (MetadataEvent event : events) {
+      DelegationToken token =
+          event instanceof SecurityEvent.TokenRemoved removed
+              ? before.security().tokens().get(removed.id())
+              : null;
+      if (token != null && token.isExpired(System.currentTimeMillis())) {
+        DecisionLog.EXPIRED_TOKENS.log(
+            "Deleted the delegation token {} of {}: it expired at {}.",
+            token.id(),
+            token.owner(),
+            Instant.ofEpochMilli(token.expiryMs()));
+      }
+    }
   }
 
   private void report(RiskyElection election) {

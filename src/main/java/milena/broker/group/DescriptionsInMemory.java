@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import milena.broker.logging.DecisionLog;
 import milena.group.streams.DescriptionStore;
 
 /**
@@ -31,7 +32,12 @@ final class DescriptionsInMemory implements DescriptionStore {
     }
     usedBytes += bytes(groupId, description) - bytes(groupId, byGroup.put(groupId, description));
     while (usedBytes > ALL_BYTES_MAX) {
-      delete(byGroup.keySet().iterator().next());
+      String oldest = byGroup.keySet().iterator().next();
+      DecisionLog.EVICTED_TOPOLOGIES.log(
+          "Evicted the topology description of group {}: all descriptions together exceed {} bytes.",
+          oldest,
+          ALL_BYTES_MAX);
+      delete(oldest);
     }
     return completedFuture(null);
   }

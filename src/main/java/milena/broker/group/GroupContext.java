@@ -22,7 +22,18 @@ public record GroupContext(
     EffectiveSettings settings,
     GroupCounters counters,
     GroupPlugins plugins,
-    LongPredicate permitsExpiry) {
+    LongPredicate permitsExpiry,
+    RebalanceHistories histories) {
+
+  public GroupContext(
+      Time time,
+      ImageSource images,
+      EffectiveSettings settings,
+      GroupCounters counters,
+      GroupPlugins plugins,
+      LongPredicate permitsExpiry) {
+    this(time, images, settings, counters, plugins, permitsExpiry, new RebalanceHistories());
+  }
 
   /** Begins a turn of a group. */
   <A> GroupTurn<A> turn(String groupId) {

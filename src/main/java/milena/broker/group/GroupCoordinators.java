@@ -53,6 +53,10 @@ public final class GroupCoordinators extends Coordinators<GroupRequest, GroupRes
     return descriptions;
   }
 
+  public RebalanceHistories histories() {
+    return context.histories();
+  }
+
   public Assignors<Assignor> consumerAssignors() {
     return context.plugins().consumer();
   }

@@ -28,6 +28,8 @@ import milena.group.record.GroupRecords;
 
 /** Stores the events of a {@link Group} as records of {@code __consumer_offsets}. */
 final class StoredGroup implements CoordinatorState<GroupRequest, GroupResponse, GroupView> {
+  private static final Runnable NO_REPORT = () -> {};
+
   private final String groupId;
   private final GroupContext context;
   private final Group<CompletableFuture<GroupResponse>> group;
@@ -39,6 +41,9 @@ final class StoredGroup implements CoordinatorState<GroupRequest, GroupResponse,
   private int unwrittenChanges;
 
   private GroupView view;
+
+  /** Whether the history may have a rebalance in progress, whose end a later turn must report. */
+  private boolean mayBeRebalancing;
 
   StoredGroup(String groupId, GroupsConfig config, GroupContext context) {
     this.groupId = groupId;
@@ -53,7 +58,10 @@ final class StoredGroup implements CoordinatorState<GroupRequest, GroupResponse,
 
   /** Starts the members' sessions and the expiry of offsets, when all that is stored is loaded. */
   void started() {
-    group.recovered(turn());
+    GroupTurn<CompletableFuture<GroupResponse>> turn = turn();
+    group.recovered(turn);
+    context.histories().forget(groupId); // of a deleted group, or from an earlier leadership
+    report(turn).run();
     deadlineMs = group.nextDeadlineMs();
   }
 
@@ -82,6 +90,11 @@ final class StoredGroup implements CoordinatorState<GroupRequest, GroupResponse,
     Decision<GroupResponse> decision = decision(turn, transactionOf(request), existed);
     if (!isRoutine) {
       deadlineMs = group.nextDeadlineMs();
+      for (Reply<GroupResponse> reply : decision.replies()) {
+        if (reply.to() == from) {
+          GroupReport.logIfRejected(groupId, request, reply.response());
+        }
+      }
     }
     return decision;
   }
@@ -108,7 +121,10 @@ final class StoredGroup implements CoordinatorState<GroupRequest, GroupResponse,
       replies.add(new Reply<>(reply.to(), reply.response()));
     }
     if (turn.events().isEmpty()) {
-      return Decision.respond(replies);
+      Runnable report = report(turn);
+      return report == NO_REPORT
+          ? Decision.respond(replies)
+          : new Decision<>(List.of(), null, false, offset -> report.run(), () -> {}, replies);
     }
     List<StoredRecord> records = new ArrayList<>(turn.events().size());
     boolean changesMembers = false;
@@ -119,13 +135,28 @@ final class StoredGroup implements CoordinatorState<GroupRequest, GroupResponse,
     group.writing(turn);
     GroupView after = changesMembers ? group.view() : null;
     unwrittenChanges += changesMembers ? 1 : 0;
+    Runnable report = report(turn);
     return new Decision<>(
         records,
         transaction,
         changesMembers || !existed,
-        offset -> committed(turn, offset, after),
+        offset -> {
+          committed(turn, offset, after);
+          report.run();
+        },
         () -> undo(turn, after),
         replies);
+  }
+
+  /** What to log and remember when the turn, which has just been applied, is committed. */
+  private Runnable report(GroupTurn<?> turn) {
+    boolean wasRebalancing = mayBeRebalancing;
+    if (turn.notices().isEmpty() && (!wasRebalancing || group.isRebalancing())) {
+      return NO_REPORT;
+    }
+    GroupReport report = GroupReport.of(groupId, turn, group);
+    mayBeRebalancing = report.isRebalancing();
+    return () -> report.publish(context.histories(), wasRebalancing);
   }
 
   /**
@@ -167,6 +198,7 @@ final class StoredGroup implements CoordinatorState<GroupRequest, GroupResponse,
   @Override
   public void restore() {
     group.restored(turn());
+    mayBeRebalancing = true; // the turn that ended a rebalance may be undone
     deadlineMs = group.nextDeadlineMs();
   }
 

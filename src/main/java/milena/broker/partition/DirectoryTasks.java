@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.stream.Collectors;
+import milena.broker.logging.DecisionLog;
 import milena.common.TopicIdPartition;
 import milena.log.DeletedSegments;
 import milena.log.disk.DiskSpace;
@@ -147,7 +148,15 @@ public final class DirectoryTasks {
 
   private void erase(DeletionPermit permit, List<TopicIdPartition> replicas) throws IOException {
     for (TopicIdPartition id : replicas) {
-      directory.deleted().erase(new TopicIdPartition(permit.topicId(), id.partition()));
+      directory
+          .deleted()
+          .erase(new TopicIdPartition(permit.topicId(), id.partition()))
+          .ifPresent(
+              name ->
+                  DecisionLog.DELETED_REPLICAS.log(
+                      "Erased {} in {}: the grace period of its deleted topic has ended.",
+                      name,
+                      directory));
     }
   }
 }

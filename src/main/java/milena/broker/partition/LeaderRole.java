@@ -2,7 +2,9 @@ package milena.broker.partition;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import milena.broker.logging.DecisionLog;
 import milena.broker.partition.PartitionReplica.Append;
 import milena.broker.partition.PartitionReplica.AppendResult;
 import milena.broker.partition.PartitionReplica.DeleteRecords;
@@ -176,6 +178,7 @@ final class LeaderRole extends ReplicaRole {
     if (decided.leader() != host.brokerId() || decided.leaderEpoch() != state.leaderEpoch()) {
       return false;
     }
+    logIsrChange(decided);
     image = decided;
     int change = image.isr().size() - state.inSync().committed().size();
     state.onDecided(members(), host.nowMs());
@@ -183,6 +186,42 @@ final class LeaderRole extends ReplicaRole {
       counter.one(change < 0 ? ReplicaCount.ISR_SHRINKS : ReplicaCount.ISR_EXPANDS);
     }
     return true;
+  }
+
+  private void logIsrChange(PartitionImage decided) {
+    if (decided.isr().equals(image.isr())) {
+      return;
+    }
+    List<String> causes = new ArrayList<>();
+    for (int broker : image.isr()) {
+      if (!decided.isr().contains(broker)) {
+        causes.add("broker " + broker + " " + whyOutOfSync(broker, decided));
+      }
+    }
+    DecisionLog.ISR_CHANGES.log(
+        "{} the ISR of {} from {} to {}{}.",
+        causes.isEmpty() ? "Changed" : "Shrank",
+        handle.name(),
+        image.isr(),
+        decided.isr(),
+        causes.isEmpty() ? "" : ": " + String.join("; ", causes));
+  }
+
+  private String whyOutOfSync(int broker, PartitionImage decided) {
+    if (!decided.replicas().contains(broker)) {
+      return "is no longer a replica";
+    }
+    return followers().stream()
+            .filter(each -> each.broker() == broker)
+            .findAny()
+            .map(
+                each ->
+                    "is at offset %d of %d, and last fetched %d ms ago"
+                        .formatted(each.end(), log.get().logEndOffset(), each.fetchedMsAgo()))
+            .orElse("is out of sync")
+        + " (it was fenced or degraded, or lagged for replica.lag.time.max.ms="
+        + host.replication().lagMaxMs()
+        + ")";
   }
 
   @Override
@@ -495,6 +534,13 @@ final class LeaderRole extends ReplicaRole {
   private void reject(
       Append append, Errors error, String message, List<InvalidRecord> recordErrors) {
     counter.rejected(error, append.records().remaining());
+    if (error != Errors.NOT_LEADER_OR_FOLLOWER) {
+      DecisionLog.REJECTED_RECORDS.log(
+          "Rejected records for {} with {}: {}",
+          handle,
+          error,
+          message == null ? error.message() : message);
+    }
     append.reject(
         new AppendResult(error, message, -1, -1, log.get().logStartOffset(), recordErrors));
   }

@@ -2,7 +2,9 @@ package milena.broker.partition;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import milena.broker.logging.DecisionLog;
 import milena.broker.partition.NewestSettings.Confirmed;
 import milena.broker.partition.PartitionReplica.Append;
 import milena.broker.partition.PartitionReplica.BecomeReplica;
@@ -24,6 +26,7 @@ import milena.broker.partition.PartitionReplica.Stopped;
 import milena.broker.partition.PartitionReplica.StoreResponded;
 import milena.broker.partition.PartitionReplica.TakeOver;
 import milena.broker.partition.PartitionReplica.Tick;
+import milena.common.Amounts;
 import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
 import milena.metadata.ClusterImage;
@@ -181,7 +184,7 @@ public final class Replica {
       case COMPACT -> onCompact();
       case PRODUCERS -> {
         if (log.isOpen()) {
-          log.get().expireProducers(host.nowMs(), host.producerIdExpirationMs());
+          expireProducers();
           role.publish();
         }
       }
@@ -444,6 +447,18 @@ public final class Replica {
     }
     close(Errors.UNKNOWN_TOPIC_OR_PARTITION);
     stopped(delete.replyTo(), image == null || log.delete(delete.permit()));
+  }
+
+  private void expireProducers() {
+    int idleMs = host.producerIdExpirationMs();
+    List<Long> expired = log.get().expireProducers(host.nowMs(), idleMs);
+    if (!expired.isEmpty()) {
+      DecisionLog.EXPIRED_PRODUCER_IDS.log(
+          "Expired the producer ids {} in {}: they were idle for producer.id.expiration.ms={}.",
+          Amounts.firstOf(expired),
+          handle.name(),
+          idleMs);
+    }
   }
 
   private void onStop(Stop stop) {

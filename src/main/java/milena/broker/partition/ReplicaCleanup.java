@@ -3,9 +3,12 @@ package milena.broker.partition;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Optional;
+import milena.broker.logging.DecisionLog;
 import milena.broker.partition.NewestSettings.Confirmed;
 import milena.broker.partition.PartitionReplica.Compacted;
 import milena.common.FileErrors;
+import milena.common.OffsetRange;
+import milena.common.config.LogConfig;
 import milena.log.DeletedSegments;
 import milena.log.PartitionLog;
 import milena.log.RetentionPlan;
@@ -14,6 +17,7 @@ import milena.log.compaction.CompactionLimits;
 import milena.log.disk.LogDirectory.Checkpoint;
 import milena.log.segment.DamagedLogException;
 import milena.log.segment.MissingKeyException;
+import milena.log.segment.Segment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,16 +89,29 @@ final class ReplicaCleanup {
     if (plan.isEmpty() || retentionWaits || awaitsFlush) {
       return false;
     }
+    OffsetRange offsets = log.cleanup().offsetsOf(plan);
     DeletedSegments deleted = log.cleanup().delete(plan, nowMs);
     handle.uncompactable = false; // what stopped compaction may be gone
-    LOG.debug(
-        "Deleting the {} oldest segments of {}: {}.",
+    DecisionLog.DELETED_SEGMENTS.log(
+        "Deleted {} segments of {} with offsets {} to {}: {}.",
         plan.segmentCount(),
         log.name(),
-        plan.reason());
-    host.retention().deleted(plan.segmentCount());
+        offsets.from(),
+        offsets.to() - 1,
+        why(plan));
     eraseLater(deleted);
     return true;
+  }
+
+  private String why(RetentionPlan plan) {
+    LogConfig.Tiering tiering = log.config().tiering();
+    LogConfig.Retention limits = tiering.enabled() ? tiering.local() : log.config().retention();
+    String prefix = tiering.enabled() ? "local.retention." : "retention.";
+    return switch (plan.reason()) {
+      case TIME -> "they are older than " + prefix + "ms=" + limits.ms();
+      case SIZE -> "the log is larger than " + prefix + "bytes=" + limits.bytes();
+      case LOG_START, NONE -> "they are below the log start offset " + log.logStartOffset();
+    };
   }
 
   /** Whether retention was put off for a compaction. */
@@ -160,8 +177,26 @@ final class ReplicaCleanup {
       return false;
     }
     handle.directory().note(Checkpoint.CLEANED_UP_TO, log.name(), log.cleanup().cleanedUpTo());
+    if (!replaced.isEmpty()) {
+      logCompacted(done.compaction());
+    }
     eraseLater(replaced);
     return true;
+  }
+
+  private void logCompacted(Compaction done) {
+    long before = 0;
+    long after = 0;
+    for (Compaction.Group group : done.groups()) {
+      before += group.sources().stream().mapToLong(Segment::size).sum();
+      after += group.compacted().size();
+    }
+    DecisionLog.COMPACTIONS.log(
+        "Compacted {} below offset {}, from {} to {} bytes: cleanup.policy is compact.",
+        log.name(),
+        done.cleanedUpTo(),
+        before,
+        after);
   }
 
   /**

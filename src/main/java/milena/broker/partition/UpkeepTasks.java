@@ -4,8 +4,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import milena.log.disk.LogDirectory.Checkpoint;
 import org.apache.kafka.common.TopicPartition;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Does the periodic work of the replicas in one log directory: sends them ticks, and writes the
@@ -13,7 +11,6 @@ import org.slf4j.LoggerFactory;
  * schedules it.
  */
 public record UpkeepTasks(ReplicaHost host, ReplicaDirectory directory) {
-  private static final Logger LOG = LoggerFactory.getLogger(ReplicaUpkeep.class);
 
   /** Limits one checkpoint's fsyncs, because all logs count as truncated after a crash. */
   private static final long FLUSH_MS_MAX = 500;
@@ -31,10 +28,7 @@ public record UpkeepTasks(ReplicaHost host, ReplicaDirectory directory) {
 
   public void run(Task task) {
     switch (task) {
-      case RETENTION -> {
-        host.retention().take().ifPresent(LOG::info); // of the previous round
-        tellAll(PartitionReplica.Tick.RETENTION);
-      }
+      case RETENTION -> tellAll(PartitionReplica.Tick.RETENTION);
       case TIER ->
           forEach(
               each -> each.tierSizes != null,

@@ -1,7 +1,5 @@
 package milena.broker.reconciler;
 
-import static java.util.stream.Collectors.joining;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import milena.broker.logging.DecisionLog;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.partition.ReplicaHost;
 import milena.common.FileErrors;
@@ -43,9 +42,6 @@ final class PartitionsOnDisk {
   /** Why a directory is set aside and not deleted. */
   static final String NOT_REMOVED =
       "the metadata neither lists this replica nor shows that it was removed";
-
-  /** How many partitions a log line names. */
-  private static final int NAMED = 5;
 
   private record Found(ReplicaDirectory directory, PartitionDirectory dir) {}
 
@@ -254,13 +250,9 @@ final class PartitionsOnDisk {
 
   private void delete(
       VerifiedImage verified, ReplicaDirectory directory, List<PartitionDirectory> strays) {
-    LOG.info(
-        "Deleting {} partitions in {} that this node no longer hosts: {}{}",
-        strays.size(),
-        directory,
-        strays.stream().limit(NAMED).map(stray -> stray.name().toString()).collect(joining(", ")),
-        strays.size() > NAMED ? ", ..." : "");
     for (PartitionDirectory stray : strays) {
+      DecisionLog.DELETED_REPLICAS.log(
+          "Deleting {} in {}: this node no longer hosts it.", stray.name(), directory);
       host.delete(directory, stray.name(), DeletionPermit.of(verified, stray.topicId()));
     }
   }

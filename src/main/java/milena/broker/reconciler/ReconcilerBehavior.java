@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import milena.broker.dispatch.DirectoryPools;
+import milena.broker.logging.DecisionLog;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionReplica;
 import milena.broker.partition.PartitionReplica.BecomeReplica;
@@ -315,6 +316,17 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
           DeletionPermit.ofRemovedReplica(before, image, id, setup.host().brokerId());
       local.isStray = permit.isEmpty();
       local.permit = DeletedTopic.keepsFiles(image, id.topicId()) ? Optional.empty() : permit;
+      if (!local.isStray) {
+        DecisionLog.DELETED_REPLICAS.log(
+            "Removing the replica of {} in {}: {}.",
+            local.name,
+            local.directory,
+            image.topic(id.topicId()) != null
+                ? "it was reassigned"
+                : local.permit.isPresent()
+                    ? "its topic was deleted"
+                    : "its topic was deleted, and its files stay for the grace period");
+      }
       moves.cancel(id);
       if (!openings.isWaiting(id)) {
         sendRemoval(id, local);

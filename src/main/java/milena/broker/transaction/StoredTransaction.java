@@ -87,6 +87,7 @@ final class StoredTransaction
       return Decision.respond(List.of());
     }
     TransactionDecision decided = decide(metadata, request);
+    TransactionLines.logIfFenced(transactionalId, metadata, decided.response());
     boolean isStored = decided.store();
     List<Reply<TransactionResponse>> replies = new ArrayList<>(2);
     boolean isEarly = decided.response().equals(NOTHING_TO_COMMIT) && isEarlyCommit(request);
@@ -109,7 +110,15 @@ final class StoredTransaction
     List<StoredRecord> records = isStored ? List.of(recordOf(state)) : List.of();
     metadata = state;
     return new Decision<>(
-        records, null, isStored, offset -> committed(state), () -> metadata = before, replies);
+        records,
+        null,
+        isStored,
+        offset -> {
+          committed(state);
+          TransactionLines.logStored(transactionalId, request, before);
+        },
+        () -> metadata = before,
+        replies);
   }
 
   private StoredRecord recordOf(TransactionMetadata state) {

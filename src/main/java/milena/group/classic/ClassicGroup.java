@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 import milena.common.config.GroupsConfig.ClassicConfig;
+import milena.group.message.ChangeCause;
 import milena.group.message.CommittedOffset;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupEvent.GroupRemoved;
@@ -13,6 +14,7 @@ import milena.group.message.GroupEvent.MembershipStored;
 import milena.group.message.GroupMembers;
 import milena.group.message.GroupMetadata;
 import milena.group.message.GroupMetadata.MemberMetadata;
+import milena.group.message.GroupNotice.MemberChange;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.CommitOffsets;
 import milena.group.message.GroupRequest.Describe;
@@ -88,6 +90,16 @@ public final class ClassicGroup<A> implements GroupMembers<A> {
   @Override
   public boolean isStored() {
     return generation.isStored();
+  }
+
+  @Override
+  public boolean isRebalancing() {
+    return !isEmpty() && state() != ClassicState.STABLE;
+  }
+
+  @Override
+  public int epoch() {
+    return generation.number();
   }
 
   private boolean usesConsumerProtocol() {
@@ -222,7 +234,7 @@ public final class ClassicGroup<A> implements GroupMembers<A> {
         if (member.isExcusedFromHeartbeats()) {
           member.sessionDeadlineMs = Member.NEVER;
         } else {
-          rebalance.remove(member.id(), turn);
+          rebalance.remove(member.id(), Member::expired, turn);
           anyDied = true;
         }
       }
@@ -289,6 +301,7 @@ public final class ClassicGroup<A> implements GroupMembers<A> {
       members.lead(members.all().iterator().next().id());
     }
     if (hasNoLeader || admission.isOverfull()) {
+      turn.note(new MemberChange(ChangeCause.RELOADED, null, null));
       rebalance.startOrComplete(turn);
     }
   }

@@ -1,7 +1,9 @@
 package milena.group.classic;
 
 import milena.common.config.GroupsConfig.ClassicConfig;
+import milena.group.message.ChangeCause;
 import milena.group.message.GroupEvent.MembershipStored;
+import milena.group.message.GroupNotice.MemberChange;
 import milena.group.message.GroupRequest.Join;
 import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupTurn;
@@ -19,7 +21,8 @@ record JoinDecisions<A>(
     if (!isUnknown && !generation.isStored() && rebalance.isVacant()) {
       turn.reply(from, Joined.failed(Errors.UNKNOWN_MEMBER_ID, join.memberId()));
     } else if (!mayEnter(join)) {
-      rebalance.remove(join.memberId(), turn);
+      rebalance.remove(
+          join.memberId(), member -> change(ChangeCause.GROUP_FULL, member, join), turn);
       rebalance.completeIfAllJoined(turn);
       turn.reply(from, Joined.failed(Errors.GROUP_MAX_SIZE_REACHED, ""));
     } else if (!agreesOn(join)) {
@@ -65,6 +68,9 @@ record JoinDecisions<A>(
           case EMPTY -> throw new IllegalStateException("An empty group has a member: " + id);
         };
     if (isNews) {
+      if (rebalance.state() != ClassicState.PREPARING_REBALANCE) {
+        turn.note(change(ChangeCause.REJOINED, member, join));
+      }
       member.update(join);
       rebalance.park(member, from, turn);
       rebalance.startOrComplete(turn);
@@ -78,6 +84,7 @@ record JoinDecisions<A>(
 
   private void admit(String id, Join join, A from, GroupTurn<A> turn) {
     Member<A> member = new Member<>(id, join);
+    turn.note(change(ChangeCause.JOINED, member, join));
     rebalance.admit(member, join.protocolType());
     rebalance.park(member, from, turn);
     // New members send no heartbeats, since they learn their id from this response. Only this
@@ -89,6 +96,7 @@ record JoinDecisions<A>(
   /** A static member has restarted and joins without its previous member id. */
   private void replaceStatic(Join join, String oldId, String newId, A from, GroupTurn<A> turn) {
     String oldLeader = members.leader();
+    turn.note(new MemberChange(ChangeCause.REPLACED, members.find(oldId).name(), null));
     members.find(oldId).rejectParked(Errors.FENCED_INSTANCE_ID, oldId, turn);
     Member<A> member = members.replace(oldId, newId);
     rebalance.replaced(oldId, newId);
@@ -103,9 +111,14 @@ record JoinDecisions<A>(
       turn.reply(from, generation.joined(member, leads, shownLeader, leads));
     } else {
       // The protocol changes, or the leader may already have assigned partitions to the old id.
+      turn.note(change(ChangeCause.JOINED, member, join));
       rebalance.park(member, from, turn);
       rebalance.startOrComplete(turn);
     }
+  }
+
+  private static MemberChange change(ChangeCause cause, Member<?> member, Join join) {
+    return new MemberChange(cause, member.name(), join.reason());
   }
 
   boolean isOverfull() {

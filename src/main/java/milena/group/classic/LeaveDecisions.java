@@ -2,6 +2,7 @@ package milena.group.classic;
 
 import java.util.ArrayList;
 import java.util.List;
+import milena.group.message.GroupNotice.MemberChange;
 import milena.group.message.GroupRequest.Leave;
 import milena.group.message.GroupRequest.Leave.Leaver;
 import milena.group.message.GroupResponse.Left;
@@ -37,7 +38,7 @@ record LeaveDecisions<A>(Membership<A> members, Rebalance<A> rebalance) {
     }
     Errors error = id == null ? Errors.UNKNOWN_MEMBER_ID : members.check(id, leaver.instanceId());
     if (error == Errors.NONE) {
-      rebalance.remove(id, turn);
+      rebalance.remove(id, member -> MemberChange.left(member.name(), leaver.reason()), turn);
     }
     return error;
   }

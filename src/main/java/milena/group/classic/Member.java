@@ -3,7 +3,10 @@ package milena.group.classic;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import milena.group.message.ChangeCause;
 import milena.group.message.GroupMetadata.MemberMetadata;
+import milena.group.message.GroupNotice.MemberChange;
+import milena.group.message.GroupNotice.MemberName;
 import milena.group.message.GroupRequest.Join;
 import milena.group.message.GroupRequest.Protocol;
 import milena.group.message.GroupResponse.Joined;
@@ -105,6 +108,23 @@ final class Member<A> {
 
   String clientHost() {
     return clientHost;
+  }
+
+  MemberName name() {
+    return new MemberName(id, instanceId, clientId, clientHost);
+  }
+
+  /** Explains why the member's deadline has passed. */
+  MemberChange expired() {
+    return isNew
+        ? new MemberChange(ChangeCause.JOIN_TIMEOUT, name(), null)
+        : MemberChange.timeout(
+            ChangeCause.SESSION_TIMEOUT, name(), "session.timeout.ms", sessionTimeoutMs);
+  }
+
+  /** Explains that the member has missed a step of a rebalance. */
+  MemberChange late(ChangeCause cause) {
+    return MemberChange.timeout(cause, name(), ChangeCause.POLL_INTERVAL, rebalanceTimeoutMs);
   }
 
   boolean isStatic() {

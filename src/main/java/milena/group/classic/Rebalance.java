@@ -5,9 +5,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import milena.common.config.GroupsConfig.ClassicConfig;
+import milena.group.message.ChangeCause;
 import milena.group.message.Deadlines;
 import milena.group.message.GroupEvent.MembershipStored;
 import milena.group.message.GroupMetadata;
+import milena.group.message.GroupNotice.MemberChange;
 import milena.group.message.GroupResponse.Joined;
 import milena.group.message.GroupResponse.Synced;
 import milena.group.message.GroupTurn;
@@ -89,10 +91,11 @@ final class Rebalance<A> {
   }
 
   /** Removes a member, if present, and responds to its parked requests. */
-  void remove(String id, GroupTurn<A> turn) {
+  void remove(String id, Function<Member<A>, MemberChange> why, GroupTurn<A> turn) {
     Member<A> removed = members.remove(id);
     forget(id);
     if (removed != null) {
+      turn.note(why.apply(removed));
       removed.rejectParked(Errors.UNKNOWN_MEMBER_ID, "", turn);
     }
   }
@@ -180,6 +183,7 @@ final class Rebalance<A> {
     for (Member<A> member : members.snapshot()) {
       if (member.joining == null && !member.isStatic()) {
         members.remove(member.id());
+        turn.note(member.late(ChangeCause.REBALANCE_TIMEOUT));
       }
     }
     if (!members.isEmpty() && !members.electJoinedLeader()) {
@@ -266,7 +270,10 @@ final class Rebalance<A> {
     }
     if (syncDeadlineMs <= turn.nowMs()) {
       for (String id : unsynced) {
-        members.remove(id);
+        Member<A> removed = members.remove(id);
+        if (removed != null) {
+          turn.note(removed.late(ChangeCause.SYNC_TIMEOUT));
+        }
       }
       start(turn);
     }

@@ -94,7 +94,8 @@ record ClassicMembers(
             join.rebalanceTimeoutMs(),
             null,
             new ClassicMember(join.sessionTimeoutMs(), join.protocols()));
-    CurrentAssignment<TopicIdPartition> now = group.advance(id, said, subscription.owned(), delta);
+    CurrentAssignment<TopicIdPartition> now =
+        group.advance(id, said, subscription.owned(), join.reason(), delta);
     timers.expectStep(id, turn.nowMs() + join.rebalanceTimeoutMs()); // its sync
     if (former != null) { // it may have been the last member with the other protocol
       Downgrade.writeIfDue(state, config, turn);
@@ -231,8 +232,8 @@ record ClassicMembers(
       if (error == Errors.NONE && state.member(id) == null) {
         error = Errors.UNKNOWN_MEMBER_ID;
       }
-      if (error == Errors.NONE) {
-        leaving.add(id);
+      if (error == Errors.NONE && leaving.add(id)) {
+        group.noteLeft(id, leaver.reason(), delta.turn());
       }
       responses.add(leaver.respond(error));
     }

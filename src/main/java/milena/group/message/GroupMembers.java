@@ -29,6 +29,12 @@ public interface GroupMembers<A> {
   /** Whether the group is empty and expects no new member either. */
   boolean isVacant();
 
+  /** Whether members still wait for their assignment after a change. */
+  boolean isRebalancing();
+
+  /** The generation, or the group epoch. */
+  int epoch();
+
   /** Whether the journal holds anything about the members. */
   boolean isStored();
 

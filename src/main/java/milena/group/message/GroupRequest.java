@@ -43,6 +43,7 @@ public interface GroupRequest {
    *     response (KIP-394)
    * @param understandsSkipAssignment whether the leader understands that it must keep the current
    *     assignment (KIP-814)
+   * @param reason why the client joins (KIP-800); null if it doesn't say
    */
   record Join(
       String memberId,
@@ -55,10 +56,39 @@ public interface GroupRequest {
       List<Protocol> protocols,
       String freshId,
       boolean memberIdRequired,
-      boolean understandsSkipAssignment)
+      boolean understandsSkipAssignment,
+      String reason)
       implements GroupRequest {
     public Join {
       protocols = List.copyOf(protocols);
+    }
+
+    /** A join without a reason. */
+    public Join(
+        String memberId,
+        String instanceId,
+        String clientId,
+        String clientHost,
+        int sessionTimeoutMs,
+        int rebalanceTimeoutMs,
+        String protocolType,
+        List<Protocol> protocols,
+        String freshId,
+        boolean memberIdRequired,
+        boolean understandsSkipAssignment) {
+      this(
+          memberId,
+          instanceId,
+          clientId,
+          clientHost,
+          sessionTimeoutMs,
+          rebalanceTimeoutMs,
+          protocolType,
+          protocols,
+          freshId,
+          memberIdRequired,
+          understandsSkipAssignment,
+          null);
     }
 
     @Override
@@ -95,7 +125,11 @@ public interface GroupRequest {
     }
 
     /** A static member may be identified by its instance id alone, with an empty member id. */
-    public record Leaver(String memberId, String instanceId) {
+    public record Leaver(String memberId, String instanceId, String reason) {
+      public Leaver(String memberId, String instanceId) {
+        this(memberId, instanceId, null);
+      }
+
       public MemberResponse respond(Errors error) {
         return new MemberResponse()
             .setMemberId(memberId)

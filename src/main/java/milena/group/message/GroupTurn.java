@@ -6,7 +6,7 @@ import java.util.function.Function;
 
 /**
  * Carries the inputs of one step of a group (time, topics and configs), and collects the resulting
- * events and replies. Replies may be sent once the events are stored.
+ * events, replies and notices. Replies may be sent once the events are stored.
  *
  * @param <A> how the caller addresses a reply
  */
@@ -17,6 +17,9 @@ public final class GroupTurn<A> {
   private final Function<String, ?> settings;
   private final List<GroupEvent> events = new ArrayList<>(1);
   private final List<Reply<A>> replies = new ArrayList<>(1);
+
+  /** Shared and empty in nearly all turns. */
+  private List<GroupNotice> notices = List.of();
 
   /**
    * @param nowMs monotonic time, for deadlines
@@ -73,5 +76,14 @@ public final class GroupTurn<A> {
 
   public void reply(A to, GroupResponse response) {
     replies.add(new Reply<>(to, response));
+  }
+
+  public List<GroupNotice> notices() {
+    return notices;
+  }
+
+  public void note(GroupNotice notice) {
+    notices = notices.isEmpty() ? new ArrayList<>() : notices;
+    notices.add(notice);
   }
 }

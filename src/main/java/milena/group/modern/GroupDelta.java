@@ -4,6 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import milena.group.message.ChangeCause;
+import milena.group.message.GroupNotice.MemberChange;
 import milena.group.message.GroupTopics;
 import milena.group.message.GroupTurn;
 import milena.group.modern.ModernEvent.AssignedStored;
@@ -66,6 +68,7 @@ public final class GroupDelta<M extends ModernMember, P> {
 
   /** A static member leaves for a while. It revokes nothing that it may still use. */
   void pauseMember(String id) {
+    turn.note(new MemberChange(ChangeCause.PAUSED, state.member(id).name(id), null));
     Map<P, Integer> kept = new HashMap<>(state.assignment(id).assigned());
     kept.replaceAll((unit, since) -> 0); // its successor commits with any epoch
     int epoch = MemberHeartbeat.LEAVES_FOR_A_WHILE;
@@ -79,6 +82,7 @@ public final class GroupDelta<M extends ModernMember, P> {
     M member = state.member(oldId);
     Set<P> target = state.target(oldId);
     CurrentAssignment<P> had = state.assignment(oldId);
+    turn.note(new MemberChange(ChangeCause.REPLACED, member.name(oldId), null));
     removeMember(oldId);
     write(new MemberStored<>(state.type(), newId, member));
     write(new TargetStored<>(state.type(), newId, target));

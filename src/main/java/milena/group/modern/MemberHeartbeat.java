@@ -1,6 +1,7 @@
 package milena.group.modern;
 
 import java.util.Set;
+import milena.group.message.GroupNotice.MemberName;
 import milena.group.message.GroupRequest;
 import org.apache.kafka.common.errors.InvalidRequestException;
 
@@ -55,6 +56,14 @@ public interface MemberHeartbeat<M, P> extends GroupRequest {
    * @param had the assignment before this heartbeat
    */
   boolean mayHaveMissed(CurrentAssignment<P> had);
+
+  String clientId();
+
+  String clientHost();
+
+  default MemberName sender() {
+    return new MemberName(memberId(), instanceId(), clientId(), clientHost());
+  }
 
   default boolean isJoining() {
     return epoch() == JOINS;

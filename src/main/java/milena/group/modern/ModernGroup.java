@@ -7,9 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToLongFunction;
+import milena.group.message.ChangeCause;
 import milena.group.message.CommittedOffset;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupMembers;
+import milena.group.message.GroupNotice.MemberChange;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.CommitOffsets;
 import milena.group.message.GroupRequest.CommitOffsets.OffsetToCommit;
@@ -68,11 +70,15 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
 
   @Override
   public final void decide(GroupRequest request, A from, GroupTurn<A> turn) {
+    int epochBefore = state.epoch();
     turn.reply(
         from,
         request instanceof Describe describe && describe.type() == type()
             ? describe(description(), turn.topics())
             : respond(request, delta(turn)));
+    if (state.epoch() > epochBefore && !isEmpty() && turn.notices().isEmpty()) {
+      turn.note(new MemberChange(ChangeCause.TOPICS_CHANGED, null, null));
+    }
   }
 
   protected final GroupDelta<M, P> delta(GroupTurn<?> turn) {
@@ -105,7 +111,7 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
     }
     CurrentAssignment<P> had = state.assignment(id);
     CurrentAssignment<P> has =
-        advance(id, request.member(state.member(id)), request.owned(), delta);
+        advance(id, request.member(state.member(id)), request.owned(), null, delta);
     boolean isChanged = has != had && !has.assigned().keySet().equals(had.assigned().keySet());
     return isChanged || request.isJoining() || request.mayHaveMissed(had)
         ? has.assigned().keySet()
@@ -123,13 +129,19 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
    *
    * @param said the member's metadata
    * @param owned the assignment that the member reports; null if it reports none
+   * @param reason why a classic member joins; null if it doesn't say
    * @return what the member has now; the same object as before if nothing has changed
    */
   public final CurrentAssignment<P> advance(
-      String id, M said, Set<P> owned, GroupDelta<M, P> delta) {
+      String id, M said, Set<P> owned, String reason, GroupDelta<M, P> delta) {
     GroupTurn<?> turn = delta.turn();
     timers.extendSession(id, turn.nowMs() + sessionTimeoutMs(said, turn));
+    boolean isNew = state.member(id) == null;
     boolean isChanged = setMember(id, said, delta);
+    if (isNew || isChanged) {
+      ChangeCause cause = isNew ? ChangeCause.JOINED : ChangeCause.RESUBSCRIBED;
+      turn.note(new MemberChange(cause, said.name(id), reason));
+    }
     updateTarget(isChanged, delta);
     if (isChanged || !state.isReconciled(id)) {
       step(id, owned, delta);
@@ -205,7 +217,15 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
     if (request.epoch() == MemberHeartbeat.LEAVES_FOR_A_WHILE) {
       delta.pauseMember(request.memberId());
     } else {
+      noteLeft(request.memberId(), null, delta.turn());
       remove(List.of(request.memberId()), delta);
+    }
+  }
+
+  /** Notes that a member leaves. Only the classic protocol has a reason; else it is null. */
+  public final void noteLeft(String id, String reason, GroupTurn<?> turn) {
+    if (state.member(id) != null) {
+      turn.note(MemberChange.left(state.member(id).name(id), reason));
     }
   }
 
@@ -244,10 +264,25 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
 
   @Override
   public void tick(GroupTurn<A> turn) {
-    Set<String> expired = timers.expire(turn.nowMs());
+    Map<String, ChangeCause> expired = timers.expire(turn.nowMs());
     if (!expired.isEmpty()) {
-      remove(expired, delta(turn));
+      expired.forEach((id, cause) -> noteTimeout(id, cause, turn));
+      remove(expired.keySet(), delta(turn));
     }
+  }
+
+  private void noteTimeout(String id, ChangeCause cause, GroupTurn<?> turn) {
+    M member = state.member(id);
+    if (member == null) {
+      return;
+    }
+    String session =
+        (member.isClassic() ? "" : "group." + type().displayName() + ".") + "session.timeout.ms";
+    turn.note(
+        cause == ChangeCause.SESSION_TIMEOUT
+            ? MemberChange.timeout(cause, member.name(id), session, sessionTimeoutMs(member, turn))
+            : MemberChange.timeout(
+                cause, member.name(id), ChangeCause.POLL_INTERVAL, member.rebalanceTimeoutMs()));
   }
 
   @Override
@@ -328,6 +363,16 @@ public abstract class ModernGroup<A, M extends ModernMember, P> implements Group
   @Override
   public final boolean isEmpty() {
     return state.members().isEmpty();
+  }
+
+  @Override
+  public final boolean isRebalancing() {
+    return !isEmpty() && (state.isTargetBehind() || !state.isSettled());
+  }
+
+  @Override
+  public final int epoch() {
+    return state.epoch();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package milena.group.modern;
 
 import java.util.List;
+import milena.group.message.GroupNotice.MemberName;
 
 /**
  * Holds a member's metadata and subscription. The value is immutable, and is stored when it
@@ -14,6 +15,18 @@ public interface ModernMember {
    */
   default String instanceId() {
     return null;
+  }
+
+  default String clientId() {
+    return "";
+  }
+
+  default String clientHost() {
+    return "";
+  }
+
+  default MemberName name(String memberId) {
+    return new MemberName(memberId, instanceId(), clientId(), clientHost());
   }
 
   /** The topics that the member names. */

@@ -1,7 +1,8 @@
 package milena.group.modern;
 
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import milena.group.message.ChangeCause;
 import milena.group.message.Deadlines;
 
 /**
@@ -50,10 +51,11 @@ public final class Timers {
     return Math.min(sessions.nextMs(), steps.nextMs());
   }
 
-  /** The members with a deadline that has passed. */
-  SortedSet<String> expire(long nowMs) {
-    SortedSet<String> expired = new TreeSet<>(sessions.expire(nowMs));
-    expired.addAll(steps.expire(nowMs));
+  /** The members with a deadline that has passed, and which one it is. */
+  SortedMap<String, ChangeCause> expire(long nowMs) {
+    SortedMap<String, ChangeCause> expired = new TreeMap<>();
+    steps.expire(nowMs).forEach(id -> expired.put(id, ChangeCause.REBALANCE_TIMEOUT));
+    sessions.expire(nowMs).forEach(id -> expired.put(id, ChangeCause.SESSION_TIMEOUT));
     return expired;
   }
 

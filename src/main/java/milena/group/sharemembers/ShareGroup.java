@@ -109,7 +109,7 @@ public final class ShareGroup<A> extends ModernGroup<A, ShareMember, TopicIdPart
     String id = request.memberId();
     GroupTurn<?> turn = delta.turn();
     if (request.epoch() == Heartbeat.LEAVES) {
-      remove(List.of(id), delta);
+      leave(request, delta);
       return new ShareResponse.Heartbeat(
           Heartbeat.LEAVES,
           heartbeatIntervalMs(turn),

@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 import milena.broker.coordinator.Coordinators;
 import milena.common.PartitionOrder;
+import milena.group.history.PastRebalance;
 import milena.kafka.api.ApiSpec;
+import milena.kafka.api.group.RebalancesField;
 import milena.lag.GroupDescription;
 import milena.lag.GroupLag;
 import milena.lag.GroupListing;
@@ -41,6 +43,7 @@ record GroupPage(
     List<Member> members,
     List<Slow> slow,
     List<Step> topology,
+    List<PastRebalance> rebalances,
     PagedRows<Row> rows) {
 
   private static final Map<String, Comparator<PartitionLag>> COLUMNS =
@@ -138,6 +141,7 @@ record GroupPage(
         group.members().stream().map(GroupPage::member).toList(),
         slow,
         topology(cluster, coordinator, lag.group()),
+        BrokerQueries.one(RebalancesField.ask(survey.brokers(), coordinator, name)),
         page.with(
             shown.partitions().stream()
                 .map(each -> row(each, starts.get(each.name()), shown.reader(each)))

@@ -8,6 +8,7 @@ import io.netty.channel.EventLoop;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import milena.broker.logging.DecisionLog;
 import milena.kafka.api.ConnectionClosing;
 import milena.kafka.server.wire.FrameReader;
 import milena.kafka.server.wire.FrameReceiveAllocator;
@@ -284,11 +285,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   /** Closes the connection to make room for another; any thread. */
   void evict() {
     evicted = true;
-    server
-        .clientLog()
-        .info(
-            "Closing the connection {}: max.connections or the file descriptor limit is reached",
-            client.id());
+    DecisionLog.CLOSED_CONNECTIONS.log(
+        "Closing the connection {}: max.connections or the file descriptor limit is reached",
+        client.id());
     context.close();
   }
 

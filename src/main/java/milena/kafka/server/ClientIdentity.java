@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import milena.access.Requester;
+import milena.broker.logging.DecisionLog;
 import milena.kafka.api.Connection;
 import milena.kafka.server.limits.FailingClients;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -81,7 +82,7 @@ final class ClientIdentity implements Connection {
     String user = FailingClients.cut(user());
     if (server.failing().add(user, requester.address(), reason)) {
       String of = user == null ? "" : " (user " + user + ")";
-      server.clientLog().info("Closed the connection {}: {}{}", id, reason, of);
+      DecisionLog.CLOSED_CONNECTIONS.log("Closed the connection {}: {}{}", id, reason, of);
     }
   }
 

@@ -4,8 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import milena.broker.logging.DecisionLog;
 
 /**
  * Closes a connection without traffic for {@code connections.max.idle.ms}. A client that awaits a
@@ -14,7 +13,6 @@ import org.slf4j.LoggerFactory;
  * <p>Runs on the connection's event loop.
  */
 final class IdleExpiry {
-  private static final Logger LOG = LoggerFactory.getLogger(IdleExpiry.class);
 
   private static final long CHECK_MS = 5_000;
 
@@ -58,7 +56,11 @@ final class IdleExpiry {
     long idleNanos = server.nanos().getAsLong() - lastUsedNanos();
     if (!busy.getAsBoolean()
         && TimeUnit.NANOSECONDS.toMillis(idleNanos) >= server.config().sockets().maxIdleMs()) {
-      LOG.debug("Closing the idle connection {}", channel);
+      DecisionLog.IDLE_CONNECTIONS.log(
+          "Closed the connection from {} to {}: it was idle for connections.max.idle.ms={}.",
+          channel.remoteAddress(),
+          channel.localAddress(),
+          server.config().sockets().maxIdleMs());
       channel.close();
     } else {
       watch(channel);

@@ -2,11 +2,11 @@ package milena.kafka.server;
 
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import milena.broker.logging.RateLimitedLog;
 import milena.common.MessageLimits;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ApiVersionsHandler;
 import milena.kafka.api.ConnectionClosing;
-import milena.kafka.api.RateLimitedLog;
 import milena.kafka.server.limits.LongLists;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.PolicyViolationException;

@@ -11,8 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import milena.broker.logging.DecisionLog;
+import milena.broker.logging.RateLimitedLog;
 import milena.kafka.api.ApiRegistry;
-import milena.kafka.api.RateLimitedLog;
 import milena.kafka.server.limits.FailingClients;
 import milena.kafka.server.limits.Logins;
 import milena.kafka.server.limits.RequestBudget;
@@ -112,7 +113,7 @@ record ServerContext(
   /** Counts a connection that is refused before it has a client, and logs the first of its kind. */
   void rejected(InetAddress address, String reason) {
     if (failing.add(null, address, reason)) {
-      clientLog.info("Refused a connection from {}: {}", address, reason);
+      DecisionLog.REFUSED_CONNECTIONS.log("Refused a connection from {}: {}", address, reason);
     }
   }
 

@@ -56,7 +56,7 @@ public final class TransactionSweeper extends AbstractBehavior<TransactionSweepe
       int expiryMs,
       LongSupplier clockMs) {
     super(context);
-    context.setLoggerName(TransactionSweeper.class);
+
     this.coordinators = coordinators;
     this.expiryMs = expiryMs;
     this.clockMs = clockMs;
@@ -74,13 +74,7 @@ public final class TransactionSweeper extends AbstractBehavior<TransactionSweepe
     long nowMs = clockMs.getAsLong();
     for (TransactionView each : coordinators.coordinators().list()) {
       if (each.metadata().hasTimedOut(nowMs)) {
-        getContext()
-            .getLog()
-            .info(
-                "Aborting the transaction of {}, which has been open for longer than its"
-                    + " timeout of {} ms",
-                each.id(),
-                each.metadata().timeoutMs());
+
         coordinators.ask(each.id(), new AbortTimedOut());
       }
     }

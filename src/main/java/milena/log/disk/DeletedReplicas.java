@@ -131,12 +131,17 @@ public final class DeletedReplicas {
     return exists;
   }
 
-  /** Deletes a replica's files, unless they are claimed. A crash leaves no part to be restored. */
-  public void erase(TopicIdPartition id) throws IOException {
+  /**
+   * Deletes a replica's files, unless they are claimed. A crash leaves no part to be restored.
+   *
+   * @return the name of the replica that was deleted
+   */
+  public Optional<TopicPartition> erase(TopicIdPartition id) throws IOException {
     PartitionDirectory found = take(id).orElse(null);
     if (found != null) {
       directory.erase(directory.mark(found.path(), found.name(), LogDirectory.DELETE));
     }
+    return Optional.ofNullable(found).map(PartitionDirectory::name);
   }
 
   /** Hands a replica's directory to the caller, unless it is claimed or gone. */

@@ -205,13 +205,15 @@ public final class ProducerStates {
   }
 
   /** Removes producers that have been idle for too long and have no open transaction. */
-  public void expire(long nowMs, int expirationMs) {
+  public List<Long> expire(long nowMs, int expirationMs) {
     guards.expire(nowMs, expirationMs);
-    if (!producers.isEmpty()) {
-      producers
-          .values()
-          .removeIf(s -> !s.hasOpenTransaction() && nowMs - s.seenMs() >= expirationMs);
-    }
+    List<Long> expired =
+        producers.values().stream()
+            .filter(s -> !s.hasOpenTransaction() && nowMs - s.seenMs() >= expirationMs)
+            .map(ProducerState::producerId)
+            .toList();
+    expired.forEach(producers::remove);
+    return expired;
   }
 
   /** Forgets lost batches, so that their retries are not acknowledged as duplicates. */

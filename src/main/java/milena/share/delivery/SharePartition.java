@@ -50,6 +50,9 @@ public final class SharePartition {
   /** The number of offsets whose dead-letter records are due. */
   private long deadLettersDue;
 
+  /** The records that have reached the delivery limit since {@link #takeExhausted}. */
+  private final List<DeadRecords> exhausted = new ArrayList<>(0);
+
   /**
    * Begins with what earlier leaders have stored. Records that they delivered without an
    * acknowledgement are available again.
@@ -281,6 +284,21 @@ public final class SharePartition {
     run.changed = true;
     run.unlocked = false;
     run.isRejected = false;
+    noteIfExhausted(run);
+  }
+
+  private void noteIfExhausted(InFlightBatch run) {
+    boolean isGivenUp = run.state == DeliveryState.ARCHIVED || run.state == DeliveryState.ARCHIVING;
+    if (isGivenUp && !run.isRejected && run.deliveries >= settings.deliveriesMax()) {
+      exhausted.add(new DeadRecords(run.first, run.last, run.deliveries, false));
+    }
+  }
+
+  /** Returns the records that have reached the delivery limit since the last call. */
+  public List<DeadRecords> takeExhausted() {
+    List<DeadRecords> taken = exhausted.isEmpty() ? List.of() : List.copyOf(exhausted);
+    exhausted.clear();
+    return taken;
   }
 
   // Dead letters ----------------------------------------------------------------------------
@@ -391,6 +409,7 @@ public final class SharePartition {
     } else if (succeeded) {
       run.state = next;
       run.unlocked = false;
+      noteIfExhausted(run);
       noteDeadLetters(run);
     } else if (run.unlocked) {
       free(run);

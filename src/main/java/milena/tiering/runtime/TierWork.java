@@ -11,6 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import milena.broker.logging.DecisionLog;
 import milena.common.OffsetRange;
 import milena.common.Problems;
 import milena.common.RateLimiter;
@@ -254,6 +255,11 @@ public final class TierWork implements Metrics.Source {
   private TierResult delete(
       TieredPartition partition, StoredSegment segment, VerifiedImage verified) throws IOException {
     store.delete(partition, segment);
+    DecisionLog.DELETED_REMOTE_SEGMENTS.log(
+        "Deleted the remote segment of {} with offsets {} to {}: it is below the log start offset, which follows retention.ms and retention.bytes, or it was replaced.",
+        partition,
+        segment.baseOffset(),
+        segment.nextOffset() - 1);
     return new TierResult.Done();
   }
 

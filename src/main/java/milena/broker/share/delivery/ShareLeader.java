@@ -15,6 +15,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntUnaryOperator;
+import milena.broker.logging.DecisionLog;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
 import milena.broker.reading.FetchIsolation;
@@ -26,6 +27,7 @@ import milena.share.deadletter.DeadLetterResult;
 import milena.share.deadletter.DeadLetterWrite;
 import milena.share.delivery.Acknowledgement;
 import milena.share.delivery.AcquireRequest;
+import milena.share.delivery.DeadRecords;
 import milena.share.delivery.SharePartition;
 import milena.share.delivery.ShareSettings;
 import milena.share.state.SharePartitionKey;
@@ -362,7 +364,16 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
   private Behavior<Command> onLockEnds() {
     timerMs = Long.MAX_VALUE;
     catchUp();
-    endedLocks += state.endLocks(setup.time().hiResClockMs());
+    long records = state.endLocks(setup.time().hiResClockMs());
+    if (records > 0) {
+      DecisionLog.EXPIRED_LOCKS.log(
+          "Share group {} released {} records of {}: they were not acknowledged within share.record.lock.duration.ms={}.",
+          key.groupId(),
+          records,
+          log.partition(),
+          settings().lockMs());
+    }
+    endedLocks += records;
     return next();
   }
 
@@ -432,6 +443,15 @@ final class ShareLeader extends AbstractBehavior<ShareLeader.Command> {
 
   /** Persists and publishes a state change, and updates the timers. */
   private Behavior<Command> next() {
+    for (DeadRecords each : state.takeExhausted()) {
+      DecisionLog.ARCHIVED_RECORDS.log(
+          "Share group {} archives offsets {} to {} of {}: {} deliveries have reached share.delivery.count.limit.",
+          key.groupId(),
+          each.first(),
+          each.last(),
+          log.partition(),
+          each.deliveries());
+    }
     write();
     sendDeadLetters();
     handle.publish(

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import milena.broker.logging.DecisionLog;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.PartitionReplica.DeleteRecords;
@@ -94,6 +95,10 @@ public final class ShareStateUpkeep {
   private void deleteOrphans(Collection<ShareStateView> states, VerifiedImage verified) {
     for (ShareStateView state : states) {
       if (!verified.image().topics().containsKey(state.key().partition().topicId())) {
+        DecisionLog.REMOVED_OFFSETS.log(
+            "Deleting the state of share group {} for {}: the topic was deleted.",
+            state.key().groupId(),
+            state.key().partition());
         coordinators.ask(state.key().coordinatorKey(), new Delete());
       }
     }

@@ -13,6 +13,7 @@ import milena.cli.client.OffsetQueries;
 import milena.cli.client.ResultTable;
 import milena.cli.client.Results;
 import milena.cli.client.Topics;
+import milena.group.history.PastRebalance;
 import milena.kafka.api.data.ConsumerStatsRequest;
 import milena.kafka.api.share.group.LostDeadLetters;
 import milena.lag.ClusterOffsets;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "describe",
     description = {
-      "Shows a group's committed offsets, lag and members.",
+      "Shows a group's committed offsets, lag, members and last rebalances.",
       "If members lag, Milena brokers measure for a few seconds to find the cause."
     })
 final class DescribeGroupCommand extends ClientCommand {
@@ -55,7 +56,11 @@ final class DescribeGroupCommand extends ClientCommand {
         throw new CommandFailure(
             "GroupId %s is not a consumer group (%s).".formatted(group, described.protocol()));
       }
-      show(described, measured(brokers, described), lostDeadLetters(brokers, described));
+      show(
+          described,
+          measured(brokers, described),
+          lostDeadLetters(brokers, described),
+          new GroupCoordinatorClient(brokers, group).rebalances());
     }
   }
 
@@ -110,7 +115,11 @@ final class DescribeGroupCommand extends ClientCommand {
     return lag.only(each -> lag.reader(each) != null).requests();
   }
 
-  private void show(GroupDescription described, GroupLag lag, long lostDeadLetters) {
+  private void show(
+      GroupDescription described,
+      GroupLag lag,
+      long lostDeadLetters,
+      List<PastRebalance> rebalances) {
     GroupListing listing = lag.group();
     String assignor =
         switch (listing.type()) {
@@ -144,10 +153,15 @@ final class DescribeGroupCommand extends ClientCommand {
             .put("lag", lag.records())
             .put("lost_letters", lostDeadLetters)
             .putPOJO("partitions", partitions)
-            .putPOJO("standings", standings));
+            .putPOJO("standings", standings)
+            .putPOJO("rebalances", RebalanceTables.json(rebalances)));
     if (!json && !standings.isEmpty()) {
       out().println();
       standings.print(out());
+    }
+    if (!json && !rebalances.isEmpty()) {
+      out().println();
+      RebalanceTables.text(rebalances).print(out());
     }
   }
 

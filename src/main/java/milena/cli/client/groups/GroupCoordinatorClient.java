@@ -8,6 +8,8 @@ import java.util.function.BiFunction;
 import milena.cli.client.DirectBrokerClient;
 import milena.client.BrokerClient;
 import milena.client.CoordinatorLink;
+import milena.group.history.PastRebalance;
+import milena.kafka.api.group.RebalancesField;
 import milena.lag.ClusterOffsets;
 import milena.lag.GroupDescription;
 import milena.lag.GroupListing;
@@ -53,6 +55,13 @@ record GroupCoordinatorClient(DirectBrokerClient brokers, String group) {
                 .positions(
                     List.of(new GroupListing(group, listed.type(), listed.state(), coordinator)))
                 .thenApply(all -> Optional.ofNullable(all.get(group))));
+  }
+
+  /** Returns the group's last rebalances; none if its coordinator keeps no history. */
+  List<PastRebalance> rebalances() {
+    return ask(
+        (survey, coordinator) ->
+            RebalancesField.ask(survey.brokers(), coordinator, group).thenApply(Optional::of));
   }
 
   private <T> T ask(BiFunction<GroupSurvey, Integer, CompletionStage<Optional<T>>> request) {

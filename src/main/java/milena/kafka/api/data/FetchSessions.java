@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import milena.broker.logging.DecisionLog;
 
 /**
  * Caches a node's fetch sessions, up to a limit in number and in bytes. At a limit, sessions that
@@ -23,6 +24,9 @@ final class FetchSessions {
   private static final long ABANDONED_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private record Evictable(int id, long bytes, long unusedNanos) {}
+
+  private static final String FULL =
+      "max.incremental.fetch.session.cache.slots or the heap for fetch sessions is used up";
 
   private final int slots;
   private final long bytesMax;
@@ -52,7 +56,7 @@ final class FetchSessions {
     if (makeRoomFor(session, nowNanos)) {
       return false;
     }
-    remove(session.id);
+    evict(session.id, "it has outgrown the heap for fetch sessions");
     return true;
   }
 
@@ -61,7 +65,7 @@ final class FetchSessions {
       boolean byTopicId, FetchClient client, List<FetchPosition> positions, long nowNanos) {
     for (FetchSession other : sessions.values()) {
       if (nowNanos - other.lastUsedNanos() >= ABANDONED_NANOS) {
-        remove(other.id);
+        evict(other.id, "it was unused for 10 minutes");
       }
     }
     int id;
@@ -70,6 +74,7 @@ final class FetchSessions {
     } while (sessions.containsKey(id));
     FetchSession session = new FetchSession(id, byTopicId, client, positions, nowNanos);
     if (!makeRoomFor(session, nowNanos)) {
+      log("Rejected", session, FULL);
       return Optional.empty();
     }
     sessions.put(id, session);
@@ -100,7 +105,7 @@ final class FetchSessions {
     for (int i = 0; i < evictable.size(); i++) {
       bytes -= evictable.get(i).bytes();
       if (--count <= slots && bytes <= bytesMax) {
-        evictable.subList(0, i + 1).forEach(each -> remove(each.id()));
+        evictable.subList(0, i + 1).forEach(each -> evict(each.id(), FULL));
         return true;
       }
     }
@@ -112,5 +117,24 @@ final class FetchSessions {
     return wanted.client().isFollower()
         && other.client().followerId() == wanted.client().followerId()
         && wanted.firstPartition().filter(other::has).isPresent();
+  }
+
+  private void evict(int id, String why) {
+    FetchSession session = sessions.get(id);
+    if (session != null) {
+      log("Evicted", session, why);
+      remove(id);
+    }
+  }
+
+  private static void log(String action, FetchSession session, String why) {
+    FetchClient client = session.client();
+    DecisionLog.FETCH_SESSIONS.log(
+        "{} the fetch session {} of {}, whose first partition is {}: {}.",
+        action,
+        session.id,
+        client.isFollower() ? "broker " + client.followerId() : "a consumer",
+        session.firstPartition().map(key -> key.topic() + "-" + key.partition()).orElse("none"),
+        why);
   }
 }

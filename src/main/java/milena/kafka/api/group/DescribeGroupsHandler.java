@@ -24,17 +24,26 @@ record DescribeGroupsHandler(GroupCoordinators groups)
   public CompletionStage<DescribeGroupsResponseData> handle(
       RequestContext context, DescribeGroupsRequestData request) {
     int operations = AuthorizedOperations.ofGroup(request.includeAuthorizedOperations());
+    boolean withRebalances = RebalancesField.isRequested(request);
     return Responses.inTurns(
-            request.groups().stream().map(id -> describe(id, context.apiVersion(), operations)))
+            request.groups().stream()
+                .map(id -> describe(id, context.apiVersion(), operations, withRebalances)))
         .thenApply(all -> new DescribeGroupsResponseData().setGroups(all));
   }
 
-  private CompletionStage<DescribedGroup> describe(String groupId, short version, int operations) {
+  private CompletionStage<DescribedGroup> describe(
+      String groupId, short version, int operations, boolean withRebalances) {
     return groups.ask(
         groupId,
         new Describe(),
         Described.class,
-        described -> respond(groupId, described, version).setAuthorizedOperations(operations),
+        described -> {
+          DescribedGroup group =
+              respond(groupId, described, version).setAuthorizedOperations(operations);
+          return withRebalances
+              ? RebalancesField.put(group, groups.histories().of(groupId))
+              : group;
+        },
         rejection -> DescribeGroupsResponse.groupError(groupId, rejection));
   }
 

@@ -90,7 +90,8 @@ record JoinGroupHandler(GroupCoordinators groups, ClassicConfig config, Supplier
         protocols,
         freshIds.get(),
         context.apiVersion() >= WITH_REQUIRED_MEMBER_ID,
-        context.apiVersion() >= WITH_SKIPPED_ASSIGNMENT);
+        context.apiVersion() >= WITH_SKIPPED_ASSIGNMENT,
+        request.reason());
   }
 
   private static JoinGroupResponseData respond(Joined joined, short version) {

@@ -27,7 +27,9 @@ record LeaveGroupHandler(GroupCoordinators groups) implements ApiHandler<LeaveGr
     List<Leaver> leavers =
         isBatch
             ? request.members().stream()
-                .map(member -> new Leaver(member.memberId(), member.groupInstanceId()))
+                .map(
+                    member ->
+                        new Leaver(member.memberId(), member.groupInstanceId(), member.reason()))
                 .toList()
             : List.of(new Leaver(request.memberId(), null));
     return groups.ask(

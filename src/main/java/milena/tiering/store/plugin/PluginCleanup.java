@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import milena.broker.logging.DecisionLog;
 import milena.log.LogView;
 import milena.log.disk.CheckpointLines;
 import milena.log.disk.DurableFiles;
@@ -167,6 +168,11 @@ final class PluginCleanup {
     if (deleted.merge(partition, -1, (runs, step) -> Math.max(-1, runs + step)) < 0) {
       for (RemoteLogSegmentMetadata segment : catalog.list(partition)) {
         changes.delete(segment);
+        DecisionLog.DELETED_REMOTE_SEGMENTS.log(
+            "Deleted the remote segment of {} with offsets {} to {}: its topic was deleted.",
+            partition,
+            segment.startOffset(),
+            segment.endOffset());
       }
     }
     if (isEmpty(partition)) {

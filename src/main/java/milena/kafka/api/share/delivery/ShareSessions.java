@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import milena.broker.logging.DecisionLog;
 import milena.broker.share.delivery.ShareLeaders;
 import milena.common.TopicIdPartition;
 import milena.kafka.api.Connection;
@@ -39,6 +40,7 @@ final class ShareSessions {
   synchronized ShareSession open(ShareSession.Key key, Connection connection) {
     ShareSession former = sessions.get(key);
     if (former == null && sessions.size() >= max) {
+      log("Rejected", key, "group.share.max.share.sessions is reached");
       return null;
     }
     ShareSession session = new ShareSession(key, connection.id());
@@ -72,6 +74,7 @@ final class ShareSessions {
     int before = session.size();
     List<TopicIdPartition> all = session.update(added, forgotten);
     if (all.size() > before && partitions() > (long) max * PARTITIONS_MAX) {
+      log("Closed", session.key, "the broker's share sessions have too many partitions");
       end(session);
       throw Errors.SHARE_SESSION_LIMIT_REACHED.exception();
     }
@@ -83,7 +86,20 @@ final class ShareSessions {
     sessions.values().stream()
         .filter(session -> session.connectionId.equals(connectionId))
         .toList()
-        .forEach(this::end);
+        .forEach(
+            session -> {
+              log("Closed", session.key, "its connection has closed");
+              end(session);
+            });
+  }
+
+  private static void log(String action, ShareSession.Key key, String why) {
+    DecisionLog.SHARE_SESSIONS.log(
+        "{} the share session of member {} of group {}: {}.",
+        action,
+        key.member(),
+        key.groupId(),
+        why);
   }
 
   /** Ends a session, unless the member has another by now. */
