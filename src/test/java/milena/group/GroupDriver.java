@@ -17,6 +17,7 @@ import milena.common.config.GroupsConfig.ClassicConfig;
 import milena.common.config.GroupsConfig.OffsetsConfig;
 import milena.group.message.GroupEvent;
 import milena.group.message.GroupEvent.TransactionEnded;
+import milena.group.message.GroupNotice;
 import milena.group.message.GroupRequest;
 import milena.group.message.GroupRequest.CommitOffsets;
 import milena.group.message.GroupRequest.CommitOffsets.OffsetToCommit;
@@ -50,6 +51,7 @@ final class GroupDriver {
   private GroupsConfig config;
   private final List<GroupEvent> journal = new ArrayList<>();
   private final Map<Integer, GroupResponse> responses = new HashMap<>();
+  final List<GroupNotice> notices = new ArrayList<>();
   private int nextTicket;
   private int nextId;
   private Group<Integer> group;
@@ -200,6 +202,7 @@ final class GroupDriver {
   private void written(GroupTurn<Integer> turn) {
     group.written(turn, journal.size());
     journal.addAll(turn.events());
+    notices.addAll(turn.notices());
     for (GroupTurn.Reply<Integer> reply : turn.replies()) {
       if (responses.putIfAbsent(reply.to(), reply.response()) != null) {
         throw new AssertionError("Answered twice: " + reply);

@@ -36,6 +36,16 @@ public class ModernGroupTest extends JUnitSuite {
       implements MemberHeartbeat<Reader, String> {
 
     @Override
+    public String clientId() {
+      return "c";
+    }
+
+    @Override
+    public String clientHost() {
+      return "h";
+    }
+
+    @Override
     public Reader member(Reader known) {
       return topics == null ? known : new Reader(topics, REBALANCE_MS);
     }

@@ -3,6 +3,7 @@ package milena.it.security;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -10,10 +11,12 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import java.util.Map;
+import milena.common.TaggedField;
 import milena.it.fixture.Await;
 import milena.it.fixture.StockTool;
 import milena.it.fixture.ToolProcess;
 import milena.node.MilenaNode;
+import milena.testing.WireClient;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -22,6 +25,8 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -99,6 +104,20 @@ public class ForbiddenGroupIT extends JUnitSuite {
     assertEquals(403, status("topic/settings?name=orders", null));
     assertEquals(403, status("topic/settings?name=orders", "{\"retention.ms\":7}"));
     assertEquals(403, status("topic/records?name=orders", "{\"value\":\"x\"}"));
+  }
+
+  @Test
+  public void onlyAUserWhoMayDescribeAGroupGetsItsRebalances() throws Exception {
+    int port = Integer.parseInt(node.bootstrapServers().split(":")[1]);
+    try (WireClient client = new WireClient(new InetSocketAddress("127.0.0.1", port))) {
+      for (String group : List.of("open", "secret")) {
+        var request =
+            TaggedField.REBALANCES.put(new DescribeGroupsRequestData().setGroups(List.of(group)));
+        DescribeGroupsResponseData response =
+            client.call(DescribeGroupsResponseData.class, request, 5);
+        assertEquals(group.equals("open"), TaggedField.REBALANCES.isIn(response.groups().get(0)));
+      }
+    }
   }
 
   @Test
