@@ -214,10 +214,7 @@ final class LeaderRole extends ReplicaRole {
     return followers().stream()
             .filter(each -> each.broker() == broker)
             .findAny()
-            .map(
-                each ->
-                    "is at offset %d of %d, and last fetched %d ms ago"
-                        .formatted(each.end(), log.get().logEndOffset(), each.fetchedMsAgo()))
+            .map(each -> "is at offset " + each.end() + " of " + log.get().logEndOffset())
             .orElse("is out of sync")
         + " (it was fenced or degraded, or lagged for replica.lag.time.max.ms="
         + host.replication().lagMaxMs()

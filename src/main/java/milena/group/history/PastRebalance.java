@@ -27,8 +27,12 @@ public record PastRebalance(long startMs, Long durationMs, List<Cause> causes, i
       String setting) {
     private static final MemberName NOBODY = new MemberName(null, null, null, null);
 
+    /** Every new Java consumer gives this reason, so it would only hide the others. */
+    private static final String SECOND_JOIN = "need to re-join with the given member-id";
+
     static Cause of(MemberChange change) {
       MemberName member = change.member() == null ? NOBODY : change.member();
+      boolean isRoutine = change.reason() != null && change.reason().startsWith(SECOND_JOIN);
       return new Cause(
           change.cause().name().toLowerCase(Locale.ROOT),
           change.cause().text(),
@@ -36,7 +40,7 @@ public record PastRebalance(long startMs, Long durationMs, List<Cause> causes, i
           member.instanceId(),
           member.clientId(),
           member.host(),
-          change.reason(),
+          isRoutine ? null : change.reason(),
           change.setting());
     }
   }

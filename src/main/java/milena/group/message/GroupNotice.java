@@ -29,9 +29,13 @@ public sealed interface GroupNotice {
       return new MemberChange(cause, member, setting + "=" + timeoutMs, null);
     }
 
-    /** A LeaveGroup request. Kafka's Java consumer says when its poll loop was too slow. */
+    /** Only Java consumers with the classic protocol say that their poll loop was too slow. */
     public static MemberChange left(MemberName member, String reason) {
-      boolean isSlow = reason != null && reason.contains("poll timeout");
+      if (reason == null || reason.isEmpty()) {
+        return new MemberChange(
+            ChangeCause.LEFT, member, ChangeCause.POLL_INTERVAL + ", unless it was closed", null);
+      }
+      boolean isSlow = reason.contains("poll timeout");
       return new MemberChange(isSlow ? ChangeCause.POLL_TIMEOUT : ChangeCause.LEFT, member, reason);
     }
 

@@ -106,7 +106,7 @@ public class DecisionLogIT extends JUnitSuite {
         consumer.subscribe(List.of("slow"));
         pollUntil(consumer, "Group " + protocol + " is stable");
         awaitLine("Group " + protocol + " removed .*client snail at /127.0.0.1");
-        pollUntil(consumer, "Group " + protocol + " .*see max.poll.interval.ms");
+        pollUntil(consumer, "Group " + protocol + " .*see max.poll.interval.ms\\.");
       }
       String json =
           ToolProcess.milena(

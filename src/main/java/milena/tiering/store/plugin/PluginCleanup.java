@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import milena.broker.logging.DecisionLog;
 import milena.log.LogView;
 import milena.log.disk.CheckpointLines;
 import milena.log.disk.DurableFiles;
@@ -166,13 +165,13 @@ final class PluginCleanup {
       return;
     }
     if (deleted.merge(partition, -1, (runs, step) -> Math.max(-1, runs + step)) < 0) {
-      for (RemoteLogSegmentMetadata segment : catalog.list(partition)) {
+      List<RemoteLogSegmentMetadata> segments = catalog.list(partition);
+      for (RemoteLogSegmentMetadata segment : segments) {
         changes.delete(segment);
-        DecisionLog.DELETED_REMOTE_SEGMENTS.log(
-            "Deleted the remote segment of {} with offsets {} to {}: its topic was deleted.",
-            partition,
-            segment.startOffset(),
-            segment.endOffset());
+      }
+      if (!segments.isEmpty()) {
+        LOG.info(
+            "Deleted {} remote segments of {}: its topic was deleted.", segments.size(), partition);
       }
     }
     if (isEmpty(partition)) {
