@@ -26,6 +26,7 @@ public class TaggedFieldTest extends JUnitSuite {
             "OffsetCommit COPIED_OFFSETS 10000",
             "OffsetFetch MARK_COPIES 10000",
             "DescribeGroups AWAITED_MEMBER 10000",
+            "DescribeGroups REBALANCES 10001",
             "DescribeLogDirs PROBLEMS 10000",
             "DescribeLogDirs DISK_ENCRYPTION 10001",
             "DescribeLogDirs KEY_STATUS 10010",
