@@ -405,17 +405,17 @@ public final class ReplicaDirectory {
   }
 
   /**
-   * Lowers the recovery point after a truncation. Records written there later are not flushed yet,
-   * so a higher checkpoint on disk is replaced at once.
+   * Sets an offset that may be lower after a truncation. A higher checkpoint on disk would be wrong
+   * about the records that are written there later, so it is replaced at once.
    */
-  void lowerRecoveryPoint(TopicPartition name, long offset) throws IOException {
+  void lower(Checkpoint checkpoint, TopicPartition name, long offset) throws IOException {
     // One step, so that a higher offset that another thread notes just now isn't overlooked.
-    Map<TopicPartition, Long> noted = checkpoints.get(Checkpoint.RECOVERY_POINT);
+    Map<TopicPartition, Long> noted = checkpoints.get(checkpoint);
     Long before = offset > 0 ? noted.put(name, offset) : noted.remove(name);
-    changed.add(Checkpoint.RECOVERY_POINT);
+    changed.add(checkpoint);
     boolean mayBeInWriting = before != null && before > offset;
-    if (mayBeInWriting || written.get(Checkpoint.RECOVERY_POINT).getOrDefault(name, 0L) > offset) {
-      writeCheckpoint(Checkpoint.RECOVERY_POINT);
+    if (mayBeInWriting || written.get(checkpoint).getOrDefault(name, 0L) > offset) {
+      writeCheckpoint(checkpoint);
     }
   }
 

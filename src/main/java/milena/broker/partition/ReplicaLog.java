@@ -155,7 +155,7 @@ final class ReplicaLog {
     long known = Math.max(committedEnd, directory.highWatermark(name));
     committedEnd = Math.min(log.logEndOffset(), Math.max(log.localStartOffset(), known));
     // An error may have interrupted a truncation.
-    directory.lowerRecoveryPoint(name, log.recoveryPoint());
+    directory.lower(Checkpoint.RECOVERY_POINT, name, log.recoveryPoint());
   }
 
   private ReplicaFacts facts(PartitionImage image) {
@@ -309,7 +309,7 @@ final class ReplicaLog {
     long safe = log.recoveryPoint();
     if (safe < handle.recoveryPoint) {
       handle.recoveryPoint = safe;
-      handle.directory().lowerRecoveryPoint(log.name(), safe);
+      handle.directory().lower(Checkpoint.RECOVERY_POINT, log.name(), safe);
     }
   }
 

@@ -104,16 +104,8 @@ final class ReplicaRecovery {
   /** A checkpoint above the log end would count as a further loss after a crash. */
   private void saveHighWatermark(long logEnd) throws IOException {
     ReplicaDirectory directory = handle.directory();
-    long saved = directory.highWatermark(handle.name());
-    if (saved > logEnd) {
-      directory.note(Checkpoint.HIGH_WATERMARK, handle.name(), logEnd);
-      try {
-        directory.writeCheckpoint(Checkpoint.HIGH_WATERMARK);
-      } catch (IOException e) {
-        directory.note(Checkpoint.HIGH_WATERMARK, handle.name(), saved); // for the retry
-        throw e;
-      }
-    }
+    long noted = directory.highWatermark(handle.name());
+    directory.lower(Checkpoint.HIGH_WATERMARK, handle.name(), Math.min(noted, logEnd));
   }
 
   /** Call it before each new role. */
