@@ -16,12 +16,6 @@ public record Problem(Kind kind, int node, String text) {
 
   private static final int TEXT_CHARS_MAX = 800;
 
-  /**
-   * Releases up to 0.5 take an unknown kind for an error. So a REBALANCING problem travels as a
-   * CLIENT problem after this line, which they skip.
-   */
-  private static final String REBALANCING_FOLLOWS = "REBALANCING";
-
   /** The kinds of problem, most severe first. Their names are part of the wire format. */
   public enum Kind {
     NO_MAJORITY("no controller"),
@@ -51,8 +45,6 @@ public record Problem(Kind kind, int node, String text) {
     DISK_LOW("disk nearly full"),
     KEY_WARNING("keys"),
     MIRROR_WARNING("mirror"),
-    /** A group keeps rebalancing. */
-    REBALANCING("group rebalancing"),
     CLIENT("failing client");
 
     private final String title;
@@ -110,25 +102,18 @@ public record Problem(Kind kind, int node, String text) {
   /** A line for each problem: kind, node and text, with spaces between them. */
   public static String encode(List<Problem> problems) {
     return problems.stream()
-        .map(each -> encode(each.kind) + " " + each.node + " " + each.text)
+        .map(each -> each.kind + " " + each.node + " " + each.text)
         .collect(Collectors.joining("\n"));
-  }
-
-  private static String encode(Kind kind) {
-    return kind == Kind.REBALANCING ? REBALANCING_FOLLOWS + "\n" + Kind.CLIENT : kind.name();
   }
 
   /** Reads what {@link #encode} wrote, and skips other lines. */
   public static List<Problem> decode(String lines) {
     List<Problem> problems = new ArrayList<>();
-    String previous = "";
     for (String line : lines.split("\n")) {
       String[] parts = line.split(" ", 3);
       if (parts.length == 3 && parts[1].matches("-?\\d{1,10}")) {
-        Kind kind = previous.equals(REBALANCING_FOLLOWS) ? Kind.REBALANCING : kind(parts[0]);
-        problems.add(new Problem(kind, (int) Long.parseLong(parts[1]), parts[2]));
+        problems.add(new Problem(kind(parts[0]), (int) Long.parseLong(parts[1]), parts[2]));
       }
-      previous = line;
     }
     return problems;
   }

@@ -84,14 +84,6 @@ public class ProblemsTest extends JUnitSuite {
   }
 
   @Test
-  public void earlierReleasesDoNotTakeARebalancingGroupForAnError() {
-    List<Problem> sent =
-        List.of(new Problem(Kind.REBALANCING, 1, "g"), new Problem(Kind.CLIENT, 1, "ann"));
-    assertEquals("REBALANCING\nCLIENT 1 g\nCLIENT 1 ann", Problem.encode(sent));
-    assertEquals(sent, Problem.decode(Problem.encode(sent)));
-  }
-
-  @Test
   public void readsTheKindsOfLaterReleases() {
     assertEquals(List.of(new Problem(Kind.OTHER, 4, "a b")), Problem.decode("4\nNEWER 4 a b"));
   }

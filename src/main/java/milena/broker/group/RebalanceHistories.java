@@ -85,7 +85,7 @@ public final class RebalanceHistories {
 
   private static Problem problem(String groupId, MemberChange cause, int nodeId) {
     return new Problem(
-        Problem.Kind.REBALANCING,
+        Problem.Kind.CLIENT,
         nodeId,
         "Group %s keeps rebalancing, and 'milena groups describe' shows why. For example, %s."
             .formatted(shown(groupId), cause.text()));
