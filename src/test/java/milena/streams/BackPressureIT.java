@@ -5,6 +5,7 @@ import static milena.streams.StreamsRule.until;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
+import akka.NotUsed;
 import akka.stream.Attributes;
 import akka.stream.KillSwitches;
 import akka.stream.UniqueKillSwitch;
@@ -16,8 +17,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Producer;
 import milena.testing.Slow;
@@ -102,6 +107,63 @@ public class BackPressureIT extends JUnitSuite {
       assertEquals("a larger batch comes all the same", values, readBounded(whole, "1", 41));
       assertTrue("" + whole.largestResponse, whole.largestResponse.get() < 110_000);
       assertTrue("each by itself", whole.reads.get() >= 41);
+    }
+  }
+
+  @Test
+  public void recordsAboveTheBudgetFlowPastStalledAndUnreadPartitions() throws Exception {
+    String topic = STREAMS.topic(5);
+    List<String> values =
+        IntStream.range(0, 40)
+            .mapToObj(i -> i + "x".repeat(i % 10 == 9 ? 300_000 : 1_000))
+            .toList();
+    await(
+        Source.range(0, 4)
+            .mapConcat(
+                partition ->
+                    values.stream()
+                        .map(
+                            value ->
+                                new ProducerRecord<String, String>(topic, partition, null, value))
+                        .toList())
+            .runWith(Producer.plainSink(STREAMS.producing()), STREAMS.system()));
+    try (Brokers port = Brokers.connect(STREAMS.node().bootstrapServers())) {
+      for (Brokers brokers : List.of(STREAMS.node().brokers(), port)) {
+        BlockingQueue<Source<String, NotUsed>> partitions = new LinkedBlockingQueue<>();
+        var control =
+            Consumer.plainPartitionedSource(
+                    STREAMS
+                        .consuming()
+                        .withBrokers(brokers)
+                        .withGroupId(topic + (brokers == port))
+                        .withProperty("fetch.max.bytes", "100000"),
+                    Subscriptions.topics(topic))
+                .to(Sink.foreach(pair -> partitions.add(pair.second().map(ConsumerRecord::value))))
+                .run(STREAMS.system());
+        until("all are assigned", () -> partitions.size() == 5);
+        var stalled =
+            partitions
+                .remove()
+                .runWith(
+                    Sink.<String>queue().withAttributes(Attributes.inputBuffer(1, 1)),
+                    STREAMS.system());
+        assertEquals(values.get(0), await(stalled.pull()).orElseThrow());
+        // Its source is emitted again, and stays unread with the rest of its chunk.
+        await(partitions.remove().runWith(Sink.head(), STREAMS.system()));
+        var flowing =
+            Stream.generate(partitions::remove)
+                .limit(2)
+                .map(each -> each.take(40).runWith(Sink.seq(), STREAMS.system()))
+                .toList();
+        for (var each : flowing) {
+          assertTrue("all in order", values.equals(await(each)));
+        }
+        for (String value : values.subList(1, 40)) {
+          assertTrue(
+              "it continues where it was", value.equals(await(stalled.pull()).orElseThrow()));
+        }
+        await(control.shutdown());
+      }
     }
   }
 

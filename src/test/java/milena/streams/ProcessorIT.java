@@ -16,6 +16,8 @@ import akka.stream.Supervision;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -35,6 +37,8 @@ import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Consumer.DrainingControl;
 import milena.streams.javadsl.Processor;
 import milena.streams.javadsl.Producer;
+import milena.streams.parity.OverlappingCalls;
+import milena.streams.parity.Plugins;
 import milena.testing.Slow;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -43,6 +47,7 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.RecordDeserializationException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.IntegerDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.Assert;
@@ -164,6 +169,41 @@ public class ProcessorIT extends JUnitSuite {
             "__dlq.errors.delivery.count=3",
             "__dlq.errors.message=java.lang.IllegalStateException: " + "x".repeat(967)),
         headers(dead));
+  }
+
+  @Test
+  public void anOutageOfTheDeserializerWritesNoDeadLetter() throws Exception {
+    write(List.of(record(0, null, "valid")));
+    Deserializer<String> registry =
+        (name, bytes) -> {
+          throw new UncheckedIOException(new ConnectException());
+        };
+    DrainingControl<Done> stream =
+        run(Processor.sequential(deadLetters(STREAMS.topic(1)), registry, registry, this::step));
+    Throwable failure = await(stream.streamCompletion().handle((done, thrown) -> thrown));
+    assertTrue(failure.toString(), failure.toString().contains("RecordDeserializationException"));
+    await(stream.isShutdown());
+    assertEquals(Map.of(), STREAMS.committed(topic));
+  }
+
+  @Test
+  public void theFlowsOfSeveralPartitionsCallADeserializerOneAtATime() throws Exception {
+    write(IntStream.range(0, 400).mapToObj(i -> record(i % 2, null, "v" + i)).toList());
+    OverlappingCalls values = new OverlappingCalls();
+    values.configure(Map.of(Plugins.RUN, topic));
+    DeadLetterSettings deadLetters = deadLetters(STREAMS.topic(1));
+    await(
+        Consumer.committablePartitionedSource(
+                consuming().withCompleteAtEndOffsets(true), Subscriptions.topics(topic))
+            .mapAsyncUnordered(
+                2,
+                pair ->
+                    pair.second()
+                        .via(Processor.sequential(deadLetters, values, values, this::step))
+                        .runWith(Committer.sink(CommitterSettings.create()), STREAMS.system()))
+            .runWith(Sink.ignore(), STREAMS.system()));
+    assertEquals(400, attempts.size());
+    assertEquals(List.of(), Plugins.calls(topic));
   }
 
   @Test

@@ -105,10 +105,14 @@ public abstract class NetworkLoop<R extends NetworkLoop.Routes> {
 
   /** Kafka's client is unusable after an exception, such as one for a malformed response. */
   protected void onFailure(Throwable failure) {
+    String message =
+        failure instanceof Error
+            ? "The client's network thread has failed with " + failure
+            : "The connections to the brokers have failed";
     disconnect(
         Calls.isFatal(failure) && failure instanceof KafkaException known
             ? known
-            : new KafkaException("The connections to the brokers have failed", failure));
+            : new KafkaException(message, failure));
   }
 
   /** Starts a call on the client's thread. */

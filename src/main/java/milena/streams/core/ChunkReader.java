@@ -17,7 +17,7 @@ public final class ChunkReader implements AutoCloseable {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
   private final boolean checkCrcs;
-  private final RecordBatches batches = new RecordBatches().wrap(NOTHING);
+  private RecordBatches batches = new RecordBatches().wrap(NOTHING);
   private final RecordCursor records = new RecordCursor();
   private Chunk chunk;
   private boolean within;
@@ -34,7 +34,8 @@ public final class ChunkReader implements AutoCloseable {
 
   /** Drops the rest of the chunk. */
   public void drop() {
-    batches.wrap(NOTHING);
+    // The old instance would keep its last batch, and so the whole chunk.
+    batches = new RecordBatches().wrap(NOTHING);
     chunk = null;
     within = false;
   }

@@ -24,6 +24,11 @@ public final class FeedCursor {
   private Chunk ahead;
   private boolean isAsking;
 
+  /** What the chunks count in the {@link SourceBudget}. */
+  private long takenBytes;
+
+  private long aheadBytes;
+
   /**
    * @param endOffset the first offset that is not emitted
    */
@@ -83,11 +88,22 @@ public final class FeedCursor {
     catchUp();
   }
 
+  /** Sets what the chunk that has just arrived counts in the {@link SourceBudget}. */
+  public void charge(long bytes) {
+    aheadBytes = bytes;
+  }
+
+  public long heldBytes() {
+    return takenBytes + aheadBytes;
+  }
+
   /** The next chunk to emit, or null. */
   public Chunk take() {
     Chunk next = returned != null ? returned : ahead;
-    if (returned == null) {
+    if (returned == null && ahead != null) {
       ahead = null;
+      takenBytes = aheadBytes;
+      aheadBytes = 0;
     }
     returned = null;
     return next;
@@ -106,11 +122,14 @@ public final class FeedCursor {
   /** All of the last chunk is emitted. */
   public void finish() {
     unfinishedChunks--;
+    takenBytes = 0;
     catchUp();
   }
 
   /** Frees the chunks. */
   public void clear() {
+    takenBytes = 0;
+    aheadBytes = 0;
     returned = null;
     ahead = null;
   }

@@ -60,6 +60,14 @@ public final class FeedState {
     cursor = new FeedCursor(position, rule.run(), endOffset);
   }
 
+  /** Drops the chunks, which the same run fetches again. No reader may have one of them. */
+  public void evict() {
+    Chunk first = cursor.take();
+    if (first != null) {
+      start(rule, cursor.fetching().backTo(first));
+    }
+  }
+
   /** Sets the id of the topic, unless it is known. */
   public void identify(Uuid topicId) {
     rule = rule.isReplacedBy(topicId) ? rule : rule.inTopic(topicId);
@@ -122,7 +130,8 @@ public final class FeedState {
     return new Position(partition, rule.reading(), rule.run(), offset, leaderEpoch, metadata);
   }
 
-  private Position emitted() {
+  /** The position behind the last emitted record; null if there is none. */
+  public Position emitted() {
     long offset = cursor == null ? -1 : cursor.emittedOffset();
     return offset < 0 ? emittedBefore : positionAt(offset, -1, "");
   }

@@ -129,6 +129,23 @@ public final class ReadPosition {
     return atTime(partition, reset, ListOffsetsRequest.EARLIEST_TIMESTAMP);
   }
 
+  /** The position from which a dropped chunk is fetched again. */
+  ReadPosition backTo(Chunk chunk) {
+    ReadPosition position = at(partition, reset, chunk.fromOffset());
+    RecordBatches batches = new RecordBatches().wrap(chunk.records());
+    while (batches.next()
+        && (position.lastEpoch < 0 || batches.batch().baseOffset() < position.offset)) {
+      if (batches.batch().partitionLeaderEpoch() != position.lastEpoch) {
+        position.enterEpoch(
+            batches.batch().partitionLeaderEpoch(),
+            Math.min(batches.batch().baseOffset(), position.offset));
+      }
+    }
+    position.leaderEpoch = leaderEpoch;
+    position.needsValidation = needsValidation;
+    return position;
+  }
+
   /** Starts where the reset policy says. */
   public static ReadPosition unknown(TopicPartition partition, OffsetReset reset) {
     return new ReadPosition(partition, reset, UNKNOWN, timestampOf(reset));

@@ -73,6 +73,7 @@ public final class CommitterStage<C extends Committable>
 
     @Override
     public void preStart() {
+      RunningSinks.of(materializer().system()).started();
       startTimer();
       pull(in);
     }
@@ -142,7 +143,6 @@ public final class CommitterStage<C extends Committable>
     @Override
     public void onUpstreamFailure(Throwable cause) {
       hasFailed = true;
-      SinkFailures.report(this);
       onComplete(offsets.commit(), (done, failure) -> failStage(cause));
     }
 
@@ -155,9 +155,7 @@ public final class CommitterStage<C extends Committable>
     @Override
     public void postStop() {
       timer.cancel();
-      if (hasFailed) {
-        SinkFailures.report(this);
-      }
+      RunningSinks.of(materializer().system()).ended(hasFailed);
       offsets.close(hasFailed);
     }
   }

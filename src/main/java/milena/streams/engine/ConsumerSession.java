@@ -1,22 +1,17 @@
 package milena.streams.engine;
 
 import akka.Done;
-import akka.actor.DeadLetterSuppression;
 import akka.actor.NoSerializationVerificationNeeded;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -49,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
-    implements SerialExecutor, FeedHandover.Sinks {
+    implements SerialExecutor {
   private static final Logger LOG = LoggerFactory.getLogger(ConsumerSession.class);
   private static final String PHASE_LIMIT = "phase limit";
 
@@ -77,18 +72,12 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
   /** A producer whose input has ended still has offsets, until this stage completes. */
   record Producing(CompletionStage<?> until) implements Command {}
 
-  /** The source of one partition was cancelled before its records were committed. */
-  record HandOver(
-      PartitionFeed feed, CompletableFuture<StreamOutcome> outcome, StreamIdentity source)
-      implements Command {}
-
-  /** What all partitioned sources of the actor system hear; see {@link SinkFailures}. */
-  sealed interface StreamEvent extends Command, DeadLetterSuppression {}
-
-  record SinkFailed(StreamIdentity sink) implements StreamEvent {}
-
-  /** A partition's source has started in a run of its own, not as a substream of another. */
-  record SourceStarted(String run) implements StreamEvent {}
+  /**
+   * The source of one partition was cancelled before its records were committed.
+   *
+   * @param sinkFailures the count of {@link RunningSinks} when that source started
+   */
+  record HandOver(PartitionFeed feed, boolean hasFailed, long sinkFailures) implements Command {}
 
   /** The stage has ended. */
   record End(SourceEnd how) implements Command {}
@@ -153,17 +142,15 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
   private final PartitionFeeds feeds;
   private final Rebalances rebalances;
   private final GroupMembership membership;
+  private final RunningSinks sinks;
+  private final FeedHandovers handovers;
   private Phase phase = Phase.OPEN;
 
   /** Null while the stage runs. */
   private SourceEnd end;
 
-  /** The offsets from which partitions were read again because their streams' ends were unknown. */
-  private final Map<TopicPartition, OptionalLong> repeatedFrom = new HashMap<>();
-
-  private long endNanos;
+  private long sinkFailuresAtEnd;
   private int producers;
-  private final SinkFailures sinkFailures = new SinkFailures();
 
   private ConsumerSession(
       ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
@@ -182,6 +169,8 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
       this.rebalances = null;
       this.membership = null;
     }
+    this.sinks = RunningSinks.of(context.getSystem());
+    this.handovers = new FeedHandovers(parts, rebalances, leases, sinks, () -> producers > 0, this);
     then(this::start);
   }
 
@@ -206,13 +195,6 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
   private void start() {
     parts.queries().watchConnection(this);
     feeds.watchLeaders();
-    if (parts.listener().isPartitioned()) {
-      getContext()
-          .getSystem()
-          .classicSystem()
-          .getEventStream()
-          .subscribe(Adapter.toClassic(getContext().getSelf()), StreamEvent.class);
-    }
     if (offsets != null) {
       offsets.startTimers();
     }
@@ -302,29 +284,10 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
       producers++;
       producing.until().thenRun(() -> then(() -> producers--));
     } else if (command instanceof HandOver handOver) {
-      new FeedHandover(handOver, parts, rebalances, this, repeatedFrom, this).start();
-    } else if (command instanceof SinkFailed failure) {
-      sinkFailures.add(failure, System.nanoTime());
-    } else if (command instanceof SourceStarted source) {
-      sinkFailures.add(source);
+      handovers.start(handOver);
     } else if (command instanceof End ended) {
       onEnd(ended.how());
     }
-  }
-
-  @Override
-  public void flush() {
-    leases.flush();
-  }
-
-  @Override
-  public boolean isProducing() {
-    return producers > 0;
-  }
-
-  @Override
-  public SinkFailures failures() {
-    return sinkFailures;
   }
 
   private boolean hasGroup(CompletableFuture<Done> commit) {
@@ -361,7 +324,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
       return;
     }
     end = how;
-    endNanos = System.nanoTime();
+    sinkFailuresAtEnd = sinks.failures();
 
     feeds.close();
     if (membership != null && (how.isLeaving() || settings.completesAtEndOffsets())) {
@@ -394,7 +357,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
     boolean knowsAllSinks =
         !parts.listener().isPartitioned()
             || end.endsWithCommitters()
-            || end == SourceEnd.COMPLETED && sinkFailures.hasAnySince(endNanos);
+            || end == SourceEnd.COMPLETED && sinks.failures() != sinkFailuresAtEnd;
     return end == SourceEnd.DRAINED
         || knowsAllSinks && leases.areOver()
         || end.isLeaving() && feeds.areCommitted()

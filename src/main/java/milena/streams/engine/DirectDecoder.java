@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import milena.streams.core.Chunk;
 import milena.streams.core.ChunkReader;
+import milena.streams.core.TransientFailures;
 import milena.streams.source.SourcePlugins;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -23,14 +24,21 @@ final class DirectDecoder<K, V> implements ChunkDecoder<K, V> {
   private final SourcePlugins<K, V> plugins;
   private final Predicate<Throwable> resumes;
   private final ChunkReader reader;
+  private final boolean keepsBuffers;
   private TopicPartition partition;
   private long endOffset;
   private Optional<Integer> leaderEpoch = Optional.empty();
 
   /**
-   * @param resumes whether to skip a record that has failed with this exception
+   * @param keepsBuffers whether the next chunk reuses the buffers for decompression
+   * @param resumes whether to skip a malformed record that has failed with this exception
    */
-  DirectDecoder(SourcePlugins<K, V> plugins, boolean checkCrcs, Predicate<Throwable> resumes) {
+  DirectDecoder(
+      SourcePlugins<K, V> plugins,
+      boolean checkCrcs,
+      boolean keepsBuffers,
+      Predicate<Throwable> resumes) {
+    this.keepsBuffers = keepsBuffers;
     this.plugins = plugins;
     this.resumes = resumes;
     this.reader = new ChunkReader(checkCrcs);
@@ -59,14 +67,18 @@ final class DirectDecoder<K, V> implements ChunkDecoder<K, V> {
 
   @Override
   public void drop() {
-    reader.drop();
+    if (keepsBuffers) {
+      reader.drop();
+    } else {
+      reader.close();
+    }
   }
 
   private ConsumerRecord<K, V> deserializedOrSkipped() {
     try {
       return deserialized();
     } catch (RecordDeserializationException e) {
-      if (!resumes.test(e)) {
+      if (TransientFailures.isTransient(e.getCause()) || !resumes.test(e)) {
         throw e;
       }
       LOG.warn("{}, and is skipped: {}", e.getMessage(), e.getCause().getClass().getName());

@@ -23,6 +23,7 @@ final class DispatchedDecoder<K, V> implements ChunkDecoder<K, V> {
       Queue<ConsumerRecord<K, V>> records, boolean isLast, RuntimeException failure) {}
 
   private final ChunkDecoder<K, V> direct;
+  private final int batchBytesMax;
   private final Executor dispatcher;
   private final Runnable onReady;
 
@@ -32,7 +33,9 @@ final class DispatchedDecoder<K, V> implements ChunkDecoder<K, V> {
   private Batch<K, V> current;
   private CompletableFuture<Batch<K, V>> ahead;
 
-  DispatchedDecoder(ChunkDecoder<K, V> direct, Executor dispatcher, Runnable onReady) {
+  DispatchedDecoder(
+      ChunkDecoder<K, V> direct, int batchBytesMax, Executor dispatcher, Runnable onReady) {
+    this.batchBytesMax = batchBytesMax;
     this.direct = direct;
     this.dispatcher = dispatcher;
     this.onReady = onReady;
@@ -53,10 +56,14 @@ final class DispatchedDecoder<K, V> implements ChunkDecoder<K, V> {
   private Batch<K, V> decode() {
     Queue<ConsumerRecord<K, V>> records = new ArrayDeque<>();
     long startNanos = System.nanoTime();
+    long bytes = 0;
     try {
       for (ConsumerRecord<K, V> record = direct.next(); record != null; record = direct.next()) {
         records.add(record);
-        if (records.size() == BATCH_RECORDS_MAX || System.nanoTime() - startNanos > BATCH_NANOS) {
+        bytes += (long) record.serializedKeySize() + record.serializedValueSize();
+        if (records.size() == BATCH_RECORDS_MAX
+            || bytes >= batchBytesMax
+            || System.nanoTime() - startNanos > BATCH_NANOS) {
           return new Batch<>(records, false, null);
         }
       }

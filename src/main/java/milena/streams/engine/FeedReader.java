@@ -33,6 +33,11 @@ public final class FeedReader<K, V> implements AutoCloseable {
    */
   private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+  /** Limits the records that are deserialized ahead on a dispatcher. */
+  private static final int BATCH_BYTES = 1024 * 1024;
+
+  private static final int SMALL_BATCH_BYTES = 32 * 1024;
+
   private final SourcePlugins<K, V> plugins;
   private final ChunkDecoder<K, V> decoder;
   private final Executor outside;
@@ -54,6 +59,7 @@ public final class FeedReader<K, V> implements AutoCloseable {
   private boolean isYielding;
 
   /**
+   * @param isOneOfMany whether each partition has a reader, which must then keep little memory
    * @param resumes whether to skip a record that has failed with this exception
    * @param ready called when a feed may have records or is closed; then not again before {@link
    *     #heard}
@@ -61,6 +67,7 @@ public final class FeedReader<K, V> implements AutoCloseable {
   FeedReader(
       ConsumerSettings<K, V> settings,
       SourcePlugins<K, V> plugins,
+      boolean isOneOfMany,
       Predicate<Throwable> resumes,
       Materializer materializer,
       AsyncCallback<Done> ready) {
@@ -68,12 +75,16 @@ public final class FeedReader<K, V> implements AutoCloseable {
     this.ready = ready;
     this.outside = materializer.executionContext();
     ChunkDecoder<K, V> direct =
-        new DirectDecoder<>(plugins, settings.isEnabled("check.crcs"), resumes);
+        new DirectDecoder<>(plugins, settings.isEnabled("check.crcs"), !isOneOfMany, resumes);
     Dispatchers dispatchers = materializer.system().dispatchers();
     // A configuration that was written for Alpakka Kafka may name that library's own dispatcher.
     this.decoder =
         settings.namesDispatcher() && dispatchers.hasDispatcher(settings.dispatcher())
-            ? new DispatchedDecoder<>(direct, dispatchers.lookup(settings.dispatcher()), this::wake)
+            ? new DispatchedDecoder<>(
+                direct,
+                isOneOfMany ? SMALL_BATCH_BYTES : BATCH_BYTES,
+                dispatchers.lookup(settings.dispatcher()),
+                this::wake)
             : direct;
   }
 
@@ -195,6 +206,14 @@ public final class FeedReader<K, V> implements AutoCloseable {
     if (cursor != null) {
       feed.returnUnread(new Fetched(cursor, chunk.from(nextOffset)));
       leaveChunk();
+    }
+  }
+
+  /** Drops a feed's chunks if other partitions wait for their memory. */
+  void evictIfDue(PartitionFeed only) {
+    if (only.isEvictionDue() && !intercepted.hasNext()) {
+      returnUnread();
+      only.evict();
     }
   }
 

@@ -23,6 +23,8 @@ import milena.streams.core.ReadPosition.Request;
 import milena.streams.core.ReadPosition.Reset;
 import milena.streams.core.ReadPosition.Retry;
 import milena.streams.core.ReadPosition.Verdict;
+import milena.streams.core.SourceBudget;
+import milena.streams.engine.FeedAllowance.Grant;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.RetriableException;
@@ -31,8 +33,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads one partition: one request is in flight at a time, and one chunk is read ahead of the
- * stream. When the leader changes, it continues where the new leader's log diverges, if it does. It
- * is thread-safe; its lock is held only briefly for each chunk.
+ * stream, as far as the source's {@link SourceBudget} allows. When the leader changes, it continues
+ * where the new leader's log diverges, if it does. It is thread-safe; its lock is held only briefly
+ * for each chunk.
  */
 public final class PartitionFeed {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionFeed.class);
@@ -48,6 +51,7 @@ public final class PartitionFeed {
    */
   record ReadSettings(
       FeedRequests requests,
+      SourceBudget budget,
       MetadataQueries queries,
       int backoffMs,
       boolean followsName,
@@ -61,6 +65,8 @@ public final class PartitionFeed {
   private final long reading;
   private final FeedState state;
   private final ReadSettings readSettings;
+  private final SourceBudget.Account account;
+  private final FeedAllowance allowance;
 
   /** Null while the stream doesn't read the feed. */
   private Runnable onReady;
@@ -80,6 +86,13 @@ public final class PartitionFeed {
   private Throwable failure;
   private boolean isPaused;
   private boolean isClosed;
+
+  /** Whether the reader should call {@link #evict}. */
+  private boolean isEvictionDue;
+
+  /** Whether the chunks were evicted, and the stream has not asked for a record since. */
+  private boolean isDormant;
+
   private long highWatermark = -1;
   private long emptyReads;
   private long workedNanos = System.nanoTime();
@@ -100,6 +113,8 @@ public final class PartitionFeed {
     this.reading = reading;
     this.state = new FeedState(partition, reading, endOffset);
     this.readSettings = readSettings;
+    this.account = readSettings.budget().open(this::fetchNext, this::onEvictionDue);
+    this.allowance = new FeedAllowance(account);
   }
 
   TopicPartition partition() {
@@ -195,6 +210,7 @@ public final class PartitionFeed {
         () -> {
           failure = isClosed ? failure : cause;
           isClosed = true;
+          account.close();
           if (hasStart()) {
             state.cursor().clear();
           }
@@ -213,6 +229,32 @@ public final class PartitionFeed {
 
   private void publish() {
     delivering = isPaused || isClosed ? null : state.cursor();
+    account.hold(hasStart() ? state.cursor().heldBytes() : 0);
+  }
+
+  private void onEvictionDue() {
+    change(
+        () -> {
+          isEvictionDue = true;
+          if (onReady == null) {
+            evict();
+          }
+        });
+  }
+
+  synchronized boolean isEvictionDue() {
+    return isEvictionDue;
+  }
+
+  /** Frees the chunks for other partitions. The reader must have returned its own. */
+  synchronized void evict() {
+    isEvictionDue = false;
+    if (!isClosed && !state.cursor().isDrained()) {
+      state.evict();
+      isDormant = true;
+      account.setBehind(true);
+      publish();
+    }
   }
 
   private void wakeReader() {
@@ -230,10 +272,11 @@ public final class PartitionFeed {
     Fetched next;
     synchronized (this) {
       Chunk chunk = delivering == null ? null : delivering.take();
-      if (chunk == null) {
+      if (chunk == null && !isDormant) {
         return null;
       }
-      next = new Fetched(delivering, chunk);
+      isDormant = false;
+      next = chunk == null ? null : new Fetched(delivering, chunk);
     }
     fetchNext();
     return next;
@@ -255,6 +298,8 @@ public final class PartitionFeed {
   void finished(FeedCursor of) {
     synchronized (this) {
       of.finish();
+      isEvictionDue = false;
+      publish();
     }
     proceed();
   }
@@ -296,9 +341,10 @@ public final class PartitionFeed {
     FeedCursor asking;
     Request request;
     Topic topic;
-    long empty;
+    Grant grant = Grant.FREE;
+    int waitMs;
     synchronized (this) {
-      if (!hasStart() || onReady == null || isClosed || !state.cursor().mayAsk()) {
+      if (!hasStart() || onReady == null || isClosed || isDormant || !state.cursor().mayAsk()) {
         return;
       }
       try {
@@ -306,35 +352,54 @@ public final class PartitionFeed {
         asking = state.cursor();
         if (route != null) {
           asking.fetching().onLeaderEpoch(route.leaderEpoch(partition.partition()));
+          grant = asking.fetching().isValid() && asking.mayAsk() ? allowance.reserve() : grant;
         }
-        request = asking.ask();
+        request = grant == null ? null : asking.ask();
       } catch (RuntimeException e) {
         failed(e);
         return;
       }
+      if (request == null) {
+        return;
+      }
       topic = route;
-      empty = emptyReads;
-    }
-    if (request == null) {
-      return;
+      // A long poll would keep its reservation from the partitions that wait.
+      boolean isInTheWay = grant.reservedBytes() > 0 && readSettings.budget().isContended();
+      waitMs = isInTheWay ? 0 : readSettings.requests().waitMs(emptyReads);
     }
     if (topic == null) {
       renewAndRest(asking);
-      return;
+    } else {
+      send(asking, topic, request, grant, waitMs);
     }
+  }
+
+  private void send(FeedCursor asking, Topic topic, Request request, Grant grant, int waitMs) {
     readSettings
         .requests()
-        .send(topic, partition.partition(), request, empty)
+        .send(topic, partition.partition(), request, grant.maxBytes(), waitMs)
         .whenComplete(
             (response, thrown) -> {
               if (thrown == null) {
-                onResponse(asking, response);
-              } else if (Calls.isFatal(thrown)) {
+                onResponse(asking, grant, response);
+                return;
+              }
+              account.settle(grant.reservedBytes(), 0);
+              if (Calls.isFatal(thrown)) {
                 failed(Calls.cause(thrown));
               } else {
                 renewAndRest(asking);
               }
-            });
+            })
+        .exceptionally(this::failedOnError);
+  }
+
+  /** An {@code OutOfMemoryError} must fail the source, not stop this feed silently. */
+  private FeedRequests.Response failedOnError(Throwable thrown) {
+    if (Calls.unwrapped(thrown) instanceof Error error) {
+      failed(error);
+    }
+    return null;
   }
 
   /** A leader that is isolated from the controller keeps responding without an error. */
@@ -368,15 +433,21 @@ public final class PartitionFeed {
     return topic;
   }
 
-  private void onResponse(FeedCursor asking, FeedRequests.Response response) {
+  private void onResponse(FeedCursor asking, Grant grant, FeedRequests.Response response) {
     Verdict verdict;
     synchronized (this) {
       if (asking != state.cursor() || isClosed) {
+        account.settle(grant.reservedBytes(), 0);
         return;
       }
-      verdict = response.judge().apply(asking.fetching());
-      if (!(verdict instanceof Retry || verdict instanceof Fail)) {
-        accept(verdict, response.highWatermark());
+      if (allowance.settle(grant, response.size())) {
+        verdict = response.judge().apply(asking.fetching());
+        if (!(verdict instanceof Retry || verdict instanceof Fail)) {
+          accept(verdict, response);
+        }
+      } else {
+        verdict = new FetchNext();
+        state.responded(verdict);
       }
     }
     if (verdict instanceof Fail fail) {
@@ -390,13 +461,17 @@ public final class PartitionFeed {
     }
   }
 
-  private void accept(Verdict verdict, long fetchedHighWatermark) {
+  private void accept(Verdict verdict, FeedRequests.Response response) {
     if (verdict instanceof Reset reset) {
       log(reset, state.cursor().fetching().offset());
     }
     state.responded(verdict);
-    if (fetchedHighWatermark >= 0) {
-      highWatermark = fetchedHighWatermark;
+    if (verdict instanceof Deliver) {
+      state.cursor().charge(response.size().totalBytes());
+    }
+    if (response.highWatermark() >= 0) {
+      highWatermark = response.highWatermark();
+      allowance.onFetched(response.size(), state.cursor().fetching().offset() < highWatermark);
       state.onHighWatermark(highWatermark);
     }
     publish();

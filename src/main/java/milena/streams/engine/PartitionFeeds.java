@@ -30,6 +30,7 @@ import milena.streams.core.JobTopics;
 import milena.streams.core.OffsetReset;
 import milena.streams.core.Position;
 import milena.streams.core.ReadPosition;
+import milena.streams.core.SourceBudget;
 import milena.streams.link.BrokerLink;
 import milena.streams.source.ExternalOffsets;
 import milena.streams.source.SourceMetrics;
@@ -47,6 +48,7 @@ import org.slf4j.LoggerFactory;
 final class PartitionFeeds {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionFeeds.class);
   private static final Duration WARN_AFTER = Duration.ofSeconds(30);
+  private static final Duration EVICTION_INTERVAL = Duration.ofMillis(500);
 
   /** The feeds of the present assignment, also after they are closed. Thread-safe. */
   static final class Assigned {
@@ -106,18 +108,29 @@ final class PartitionFeeds {
         new PartitionFeed.ReadSettings(
             new FeedRequests(
                 queries.link(),
-                Math.min(
-                    settings.number("max.partition.fetch.bytes"),
-                    settings.number("fetch.max.bytes")),
                 settings.number("fetch.max.wait.ms"),
                 settings.isReadCommitted(),
+                listener.isPartitioned(),
                 metrics),
+            new SourceBudget(
+                settings.number("fetch.max.bytes"),
+                settings.number("max.partition.fetch.bytes"),
+                owner::then),
             queries,
             settings.number("retry.backoff.ms"),
             // Such a group assigns the new topic's partitions separately, perhaps to other members.
             !(parts.member() instanceof ConsumerGroupMember),
             failure -> owner.then(() -> owner.failed(failure)),
             onEnd);
+    if (listener.isPartitioned()) {
+      owner.then(this::evictStalled);
+    }
+  }
+
+  /** A single stream takes all partitions in turn, so only partitioned sources need this. */
+  private void evictStalled() {
+    readSettings.budget().evictStalled();
+    owner.later(EVICTION_INTERVAL, this::evictStalled);
   }
 
   /**

@@ -53,7 +53,7 @@ public final class RecordSource<K, V, M> extends SourceStage<K, V, M, M> {
     @Override
     void onBegun(
         ConsumerSettings<K, V> settings, SourcePlugins<K, V> plugins, OffsetKeeper offsets) {
-      reader = new FeedReader<>(settings, plugins, resumes, materializer(), ready);
+      reader = new FeedReader<>(settings, plugins, false, resumes, materializer(), ready);
       keeper = offsets;
     }
 

@@ -120,7 +120,7 @@ final class SessionOffsets implements OffsetKeeper {
     tell(new ConsumerSession.GiveBack(holder, hasEnded));
   }
 
-  /** A sink has got its first offset of this source; see {@link FeedHandover}. */
+  /** A sink has got its first offset of this source; see {@link FeedHandovers}. */
   void onFirstOffset(Position position, CompletableFuture<?> sinkEnded) {
     feedOf(position).ifPresent(feed -> feed.onFirstOffsetOf(sinkEnded));
   }

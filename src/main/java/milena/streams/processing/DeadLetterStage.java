@@ -6,9 +6,11 @@ import akka.stream.stage.GraphStageLogic;
 import java.util.concurrent.CompletionStage;
 import milena.streams.DeadLetterSettings;
 import milena.streams.ParallelSettings;
+import milena.streams.core.TransientFailures;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.RecordDeserializationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +51,12 @@ public final class DeadLetterStage extends ByKeyStage<byte[], byte[]> {
                 .formatted(record.offset(), record.topic(), record.partition(), settings.topic());
         if (record.topic().equals(settings.topic())) {
           job.fail(new KafkaException("Cannot write " + move + ": it would be read again", cause));
+          return;
+        }
+        if (cause instanceof RecordDeserializationException
+            && TransientFailures.isTransient(cause.getCause())) {
+          // The record may be valid, and all that follow would be moved, too.
+          job.fail(cause);
           return;
         }
         // The reason is only in the header, because an exception's message may quote the record.

@@ -1,6 +1,7 @@
 package milena.streams.processing;
 
 import java.nio.ByteBuffer;
+import milena.streams.core.LockedDeserializer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RecordDeserializationException;
@@ -14,6 +15,11 @@ import org.apache.kafka.common.serialization.Deserializer;
  * copies, and a retry or a dead-letter record needs the originals.
  */
 public record RecordDeserializer<K, V>(Deserializer<K> keys, Deserializer<V> values) {
+  /** The flows of several partitions may have got the same instances. */
+  public RecordDeserializer {
+    keys = LockedDeserializer.of(keys, keys);
+    values = LockedDeserializer.of(values, values);
+  }
 
   public ConsumerRecord<K, V> deserialize(ConsumerRecord<byte[], byte[]> raw) {
     Headers headers = new RecordHeaders(raw.headers().toArray());
@@ -40,7 +46,7 @@ public record RecordDeserializer<K, V>(Deserializer<K> keys, Deserializer<V> val
       Headers headers) {
     try {
       return bytes == null ? null : deserializer.deserialize(raw.topic(), headers, bytes.clone());
-    } catch (RuntimeException e) {
+    } catch (Exception e) { // Scala and Kotlin throw checked exceptions, too
       TopicPartition partition = new TopicPartition(raw.topic(), raw.partition());
       throw new RecordDeserializationException(
           origin,

@@ -9,12 +9,14 @@ import akka.stream.SubscriptionWithCancelException;
 import akka.stream.stage.AbstractGraphStageWithMaterializedValue;
 import akka.stream.stage.GraphStageLogic;
 import akka.stream.stage.OutHandler;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import milena.client.Calls;
 import milena.streams.ConsumerSettings;
 import milena.streams.ShareMessage;
+import milena.streams.core.TransientFailures;
 import milena.streams.engine.ClientActors;
 import milena.streams.engine.CommitterStage;
 import milena.streams.engine.SessionControl;
@@ -38,6 +40,8 @@ import org.apache.kafka.common.errors.RecordDeserializationException;
 public final class ShareSource<K, V>
     extends AbstractGraphStageWithMaterializedValue<
         SourceShape<ShareMessage<K, V>>, SessionControl> {
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+
   private final Outlet<ShareMessage<K, V>> out = Outlet.create("shared records");
   private final SourceShape<ShareMessage<K, V>> shape = SourceShape.of(out);
   private final ConsumerSettings<K, V> given;
@@ -101,6 +105,9 @@ public final class ShareSource<K, V>
 
     private SourceEnd end = SourceEnd.FAILED;
 
+    /** The record whose deserializer has failed transiently; null if there is none. */
+    private AcquiredRecord retried;
+
     Logic(Attributes attributes) {
       super(shape);
       this.attributes = attributes;
@@ -152,7 +159,7 @@ public final class ShareSource<K, V>
         completeStage();
         return;
       }
-      while (session != null && isAvailable(out)) {
+      while (session != null && retried == null && isAvailable(out)) {
         AcquiredRecord next = buffer.poll();
         if (next == null) {
           session.tell(new Demand());
@@ -168,13 +175,27 @@ public final class ShareSource<K, V>
         plugins.metrics().recordConsumed();
         push(out, new Message<>(record, acquired, session, materializer().executionContext()));
       } catch (RecordDeserializationException e) {
-        if (CommitterStage.resumes(attributes, e)) {
+        boolean resumes = CommitterStage.resumes(attributes, e);
+        if (resumes && !TransientFailures.isTransient(e.getCause())) {
           session.tell(new Acknowledge(acquired, AcknowledgeType.REJECT));
+        } else if (resumes && ShareReader.nowMs() < acquired.lock().renewUntilMs) {
+          // Each release would use up a delivery, and a few restarts would lose the record.
+          retried = acquired;
+          later(RETRY_INTERVAL, this::retry);
         } else {
           session.tell(new Acknowledge(acquired, AcknowledgeType.RELEASE));
           failStage(e);
         }
       }
+    }
+
+    private void retry() {
+      AcquiredRecord next = retried;
+      retried = null;
+      if (!next.lock().result.isDone()) {
+        emit(next);
+      }
+      onPull();
     }
 
     @Override
@@ -187,6 +208,9 @@ public final class ShareSource<K, V>
 
     @Override
     public void postStop() {
+      if (retried != null) {
+        session.tell(new Acknowledge(retried, AcknowledgeType.RELEASE));
+      }
       control.stageEnded(end);
     }
   }

@@ -81,10 +81,12 @@ public final class RebalanceCallbacks {
   /** The offsets that the application has stored for partitions that the source starts to read. */
   public CompletionStage<Map<TopicPartition, OffsetAndEpoch>> storedOffsets(
       Set<TopicPartition> partitions) {
-    return external == null
-        ? CompletableFuture.completedFuture(Map.of())
-        : last.handleAsync((done, failure) -> external.load(partitions), blocking)
-            .thenCompose(offsets -> offsets);
+    if (external == null) {
+      return CompletableFuture.completedFuture(Map.of());
+    }
+    var called = last.handleAsync((done, failure) -> external.load(partitions), blocking);
+    last = called;
+    return called.thenCompose(offsets -> offsets);
   }
 
   /** The source reads these partitions no more. */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import milena.streams.ConsumerSettings;
+import milena.streams.core.LockedDeserializer;
 import org.apache.kafka.clients.consumer.ConsumerInterceptor;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -24,7 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Holds the deserializers, interceptors and metrics of a running source. It creates and configures
- * the classes that the properties name, and closes only those. It is thread-safe.
+ * the classes that the properties name, and closes only those. It is thread-safe, and calls no
+ * plugin concurrently.
  */
 public final class SourcePlugins<K, V> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SourcePlugins.class);
@@ -37,6 +39,10 @@ public final class SourcePlugins<K, V> implements AutoCloseable {
           .define(REPORTERS, Type.LIST, JmxReporter.class.getName(), Importance.LOW, "");
 
   private final List<AutoCloseable> created = new ArrayList<>();
+
+  /** Not the interceptors' lock: a commit must not wait for a deserializer that blocks. */
+  private final Object deserializing = new Object();
+
   private final Deserializer<K> keys;
   private final Deserializer<V> values;
   private final List<ConsumerInterceptor<K, V>> interceptors = new ArrayList<>();
@@ -78,7 +84,7 @@ public final class SourcePlugins<K, V> implements AutoCloseable {
   private <T> Deserializer<T> deserializer(
       Deserializer<T> given, AbstractConfig config, boolean isKey) {
     if (given != null) {
-      return given;
+      return LockedDeserializer.of(given, deserializing);
     }
     String name = isKey ? "key.deserializer" : "value.deserializer";
     Class<?> type = (Class<?>) ConfigDef.parseType(name, config.originals().get(name), Type.CLASS);
@@ -86,9 +92,10 @@ public final class SourcePlugins<K, V> implements AutoCloseable {
       throw new ConfigException(name, type, "It must name a Deserializer, or one must be passed");
     }
     Deserializer<T> made = (Deserializer<T>) Utils.newInstance(type);
-    created.add(made);
+    Deserializer<T> locked = LockedDeserializer.of(made, deserializing);
+    created.add(locked);
     made.configure(config.originals(), isKey);
-    return made;
+    return locked;
   }
 
   public Deserializer<K> keys() {

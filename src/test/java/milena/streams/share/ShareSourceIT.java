@@ -12,14 +12,18 @@ import akka.stream.Supervision;
 import akka.stream.javadsl.Sink;
 import akka.testkit.javadsl.TestKit;
 import com.typesafe.config.ConfigFactory;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import milena.streams.Brokers;
 import milena.streams.ConsumerSettings;
@@ -184,6 +188,30 @@ public class ShareSourceIT extends JUnitSuite {
     assertEquals(
         List.of(),
         List.copyOf(admin.describeShareGroups(List.of("bad")).all().get().get("bad").members()));
+  }
+
+  @Test
+  public void anOutageOfTheDeserializerUsesUpNoDelivery() throws Exception {
+    write("outage", 1, List.of("valid"));
+    AtomicInteger calls = new AtomicInteger();
+    Deserializer<String> registry =
+        (topic, bytes) -> {
+          if (calls.incrementAndGet() < 3) {
+            throw new UncheckedIOException(new ConnectException());
+          }
+          return "valid";
+        };
+    ShareMessage<String, String> first =
+        await(
+            ShareConsumer.source(
+                    ConsumerSettings.create(port, new StringDeserializer(), registry)
+                        .withGroupId("outage"),
+                    "outage")
+                .addAttributes(
+                    ActorAttributes.withSupervisionStrategy(Supervision.getResumingDecider()))
+                .runWith(Sink.head(), system));
+    assertEquals(Optional.of((short) 1), first.record().deliveryCount());
+    assertTrue(await(first.accept()));
   }
 
   @Test
