@@ -84,6 +84,13 @@ STREAM_ROWS = [
     Row("Exactly once: throughput", "records/s", "exactly-once", "records_per_s"),
     Row("1,000 mostly idle partitions: client I/O", "KB a second", "sparse", "bytes_per_s", 1e-3),
     Row("1,000 mostly idle partitions: broker CPU", "cores", "sparse", "cores"),
+    Row("Slow source, 300 partitions: peak heap", "MiB", "source-heap", "heap_mib"),
+    Row("Sink with lz4, 1,000 partitions: peak heap", "MiB", "sink-heap", "heap_mib"),
+    *(
+        Row(f"Rolling deployment, {protocol} protocol: {title}", unit, f"deployment {protocol}", field, scale)
+        for protocol in ("classic", "consumer")
+        for title, unit, field, scale in [("longest pause", "s", "pause_ms", 1e-3), ("repeated", "records", "repeated", 1)]
+    ),
 ]
 COLORS = {"Milena": "#1a7f37", "level": "#8c959f", "Kafka": "#bc4c00"}
 
@@ -149,6 +156,15 @@ def collectors(results):
     return table(["", "CPU, cores", "End-to-end p99, ms", "Longest pause, ms", "Times fenced"], lines)
 
 
+def links():
+    _, results = read(Path(__file__).with_name("streams.jsonl"))
+    lines = [
+        [title, *(spread(Row(title, "", "link", f"{link}_{field}", 1e-3).values(results, "milena")) for field in ("cpu_ns_per_record", "p50_us"))]
+        for title, link in [("`node.brokers()`", "in_process"), ("Kafka port", "port")]
+    ]
+    return table(["Link to an embedded node", "CPU to write and read, µs a record", "Median send latency, ms"], lines)
+
+
 def chart(results):
     """Draws a bar for each row on a logarithmic axis: to the right if Milena is better."""
     middle, per_doubling, top, step = 480, 48, 50, 22
@@ -190,6 +206,7 @@ def page(setup, results):
         replicated=section("replicated.jsonl", REPLICATED_ROWS, "Kafka"),
         cold=section("replicated.jsonl", OUTAGE_ROWS, "Earlier"),
         streams=section("streams.jsonl", STREAM_ROWS, "Alpakka"),
+        links=links(),
     )
 
 

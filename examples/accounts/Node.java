@@ -1,5 +1,7 @@
+import akka.Done;
 import akka.actor.Address;
 import akka.actor.AddressFromURIString;
+import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
@@ -10,7 +12,9 @@ import akka.cluster.sharding.external.ExternalShardAllocationStrategy;
 import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import akka.cluster.sharding.typed.javadsl.Entity;
 import akka.pattern.Patterns;
+import akka.stream.KillSwitches;
 import akka.stream.RestartSettings;
+import akka.stream.SharedKillSwitch;
 import akka.stream.javadsl.RestartSource;
 import akka.util.Timeout;
 import com.typesafe.config.ConfigFactory;
@@ -97,13 +101,24 @@ public final class Node {
             .withRebalanceListener(
                 Adapter.toClassic(
                     KafkaClusterSharding.get(system).rebalanceListener(Account.TYPE)));
-    RestartSource.onFailuresWithBackoff(
-            RestartSettings.create(Duration.ofSeconds(1), Duration.ofSeconds(10), 0.2),
-            () ->
-                Consumer.committableSource(consuming, deposits)
-                    .via(Processor.parallelByKey(ParallelSettings.create(100), this::process))
-                    .via(Committer.flow(CommitterSettings.create(system))))
-        .run(system);
+    SharedKillSwitch stop = KillSwitches.shared("deposits");
+    CompletionStage<Done> ended =
+        RestartSource.onFailuresWithBackoff(
+                RestartSettings.create(Duration.ofSeconds(1), Duration.ofSeconds(10), 0.2),
+                () ->
+                    Consumer.committableSource(consuming, deposits)
+                        .via(stop.flow())
+                        .via(Processor.parallelByKey(ParallelSettings.create(100), this::process))
+                        .via(Committer.flow(CommitterSettings.create(system))))
+            .run(system);
+    CoordinatedShutdown.get(system)
+        .addTask(
+            CoordinatedShutdown.PhaseServiceStop(),
+            "drain-deposits",
+            () -> {
+              stop.shutdown();
+              return ended;
+            });
   }
 
   private CompletionStage<?> process(ConsumerRecord<String, Long> record) {

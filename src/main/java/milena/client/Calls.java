@@ -21,19 +21,28 @@ public final class Calls {
     return within(
         timeout.toMillis(),
         response.<T>thenApply(result -> result).toCompletableFuture(),
-        () -> null);
+        "The request");
   }
 
-  /** Also completes {@code result} at the deadline, so that the work on it can stop. */
+  /**
+   * Also completes {@code result} at the deadline, so that the work on it can stop.
+   *
+   * @param operation the subject of the timeout's message
+   */
+  public static <T> CompletableFuture<T> within(
+      long timeoutMs, CompletableFuture<T> result, String operation) {
+    return within(timeoutMs, result, operation, () -> null);
+  }
+
   static <T> CompletableFuture<T> within(
-      long timeoutMs, CompletableFuture<T> result, Supplier<Throwable> reason) {
+      long timeoutMs, CompletableFuture<T> result, String operation, Supplier<Throwable> reason) {
     return result
         .orTimeout(timeoutMs, TimeUnit.MILLISECONDS)
         .exceptionally(
             failure -> {
               throw failure instanceof java.util.concurrent.TimeoutException
                   ? new TimeoutException(
-                      "The request did not succeed within " + timeoutMs + " ms", reason.get())
+                      operation + " did not succeed within " + timeoutMs + " ms", reason.get())
                   : cause(failure);
             });
   }

@@ -45,6 +45,12 @@ public record RetryPolicy(Backoff backoffMs, long timeoutMs) {
    * TimeoutException whose cause is the last failure.
    */
   public <T> CompletableFuture<T> retryFailures(Supplier<CompletionStage<T>> request) {
+    return retryFailures("The request", request);
+  }
+
+  /** The same, with the subject of the timeout's message. */
+  public <T> CompletableFuture<T> retryFailures(
+      String operation, Supplier<CompletionStage<T>> request) {
     AtomicReference<Throwable> last = new AtomicReference<>();
     CompletableFuture<T> result = new CompletableFuture<>();
     attempt(
@@ -55,7 +61,7 @@ public record RetryPolicy(Backoff backoffMs, long timeoutMs) {
         },
         0,
         result);
-    return Calls.within(timeoutMs, result, last::get);
+    return Calls.within(timeoutMs, result, operation, last::get);
   }
 
   private <T> void attempt(

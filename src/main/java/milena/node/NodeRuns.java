@@ -171,6 +171,7 @@ final class NodeRuns implements NodeHandle {
   /** Stops cleanly; a restarting node ends without coming up. */
   @Override
   public boolean stop() {
+    brokers.sources().close();
     endAll();
     synchronized (this) {
       boolean clean = current.stop();

@@ -31,7 +31,7 @@ public final class BatchBuilder implements AutoCloseable {
   private static final Header[] NO_HEADERS = new Header[0];
   private static final int FIRST_SIZE = 512;
 
-  private final CompressionType codec;
+  private CompressionType codec;
 
   /** The batch so far; null with compression. */
   private ByteBuffer plain;
@@ -44,6 +44,7 @@ public final class BatchBuilder implements AutoCloseable {
 
   private ByteBuffer scratch = ByteBuffer.allocate(0);
 
+  private int fullSize;
   private long baseOffset;
   private int leaderEpoch = RecordBatch.NO_LEADER_EPOCH;
   private long producerId = RecordBatch.NO_PRODUCER_ID;
@@ -66,7 +67,11 @@ public final class BatchBuilder implements AutoCloseable {
    * @param expectedSize estimate of the batch's size in bytes
    */
   public BatchBuilder(Compression compression, int expectedSize) {
-    this.codec = compression.type();
+    start(compression, expectedSize);
+  }
+
+  private void start(Compression compression, int expectedSize) {
+    codec = compression.type();
     ByteBuffer first =
         ByteBuffer.allocate(Math.max(expectedSize, RecordBatch.HEADER_SIZE))
             .position(RecordBatch.HEADER_SIZE);
@@ -74,9 +79,26 @@ public final class BatchBuilder implements AutoCloseable {
       plain = first;
     } else {
       NativeCodecs.require(codec);
+      plain = null;
       compressed = new CodecSink(first);
       records = compressed.compress(compression);
     }
+  }
+
+  /** Lets the buffer of an uncompressed batch double until it has this size. */
+  public BatchBuilder growsTo(int sizeBytes) {
+    fullSize = sizeBytes;
+    return this;
+  }
+
+  /** Compresses the records of a builder that was created without compression. */
+  public BatchBuilder compress(Compression compression) {
+    if (compression.type() != CompressionType.NONE) {
+      ByteBuffer appended = plain;
+      start(compression, plainSize);
+      compress(appended, RecordBatch.HEADER_SIZE);
+    }
+    return this;
   }
 
   /** Offset of the first record; set it before the first is appended. */
@@ -211,19 +233,25 @@ public final class BatchBuilder implements AutoCloseable {
     }
     plainSize = Math.addExact(plainSize, whole);
     if (records != null) {
-      try {
-        records.write(to.array(), 0, to.position());
-      } catch (IOException e) {
-        throw new UncheckedIOException("Writing to memory can't fail", e);
-      }
+      compress(to, 0);
+    }
+  }
+
+  private void compress(ByteBuffer written, int from) {
+    try {
+      records.write(written.array(), from, written.position() - from);
+    } catch (IOException e) {
+      throw new UncheckedIOException("Writing to memory can't fail", e);
     }
   }
 
   private ByteBuffer roomFor(int size) {
     if (plain != null) {
       if (plain.remaining() < size) {
-        // Grows by little, since a batch keeps its buffer while it waits to be sent.
-        int capacity = Math.max(plain.position() + size, plain.capacity() + plain.capacity() / 10);
+        // A full batch grows by little, since it keeps its buffer while it waits to be sent.
+        int doubled = (int) Math.min(2L * plain.capacity(), fullSize);
+        int grown = doubled > plain.capacity() ? doubled : plain.capacity() + plain.capacity() / 10;
+        int capacity = Math.max(plain.position() + size, grown);
         plain = ByteBuffer.allocate(capacity).put(plain.flip());
       }
       return plain;

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.stream.Collectors;
 import milena.streams.link.BrokerLink;
+import milena.streams.link.LinkSources;
 import milena.streams.port.PortLinks;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.utils.Utils;
@@ -20,6 +21,7 @@ import org.apache.kafka.common.utils.Utils;
 public final class Brokers implements AutoCloseable {
   private final BrokerLink link;
   private final Map<String, String> clientProperties;
+  private final LinkSources sources = new LinkSources();
 
   /**
    * For internal use.
@@ -111,11 +113,23 @@ public final class Brokers implements AutoCloseable {
   }
 
   /**
-   * Closes the connections of {@link #connect}; streams that still use them fail. Has no effect on
-   * the brokers of a node or a {@link MilenaClient}.
+   * For internal use.
+   *
+   * @hidden
+   */
+  public LinkSources sources() {
+    return sources;
+  }
+
+  /**
+   * Closes the connections of {@link #connect}. Streams that still use them fail, and their sources
+   * first leave their groups. Has no effect on the brokers of a node or a {@link MilenaClient}.
    */
   @Override
   public void close() {
+    if (link instanceof PortLinks) {
+      sources.close();
+    }
     link.close();
   }
 }

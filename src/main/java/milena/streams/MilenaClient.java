@@ -139,6 +139,7 @@ public final class MilenaClient implements AutoCloseable {
   /** Leaves the cluster. Running streams lose their brokers and fail. */
   @Override
   public void close() {
+    brokers.sources().close();
     ActorSystem<ClientGuardian.Command> last;
     synchronized (this) {
       if (isClosed) {

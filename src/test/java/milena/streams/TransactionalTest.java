@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import milena.client.Calls;
 import milena.streams.ConsumerMessage.CommittableOffset;
 import milena.streams.ConsumerMessage.TransactionalMessage;
 import milena.streams.ProducerMessage.Envelope;
@@ -370,6 +371,31 @@ public class TransactionalTest extends JUnitSuite {
     } finally {
       unblocked.complete(null);
     }
+  }
+
+  @Test
+  public void aTimeoutOfTheOffsetsNamesTheGroupAndTheSetting() throws Exception {
+    FakeBroker broker = new FakeBroker(1, 5);
+    Brokers silent =
+        new Brokers(
+            new ForwardingLink(new Brokers(broker)) {
+              @Override
+              public CompletionStage<ApiMessage> call(
+                  int to, ApiMessage request, short version, Duration timeout) {
+                return request instanceof TxnOffsetCommitRequestData
+                    ? new CompletableFuture<>()
+                    : super.call(to, request, version, timeout);
+              }
+            });
+    CompletionStage<Done> stream =
+        Transactional.source(
+                consuming(broker).withBrokers(silent).withCommitTimeout(Duration.ofMillis(50)),
+                Subscriptions.topics("in"))
+            .map(TransactionalTest::copy)
+            .runWith(Transactional.sink(producing(broker), "tx"), system);
+    assertEquals(
+        "Adding the offsets of the group group to a transaction of tx (commit-timeout) did not succeed within 50 ms",
+        await(stream.handle((done, failure) -> Calls.unwrapped(failure).getMessage())));
   }
 
   private void rebalanceOften(String assignor) throws Exception {

@@ -63,6 +63,9 @@ public class BrokerLanes {
     return cause;
   }
 
+  /** Called repeatedly while requests wait for a connection that has failed. */
+  protected void onConnectionFailed(KafkaException cause) {}
+
   protected String name() {
     return name;
   }
@@ -113,6 +116,7 @@ public class BrokerLanes {
         isBlocked |= !lane.send(nowMs);
       } catch (KafkaException e) {
         troubleMs = nowMs;
+        onConnectionFailed(e);
         lane.failWaiting(e);
       }
     }
@@ -130,11 +134,12 @@ public class BrokerLanes {
           && nowMs - Math.max(chosenMs, heardMs) > SILENCE_MS) {
         troubleMs = nowMs;
       }
-    } catch (AuthenticationException e) {
-      troubleMs = nowMs;
-      anyCalls.fail(e);
     } catch (KafkaException e) {
       troubleMs = nowMs;
+      onConnectionFailed(e);
+      if (e instanceof AuthenticationException) {
+        anyCalls.fail(e);
+      }
     }
   }
 

@@ -69,7 +69,11 @@ public final class PortConnection {
     abortCause = isLost() ? abortCause : null;
     if (!isVerified && !isLost() && inFlight.isEmpty() && nowMs - awaitedSinceMs > setupTimeoutMs) {
       // The network client has no time limit for the handshakes of TLS and SASL.
-      abort(new TimeoutException(peer.name() + " did not accept a connection in time"));
+      abort(
+          new TimeoutException(
+              peer.name()
+                  + " did not accept a connection in time; check that it is running, and that"
+                  + " security.protocol (TLS, SASL) matches its listener"));
     }
     if (!isConnected && isLost()) {
       isAwaited = false;

@@ -44,12 +44,14 @@ public final class GroupMember implements CommittingMember {
    * The member's identity and timeouts.
    *
    * @param instanceId of a static member (KIP-345), else null
+   * @param rack for rack-aware assignment (KIP-881), or null
    * @param rebalanceTimeoutMs how long the group waits for the member in a rebalance
    * @param assignors in order of preference
    */
   public record Identity(
       String groupId,
       String instanceId,
+      String rack,
       int sessionTimeoutMs,
       int heartbeatMs,
       int rebalanceTimeoutMs,
@@ -99,7 +101,12 @@ public final class GroupMember implements CommittingMember {
   private Set<TopicPartition> owned = Set.of();
   private int ownedGeneration = -1;
   private JoinGroupResponseData joined;
-  private boolean wantsToJoin;
+
+  /** Why the member will join with its next heartbeat; null if it won't. */
+  private String joinReason;
+
+  /** The reason in the last JoinGroup request (KIP-800), which its retries repeat. */
+  private String sentReason;
 
   public GroupMember(Identity self, Set<String> topics) {
     this.self = self;
@@ -138,20 +145,20 @@ public final class GroupMember implements CommittingMember {
   }
 
   public List<Step> start() {
-    return join();
+    return join("the source has started");
   }
 
   /** Changes the subscription, with effect from the next heartbeat. */
   public void subscribe(Set<String> now) {
     if (!now.equals(topics)) {
       topics = new TreeSet<>(now);
-      wantsToJoin = true;
+      joinReason = "the subscribed topics have changed";
     }
   }
 
   /** Makes a leader reassign the partitions with the next heartbeat, since topics have changed. */
   public void reassign() {
-    wantsToJoin = true;
+    joinReason = "the partitions of subscribed topics have changed";
   }
 
   /**
@@ -159,11 +166,11 @@ public final class GroupMember implements CommittingMember {
    *
    * @param evenIfStatic otherwise a static member keeps its partitions for its restart
    */
-  public List<Step> leave(boolean evenIfStatic) {
+  public List<Step> leave(boolean evenIfStatic, String reason) {
     State was = state;
     state = State.LEFT;
     boolean leaves = self.instanceId() == null ? !memberId.isEmpty() : evenIfStatic;
-    return was != State.LEFT && leaves ? List.of(messages.leave(memberId)) : List.of();
+    return was != State.LEFT && leaves ? List.of(messages.leave(memberId, reason)) : List.of();
   }
 
   /** Handles the coordinator's response. */
@@ -188,6 +195,7 @@ public final class GroupMember implements CommittingMember {
     }
     if (state == State.SYNCING) {
       state = State.JOINING;
+      sentReason = "SyncGroup has failed with " + cause.getClass().getSimpleName();
     }
     return List.of(new ForgetCoordinator(), new Wait(BACKOFF_MS));
   }
@@ -195,9 +203,10 @@ public final class GroupMember implements CommittingMember {
   /** Continues after {@link Wait}. */
   public List<Step> waited() {
     return switch (state) {
-      case JOINING -> join();
+      case JOINING -> join(sentReason);
       case DESCRIBING -> describe();
-      case STABLE -> wantsToJoin ? join() : List.of(messages.beat(memberId, generation));
+      case STABLE ->
+          joinReason != null ? join(joinReason) : List.of(messages.beat(memberId, generation));
       case SYNCING, LEFT -> List.of();
     };
   }
@@ -212,14 +221,16 @@ public final class GroupMember implements CommittingMember {
   }
 
   /** Joins after the given steps. */
-  private List<Step> join(Step... before) {
+  private List<Step> join(String reason, Step... before) {
     List<Step> steps = new ArrayList<>(List.of(before));
     state = State.JOINING;
-    wantsToJoin = false;
+    joinReason = null;
+    sentReason = reason;
     if (!cooperative && !owned.isEmpty()) {
       steps.add(new Pause());
     }
-    steps.add(messages.join(memberId, topics, cooperative ? owned : Set.of(), ownedGeneration));
+    steps.add(
+        messages.join(memberId, topics, cooperative ? owned : Set.of(), ownedGeneration, reason));
     return steps;
   }
 
@@ -227,7 +238,7 @@ public final class GroupMember implements CommittingMember {
     Errors error = Errors.forCode(response.errorCode());
     if (error == Errors.MEMBER_ID_REQUIRED) {
       memberId = response.memberId();
-      return join();
+      return join(sentReason);
     }
     if (error != Errors.NONE) {
       return onTrouble(error);
@@ -266,7 +277,7 @@ public final class GroupMember implements CommittingMember {
     state = State.STABLE;
     if (cooperative && !gone.isEmpty()) {
       // Others can get the revoked partitions only after another rebalance.
-      return join(assigned);
+      return join("the member has revoked partitions for other members", assigned);
     }
     return List.of(assigned, new Wait(self.heartbeatMs()));
   }
@@ -277,7 +288,7 @@ public final class GroupMember implements CommittingMember {
 
   private List<Step> onTrouble(Errors error) {
     if (error == Errors.REBALANCE_IN_PROGRESS) {
-      return join();
+      return join("the group is already rebalancing");
     }
     if (error == Errors.UNKNOWN_MEMBER_ID || error == Errors.ILLEGAL_GENERATION) {
       Set<TopicPartition> lost = owned;
@@ -285,12 +296,16 @@ public final class GroupMember implements CommittingMember {
       ownedGeneration = -1;
       generation = -1;
       memberId = error == Errors.UNKNOWN_MEMBER_ID ? "" : memberId;
-      return lost.isEmpty() ? join() : join(new Assigned(Set.of(), Set.of(), lost));
+      String reason = "the coordinator has responded with " + error;
+      return lost.isEmpty() ? join(reason) : join(reason, new Assigned(Set.of(), Set.of(), lost));
     }
     if (!(error.exception() instanceof RetriableException)) {
       return List.of(new Failed(AuthorizationErrors.exception(error, self.groupId(), owned)));
     }
-    state = state == State.STABLE ? State.STABLE : State.JOINING;
+    if (state == State.SYNCING) {
+      state = State.JOINING;
+      sentReason = "SyncGroup has failed with " + error;
+    }
     return error == Errors.NOT_COORDINATOR || error == Errors.COORDINATOR_NOT_AVAILABLE
         ? List.of(new ForgetCoordinator(), new Wait(BACKOFF_MS))
         : List.of(new Wait(BACKOFF_MS));

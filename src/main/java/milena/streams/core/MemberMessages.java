@@ -58,7 +58,12 @@ final class MemberMessages {
    * @param claimed the partitions that the member owns
    * @param generation the generation that assigned them
    */
-  Ask join(String memberId, Set<String> topics, Set<TopicPartition> claimed, int generation) {
+  Ask join(
+      String memberId,
+      Set<String> topics,
+      Set<TopicPartition> claimed,
+      int generation,
+      String reason) {
     JoinGroupRequestData.JoinGroupRequestProtocolCollection protocols =
         new JoinGroupRequestData.JoinGroupRequestProtocolCollection();
     for (ConsumerPartitionAssignor assignor : self.assignors()) {
@@ -68,7 +73,7 @@ final class MemberMessages {
               assignor.subscriptionUserData(topics),
               List.copyOf(claimed),
               generation,
-              Optional.empty());
+              Optional.ofNullable(self.rack()));
       Keyed.add(
           protocols,
           new JoinGroupRequestProtocol()
@@ -83,7 +88,8 @@ final class MemberMessages {
             .setSessionTimeoutMs(self.sessionTimeoutMs())
             .setRebalanceTimeoutMs(self.rebalanceTimeoutMs())
             .setProtocolType(ConsumerProtocol.PROTOCOL_TYPE)
-            .setProtocols(protocols),
+            .setProtocols(protocols)
+            .setReason(reason),
         GroupMember.JOIN_VERSION,
         responseTimeoutMs());
   }
@@ -121,12 +127,12 @@ final class MemberMessages {
         self.sessionTimeoutMs());
   }
 
-  Ask leave(String memberId) {
+  Ask leave(String memberId, String reason) {
     MemberIdentity who =
         new MemberIdentity()
             .setMemberId(memberId)
             .setGroupInstanceId(self.instanceId())
-            .setReason("the stream has been shut down");
+            .setReason(reason);
     return new Ask(
         new LeaveGroupRequestData().setGroupId(self.groupId()).setMembers(List.of(who)),
         GroupMember.LEAVE_VERSION,

@@ -13,11 +13,14 @@ import milena.client.Calls;
 import milena.client.CoordinatorLink;
 import milena.streams.core.GroupMember;
 import milena.streams.core.GroupMember.Step;
+import milena.streams.source.MembershipLog;
 import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -31,6 +34,7 @@ final class ClassicMembership implements GroupMembership {
   private final TopicDirectory topics;
   private final SubscriptionWatch subscribed;
   private final Rebalances source;
+  private final MembershipLog log;
   private final SerialExecutor owner;
   private final Runnable onStable;
   private final Duration heartbeatInterval;
@@ -58,12 +62,17 @@ final class ClassicMembership implements GroupMembership {
   private boolean isOver;
 
   ClassicMembership(
-      ConsumerSession.Parts parts, Rebalances source, SerialExecutor owner, Runnable onStable) {
+      ConsumerSession.Parts parts,
+      Rebalances source,
+      MembershipLog log,
+      SerialExecutor owner,
+      Runnable onStable) {
     this.member = (GroupMember) parts.member();
     this.coordinator = parts.queries().coordinator();
     this.topics = parts.queries().topics();
     this.subscribed = new SubscriptionWatch(parts, owner, this::onTopics);
     this.source = source;
+    this.log = log;
     this.owner = owner;
     this.onStable = onStable;
     this.isJob = parts.settings().completesAtEndOffsets();
@@ -113,10 +122,11 @@ final class ClassicMembership implements GroupMembership {
   }
 
   @Override
-  public CompletionStage<?> leave() {
+  public CompletionStage<?> leave(String reason) {
     isOver = true;
-    for (Step step : member.leave(isJob)) {
+    for (Step step : member.leave(isJob, reason)) {
       if (step instanceof GroupMember.Ask goodbye) {
+        log.leaving(reason);
         return ask(goodbye);
       }
     }
@@ -151,6 +161,7 @@ final class ClassicMembership implements GroupMembership {
         return;
       } else if (step instanceof GroupMember.Ask ask && isJoin) {
         mayBeAssigned = true;
+        log.joining(((JoinGroupRequestData) ask.request()).reason());
         // When a member has joined, the group may give its partitions to others.
         await(source.endTransactions(), () -> send(ask, now));
       } else if (step instanceof GroupMember.Ask ask) {
@@ -198,15 +209,34 @@ final class ClassicMembership implements GroupMembership {
   }
 
   private void send(GroupMember.Ask ask, long now) {
-    ask(ask)
-        .whenComplete(
-            (response, failure) ->
-                resume(
-                    now,
-                    () ->
-                        failure == null
-                            ? member.responded(response)
-                            : member.pending(Calls.cause(failure))));
+    ask(ask).whenComplete((response, failure) -> resume(now, () -> onResponse(response, failure)));
+  }
+
+  private List<Step> onResponse(ApiMessage response, Throwable failure) {
+    if (failure != null) {
+      log.responded(Calls.error(failure));
+      return member.pending(Calls.cause(failure));
+    }
+    Errors error = errorOf(response);
+    log.responded(error);
+    boolean wasMember = member.generation() >= 0;
+    List<Step> next = member.responded(response);
+    if (wasMember && member.generation() < 0) {
+      log.expelled(error);
+    } else if (error == Errors.NONE) {
+      log.joined(member.memberId(), member.generation());
+    }
+    return next;
+  }
+
+  private static Errors errorOf(ApiMessage response) {
+    if (response instanceof JoinGroupResponseData join) {
+      return Errors.forCode(join.errorCode());
+    }
+    return Errors.forCode(
+        response instanceof SyncGroupResponseData sync
+            ? sync.errorCode()
+            : ((HeartbeatResponseData) response).errorCode());
   }
 
   private CompletionStage<ApiMessage> ask(GroupMember.Ask ask) {

@@ -11,6 +11,7 @@ import milena.client.Calls;
 import milena.client.CoordinatorLink;
 import milena.streams.core.ConsumerGroupMember;
 import milena.streams.core.GroupMember.Assigned;
+import milena.streams.source.MembershipLog;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -37,6 +38,7 @@ final class ConsumerMembership implements GroupMembership {
   private final TopicDirectory topics;
   private final SubscriptionWatch subscribed;
   private final Rebalances source;
+  private final MembershipLog log;
   private final SerialExecutor owner;
   private final Runnable onStable;
   private final Duration backoff;
@@ -54,13 +56,18 @@ final class ConsumerMembership implements GroupMembership {
   private boolean isOver;
 
   ConsumerMembership(
-      ConsumerSession.Parts parts, Rebalances source, SerialExecutor owner, Runnable onStable) {
+      ConsumerSession.Parts parts,
+      Rebalances source,
+      MembershipLog log,
+      SerialExecutor owner,
+      Runnable onStable) {
     this.member = (ConsumerGroupMember) parts.member();
     this.groupId = parts.settings().groupId().orElseThrow();
     this.coordinator = parts.queries().coordinator();
     this.topics = parts.queries().topics();
     this.subscribed = new SubscriptionWatch(parts, owner, this::onTopics);
     this.source = source;
+    this.log = log;
     this.owner = owner;
     this.onStable = onStable;
     this.backoff = Duration.ofMillis(parts.settings().number("retry.backoff.ms"));
@@ -68,6 +75,7 @@ final class ConsumerMembership implements GroupMembership {
 
   @Override
   public void begin() {
+    log.joining("the source has started");
     subscribed.check();
   }
 
@@ -90,14 +98,21 @@ final class ConsumerMembership implements GroupMembership {
   private void onHeartbeat(ConsumerGroupHeartbeatResponseData response, Throwable failure) {
     isInFlight = false;
     Errors error = failure == null ? Errors.forCode(response.errorCode()) : Calls.error(failure);
+    log.responded(error);
     if (error == Errors.NONE) {
       member.onHeartbeat(response);
-      owner.later(Duration.ofMillis(response.heartbeatIntervalMs()), heartbeat);
+      log.joined(member.memberId(), member.generation());
+      // Only a heartbeat tells of a partition that another member has released. At the default
+      // interval of 5 s, each deployment would pause partitions for longer than that.
+      owner.later(Duration.ofMillis(response.heartbeatIntervalMs() / 2), heartbeat);
       advance();
     } else if (error == Errors.FENCED_MEMBER_EPOCH
         || error == Errors.UNKNOWN_MEMBER_ID
         || error == Errors.GROUP_ID_NOT_FOUND && member.generation() > 0) {
       isFenced = true;
+      if (!isOver) {
+        log.expelled(error);
+      }
       advance();
     } else if (error.exception() instanceof RetriableException) {
       member.onHeartbeatFailed();
@@ -118,6 +133,9 @@ final class ConsumerMembership implements GroupMembership {
     }
     if (isFenced) {
       isOver = isRetired;
+      if (!isOver) {
+        log.joining("the coordinator has removed the member");
+      }
       await(source.lost(member.onFenced(), !isRetired), () -> isFenced = false);
     } else if (!isRetired && !member.isReconciled()) {
       isReconciling = true;
@@ -218,8 +236,9 @@ final class ConsumerMembership implements GroupMembership {
   }
 
   @Override
-  public CompletionStage<?> leave() {
+  public CompletionStage<?> leave(String reason) {
     isOver = true;
+    log.leaving(reason);
     ApiMessage last = member.leave();
     // If it overtook the first heartbeat, the member would stay until its session expires.
     return sent == null

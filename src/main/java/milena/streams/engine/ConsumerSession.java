@@ -1,14 +1,10 @@
 package milena.streams.engine;
 
 import akka.Done;
-import akka.actor.NoSerializationVerificationNeeded;
-import akka.actor.typed.Behavior;
+import akka.actor.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
-import akka.actor.typed.PostStop;
-import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.Collection;
@@ -43,13 +39,9 @@ import org.slf4j.LoggerFactory;
  *   LEAVING --last calls of the handler, LeaveGroup, or close-timeout--> CLOSED
  * </pre>
  */
-final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
-    implements SerialExecutor {
+final class ConsumerSession extends ReadingSession {
   private static final Logger LOG = LoggerFactory.getLogger(ConsumerSession.class);
-  private static final String PHASE_LIMIT = "phase limit";
-
-  /** Commands never leave the JVM, so they are exempt from Akka's serialization check. */
-  sealed interface Command extends NoSerializationVerificationNeeded {}
+  private static final Duration WIND_DOWN_COMMIT_INTERVAL = Duration.ofMillis(100);
 
   /** Commits these offsets, if they belong to the present assignment. */
   record Commit(Collection<Position> positions, CompletableFuture<Done> done) implements Command {}
@@ -81,9 +73,6 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
 
   /** The stage has ended. */
   record End(SourceEnd how) implements Command {}
-
-  /** Runs the continuation of an asynchronous call on the actor. */
-  private record Then(Runnable work) implements Command {}
 
   /** Receives the partitions to read, on the actor's thread. */
   interface Listener {
@@ -127,16 +116,8 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
     }
   }
 
-  private enum Phase {
-    OPEN,
-    CLOSING,
-    LEAVING,
-    CLOSED
-  }
-
   private final Parts parts;
   private final ConsumerSettings<?, ?> settings;
-  private final TimerScheduler<Command> timers;
   private final GroupOffsets offsets;
   private final SourceLeases leases;
   private final PartitionFeeds feeds;
@@ -144,7 +125,8 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
   private final GroupMembership membership;
   private final RunningSinks sinks;
   private final FeedHandovers handovers;
-  private Phase phase = Phase.OPEN;
+  private final Runnable close = this::close;
+  private final Runnable flushUntilClosed = this::flushUntilClosed;
 
   /** Null while the stage runs. */
   private SourceEnd end;
@@ -153,9 +135,11 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
   private int producers;
 
   private ConsumerSession(
-      ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
-    super(context);
-    this.timers = timers;
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      SessionInbox inbox,
+      Parts parts) {
+    super(context, timers, inbox, parts.settings(), parts.closed());
     this.parts = parts;
     this.settings = parts.settings();
     this.offsets = settings.groupId().isEmpty() ? null : new GroupOffsets(parts, this);
@@ -163,8 +147,8 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
     Runnable onEnd = settings.completesAtEndOffsets() ? () -> then(this::checkEnd) : () -> {};
     this.feeds = new PartitionFeeds(parts, this, onEnd);
     if (parts.subscription() instanceof AutoSubscription auto) {
-      this.rebalances = new Rebalances(parts, feeds, leases, offsets, callbacks(auto), this);
-      this.membership = GroupMembership.of(parts, rebalances, this, onEnd);
+      this.rebalances = new Rebalances(parts, feeds, leases, offsets, callbacks(auto), log, this);
+      this.membership = GroupMembership.of(parts, rebalances, log, this, onEnd);
     } else {
       this.rebalances = null;
       this.membership = null;
@@ -174,9 +158,15 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
     then(this::start);
   }
 
-  static Behavior<Command> create(Parts parts) {
-    return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> new ConsumerSession(context, timers, parts)));
+  static SessionInbox spawn(ActorSystem system, Parts parts) {
+    return SessionInbox.spawn(
+        system,
+        "milena-consumer-",
+        inbox ->
+            Behaviors.setup(
+                context ->
+                    Behaviors.withTimers(
+                        timers -> new ConsumerSession(context, timers, inbox, parts))));
   }
 
   private RebalanceCallbacks callbacks(AutoSubscription subscription) {
@@ -234,14 +224,7 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
   }
 
   @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder()
-        .onAnyMessage(this::onCommand)
-        .onSignal(PostStop.class, stop -> onStop())
-        .build();
-  }
-
-  private Behavior<Command> onCommand(Command command) {
+  protected void onCommand(Command command) {
     Downstream before = downstream();
     try {
       handle(command);
@@ -263,12 +246,11 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
         leave();
       }
     }
-    return phase == Phase.CLOSED ? Behaviors.stopped() : this;
   }
 
   private void handle(Command command) {
     if (command instanceof Then then) {
-      then.work().run();
+      then.task().run();
     } else if (command instanceof Commit commit && hasGroup(commit.done())) {
       offsets.commit(commit.positions(), commit.done());
     } else if (command instanceof AddOffsets add && hasGroup(add.done())) {
@@ -298,19 +280,24 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
   }
 
   @Override
-  public void then(Runnable task) {
-    if (!parts.closed().isDone()) {
-      getContext().getSelf().tell(new Then(task));
+  protected void windDown() {
+    if (end == null) {
+      onEnd(SourceEnd.STOPPED);
+    }
+    flushUntilClosed();
+  }
+
+  /** A committer would hold the last offsets until its interval is over. */
+  private void flushUntilClosed() {
+    if (phase == Phase.OPEN) {
+      leases.flush();
+      later(WIND_DOWN_COMMIT_INTERVAL, flushUntilClosed);
     }
   }
 
   @Override
-  public void later(Duration time, Runnable task) {
-    timers.startSingleTimer(task, new Then(task), time);
-  }
-
-  @Override
   public void failed(Throwable cause) {
+    log.failed(cause);
     parts.control().sessionFailed(cause);
     if (end == null) {
       feeds.fail(cause);
@@ -335,9 +322,8 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
 
   private void limitCommitTime() {
     if (phase == Phase.OPEN) {
-      timers.cancel(PHASE_LIMIT);
-      end.commitTime(settings.stopTimeout(), downstream())
-          .ifPresent(time -> limitPhase(time, this::close));
+      cancel(close);
+      end.commitTime(settings.stopTimeout(), downstream()).ifPresent(time -> later(time, close));
     }
   }
 
@@ -348,10 +334,6 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
     return leases.areWanted() ? Downstream.COMMITTER : Downstream.UNKNOWN;
   }
 
-  private void limitPhase(Duration time, Runnable next) {
-    timers.startSingleTimer(PHASE_LIMIT, new Then(next), time);
-  }
-
   private boolean isNothingLeft() {
     // The sink of another partition may not have got its first offset yet.
     boolean knowsAllSinks =
@@ -360,7 +342,8 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
             || end == SourceEnd.COMPLETED && sinks.failures() != sinkFailuresAtEnd;
     return end == SourceEnd.DRAINED
         || knowsAllSinks && leases.areOver()
-        || end.isLeaving() && feeds.areCommitted()
+        || isShuttingDown() && !parts.isCommittable()
+        || (end.isLeaving() || isShuttingDown()) && feeds.areCommitted()
         || mustJobLeave();
   }
 
@@ -371,7 +354,8 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
         && (feeds.areCommitted() || end != SourceEnd.DRAINING && membership.mayBeAssigned());
   }
 
-  private void close() {
+  @Override
+  protected void close() {
     if (phase == Phase.OPEN) {
       phase = Phase.CLOSING;
       if (offsets != null) {
@@ -380,18 +364,22 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
       if (membership != null) {
         membership.retire();
       }
-      limitPhase(settings.commitTimeout(), this::leave);
+      later(settings.commitTimeout(), this::leave);
     }
   }
 
-  private void leave() {
+  @Override
+  protected void leave() {
+    if (phase != Phase.CLOSING) {
+      return;
+    }
     if (membership == null) {
       phase = Phase.CLOSED;
       return;
     }
     phase = Phase.LEAVING;
     Runnable stop = () -> phase = Phase.CLOSED;
-    limitPhase(settings.getCloseTimeout(), stop);
+    later(settings.getCloseTimeout(), stop);
     rebalances
         .stop()
         .exceptionally(
@@ -399,15 +387,15 @@ final class ConsumerSession extends AbstractBehavior<ConsumerSession.Command>
               LOG.warn("The assignment handler of a closing source failed", Calls.cause(failure));
               return null;
             })
-        .thenComposeAsync(called -> membership.leave(), this::then)
+        .thenComposeAsync(
+            called -> membership.leave(leaveReason(parts.control().hasFailed())), this::then)
         .whenComplete((left, failure) -> then(stop));
   }
 
-  private Behavior<Command> onStop() {
+  @Override
+  protected void onStop() {
     feeds.close();
     parts.queries().close();
     parts.plugins().close();
-    parts.closed().complete(Done.getInstance());
-    return this;
   }
 }

@@ -1,5 +1,6 @@
 package milena.streams.engine;
 
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import milena.streams.AutoSubscription;
@@ -9,6 +10,7 @@ import milena.streams.core.CommittingMember;
 import milena.streams.core.ConsumerGroupMember;
 import milena.streams.core.ConsumerProperties;
 import milena.streams.core.GroupMember;
+import milena.streams.source.MembershipLog;
 import org.apache.kafka.common.Uuid;
 
 /** Keeps a source in its consumer group. It is owned by the session's actor. */
@@ -21,14 +23,17 @@ sealed interface GroupMembership permits ClassicMembership, ConsumerMembership {
     String groupId = settings.groupId().orElseThrow(MetadataQueries::withoutGroup);
     String instanceId = settings.groupInstanceId().orElse(null);
     int rebalanceTimeoutMs = settings.number("max.poll.interval.ms");
+    String rack =
+        Optional.ofNullable(settings.getProperty("client.rack"))
+            .filter(name -> !name.isBlank())
+            .orElse(null);
     if (ConsumerProperties.isConsumerProtocol(settings.properties())) {
-      String rack = settings.properties().getOrDefault("client.rack", "");
       return new ConsumerGroupMember(
           new ConsumerGroupMember.Identity(
               groupId,
               Uuid.randomUuid().toString(),
               instanceId,
-              rack.isBlank() ? null : rack,
+              rack,
               settings.getProperty("group.remote.assignor"),
               rebalanceTimeoutMs));
     }
@@ -36,6 +41,7 @@ sealed interface GroupMembership permits ClassicMembership, ConsumerMembership {
         new GroupMember.Identity(
             groupId,
             instanceId,
+            rack,
             settings.number("session.timeout.ms"),
             settings.number("heartbeat.interval.ms"),
             rebalanceTimeoutMs,
@@ -47,10 +53,14 @@ sealed interface GroupMembership permits ClassicMembership, ConsumerMembership {
    * @param onStable called after each assignment and heartbeat outside a rebalance
    */
   static GroupMembership of(
-      ConsumerSession.Parts parts, Rebalances source, SerialExecutor owner, Runnable onStable) {
+      ConsumerSession.Parts parts,
+      Rebalances source,
+      MembershipLog log,
+      SerialExecutor owner,
+      Runnable onStable) {
     return parts.member() instanceof GroupMember
-        ? new ClassicMembership(parts, source, owner, onStable)
-        : new ConsumerMembership(parts, source, owner, onStable);
+        ? new ClassicMembership(parts, source, log, owner, onStable)
+        : new ConsumerMembership(parts, source, log, owner, onStable);
   }
 
   void begin();
@@ -70,5 +80,5 @@ sealed interface GroupMembership permits ClassicMembership, ConsumerMembership {
   void whenStable(Runnable task);
 
   /** Leaves the group, if the member has joined one. */
-  CompletionStage<?> leave();
+  CompletionStage<?> leave(String reason);
 }

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import milena.client.Calls;
 import milena.streams.RestrictedConsumer;
 import milena.streams.core.OffsetReset;
@@ -33,6 +32,7 @@ final class HandlerConsumer implements RestrictedConsumer {
   private final SerialExecutor session;
   private final OffsetReset reset;
   private final Duration limit;
+  private final String groupId;
 
   HandlerConsumer(ConsumerSession.Parts parts, GroupOffsets offsets, SerialExecutor session) {
     this.feeds = parts.assigned();
@@ -40,6 +40,7 @@ final class HandlerConsumer implements RestrictedConsumer {
     this.offsets = offsets;
     this.session = session;
     this.reset = parts.settings().offsetReset();
+    this.groupId = parts.settings().groupId().orElseThrow();
     this.limit = parts.settings().partitionHandlerWarning();
   }
 
@@ -80,7 +81,11 @@ final class HandlerConsumer implements RestrictedConsumer {
         });
     CompletableFuture<Done> done = new CompletableFuture<>();
     session.then(() -> offsets.commit(positions, done));
-    await(done.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS));
+    await(
+        Calls.within(
+            limit.toMillis(),
+            done,
+            "A handler's commit for the group " + groupId + " (partition-handler-warning)"));
   }
 
   @Override

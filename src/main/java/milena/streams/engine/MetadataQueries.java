@@ -87,12 +87,14 @@ public final class MetadataQueries implements AutoCloseable {
   }
 
   public CompletableFuture<Map<String, List<PartitionInfo>>> listTopics(Duration limit) {
-    return retried(topics::all, limit);
+    return retried("Listing the topics", topics::all, limit);
   }
 
   CompletableFuture<Set<String>> matching(Pattern pattern, Duration limit) {
     return retried(
-        () -> topics.matching(pattern, !settings.isEnabled("exclude.internal.topics")), limit);
+        "Listing the topics that match " + pattern,
+        () -> topics.matching(pattern, !settings.isEnabled("exclude.internal.topics")),
+        limit);
   }
 
   /** Fails the owner when no broker responds, if the settings enable the connection checker. */
@@ -108,7 +110,10 @@ public final class MetadataQueries implements AutoCloseable {
       owner.later(
           wait.get(),
           () ->
-              retried(topics::ping, settings.getMetadataRequestTimeout())
+              retried(
+                      "The connection check (metadata-request-timeout)",
+                      topics::ping,
+                      settings.getMetadataRequestTimeout())
                   .whenComplete(
                       (done, thrown) -> owner.then(() -> onChecked(check, thrown, owner))));
     } else {
@@ -134,7 +139,10 @@ public final class MetadataQueries implements AutoCloseable {
                 coordinator
                     .ask(request, version, timeout)
                     .whenComplete(this::forgetCoordinatorIfFailed);
-    return retried(() -> TopicDirectory.idsAt(authority, leader, names), limit);
+    return retried(
+        "Looking up the ids of " + names,
+        () -> TopicDirectory.idsAt(authority, leader, names),
+        limit);
   }
 
   private void forgetCoordinatorIfFailed(Object response, Throwable failure) {
@@ -145,7 +153,7 @@ public final class MetadataQueries implements AutoCloseable {
 
   /** The partitions of those topics that exist. */
   public CompletableFuture<List<PartitionInfo>> partitionsFor(Set<String> names, Duration limit) {
-    return retried(() -> topics.partitions(names), limit);
+    return retried("Looking up the partitions of " + names, () -> topics.partitions(names), limit);
   }
 
   public CompletableFuture<Map<TopicPartition, Long>> beginningOffsets(
@@ -163,7 +171,7 @@ public final class MetadataQueries implements AutoCloseable {
       Collection<TopicPartition> partitions, long timestamp, Duration limit) {
     Map<TopicPartition, Long> timestamps = new HashMap<>();
     partitions.forEach(each -> timestamps.put(each, timestamp));
-    return retried(() -> lookUp(timestamps), limit)
+    return lookUp(timestamps, limit)
         .thenApply(
             found -> {
               Map<TopicPartition, Long> offsets = new HashMap<>();
@@ -175,7 +183,7 @@ public final class MetadataQueries implements AutoCloseable {
   /** The value is null for a partition without a record that new. */
   CompletableFuture<Map<TopicPartition, OffsetAndTimestamp>> offsetsForTimes(
       Map<TopicPartition, Long> timestampsMs, Duration limit) {
-    return retried(() -> lookUp(timestampsMs), limit)
+    return lookUp(timestampsMs, limit)
         .thenApply(
             found -> {
               Map<TopicPartition, OffsetAndTimestamp> offsets = new HashMap<>();
@@ -191,11 +199,14 @@ public final class MetadataQueries implements AutoCloseable {
             });
   }
 
-  private CompletionStage<Map<TopicPartition, ListOffsetsPartitionResponse>> lookUp(
-      Map<TopicPartition, Long> timestamps) {
+  private CompletableFuture<Map<TopicPartition, ListOffsetsPartitionResponse>> lookUp(
+      Map<TopicPartition, Long> timestamps, Duration limit) {
     List<String> names =
         timestamps.keySet().stream().map(TopicPartition::topic).distinct().toList();
-    return topics.partitions(names).thenCompose(known -> askLeaders(timestamps));
+    return retried(
+        "Looking up offsets in " + names,
+        () -> topics.partitions(names).thenCompose(known -> askLeaders(timestamps)),
+        limit);
   }
 
   private CompletionStage<Map<TopicPartition, ListOffsetsPartitionResponse>> askLeaders(
@@ -230,7 +241,10 @@ public final class MetadataQueries implements AutoCloseable {
       Set<TopicPartition> partitions, Duration limit) {
     return coordinator == null
         ? CompletableFuture.failedFuture(withoutGroup())
-        : retried(() -> fetchCommitted(partitions), limit);
+        : retried(
+            "Fetching the committed offsets of the group " + settings.groupId().orElseThrow(),
+            () -> fetchCommitted(partitions),
+            limit);
   }
 
   private CompletionStage<Map<TopicPartition, OffsetAndMetadata>> fetchCommitted(
@@ -290,10 +304,12 @@ public final class MetadataQueries implements AutoCloseable {
     }
   }
 
-  private <T> CompletableFuture<T> retried(Supplier<CompletionStage<T>> lookup, Duration limit) {
+  private <T> CompletableFuture<T> retried(
+      String operation, Supplier<CompletionStage<T>> lookup, Duration limit) {
     long backoffMs = settings.number("retry.backoff.ms");
     return new RetryPolicy(new Backoff(backoffMs, backoffMs), limit.toMillis())
         .retryFailures(
+            operation,
             () -> {
               if (isClosed) {
                 throw new IllegalStateException("The consumer is closed");

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Deque;
 import java.util.function.Function;
 import milena.common.ProducerIdAndEpoch;
+import milena.record.RecordBatch;
 import milena.streams.core.ProducerWindow;
 import milena.streams.core.ProducerWindow.Entry;
 import org.apache.kafka.common.KafkaException;
@@ -71,7 +72,9 @@ final class PartitionBatches {
       close();
     }
     if (open == null) {
-      open = new ProducerBatch(compression, Math.max(batchBytes, about + 64), System.nanoTime());
+      open =
+          new ProducerBatch(
+              compression, about + RecordBatch.HEADER_SIZE, batchBytes, System.nanoTime());
     }
     open.append(timestampMs, key, value, headers, pending, index);
   }
@@ -100,14 +103,6 @@ final class PartitionBatches {
   /** Time of the open batch's first record, by {@link System#nanoTime}. */
   long openedNanos() {
     return open.createdNanos();
-  }
-
-  /** Drops the open batch. */
-  void abandon() {
-    if (open != null) {
-      open.abandon();
-      open = null;
-    }
   }
 
   private void close() {

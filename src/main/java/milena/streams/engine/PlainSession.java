@@ -12,6 +12,8 @@ import milena.streams.engine.PendingEnvelope.Outcome;
 import milena.streams.engine.ProducerStage.Receipt;
 import milena.streams.link.BrokerLink;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -81,6 +83,9 @@ final class PlainSession<K, V, P> extends ProducerSession<K, V, P> {
       begin(producer);
     } else if (parts.config().mayRetry(Calls.cause(cause), System.nanoTime() - sinceNanos)) {
       later(parts.config().retryBackoff(), () -> identify(sinceNanos));
+    } else if (Calls.cause(cause) instanceof RetriableException last) {
+      failed(
+          new TimeoutException("No broker gave the sink a producer id within max.block.ms", last));
     } else {
       failed(Calls.cause(cause));
     }

@@ -16,7 +16,11 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Builds one partition's record batch, and remembers the envelope of each record. */
+/**
+ * Builds one partition's record batch, and remembers the envelope of each record. Its buffer is at
+ * most twice as large as its records, and it has a compressor only while it closes. So {@code
+ * buffer.memory} limits a sink's memory for any number of partitions.
+ */
 final class ProducerBatch {
   private static final Set<Errors> CONTENT_ERRORS =
       Set.of(
@@ -38,9 +42,9 @@ final class ProducerBatch {
   private record Slot(
       PendingEnvelope<?, ?, ?> pending, int index, long timestampMs, int keySize, int valueSize) {}
 
-  ProducerBatch(Compression compression, int expectedSize, long createdNanos) {
+  ProducerBatch(Compression compression, int firstBytes, int fullBytes, long createdNanos) {
     this.compression = compression;
-    this.builder = new BatchBuilder(compression, expectedSize);
+    this.builder = new BatchBuilder(Compression.NONE, firstBytes).growsTo(fullBytes);
     this.createdNanos = createdNanos;
   }
 
@@ -93,6 +97,7 @@ final class ProducerBatch {
     return builder
         .producer(producer.producerId(), producer.producerEpoch(), sequence)
         .transactional(isTransactional)
+        .compress(compression)
         .build();
   }
 
@@ -112,8 +117,8 @@ final class ProducerBatch {
   List<ProducerBatch> halves(ByteBuffer closed) {
     List<ProducerBatch> halves =
         List.of(
-            new ProducerBatch(compression, plainBytes() / 2, createdNanos),
-            new ProducerBatch(compression, plainBytes() / 2, createdNanos));
+            new ProducerBatch(compression, plainBytes() / 2, plainBytes(), createdNanos),
+            new ProducerBatch(compression, plainBytes() / 2, plainBytes(), createdNanos));
     try (RecordCursor records = new RecordCursor().start(RecordBatch.at(closed, 0))) {
       for (int i = 0; records.next(); i++) {
         ProducerBatch half = halves.get(i < slots.size() / 2 ? 0 : 1);
@@ -167,11 +172,6 @@ final class ProducerBatch {
   /** Fails all records. */
   void failed(TopicPartition partition, RuntimeException cause) {
     slots.forEach(slot -> slot.pending().failed(slot.index(), partition, cause));
-  }
-
-  /** Drops the batch. */
-  void abandon() {
-    builder.close();
   }
 
   /** The leader has acknowledged the batch. */

@@ -13,10 +13,13 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import milena.client.ClientWarnings;
 import milena.streams.core.ProducerPlugins;
 import milena.streams.core.SinkConfig;
 import milena.streams.engine.PendingEnvelope.Outcome;
 import milena.streams.link.BrokerLink;
+import org.slf4j.LoggerFactory;
 
 /**
  * The actor behind a sink batches and sends records, and handles responses and timers, so that a
@@ -30,6 +33,8 @@ abstract class ProducerSession<K, V, P> extends AbstractBehavior<ProducerSession
 
   /** Lets responses in between the envelopes of a backlog. */
   private static final int ENVELOPES_PER_MESSAGE_MAX = 1_000;
+
+  private static final long LAST_REQUEST_TIMEOUT_MS = 2_000;
 
   /** Commands never leave the JVM, and responses may arrive after the end. */
   sealed interface Command extends NoSerializationVerificationNeeded, DeadLetterSuppression {}
@@ -65,6 +70,9 @@ abstract class ProducerSession<K, V, P> extends AbstractBehavior<ProducerSession
   final RecordWriter<K, V> writer;
   private final ActorRef<Command> self;
   private final TimerScheduler<Command> timers;
+  private final ClientWarnings warnings =
+      new ClientWarnings(LoggerFactory.getLogger(ProducerSession.class));
+  private final String transactionalId;
   private boolean isTakeDue;
   private final Runnable take = () -> isTakeDue = true;
   private boolean isBackpressuring;
@@ -73,6 +81,9 @@ abstract class ProducerSession<K, V, P> extends AbstractBehavior<ProducerSession
   private boolean hasProgress;
   private int unacknowledged;
   private long finishedBytes;
+
+  /** The failure of another stage, or null. */
+  private Throwable streamFailure;
 
   /**
    * @param transactionalId null without transactions
@@ -86,6 +97,7 @@ abstract class ProducerSession<K, V, P> extends AbstractBehavior<ProducerSession
     this.self = context.getSelf();
     this.timers = timers;
     this.parts = parts;
+    this.transactionalId = transactionalId;
     this.writer = new RecordWriter<>(parts, transactionalId, this, this::mayLinger);
     then(this::start);
   }
@@ -148,7 +160,8 @@ abstract class ProducerSession<K, V, P> extends AbstractBehavior<ProducerSession
       isFinishing = true;
       isTakeDue = true;
     } else if (command instanceof Abort abort) {
-      failed(abort.cause());
+      streamFailure = abort.cause();
+      failed(streamFailure);
     }
   }
 
@@ -193,6 +206,7 @@ abstract class ProducerSession<K, V, P> extends AbstractBehavior<ProducerSession
   public final void recordFailed(
       PendingEnvelope<K, V, P> pending, String topic, RuntimeException cause) {
     parts.metrics().recordFailed(topic);
+    warnIfDenied(cause);
     onRecordFailed(pending, cause);
   }
 
@@ -219,8 +233,20 @@ abstract class ProducerSession<K, V, P> extends AbstractBehavior<ProducerSession
   }
 
   final void end(Throwable cause) {
+    warnIfDenied(cause);
     parts.channel().fail(cause);
     end();
+  }
+
+  private void warnIfDenied(Throwable cause) {
+    if (cause != streamFailure) {
+      String id = transactionalId == null ? "" : " and on the transactional id " + transactionalId;
+      String clientId = parts.config().originalsStrings().getOrDefault("client.id", "");
+      warnings.warnIfDenied(
+          cause,
+          clientId.isEmpty() ? "A sink" : "The sink " + clientId,
+          "Write on the topics" + id);
+    }
   }
 
   @Override
@@ -237,12 +263,17 @@ abstract class ProducerSession<K, V, P> extends AbstractBehavior<ProducerSession
     if (!isOver) {
       end(new IllegalStateException("The sink was stopped before it had written all records"));
     }
+    CompletableFuture<?> last;
     try {
-      lastRequest().whenComplete((response, failure) -> parts.link().close());
-      writer.abandon();
+      last = lastRequest().handle((response, failure) -> null).toCompletableFuture();
+      last.thenRun(parts.link()::close);
       parts.metrics().close();
     } finally {
       parts.channel().end();
+    }
+    if (!last.isDone()) {
+      // If the JVM exited now, an open transaction would block its readers until its timeout.
+      last.copy().completeOnTimeout(null, LAST_REQUEST_TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
     }
     return this;
   }

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import milena.client.Calls;
 import milena.streams.core.FeedState;
 import milena.streams.core.GroupMember.Assigned;
+import milena.streams.source.MembershipLog;
 import milena.streams.source.RebalanceCallbacks;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
@@ -33,6 +34,7 @@ final class Rebalances {
   private final SourceLeases leases;
   private final GroupOffsets offsets;
   private final RebalanceCallbacks callbacks;
+  private final MembershipLog log;
   private final SerialExecutor owner;
 
   /**
@@ -49,12 +51,15 @@ final class Rebalances {
       SourceLeases leases,
       GroupOffsets offsets,
       RebalanceCallbacks callbacks,
+      MembershipLog log,
       SerialExecutor owner) {
+
     this.parts = parts;
     this.feeds = feeds;
     this.leases = leases;
     this.offsets = offsets;
     this.callbacks = callbacks;
+    this.log = log;
     this.owner = owner;
   }
 
@@ -146,6 +151,7 @@ final class Rebalances {
 
   private CompletionStage<?> revoke(Set<TopicPartition> partitions) {
     Set<TopicPartition> revoked = withdraw(partitions);
+    log.revoked(revoked);
     return revoked.isEmpty() ? DONE : after(offsets.flush(), () -> callbacks.revoked(revoked));
   }
 
@@ -167,6 +173,7 @@ final class Rebalances {
     Set<TopicPartition> fresh = new HashSet<>(parts.assigned().partitions());
     fresh.removeAll(announced);
     announced.addAll(fresh);
+    log.assigned(fresh, announced.size());
     return after(
         callbacks.assigned(Set.copyOf(fresh)),
         () -> {

@@ -123,11 +123,6 @@ final class RecordAccumulator {
                 transactionalId != null));
   }
 
-  /** Drops open batches when the sink ends. */
-  void abandon() {
-    topics.values().forEach(TopicBatches::abandon);
-  }
-
   /** A record was added; the next {@link #flush} checks the partition. */
   void filled(PartitionBatches batches) {
     filled.add(batches);

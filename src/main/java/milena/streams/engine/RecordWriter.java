@@ -207,9 +207,4 @@ final class RecordWriter<K, V> {
     }
     return batch.failedAttempts() > retries ? batch.lastError() : null;
   }
-
-  /** Drops open batches when the sink ends. */
-  void abandon() {
-    accumulator.abandon();
-  }
 }

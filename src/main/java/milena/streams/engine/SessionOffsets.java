@@ -1,7 +1,6 @@
 package milena.streams.engine;
 
 import akka.Done;
-import akka.actor.typed.ActorRef;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
@@ -11,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import milena.client.Calls;
 import milena.streams.CommitTimeoutException;
 import milena.streams.ConsumerMessage.OffsetKeeper;
 import milena.streams.core.Position;
@@ -20,10 +20,11 @@ import milena.streams.core.Position;
  * thread-safe.
  */
 final class SessionOffsets implements OffsetKeeper {
-  private final ActorRef<ConsumerSession.Command> session;
+  private final SessionInbox session;
   private final CompletableFuture<Done> closed;
   private final PartitionFeeds.Assigned feeds;
   private final Duration timeout;
+  private final String groupId;
   private final SessionControl control;
 
   /** The actions that complete pending requests if the session stops without responding. */
@@ -32,11 +33,12 @@ final class SessionOffsets implements OffsetKeeper {
   /** The sinks that hold a lease or wait for one. */
   private final Set<SourceLeases.Holder> holders = ConcurrentHashMap.newKeySet();
 
-  SessionOffsets(ActorRef<ConsumerSession.Command> session, ConsumerSession.Parts parts) {
+  SessionOffsets(SessionInbox session, ConsumerSession.Parts parts) {
     this.session = session;
     this.closed = parts.closed();
     this.feeds = parts.assigned();
     this.control = parts.control();
+    this.groupId = parts.settings().groupId().orElse("");
     this.timeout = parts.settings().commitTimeout();
     closed.thenRun(() -> pending.forEach(Runnable::run));
     closed.thenRun(() -> holders.forEach(this::grantIfClosed));
@@ -55,12 +57,14 @@ final class SessionOffsets implements OffsetKeeper {
           }
         };
     return ask(new ConsumerSession.Commit(positions, done), done, ifClosed)
+        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionallyCompose(
             failure ->
                 CompletableFuture.failedFuture(
                     failure instanceof TimeoutException
                         ? new CommitTimeoutException(
-                            "The commit did not finish within " + timeout.toMillis() + " ms")
+                            "The commit for the group %s did not finish within %d ms (commit-timeout)"
+                                .formatted(groupId, timeout.toMillis()))
                         : failure));
   }
 
@@ -69,10 +73,16 @@ final class SessionOffsets implements OffsetKeeper {
         || feeds.get(position.partition()).query(state -> state.isCommitted(position));
   }
 
-  /** Adds offsets to a transaction. */
-  CompletableFuture<Done> add(Collection<Position> positions, OpenTransaction to) {
+  /** Adds offsets to a transaction, within {@code commit-timeout} and the sink's own limit. */
+  CompletableFuture<Done> add(Collection<Position> positions, OpenTransaction to, long maxBlockMs) {
     CompletableFuture<Done> done = new CompletableFuture<>();
-    return ask(new ConsumerSession.AddOffsets(positions, to, done), done, () -> fail(done));
+    ask(new ConsumerSession.AddOffsets(positions, to, done), done, () -> fail(done));
+    String setting = maxBlockMs < timeout.toMillis() ? "max.block.ms" : "commit-timeout";
+    return Calls.within(
+        Math.min(maxBlockMs, timeout.toMillis()),
+        done,
+        "Adding the offsets of the group %s to a transaction of %s (%s)"
+            .formatted(groupId, to.transactionalId(), setting));
   }
 
   private void fail(CompletableFuture<Done> done) {
@@ -80,7 +90,7 @@ final class SessionOffsets implements OffsetKeeper {
   }
 
   private CompletableFuture<Done> ask(
-      ConsumerSession.Command command, CompletableFuture<Done> done, Runnable ifClosed) {
+      ReadingSession.Command command, CompletableFuture<Done> done, Runnable ifClosed) {
     pending.add(ifClosed);
     done.whenComplete((result, failure) -> pending.remove(ifClosed));
     if (closed.isDone()) {
@@ -88,7 +98,7 @@ final class SessionOffsets implements OffsetKeeper {
     } else {
       session.tell(command);
     }
-    return done.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    return done;
   }
 
   @Override
@@ -102,7 +112,7 @@ final class SessionOffsets implements OffsetKeeper {
    */
   void lease(SourceLeases.Holder holder) {
     holders.add(holder);
-    tell(new ConsumerSession.Lease(holder));
+    session.tell(new ConsumerSession.Lease(holder));
     grantIfClosed(holder);
   }
 
@@ -117,7 +127,7 @@ final class SessionOffsets implements OffsetKeeper {
    */
   void giveBack(SourceLeases.Holder holder, boolean hasEnded) {
     holders.remove(holder);
-    tell(new ConsumerSession.GiveBack(holder, hasEnded));
+    session.tell(new ConsumerSession.GiveBack(holder, hasEnded));
   }
 
   /** A sink has got its first offset of this source; see {@link FeedHandovers}. */
@@ -137,13 +147,7 @@ final class SessionOffsets implements OffsetKeeper {
 
   /** Keeps an ended source open for the offsets that a producer has, until the stage completes. */
   void awaitProducer(CompletionStage<?> until) {
-    tell(new ConsumerSession.Producing(until));
-  }
-
-  private void tell(ConsumerSession.Command command) {
-    if (!closed.isDone()) {
-      session.tell(command);
-    }
+    session.tell(new ConsumerSession.Producing(until));
   }
 
   /** Whether the session is over. */

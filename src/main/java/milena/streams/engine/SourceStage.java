@@ -1,6 +1,5 @@
 package milena.streams.engine;
 
-import akka.actor.typed.ActorRef;
 import akka.japi.Pair;
 import akka.stream.Attributes;
 import akka.stream.Outlet;
@@ -85,7 +84,7 @@ abstract class SourceStage<K, V, M, T>
     /** Remains FAILED if a deserializer or the stage itself throws. */
     private SourceEnd end = SourceEnd.FAILED;
 
-    private ActorRef<ConsumerSession.Command> session;
+    private SessionInbox session;
 
     SessionLogic() {
       super(shape);
@@ -151,9 +150,7 @@ abstract class SourceStage<K, V, M, T>
         plugins.close();
         throw e;
       }
-      session =
-          ClientActors.spawn(
-              materializer().system(), ConsumerSession.create(parts), "milena-consumer-", "");
+      session = ConsumerSession.spawn(materializer().system(), parts);
       control.began(how -> session.tell(new ConsumerSession.End(how)), plugins.metrics());
       onBegun(settings, plugins, new SessionOffsets(session, parts));
     }
@@ -205,7 +202,8 @@ abstract class SourceStage<K, V, M, T>
 
     @Override
     public void postStop() {
-      control.stageEnded(emission.commits() ? end : SourceEnd.DRAINED);
+      control.stageEnded(
+          emission.commits() && !materializer().isShutdown() ? end : SourceEnd.DRAINED);
     }
   }
 }

@@ -50,8 +50,8 @@ final class SubscriptionWatch {
       return parts
           .queries()
           .topics()
-          .createMissing(named.names())
-          .handle((created, failure) -> named.names());
+          .findMissing(named.names())
+          .handle((found, failure) -> named.names());
     }
     return parts
         .queries()

@@ -67,11 +67,6 @@ final class TopicBatches {
     return partitions.get(stuckTo);
   }
 
-  /** Drops the open batches. */
-  void abandon() {
-    partitions.forEach(PartitionBatches::abandon);
-  }
-
   /** Chooses a random partition, among those with a leader if there are any. */
   private void stick() {
     ThreadLocalRandom random = ThreadLocalRandom.current();

@@ -45,6 +45,8 @@ public final class TopicDirectory {
   private final MetadataBatches creating = new MetadataBatches(names -> update(names, true));
   private final MetadataBatches existing = new MetadataBatches(names -> update(names, false));
 
+  private final MissingTopics missing = new MissingTopics(this::unknownOf);
+
   /** If one of these topics is missing, somebody has deleted it on purpose. */
   private final Set<String> seen = ConcurrentHashMap.newKeySet();
 
@@ -104,14 +106,28 @@ public final class TopicDirectory {
   }
 
   private void cache(String name, MetadataResponseData response) {
-    if (errorOf(name, response) != Errors.NONE) {
+    Errors error = errorOf(name, response);
+    if (error == Errors.UNKNOWN_TOPIC_OR_PARTITION) {
+      missing.add(name);
+    }
+    if (error != Errors.NONE) {
       known.remove(name);
       return;
     }
+    missing.remove(name);
     known.put(name, topicOf(response.topics().find(name), response));
     if (mayCreate) {
       seen.add(name);
     }
+  }
+
+  private CompletionStage<Set<String>> unknownOf(Set<String> names) {
+    return ask(requested(names), false)
+        .thenApply(
+            response ->
+                names.stream()
+                    .filter(name -> errorOf(name, response) == Errors.UNKNOWN_TOPIC_OR_PARTITION)
+                    .collect(Collectors.toSet()));
   }
 
   private static Errors errorOf(String name, MetadataResponseData response) {
@@ -129,9 +145,9 @@ public final class TopicDirectory {
     };
   }
 
-  /** Creates those of the topics that were never seen, if that is allowed. */
-  CompletionStage<?> createMissing(Collection<String> names) {
-    return creating.request(names.stream().filter(this::isCreatable).toList());
+  /** Looks up the unknown topics, and creates those that were never seen, if that is allowed. */
+  CompletionStage<?> findMissing(Collection<String> names) {
+    return partitions(names.stream().filter(name -> !known.containsKey(name)).toList());
   }
 
   /** Requests new metadata without creating a topic. Missing topics are left out. */

@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import milena.streams.ConsumerMessage;
 import milena.streams.ConsumerMessage.Committable;
@@ -163,10 +162,7 @@ final class TransactionSources {
     List<CompletableFuture<Done>> added = new ArrayList<>();
     for (Source each : sources.values()) {
       if (!each.offsets.isEmpty()) {
-        added.add(
-            each.session
-                .add(List.copyOf(each.offsets.values()), to)
-                .orTimeout(timeoutMs, TimeUnit.MILLISECONDS));
+        added.add(each.session.add(List.copyOf(each.offsets.values()), to, timeoutMs));
       }
     }
     return CompletableFuture.allOf(added.toArray(CompletableFuture[]::new));

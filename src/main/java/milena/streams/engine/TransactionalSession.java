@@ -5,6 +5,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -23,6 +24,7 @@ import milena.streams.core.TransactionalProducer.Step;
 import milena.streams.core.TransactionalProducer.Wait;
 import milena.streams.engine.PendingEnvelope.Outcome;
 import milena.streams.engine.ProducerSession.Parts;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import picocli.CommandLine.Command;
 
@@ -45,6 +47,9 @@ final class TransactionalSession<K, V, C extends Committable> extends ProducerSe
   private final Runnable commit = this::commit;
   private final List<PendingEnvelope<K, V, C>> open = new ArrayList<>();
   private long openBytes;
+
+  /** The latest request to the coordinator. */
+  private CompletionStage<ApiMessage> sent = CompletableFuture.completedFuture(null);
 
   /**
    * @param isShutDown whether the materializer is shut down, which a blocked stage reports late
@@ -87,8 +92,9 @@ final class TransactionalSession<K, V, C extends Committable> extends ProducerSe
   private void carryOut(List<Step> steps) {
     for (Step step : steps) {
       if (step instanceof Ask ask) {
+        sent = coordinator.ask(ask.request(), ask.version(), REQUEST_TIMEOUT);
         onComplete(
-            coordinator.ask(ask.request(), ask.version(), REQUEST_TIMEOUT),
+            sent,
             (response, failure) ->
                 carryOut(
                     failure == null
@@ -221,6 +227,6 @@ final class TransactionalSession<K, V, C extends Committable> extends ProducerSe
         return coordinator.ask(ask.request(), ask.version(), REQUEST_TIMEOUT);
       }
     }
-    return super.lastRequest();
+    return sent;
   }
 }

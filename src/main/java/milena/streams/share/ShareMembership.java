@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import milena.client.Calls;
 import milena.client.CoordinatorLink;
 import milena.common.TopicIdPartition;
@@ -16,6 +17,8 @@ import milena.streams.engine.SerialExecutor;
 import milena.streams.engine.Topic;
 import milena.streams.engine.TopicDirectory;
 import milena.streams.link.BrokerLink;
+import milena.streams.source.MembershipLog;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
@@ -37,14 +40,19 @@ final class ShareMembership {
   private final List<String> topics;
   private final CoordinatorLink coordinator;
   private final TopicDirectory directory;
+  private final MembershipLog log;
   private final SerialExecutor owner;
   private final Runnable onChange;
   private final Runnable heartbeat = this::heartbeat;
   private final Runnable lookUp = this::lookUp;
   private final Map<Uuid, Topic> known = new HashMap<>();
   private Set<TopicIdPartition> assigned = Set.of();
+  private Set<TopicPartition> logged = Set.of();
   private int epoch = JOINS;
   private boolean isLookingUp;
+
+  /** The last heartbeat. */
+  private CompletionStage<ApiMessage> sent;
 
   /**
    * @param onChange runs on the owner when {@link #byLeader} may have changed
@@ -53,17 +61,20 @@ final class ShareMembership {
       ShareOptions options,
       Set<String> topics,
       BrokerLink link,
+      MembershipLog log,
       SerialExecutor owner,
       Runnable onChange) {
     this.options = options;
     this.topics = List.copyOf(topics);
     this.coordinator = new CoordinatorLink(link, CoordinatorType.GROUP, options.groupId());
     this.directory = new TopicDirectory(link, options.mayCreateTopics());
+    this.log = log;
     this.owner = owner;
     this.onChange = onChange;
   }
 
   void join() {
+    log.joining("the source has started");
     isLookingUp = true;
     lookUp();
     heartbeat();
@@ -71,7 +82,8 @@ final class ShareMembership {
 
   CompletionStage<ApiMessage> leave() {
     epoch = LEAVES;
-    return send();
+    // If it overtook the first heartbeat, the member would stay until its session expires.
+    return sent.handle((response, failure) -> request()).thenCompose(this::send);
   }
 
   /** The name of an assigned topic. */
@@ -92,6 +104,20 @@ final class ShareMembership {
       }
     }
     return byLeader;
+  }
+
+  /** Logs the changes of the partitions whose topics are known. */
+  private void logAssignment() {
+    Set<TopicPartition> now =
+        assigned.stream()
+            .filter(each -> known.containsKey(each.topicId()))
+            .map(each -> new TopicPartition(nameOf(each.topicId()), each.partition()))
+            .collect(Collectors.toSet());
+    log.revoked(logged.stream().filter(each -> !now.contains(each)).toList());
+    if (!logged.containsAll(now)) {
+      log.assigned(now.stream().filter(each -> !logged.contains(each)).toList(), now.size());
+    }
+    logged = now;
   }
 
   /** A leader may have changed. */
@@ -116,6 +142,7 @@ final class ShareMembership {
         CompletableFuture.allOf(lookups),
         (all, failure) -> {
           isLookingUp = false;
+          logAssignment();
           onChange.run();
         });
   }
@@ -130,20 +157,22 @@ final class ShareMembership {
 
   private void heartbeat() {
     if (epoch != LEAVES) {
-      owner.onComplete(send(), (response, failure) -> responded(response, failure));
+      sent = send(request());
+      owner.onComplete(sent, this::responded);
     }
   }
 
   /** With the topics in each request, each response has the whole assignment. */
-  private CompletionStage<ApiMessage> send() {
-    return coordinator.ask(
-        new ShareGroupHeartbeatRequestData()
-            .setGroupId(options.groupId())
-            .setMemberId(memberId)
-            .setMemberEpoch(epoch)
-            .setSubscribedTopicNames(topics),
-        VERSION,
-        TIMEOUT);
+  private ApiMessage request() {
+    return new ShareGroupHeartbeatRequestData()
+        .setGroupId(options.groupId())
+        .setMemberId(memberId)
+        .setMemberEpoch(epoch)
+        .setSubscribedTopicNames(topics);
+  }
+
+  private CompletionStage<ApiMessage> send(ApiMessage request) {
+    return coordinator.ask(request, VERSION, TIMEOUT);
   }
 
   private void responded(ApiMessage message, Throwable failure) {
@@ -152,14 +181,18 @@ final class ShareMembership {
     }
     ShareGroupHeartbeatResponseData response = (ShareGroupHeartbeatResponseData) message;
     Errors error = failure != null ? Calls.error(failure) : Errors.forCode(response.errorCode());
+    log.responded(error);
     if (error == Errors.NONE) {
       epoch = response.memberEpoch();
+      log.joined(memberId, epoch);
       assign(response.assignment());
       owner.later(Duration.ofMillis(response.heartbeatIntervalMs()), heartbeat);
       return;
     }
     if (error == Errors.FENCED_MEMBER_EPOCH || error == Errors.UNKNOWN_MEMBER_ID) {
       epoch = JOINS;
+      log.expelled(error);
+      log.joining("the coordinator has removed the member");
     } else if (error.exception() instanceof RetriableException) {
       coordinator.forget();
     } else {
@@ -178,6 +211,7 @@ final class ShareMembership {
       for (var topic : assignment.topicPartitions()) {
         topic.partitions().forEach(i -> assigned.add(new TopicIdPartition(topic.topicId(), i)));
       }
+      logAssignment();
       onChange.run();
     }
   }

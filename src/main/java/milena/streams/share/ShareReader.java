@@ -14,6 +14,7 @@ import milena.streams.core.AuthorizationErrors;
 import milena.streams.core.ChunkReader;
 import milena.streams.engine.MetadataQueries;
 import milena.streams.engine.SerialExecutor;
+import milena.streams.source.MembershipLog;
 import milena.streams.source.SourceMetrics;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
@@ -44,13 +45,14 @@ final class ShareReader implements AutoCloseable {
   /**
    * @param onChange runs on the owner when there may be records, or {@link #send} has work
    */
-  ShareReader(ShareSourceSession.Parts parts, SerialExecutor owner, Runnable onChange) {
+  ShareReader(
+      ShareSourceSession.Parts parts, MembershipLog log, SerialExecutor owner, Runnable onChange) {
     ConsumerSettings<?, ?> settings = parts.settings();
     this.buffer = parts.buffer();
     this.options = ShareOptions.of(settings);
     this.queries = new MetadataQueries(settings);
     this.membership =
-        new ShareMembership(options, parts.topics(), queries.link(), owner, this::route);
+        new ShareMembership(options, parts.topics(), queries.link(), log, owner, this::route);
     this.chunks = new ChunkReader(settings.isEnabled("check.crcs"));
     this.metrics = parts.plugins().metrics();
     this.owner = owner;

@@ -1,6 +1,5 @@
 package milena.streams.share;
 
-import akka.actor.typed.ActorRef;
 import akka.japi.Pair;
 import akka.stream.Attributes;
 import akka.stream.Outlet;
@@ -17,13 +16,12 @@ import milena.client.Calls;
 import milena.streams.ConsumerSettings;
 import milena.streams.ShareMessage;
 import milena.streams.core.TransientFailures;
-import milena.streams.engine.ClientActors;
 import milena.streams.engine.CommitterStage;
 import milena.streams.engine.SessionControl;
+import milena.streams.engine.SessionInbox;
 import milena.streams.engine.TaskLogic;
 import milena.streams.processing.RecordDeserializer;
 import milena.streams.share.ShareSourceSession.Acknowledge;
-import milena.streams.share.ShareSourceSession.Command;
 import milena.streams.share.ShareSourceSession.Demand;
 import milena.streams.share.ShareSourceSession.End;
 import milena.streams.share.ShareSourceSession.Parts;
@@ -67,7 +65,7 @@ public final class ShareSource<K, V>
   private record Message<K, V>(
       ConsumerRecord<K, V> record,
       AcquiredRecord acquired,
-      ActorRef<Command> session,
+      SessionInbox session,
       Executor callbacks)
       implements ShareMessage<K, V> {
     @Override
@@ -98,7 +96,7 @@ public final class ShareSource<K, V>
     private SourcePlugins<K, V> plugins;
     private RecordDeserializer<K, V> deserializer;
     private ShareBuffer buffer;
-    private ActorRef<Command> session;
+    private SessionInbox session;
 
     /** Checked for each record, since a busy stream delivers callbacks late. */
     private volatile SourceEnd requestedEnd;
@@ -140,9 +138,7 @@ public final class ShareSource<K, V>
               () -> then(this::onPull),
               cause -> then(() -> failStage(cause)),
               control.closed());
-      session =
-          ClientActors.spawn(
-              materializer().system(), ShareSourceSession.create(parts), "milena-share-", "");
+      session = ShareSourceSession.spawn(materializer().system(), parts);
       control.began(how -> session.tell(new End(how)), plugins.metrics());
       onPull();
     }
@@ -211,7 +207,7 @@ public final class ShareSource<K, V>
       if (retried != null) {
         session.tell(new Acknowledge(retried, AcknowledgeType.RELEASE));
       }
-      control.stageEnded(end);
+      control.stageEnded(materializer().isShutdown() ? SourceEnd.DRAINED : end);
     }
   }
 }

@@ -16,6 +16,9 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,8 +26,10 @@ import java.util.Map;
 import java.util.Scanner;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -40,6 +45,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  */
 public final class StreamLoad {
   private static final byte[] VALUE = new byte[100];
+  private static final int DEEP_PARTITIONS = 300;
   private static final int SPARSE_TOPICS = 200;
   private static final int SPARSE_RECORDS_PER_SECOND = 45;
 
@@ -80,6 +86,9 @@ public final class StreamLoad {
       case "source" -> source();
       case "exactly-once" -> exactlyOnce();
       case "sparse" -> sparse();
+      case "sink-heap" -> sinkHeap();
+      case "fill-deep" -> fillDeep();
+      case "source-heap" -> sourceHeap();
       default -> throw new IllegalArgumentException("Unknown load: " + name);
     };
   }
@@ -149,6 +158,65 @@ public final class StreamLoad {
 
   private String throughput(int count) {
     return "\"records_per_s\":" + Math.round(count * 1e9 / (System.nanoTime() - firstRecordNanos));
+  }
+
+  /** Writes 6 MB to 1,000 partitions. */
+  private String sinkHeap() throws InterruptedException {
+    return peakHeap(
+        () ->
+            Source.range(1, 60_000)
+                .map(
+                    i ->
+                        new ProducerRecord<>(
+                            "wide", Integer.toString(i).getBytes(StandardCharsets.UTF_8), VALUE))
+                .runWith(
+                    Producer.plainSink(producing().withProperty("compression.type", "lz4")),
+                    system));
+  }
+
+  /** Gives each partition 1 MB. */
+  private String fillDeep() {
+    int count = DEEP_PARTITIONS * 100;
+    Source.range(0, count - 1)
+        .via(timed(new CompletableFuture<>(), count))
+        .map(i -> new ProducerRecord<byte[], byte[]>("deep", i / 100, null, new byte[10_000]))
+        .runWith(Producer.plainSink(producing()), system)
+        .toCompletableFuture()
+        .join();
+    return throughput(count);
+  }
+
+  /** Reads 100 records a second from that backlog. */
+  private String sourceHeap() throws InterruptedException {
+    return peakHeap(
+        () ->
+            Consumer.plainSource(consuming(), Subscriptions.topics("deep"))
+                .throttle(100, Duration.ofSeconds(1))
+                .take(100L * seconds)
+                .run(system));
+  }
+
+  /** The most heap that is live during the stream, beyond what was live before. */
+  private static String peakHeap(Supplier<CompletionStage<?>> stream) throws InterruptedException {
+    Thread.sleep(2_000); // The clients of the last round close in the background.
+    long before = liveBytes();
+    long peak = before;
+    CompletableFuture<?> ended = stream.get().toCompletableFuture();
+    while (!ended.isDone()) {
+      Thread.sleep(20);
+      peak = Math.max(peak, liveBytes());
+    }
+    ended.join();
+    return "\"heap_mib\":" + (peak - before) / (double) (1 << 20);
+  }
+
+  private static long liveBytes() {
+    System.gc();
+    // Unlike the present usage, this excludes what the stream has allocated since the collection.
+    return ManagementFactory.getMemoryPoolMXBeans().stream()
+        .filter(pool -> pool.getType() == MemoryType.HEAP)
+        .mapToLong(pool -> pool.getCollectionUsage().getUsed())
+        .sum();
   }
 
   /** One source reads 1,000 partitions, of which one gets records. */

@@ -8,12 +8,14 @@ import com.typesafe.config.ConfigFactory;
 import java.util.Map;
 import java.util.Optional;
 import milena.it.fixture.TestBroker;
+import milena.node.MilenaNode;
 import milena.streams.Brokers;
 import milena.streams.MilenaClient;
 import milena.streams.parity.Outcome;
 import milena.streams.parity.Scenarios;
 import milena.streams.parity.Target;
 import milena.streams.parity.TestClients;
+import milena.testing.Extended;
 import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.junit.AfterClass;
@@ -45,6 +47,9 @@ public class AlpakkaParityIT extends JUnitSuite {
       akka.loglevel = WARNING
       akka.kafka.default-dispatcher.thread-pool-executor.fixed-pool-size = 48
       """;
+
+  /** The broker and the clients of earlier scenarios share the heap. */
+  private static final long HEAP_NOISE_BYTES = 6 << 20;
 
   @ClassRule public static final TemporaryFolder compiled = new TemporaryFolder();
 
@@ -114,6 +119,69 @@ public class AlpakkaParityIT extends JUnitSuite {
           Scenarios.forAlpakka().run(new Target(system, kafkaClients, Optional.empty()));
       reportFailures("Alpakka", alpakka);
       compare(alpakka, kafkaClients, Optional.empty());
+    }
+  }
+
+  @Test
+  @Category(Extended.class)
+  public void aSinkNeedsNoMoreHeapThanAlpakkas() throws Exception {
+    Target target = new Target(system, clients, Optional.empty());
+    Map<String, Outcome> alpakka = Scenarios.forAlpakka().runAlone("SinkHeapCases", target);
+    Map<String, Outcome> milena = ported.runAlone("SinkHeapCases", target);
+    reportFailures("Alpakka", alpakka);
+    reportFailures("milena.streams", milena);
+
+    Map<String, Object> limits = alpakka.get("heapOfOpenBatches").observed();
+    milena
+        .get("heapOfOpenBatches")
+        .observed()
+        .forEach(
+            (name, value) -> {
+              if (value instanceof Long bytes
+                  && limits.get(name) instanceof Long limit
+                  && bytes > Math.max(0, limit) + HEAP_NOISE_BYTES) {
+                errors.addError(
+                    new AssertionError(
+                        name + " holds " + bytes + " bytes, but with Alpakka " + limit));
+              }
+            });
+  }
+
+  @Test
+  public void aWrongConfigurationCausesAWarning() throws Exception {
+    try (MilenaNode node =
+            MilenaNode.builder()
+                .dataDir(compiled.newFolder().toPath())
+                .config("listeners", "PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0")
+                .config("sasl.enabled.mechanisms", "PLAIN")
+                .config(
+                    "listener.name.sasl_plaintext.plain.sasl.jaas.config",
+                    "org.apache.kafka.common.security.plain.PlainLoginModule required user_alice=\"secret\";")
+                .config(
+                    "authorizer.class.name",
+                    "org.apache.kafka.metadata.authorizer.StandardAuthorizer")
+                .config("super.users", "User:ANONYMOUS")
+                .config("auto.create.topics.enable", "false")
+                .config("offsets.topic.num.partitions", "1")
+                .config("transaction.state.log.num.partitions", "1")
+                .start();
+        TestClients own = new TestClients(node.bootstrapServers("PLAINTEXT"))) {
+      var config =
+          ConfigFactory.parseMap(
+              Map.of(
+                  "parity.sasl-servers",
+                  node.bootstrapServers("SASL_PLAINTEXT"),
+                  "akka.loglevel",
+                  "OFF"));
+      ActorSystem misconfigured =
+          ActorSystem.create("misconfigured", config.withFallback(system.settings().config()));
+      try {
+        Target target = new Target(misconfigured, own, Optional.empty());
+        reportFailures("milena.streams", ported.runAlone("WarningCases", target));
+        reportFailures("Alpakka", Scenarios.forAlpakka().runAlone("WarningCases", target));
+      } finally {
+        TestKit.shutdownActorSystem(misconfigured);
+      }
     }
   }
 

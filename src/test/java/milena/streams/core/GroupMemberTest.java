@@ -7,6 +7,7 @@ import static org.junit.Assert.assertTrue;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import milena.streams.core.GroupMember.Ask;
 import milena.streams.core.GroupMember.Assigned;
@@ -20,6 +21,7 @@ import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Assignment;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
@@ -46,6 +48,7 @@ public class GroupMemberTest extends JUnitSuite {
         new GroupMember.Identity(
             "billing",
             null,
+            "east",
             45_000,
             3_000,
             300_000,
@@ -200,8 +203,30 @@ public class GroupMemberTest extends JUnitSuite {
     GroupMember member = stable(4, "range", P0);
     assertEquals(
         "me",
-        requested(member.leave(false), LeaveGroupRequestData.class).members().get(0).memberId());
-    assertEquals(List.of(), member.leave(false));
+        requested(member.leave(false, "done"), LeaveGroupRequestData.class)
+            .members()
+            .get(0)
+            .memberId());
+    assertEquals(List.of(), member.leave(false, "done"));
     assertEquals(List.of(), member.responded(beat(Errors.NONE)));
+  }
+
+  @Test
+  public void eachJoinHasItsReasonAndTheRack() {
+    GroupMember member = stable(1, "range", P0);
+    member.subscribe(Set.of("orders", "bills"));
+    JoinGroupRequestData join = requested(member.waited(), JoinGroupRequestData.class);
+    assertEquals("the subscribed topics have changed", join.reason());
+    ByteBuffer subscription = ByteBuffer.wrap(join.protocols().iterator().next().metadata());
+    assertEquals(
+        Optional.of("east"), ConsumerProtocol.deserializeSubscription(subscription).rackId());
+
+    member.pending(new DisconnectException());
+    assertEquals(join.reason(), requested(member.waited(), JoinGroupRequestData.class).reason());
+
+    List<Step> steps = stable(1, "range", P0).responded(beat(Errors.UNKNOWN_MEMBER_ID));
+    assertEquals(
+        "the coordinator has responded with UNKNOWN_MEMBER_ID",
+        requested(steps, JoinGroupRequestData.class).reason());
   }
 }

@@ -1,6 +1,7 @@
 package milena.streams.engine;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
 
 import milena.common.ProducerIdAndEpoch;
 import milena.record.RecordBatch;
@@ -21,10 +22,6 @@ public class PartitionBatchesTest extends JUnitSuite {
   private final PartitionBatches batches =
       new PartitionBatches(
           new TopicPartition("t", 0), 1_000, codec, 1, ProducerIdAndEpoch.NONE, false);
-
-  private int open() {
-    return codec.opened() - codec.closed();
-  }
 
   private void append() {
     batches.append(1, null, new byte[600], new Header[0], null, 0);
@@ -57,14 +54,31 @@ public class PartitionBatchesTest extends JUnitSuite {
   }
 
   @Test
-  public void endingAStreamClosesItsBatches() {
+  public void onlyAClosingBatchHasACompressor() {
     append();
+    assertEquals(0, codec.opened());
     append(); // closes the first batch
-    assertEquals(1, batches.closedBatches());
-    assertEquals(1, open());
-    batches.abandon();
-    assertEquals(0, open());
-    batches.abandon();
-    assertEquals(0, open());
+    assertEquals(1, codec.opened());
+    assertEquals(1, codec.closed());
+  }
+
+  @Test
+  public void aBatchTakesAtMostTwiceTheMemoryOfItsRecords() {
+    PartitionBatches large =
+        new PartitionBatches(
+            new TopicPartition("t", 0),
+            1 << 20,
+            Compression.NONE,
+            1,
+            ProducerIdAndEpoch.NONE,
+            false);
+    for (int records = 1; records < 50; records++) {
+      for (int i = 0; i < records; i++) {
+        large.append(1, null, new byte[100], new Header[0], null, 0);
+      }
+      Entry<ProducerBatch> sent = large.next(System.nanoTime(), 0);
+      assertTrue(sent.bytes().capacity() <= 2 * sent.bytes().remaining());
+      large.window().responded(sent, 1, new WriteResponse(Errors.NONE, null, 0, -1));
+    }
   }
 }

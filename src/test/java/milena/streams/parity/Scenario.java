@@ -71,10 +71,21 @@ public abstract class Scenario {
     assertEquals(what, expected, actual);
   }
 
-  /** The same, for a value that becomes the expected one in the background. */
+  /** Records a measurement, which the test compares itself. */
+  protected final void observe(String what, long value) {
+    observed.put(what, value);
+  }
+
+  /** As {@link #expect}, for a value that becomes the expected one in the background. */
   protected final <T> void expectEventually(String what, T expected, Callable<T> actual)
       throws Exception {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    expectWithin(TIMEOUT, what, expected, actual);
+  }
+
+  /** The same, where a timeout of the brokers or clients would produce the value later anyway. */
+  protected final <T> void expectWithin(Duration limit, String what, T expected, Callable<T> actual)
+      throws Exception {
+    long deadline = System.nanoTime() + limit.toNanos();
     T last = actual.call();
     while (!expected.equals(last) && System.nanoTime() < deadline) {
       LockSupport.parkNanos(Duration.ofMillis(25).toNanos());

@@ -110,6 +110,17 @@ public final class Scenarios {
     }
   }
 
+  /** Runs the methods of a class that needs a target of its own, one at a time, by name. */
+  public Map<String, Outcome> runAlone(String className, Target target) throws Exception {
+    Map<String, Outcome> outcomes = new TreeMap<>();
+    for (Method method : load(className).getDeclaredMethods()) {
+      if (Modifier.isPublic(method.getModifiers())) {
+        outcomes.put(method.getName(), run(method, target));
+      }
+    }
+    return outcomes;
+  }
+
   private static Outcome run(Method method, Target target) throws ReflectiveOperationException {
     Scenario scenario = (Scenario) method.getDeclaringClass().getConstructor().newInstance();
     return scenario.run(method, target);

@@ -7,10 +7,13 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import milena.it.fixture.Await;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -140,6 +143,14 @@ public final class TestClients implements AutoCloseable {
 
   public Collection<MemberDescription> members(String group) throws Exception {
     return admin.describeConsumerGroups(List.of(group)).all().get().get(group).members();
+  }
+
+  /** Those of the groups that have a member. */
+  public Set<String> withMembers(Set<String> groups) throws Exception {
+    return admin.describeConsumerGroups(groups).all().get().values().stream()
+        .filter(group -> !group.members().isEmpty())
+        .map(ConsumerGroupDescription::groupId)
+        .collect(Collectors.toSet());
   }
 
   private Map<String, Object> properties(Map<String, String> more) {

@@ -6,7 +6,10 @@ import static org.junit.Assert.assertEquals;
 
 import akka.Done;
 import akka.actor.ActorSystem;
+import akka.actor.CoordinatedShutdown;
+import akka.stream.KillSwitches;
 import akka.stream.RestartSettings;
+import akka.stream.SharedKillSwitch;
 import akka.stream.javadsl.RestartSource;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
@@ -120,11 +123,15 @@ public class FirstRecipesIT extends JUnitSuite {
     ProducerSettings<String, String> producing = STREAMS.producing();
     ConsumerSettings<String, String> consuming = STREAMS.consuming().withGroupId(topic + "-group");
 
-    await(
+    ActorSystem system = ActorSystem.create("billing", STREAMS.system().settings().config());
+
+    SharedKillSwitch stop = KillSwitches.shared("billing");
+    CompletionStage<Done> ended =
         RestartSource.onFailuresWithBackoff(
                 RestartSettings.create(Duration.ofMillis(200), Duration.ofSeconds(10), 0.2),
                 () ->
                     Transactional.source(consuming, Subscriptions.topics(topic))
+                        .via(stop.flow())
                         .map(
                             message ->
                                 ProducerMessage.single(
@@ -132,8 +139,15 @@ public class FirstRecipesIT extends JUnitSuite {
                                         "bills", message.record().value()),
                                     message.partitionOffset()))
                         .via(Transactional.flow(producing, "billing-1")))
-            .take(2)
-            .runWith(Sink.ignore(), STREAMS.system()));
+            .run(system);
+    CoordinatedShutdown.get(system)
+        .addTask(
+            CoordinatedShutdown.PhaseServiceStop(),
+            "drain-billing",
+            () -> {
+              stop.shutdown();
+              return ended;
+            });
 
     ConsumerSettings<String, String> committed =
         consuming.withGroupId("bills").withProperty("isolation.level", "read_committed");
@@ -144,6 +158,10 @@ public class FirstRecipesIT extends JUnitSuite {
                 .map(ConsumerRecord::value)
                 .take(2)
                 .runWith(Sink.seq(), STREAMS.system())));
+    system.terminate();
+    await(ended);
+    await(system.getWhenTerminated());
+    assertEquals(List.of(2L), List.copyOf(STREAMS.committed(topic).values()));
   }
 
   private CompletionStage<Done> bill(ConsumerRecord<String, String> order) {

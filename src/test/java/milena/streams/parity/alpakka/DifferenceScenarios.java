@@ -112,8 +112,7 @@ public final class DifferenceScenarios extends StreamScenario {
   }
 
   private <T> void differs(String what, T withAlpakka, T withMilena, T actual) {
-    boolean isAlpakka = Consumer.class.getPackageName().startsWith("akka.");
-    assertEquals(what, isAlpakka ? withAlpakka : withMilena, actual);
+    assertEquals(what, IS_ALPAKKA ? withAlpakka : withMilena, actual);
   }
 
   private static String result(CompletionStage<?> stage) throws Exception {

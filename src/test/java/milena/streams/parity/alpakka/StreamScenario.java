@@ -34,6 +34,9 @@ import org.apache.kafka.common.serialization.StringSerializer;
 abstract class StreamScenario extends Scenario {
   static final Duration NEVER = Duration.ofHours(1);
 
+  static final boolean IS_ALPAKKA = Consumer.class.getPackageName().startsWith("akka.");
+  static final List<String> PROTOCOLS = List.of("classic", "consumer");
+
   /** A value that is too large for {@link #smallRequests}. */
   static final String LARGE = "x".repeat(2_000);
 
@@ -46,6 +49,19 @@ abstract class StreamScenario extends Scenario {
 
   final <V> ConsumerSettings<String, V> consuming(Deserializer<V> values) {
     return withoutGroup(values).withGroupId(group);
+  }
+
+  /** Settings for another group, with one of the {@link #PROTOCOLS}. */
+  final ConsumerSettings<String, String> consuming(String groupId, String protocol) {
+    return Settings.connect(
+            ConsumerSettings.create(
+                target.system(), new StringDeserializer(), new StringDeserializer()),
+            target)
+        .withGroupId(groupId)
+        .withProperty("group.protocol", protocol)
+        .withProperty("auto.offset.reset", "earliest")
+        .withCommitTimeout(TIMEOUT)
+        .withStopTimeout(STOP_TIMEOUT);
   }
 
   final <V> ConsumerSettings<String, V> withoutGroup(Deserializer<V> values) {
