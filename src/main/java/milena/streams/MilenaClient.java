@@ -47,7 +47,10 @@ import org.slf4j.LoggerFactory;
  * The client has an actor system of its own; streams can run in any other one. If the brokers
  * remove the client from the cluster because they could not reach it, it rejoins automatically and
  * its streams continue.
+ *
+ * @deprecated Use {@link Brokers#connect}, which is as fast and is subject to ACLs and quotas.
  */
+@Deprecated(since = "0.6")
 public final class MilenaClient implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MilenaClient.class);
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(10);

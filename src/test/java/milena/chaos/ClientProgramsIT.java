@@ -62,6 +62,7 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** Programs that are members of a cluster, whose nodes are processes that are killed. */
 @Category(Slow.class)
+@SuppressWarnings("deprecation") // MilenaClient must keep working
 public class ClientProgramsIT extends JUnitSuite {
   private static final long SOON_MS = 4_000;
 

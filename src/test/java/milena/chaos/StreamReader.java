@@ -20,6 +20,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
  *
  * <pre>java ... milena.chaos.StreamReader members topic group</pre>
  */
+@SuppressWarnings("deprecation") // MilenaClient must keep working
 public final class StreamReader {
   private StreamReader() {}
 

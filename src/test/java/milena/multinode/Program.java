@@ -42,6 +42,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * The client's JVM joins the actor cluster with the role {@code client}. One stream writes numbers
  * to a partition, a second reads them, and a third reads them in a group.
  */
+@SuppressWarnings("deprecation") // MilenaClient must keep working
 final class Program implements AutoCloseable {
   static final TopicPartition PARTITION = new TopicPartition("kept", 0);
 

@@ -24,6 +24,7 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** Nodes whose settings spell the loopback address differently. */
 @Category(Slow.class)
+@SuppressWarnings("deprecation") // MilenaClient must keep working
 public class HostNamesIT extends JUnitSuite {
   private static final int VOTERS = 3;
   private static final int BROKER = 4;

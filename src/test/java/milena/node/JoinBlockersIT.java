@@ -29,6 +29,7 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** A join needs every member to acknowledge the gossip, yet no member delays it for long. */
 @Category(Slow.class)
+@SuppressWarnings("deprecation") // MilenaClient must keep working
 public class JoinBlockersIT extends JUnitSuite {
 
   @Test

@@ -47,6 +47,7 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** Streams of a client and of a node's own JVM, in a cluster of three nodes that lose others. */
 @Category(Slow.class)
+@SuppressWarnings("deprecation") // MilenaClient must keep working
 public class ClientMemberIT extends JUnitSuite {
   private static final int TIMEOUT_SECONDS = 180;
 

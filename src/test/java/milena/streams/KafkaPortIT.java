@@ -46,6 +46,7 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** Streams as ordinary clients of one node. */
 @Category(Slow.class)
+@SuppressWarnings("deprecation") // MilenaClient must keep working
 public class KafkaPortIT extends JUnitSuite {
   @ClassRule public static final StreamsRule STREAMS = new StreamsRule();
 

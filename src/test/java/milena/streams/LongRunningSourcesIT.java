@@ -29,6 +29,7 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** Tests sources that outlast their committers, their topic's size and their timeouts. */
 @Category(Slow.class)
+@SuppressWarnings("deprecation") // MilenaClient must keep working
 public class LongRunningSourcesIT extends JUnitSuite {
   @ClassRule public static final StreamsRule STREAMS = new StreamsRule();
 

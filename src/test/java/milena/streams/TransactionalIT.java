@@ -48,6 +48,7 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** Transactional streams of a client and of a node's own JVM, in a cluster of three nodes. */
 @Category(Slow.class)
+@SuppressWarnings("deprecation") // MilenaClient must keep working
 public class TransactionalIT extends JUnitSuite {
   private static MilenaCluster cluster;
   private static MilenaClient client;

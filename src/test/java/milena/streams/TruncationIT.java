@@ -38,6 +38,7 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** An unclean election removes records that sources have read, and reuses their offsets. */
 @Category(Slow.class)
+@SuppressWarnings("deprecation") // MilenaClient must keep working
 public class TruncationIT extends JUnitSuite {
   private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
 

@@ -33,6 +33,7 @@ import org.scalatestplus.junit.JUnitSuite;
  * milena.streams} on the same broker, and requires equal outcomes.
  */
 @Category(Slow.class)
+@SuppressWarnings("deprecation") // MilenaClient must keep working
 public class AlpakkaParityIT extends JUnitSuite {
   private static final Map<String, String> BROKER_SETTINGS =
       Map.of(

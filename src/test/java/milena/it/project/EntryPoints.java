@@ -18,6 +18,7 @@ import org.apache.kafka.common.utils.Utils;
 import org.slf4j.LoggerFactory;
 
 /** Makes the first calls of an application that its arguments name, and prints each outcome. */
+@SuppressWarnings("deprecation") // MilenaClient must keep working
 public final class EntryPoints {
   private EntryPoints() {}
 

@@ -53,6 +53,7 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** Stock clients of a cluster whose brokers, too, talk to one another over SASL_SSL. */
 @Category(Slow.class)
+@SuppressWarnings("deprecation") // MilenaClient must keep working
 public class SecureClusterIT extends JUnitSuite {
   @ClassRule public static final TemporaryFolder FILES = new TemporaryFolder();
 

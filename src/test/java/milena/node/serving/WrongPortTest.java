@@ -24,6 +24,7 @@ import org.junit.Test;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
+@SuppressWarnings("deprecation") // MilenaClient must keep working
 public class WrongPortTest extends JUnitSuite {
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 

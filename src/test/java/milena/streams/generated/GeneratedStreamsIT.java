@@ -35,6 +35,7 @@ import org.scalatestplus.junit.JUnitSuite;
  * See "Generated streams" in docs/internals/tests.md for the properties.
  */
 @Category(Slow.class)
+@SuppressWarnings("deprecation") // MilenaClient must keep working
 public class GeneratedStreamsIT extends JUnitSuite {
   private static final boolean IS_ALPAKKA = Boolean.getBoolean("streams.alpakka");
 

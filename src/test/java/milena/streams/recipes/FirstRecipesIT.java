@@ -51,6 +51,7 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** The manual's first example, and its recipes for cluster members and transactions. */
 @Category(Slow.class)
+@SuppressWarnings("deprecation") // MilenaClient must keep working
 public class FirstRecipesIT extends JUnitSuite {
   @ClassRule public static final StreamsRule STREAMS = new StreamsRule();
   @Rule public final TemporaryFolder temporary = new TemporaryFolder();

@@ -55,6 +55,7 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** The share source on three nodes. Each topic's group has the topic's name. */
 @Category(Slow.class)
+@SuppressWarnings("deprecation") // MilenaClient must keep working
 public class ShareSourceIT extends JUnitSuite {
   private static final int LOCK_MS = 3_000;
 
