@@ -221,6 +221,8 @@ public class ReplicaRecoveryScriptTest extends JUnitSuite {
 
     cluster.healNetwork();
 
+    cluster.await("a change", () -> cluster.records(1).size() < 2);
+    assertEquals("a leader may count it as in sync", 2, cluster.replica(1).log().logEndOffset());
     cluster.awaitIsr(1, 2);
     assertEquals(List.of(), cluster.records(1));
   }

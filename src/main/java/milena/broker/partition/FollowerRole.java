@@ -291,9 +291,7 @@ final class FollowerRole extends ReplicaRole {
           fetched.response());
       return false;
     }
-    if (endsWithUncomparedRecords(step, fetched.response().logStart())) {
-      step = new TruncateTo(state.highWatermark());
-    }
+    step = withoutUncomparedRecords(step, fetched.response().logStart());
     if (isUncompared) {
       boolean mustRestart = fetched.response().logStart() < open.logEndOffset();
       if (mustRestart && image.isCandidate(host.brokerId())) {
@@ -365,12 +363,14 @@ final class FollowerRole extends ReplicaRole {
    * The leader has no epochs below its log start offset. If this replica kept uncommitted records
    * there, it would acknowledge their retries as duplicates, and might serve them later.
    */
-  private boolean endsWithUncomparedRecords(FollowerState.Step step, long leaderStart) {
+  private FollowerState.Step withoutUncomparedRecords(FollowerState.Step step, long leaderStart) {
     long end = step instanceof TruncateTo truncate ? truncate.offset() : log.get().logEndOffset();
-    return (step instanceof TruncateTo || step == FollowerState.Take.RECORDS)
-        && end <= leaderStart
-        && state.highWatermark() < end
-        && !image.isCandidate(host.brokerId());
+    if (end > leaderStart || end <= state.highWatermark() || image.isCandidate(host.brokerId())) {
+      return step;
+    } else if (step == FollowerState.Take.RECORDS) {
+      return new StartAt(end); // the leader may be adding it to the ISR, so its end must stay
+    }
+    return step instanceof TruncateTo ? new TruncateTo(state.highWatermark()) : step;
   }
 
   private boolean isPossible(FollowerState.Step step, long leaderStart) {
