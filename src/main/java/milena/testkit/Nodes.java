@@ -73,15 +73,25 @@ public interface Nodes extends AutoCloseable {
 
   int controllerId();
 
-  int leaderOf(String topic, int partition);
+  // These have defaults only so that implementations for 0.5 still compile.
 
-  int coordinatorOf(String groupId);
+  default int leaderOf(String topic, int partition) {
+    throw new UnsupportedOperationException();
+  }
 
-  void awaitInSync();
+  default int coordinatorOf(String groupId) {
+    throw new UnsupportedOperationException();
+  }
+
+  default void awaitInSync() {
+    throw new UnsupportedOperationException();
+  }
+
+  default void startStoppedNodes() {
+    throw new UnsupportedOperationException();
+  }
 
   void startNode(int id);
-
-  void startStoppedNodes();
 
   void stopNode(int id);
 

@@ -39,6 +39,7 @@ final class Tester {
         return respond("broker");
       case "paused cluster":
         MilenaCluster cluster = MilenaCluster.builder().nodes(3).start();
+        cluster.awaitInSync();
         cluster.pauseNode(2);
         return cluster.bootstrapServers();
       case "schemas":
