@@ -120,7 +120,7 @@ final class TierInvariants {
   boolean hasLeftToStore(ReplicaDriver replica, Entry entry) {
     return entry.offset() >= replica.log().logStartOffset()
         && replica.hasGapAt(entry)
-        && isStored(entry);
+        && (isStored(entry) || wasDamaged(entry.offset()));
   }
 
   void afterEach() {

@@ -414,9 +414,14 @@ public final class ReplicaDirectory {
     Long before = offset > 0 ? noted.put(name, offset) : noted.remove(name);
     changed.add(checkpoint);
     boolean mayBeInWriting = before != null && before > offset;
-    if (mayBeInWriting || written.get(checkpoint).getOrDefault(name, 0L) > offset) {
+    if (mayBeInWriting || saved(checkpoint, name) > offset) {
       writeCheckpoint(checkpoint);
     }
+  }
+
+  /** The offset in the checkpoint's file; 0 if it has none. */
+  long saved(Checkpoint checkpoint, TopicPartition name) {
+    return written.get(checkpoint).getOrDefault(name, 0L);
   }
 
   /** Writes a checkpoint file if its content has changed. */

@@ -78,6 +78,9 @@ final class ReplicaRecovery {
     handle.mayBeOlderCopy = state.mayBeOlderCopy();
     scannedDamage = -1;
     fitsMetadata = false;
+    if (isIntact()) {
+      saveHighWatermark(log.get().logEndOffset()); // an error may have interrupted that
+    }
   }
 
   boolean isIntact() {
@@ -92,9 +95,9 @@ final class ReplicaRecovery {
     }
     handle.mayBeOlderCopy = state.mayBeOlderCopy();
     if (state instanceof Intact) {
-      saveHighWatermark(log.get().logEndOffset());
       // Not before: after a restart, only the mark shows that the last records may be uncommitted.
       IncompleteMark.remove(log.get().directory());
+      saveHighWatermark(log.get().logEndOffset());
     } else if (state.loss().isPresent() && !state.loss().equals(before.loss())) {
       state.loss().get().write(log.get().directory());
     }
@@ -105,7 +108,9 @@ final class ReplicaRecovery {
   private void saveHighWatermark(long logEnd) throws IOException {
     ReplicaDirectory directory = handle.directory();
     long noted = directory.highWatermark(handle.name());
-    directory.lower(Checkpoint.HIGH_WATERMARK, handle.name(), Math.min(noted, logEnd));
+    if (Math.max(noted, directory.saved(Checkpoint.HIGH_WATERMARK, handle.name())) > logEnd) {
+      directory.lower(Checkpoint.HIGH_WATERMARK, handle.name(), Math.min(noted, logEnd));
+    }
   }
 
   /** Call it before each new role. */
