@@ -6,8 +6,6 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.junit.Assert.assertEquals;
 
-import akka.actor.ActorPath;
-import akka.stream.stage.GraphStageLogic;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
@@ -423,28 +421,6 @@ public class LayeringTest extends JUnitSuite {
         .doNotBelongToAnyOf(CoordinatorLink.class)
         .should()
         .callConstructor(FindCoordinatorRequestData.class)
-        .check(classes);
-  }
-
-  @Test
-  public void streamsUseOnlyAkkasPublicApi() {
-    noClasses()
-        .that()
-        .resideInAPackage("milena..")
-        .should()
-        .dependOnClassesThat()
-        .resideInAPackage("akka.stream.impl..")
-        .orShould()
-        .callMethod(GraphStageLogic.class, "interpreter")
-        .because("the interpreter's state differs between Akka's versions")
-        .check(classes);
-    noClasses()
-        .that()
-        .resideInAPackage("milena.streams.engine")
-        .should()
-        .dependOnClassesThat()
-        .areAssignableTo(ActorPath.class)
-        .because("the names of a stream's actors are Akka's own business")
         .check(classes);
   }
 

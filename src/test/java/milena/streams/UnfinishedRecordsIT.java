@@ -356,6 +356,7 @@ public class UnfinishedRecordsIT extends JUnitSuite {
                             .take(50)
                             .mapAsync(50, each -> CompletableFuture.supplyAsync(() -> each, late))
                             .map(this::process)
+                            .filter(offset -> offset.partitionOffset().offset() >= 50)
                             .runWith(Committer.sink(AT_THE_END), STREAMS.system())))
             .run(STREAMS.system());
     until("two windows are processed", () -> seen.size() >= 100);
@@ -364,33 +365,46 @@ public class UnfinishedRecordsIT extends JUnitSuite {
   }
 
   @Test
-  public void aHiddenFailureThatPersistsNeverCountsAsAFilter() throws Exception {
-    AtomicInteger failures = new AtomicInteger();
-    Control control =
-        Consumer.committablePartitionedSource(member, Subscriptions.topics(topic))
-            .to(
-                Sink.foreach(
-                    pair ->
-                        pair.second()
-                            .take(50)
-                            .grouped(50)
-                            .mapAsync(
-                                1,
-                                batch ->
-                                    CompletableFuture.supplyAsync(
-                                        () -> {
-                                          if (failures.incrementAndGet() < 4) {
-                                            throw new IllegalStateException("the database is down");
-                                          }
-                                          return batch;
-                                        }))
-                            .mapConcat(batch -> batch)
-                            .map(this::process)
-                            .runWith(Committer.sink(AT_THE_END), STREAMS.system())))
-            .run(STREAMS.system());
-    until("the last record is processed", () -> seen.contains("old99"));
-    await(control.shutdown());
-    assertEquals(values("old", 100), seen);
+  public void aPoisonRecordDoesNotStopFilteredWindowsWithAHiddenEnd() throws Exception {
+    String poisoned = STREAMS.topic(1);
+    await(STREAMS.write(poisoned, List.of("poison")));
+    var steps =
+        Flow.<CommittableMessage<String, String>>create()
+            .map(
+                message -> {
+                  if (message.record().value().equals("poison")) {
+                    throw new IllegalStateException("unreadable");
+                  }
+                  return message.committableOffset();
+                })
+            .filter(offset -> offset.partitionOffset().offset() == 99);
+    var committer = Committer.<ConsumerMessage.CommittableOffset>sink(AT_THE_END.withMaxBatch(1));
+    for (boolean isMerged : List.of(false, true)) {
+      String group = STREAMS.topic(1);
+      var windows =
+          Consumer.committablePartitionedSource(
+                  member.withGroupId(group + "-group").withStopTimeout(Duration.ofSeconds(1)),
+                  Subscriptions.topics(topic, poisoned))
+              .map(pair -> pair.second().take(60));
+      Control control =
+          (isMerged
+                  ? windows
+                      .flatMapMerge(
+                          4,
+                          each ->
+                              each.via(steps)
+                                  .alsoTo(committer)
+                                  .recoverWithRetries(1, Throwable.class, Source::empty))
+                      .to(Sink.ignore())
+                  : windows.to(
+                      Sink.foreach(
+                          each -> each.async().via(steps).runWith(committer, STREAMS.system()))))
+              .run(STREAMS.system());
+      Await.until(
+          "only the last record is committed",
+          () -> STREAMS.committed(group).equals(Map.of(partition, 100L)));
+      await(control.shutdown());
+    }
   }
 
   @Test
@@ -534,7 +548,7 @@ public class UnfinishedRecordsIT extends JUnitSuite {
             Source<ConsumerMessage.CommittableOffset, NotUsed>>
         onlyTheLast =
             source ->
-                source.take(60).filter(each -> each.record().offset() == 99).map(this::process);
+                source.take(40).filter(each -> each.record().offset() == 99).map(this::process);
     for (boolean isMerged : List.of(false, true)) {
       String group = STREAMS.topic(1);
       var partitions =

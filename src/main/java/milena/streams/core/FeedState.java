@@ -130,8 +130,7 @@ public final class FeedState {
     return new Position(partition, rule.reading(), rule.run(), offset, leaderEpoch, metadata);
   }
 
-  /** The position behind the last emitted record; null if there is none. */
-  public Position emitted() {
+  private Position emitted() {
     long offset = cursor == null ? -1 : cursor.emittedOffset();
     return offset < 0 ? emittedBefore : positionAt(offset, -1, "");
   }

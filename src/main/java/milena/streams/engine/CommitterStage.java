@@ -73,7 +73,6 @@ public final class CommitterStage<C extends Committable>
 
     @Override
     public void preStart() {
-      RunningSinks.of(materializer().system()).started();
       startTimer();
       pull(in);
     }
@@ -143,6 +142,7 @@ public final class CommitterStage<C extends Committable>
     @Override
     public void onUpstreamFailure(Throwable cause) {
       hasFailed = true;
+      SinkFailures.report(this);
       onComplete(offsets.commit(), (done, failure) -> failStage(cause));
     }
 
@@ -155,7 +155,9 @@ public final class CommitterStage<C extends Committable>
     @Override
     public void postStop() {
       timer.cancel();
-      RunningSinks.of(materializer().system()).ended(hasFailed);
+      if (hasFailed) {
+        SinkFailures.report(this);
+      }
       offsets.close(hasFailed);
     }
   }

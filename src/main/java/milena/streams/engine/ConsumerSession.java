@@ -4,10 +4,14 @@ import akka.Done;
 import akka.actor.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -39,7 +43,7 @@ import org.slf4j.LoggerFactory;
  *   LEAVING --last calls of the handler, LeaveGroup, or close-timeout--> CLOSED
  * </pre>
  */
-final class ConsumerSession extends ReadingSession {
+final class ConsumerSession extends ReadingSession implements FeedHandover.Sinks {
   private static final Logger LOG = LoggerFactory.getLogger(ConsumerSession.class);
   private static final Duration WIND_DOWN_COMMIT_INTERVAL = Duration.ofMillis(100);
 
@@ -64,12 +68,18 @@ final class ConsumerSession extends ReadingSession {
   /** A producer whose input has ended still has offsets, until this stage completes. */
   record Producing(CompletionStage<?> until) implements Command {}
 
-  /**
-   * The source of one partition was cancelled before its records were committed.
-   *
-   * @param sinkFailures the count of {@link RunningSinks} when that source started
-   */
-  record HandOver(PartitionFeed feed, boolean hasFailed, long sinkFailures) implements Command {}
+  /** The source of one partition was cancelled before its records were committed. */
+  record HandOver(
+      PartitionFeed feed, CompletableFuture<StreamOutcome> outcome, StreamIdentity source)
+      implements Command {}
+
+  /** What all partitioned sources of the actor system hear; see {@link SinkFailures}. */
+  sealed interface StreamEvent extends Command {}
+
+  record SinkFailed(StreamIdentity sink) implements StreamEvent {}
+
+  /** A partition's source has started in a run of its own, not as a substream of another. */
+  record SourceStarted(String run) implements StreamEvent {}
 
   /** The stage has ended. */
   record End(SourceEnd how) implements Command {}
@@ -123,16 +133,18 @@ final class ConsumerSession extends ReadingSession {
   private final PartitionFeeds feeds;
   private final Rebalances rebalances;
   private final GroupMembership membership;
-  private final RunningSinks sinks;
-  private final FeedHandovers handovers;
   private final Runnable close = this::close;
   private final Runnable flushUntilClosed = this::flushUntilClosed;
 
   /** Null while the stage runs. */
   private SourceEnd end;
 
-  private long sinkFailuresAtEnd;
+  /** The offsets from which partitions were read again because their streams' ends were unknown. */
+  private final Map<TopicPartition, OptionalLong> repeatedFrom = new HashMap<>();
+
+  private long endNanos;
   private int producers;
+  private final SinkFailures sinkFailures = new SinkFailures();
 
   private ConsumerSession(
       ActorContext<Command> context,
@@ -153,8 +165,6 @@ final class ConsumerSession extends ReadingSession {
       this.rebalances = null;
       this.membership = null;
     }
-    this.sinks = RunningSinks.of(context.getSystem());
-    this.handovers = new FeedHandovers(parts, rebalances, leases, sinks, () -> producers > 0, this);
     then(this::start);
   }
 
@@ -185,6 +195,13 @@ final class ConsumerSession extends ReadingSession {
   private void start() {
     parts.queries().watchConnection(this);
     feeds.watchLeaders();
+    if (parts.listener().isPartitioned()) {
+      getContext()
+          .getSystem()
+          .classicSystem()
+          .getEventStream()
+          .subscribe(Adapter.toClassic(getContext().getSelf()), StreamEvent.class);
+    }
     if (offsets != null) {
       offsets.startTimers();
     }
@@ -266,10 +283,29 @@ final class ConsumerSession extends ReadingSession {
       producers++;
       producing.until().thenRun(() -> then(() -> producers--));
     } else if (command instanceof HandOver handOver) {
-      handovers.start(handOver);
+      new FeedHandover(handOver, parts, rebalances, this, repeatedFrom, this).start();
+    } else if (command instanceof SinkFailed failure) {
+      sinkFailures.add(failure, System.nanoTime());
+    } else if (command instanceof SourceStarted source) {
+      sinkFailures.add(source);
     } else if (command instanceof End ended) {
       onEnd(ended.how());
     }
+  }
+
+  @Override
+  public void flush() {
+    leases.flush();
+  }
+
+  @Override
+  public boolean isProducing() {
+    return producers > 0;
+  }
+
+  @Override
+  public SinkFailures failures() {
+    return sinkFailures;
   }
 
   private boolean hasGroup(CompletableFuture<Done> commit) {
@@ -311,7 +347,7 @@ final class ConsumerSession extends ReadingSession {
       return;
     }
     end = how;
-    sinkFailuresAtEnd = sinks.failures();
+    endNanos = System.nanoTime();
 
     feeds.close();
     if (membership != null && (how.isLeaving() || settings.completesAtEndOffsets())) {
@@ -339,7 +375,7 @@ final class ConsumerSession extends ReadingSession {
     boolean knowsAllSinks =
         !parts.listener().isPartitioned()
             || end.endsWithCommitters()
-            || end == SourceEnd.COMPLETED && sinks.failures() != sinkFailuresAtEnd;
+            || end == SourceEnd.COMPLETED && sinkFailures.hasAnySince(endNanos);
     return end == SourceEnd.DRAINED
         || knowsAllSinks && leases.areOver()
         || isShuttingDown() && !parts.isCommittable()

@@ -165,20 +165,6 @@ final class GatheredOffsets {
           .whenComplete((done, failure) -> renew());
     }
 
-    @Override
-    public boolean defers(Position position) {
-      synchronized (GatheredOffsets.this) {
-        return !closed.isDone()
-            && deferred.values().stream()
-                .flatMap(
-                    each ->
-                        ConsumerMessage.positions(each).getOrDefault(source, List.of()).stream())
-                .anyMatch(
-                    each ->
-                        each.partition().equals(position.partition()) && !position.isAfter(each));
-      }
-    }
-
     /** The new lease is granted after the rebalance. */
     private void renew() {
       synchronized (GatheredOffsets.this) {

@@ -1,5 +1,6 @@
 package milena.streams.engine;
 
+import akka.actor.ActorRef;
 import akka.stream.Attributes;
 import akka.stream.Outlet;
 import akka.stream.SourceShape;
@@ -7,6 +8,8 @@ import akka.stream.SubscriptionWithCancelException.NonFailureCancellation;
 import akka.stream.stage.GraphStage;
 import akka.stream.stage.GraphStageLogic;
 import akka.stream.stage.OutHandler;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import milena.streams.ConsumerMessage.OffsetKeeper;
@@ -25,6 +28,8 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
    *
    * @param keepsOffsets whether the application commits or stores offsets
    * @param resumes the outer source's supervision strategy
+   * @param actor runs the outer source
+   * @param stream {@linkplain StreamOutcome#streamOf identifies} the outer source's stream
    * @param onCancelled called on any thread when a feed is free again
    */
   record Outer<K, V, M>(
@@ -34,7 +39,11 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
       Emission<K, V, M> emission,
       boolean keepsOffsets,
       Predicate<Throwable> resumes,
+      ActorRef actor,
+      Object stream,
       Consumer<ConsumerSession.HandOver> onCancelled) {}
+
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(10);
 
   private final Outer<K, V, M> outer;
   private final PartitionFeed feed;
@@ -59,16 +68,19 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
     return new Logic(outer.resumes().or(failure -> CommitterStage.resumes(inherited, failure)));
   }
 
-  private final class Logic extends GraphStageLogic implements OutHandler {
+  private final class Logic extends TaskLogic implements OutHandler {
     private final Predicate<Throwable> resumes;
+    private final CompletableFuture<StreamOutcome> outcome = new CompletableFuture<>();
 
-    /** Null before the start, and if the source is spent. */
+    /** The actor of the stream that has materialized this one; null if there is none. */
+    private final ActorRef parent = StreamOutcome.materializingActor();
+
+    private final boolean isChildOfOuter = StreamOutcome.isMaterializing(outer.stream());
+
+    /** Null before the start, and after the feed was returned. */
     private FeedReader<K, V> reader;
 
-    /** Stays true if the stage itself fails, or the stream is terminated abruptly. */
-    private boolean hasFailed = true;
-
-    private long sinkFailures;
+    private StreamIdentity identity;
 
     Logic(Predicate<Throwable> resumes) {
       super(shape);
@@ -82,7 +94,13 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
         completeStage();
         return;
       }
-      sinkFailures = RunningSinks.of(materializer().system()).failures();
+      identity = StreamIdentity.of(this);
+      if (!identity.actor().equals(parent) && !identity.actor().equals(outer.actor())) {
+        materializer()
+            .system()
+            .getEventStream()
+            .publish(new ConsumerSession.SourceStarted(identity.run()));
+      }
       reader =
           new FeedReader<>(
               outer.settings(),
@@ -95,7 +113,9 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
     }
 
     private void onReady() {
-
+      if (reader == null) {
+        return;
+      }
       reader.heard();
       // In this order, because another thread may close the feed with a failure at any time.
       boolean isOver = feed.isClosed() || feed.isAtEnd();
@@ -128,19 +148,54 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
 
     @Override
     public void onDownstreamFinish(Throwable cause) {
-      hasFailed = !(cause instanceof NonFailureCancellation);
-      cancelStage(cause);
+      if (!(cause instanceof NonFailureCancellation)) {
+        cancelStage(cause);
+      } else if (!hasUnfinishedRecords()) {
+        outcome.complete(StreamOutcome.ENDED);
+        cancelStage(cause);
+      } else {
+        // The stage stays to see how its stream ends.
+        setKeepGoing(true);
+        returnFeed();
+        later(FeedHandover.limit(outer.settings()), () -> endWith(StreamOutcome.RUNNING));
+        checkStream();
+      }
+    }
+
+    private boolean hasUnfinishedRecords() {
+      return outer.keepsOffsets() && !feed.query(FeedState::isAllCommitted);
+    }
+
+    private void checkStream() {
+      StreamOutcome now =
+          StreamOutcome.of(this, isChildOfOuter && identity.actor().equals(outer.actor()));
+      if (now == StreamOutcome.RUNNING && !feed.isClosed() && hasUnfinishedRecords()) {
+        later(CHECK_INTERVAL, this::checkStream);
+      } else {
+        endWith(now);
+      }
+    }
+
+    private void endWith(StreamOutcome end) {
+      outcome.complete(end);
+      completeStage();
+    }
+
+    private void returnFeed() {
+      if (reader != null) {
+        isSpent = hasUnfinishedRecords();
+        reader.returnUnread();
+        reader.close();
+        reader = null;
+        feed.stop();
+        outer.onCancelled().accept(new ConsumerSession.HandOver(feed, outcome, identity));
+      }
     }
 
     @Override
     public void postStop() {
-      if (reader != null) {
-        isSpent = outer.keepsOffsets() && !feed.query(FeedState::isAllCommitted);
-        reader.returnUnread();
-        reader.close();
-        feed.stop();
-        outer.onCancelled().accept(new ConsumerSession.HandOver(feed, hasFailed, sinkFailures));
-      }
+      outcome.complete(StreamOutcome.FAILED); // also if the stream is terminated abruptly
+      returnFeed();
     }
   }
 }

@@ -19,7 +19,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Emits a source for each partition that the group assigns. If such a source is cancelled while the
- * partition is still assigned, a new one continues; {@link FeedHandovers} decides where.
+ * partition is still assigned, a new one continues; {@link FeedHandover} decides where.
  */
 public final class PartitionedSource<K, V, M>
     extends SourceStage<K, V, M, Pair<TopicPartition, Source<M, NotUsed>>> {
@@ -60,6 +60,8 @@ public final class PartitionedSource<K, V, M>
               emission,
               keepsOffsets(),
               resumes,
+              StreamOutcome.actorOf(this),
+              StreamOutcome.streamOf(this),
               cancelled -> tasks.invoke(() -> onCancelled(cancelled)));
     }
 

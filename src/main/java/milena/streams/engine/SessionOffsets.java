@@ -130,7 +130,7 @@ final class SessionOffsets implements OffsetKeeper {
     session.tell(new ConsumerSession.GiveBack(holder, hasEnded));
   }
 
-  /** A sink has got its first offset of this source; see {@link FeedHandovers}. */
+  /** A sink has got its first offset of this source; see {@link FeedHandover}. */
   void onFirstOffset(Position position, CompletableFuture<?> sinkEnded) {
     feedOf(position).ifPresent(feed -> feed.onFirstOffsetOf(sinkEnded));
   }

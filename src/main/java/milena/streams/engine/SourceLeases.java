@@ -28,11 +28,6 @@ final class SourceLeases {
 
     /** The sink must end its transaction and return the lease. */
     void recalled();
-
-    /** Whether the sink has this offset, and commits it when a higher one arrives. */
-    default boolean defers(Position position) {
-      return false;
-    }
   }
 
   private final Predicate<Position> isCurrent;
@@ -43,7 +38,6 @@ final class SourceLeases {
   private CompletableFuture<Done> returned;
 
   private boolean hasSinkEnded;
-  private boolean wereEverRequested;
 
   SourceLeases(Predicate<Position> isCurrent) {
     this.isCurrent = isCurrent;
@@ -52,7 +46,6 @@ final class SourceLeases {
   /** Grants a lease, now or after the rebalance. */
   void request(Holder holder) {
     hasSinkEnded = false;
-    wereEverRequested = true;
     if (returned == null) {
       holders.add(holder);
       holder.granted(isCurrent);
@@ -86,15 +79,6 @@ final class SourceLeases {
     if (returned == null) {
       holders.forEach(Holder::recalled);
     }
-  }
-
-  boolean wereEverRequested() {
-    return wereEverRequested;
-  }
-
-  /** Whether a sink {@linkplain Holder#defers defers} this offset. */
-  boolean isDeferred(Position position) {
-    return holders.stream().anyMatch(each -> each.defers(position));
   }
 
   boolean areReturned() {

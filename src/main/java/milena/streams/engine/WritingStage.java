@@ -101,7 +101,6 @@ abstract class WritingStage<K, V, P>
     public final void preStart() {
       // The session must be able to finish or abort when both ports are closed.
       setKeepGoing(true);
-      RunningSinks.of(materializer().system()).started();
       if (session == null) {
         open(materializer().system());
       }
@@ -131,7 +130,7 @@ abstract class WritingStage<K, V, P>
 
     @Override
     public final void postStop() {
-      RunningSinks.of(materializer().system()).ended(failure() != null);
+      reportFailure();
       stopped.complete(null);
       if (session != null) {
         session.tell(new Stop());
@@ -232,6 +231,12 @@ abstract class WritingStage<K, V, P>
       }
     }
 
+    private void reportFailure() {
+      if (failure() != null) {
+        SinkFailures.report(this);
+      }
+    }
+
     private Throwable failure() {
       return channel.failure() != null ? channel.failure() : streamFailure;
     }
@@ -260,7 +265,7 @@ abstract class WritingStage<K, V, P>
     /** Takes no more elements, and fails when the session has carried out its last command. */
     final void failAfter(Command last, Throwable cause) {
       streamFailure = cause;
-
+      reportFailure();
       session.tell(last);
       progress();
     }
