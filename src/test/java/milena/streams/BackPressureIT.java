@@ -111,6 +111,36 @@ public class BackPressureIT extends JUnitSuite {
   }
 
   @Test
+  public void partitionsThatAreReadInStepDoNotRefetchForEachRecord() throws Exception {
+    String topic = STREAMS.topic(4);
+    List<String> values = IntStream.range(0, 600).mapToObj(i -> i + "x".repeat(50)).toList();
+    for (int partition = 0; partition < 4; partition++) {
+      int to = partition;
+      await(
+          Source.from(values)
+              .map(value -> new ProducerRecord<String, String>(topic, to, null, value))
+              .runWith(Producer.plainSink(STREAMS.producing()), STREAMS.system()));
+    }
+
+    // Only three of the reads fit, and each eviction takes half a second.
+    List<List<String>> rows =
+        await(
+            Consumer.plainPartitionedSource(
+                    STREAMS
+                        .consuming()
+                        .withGroupId(topic)
+                        .withProperty("fetch.max.bytes", "100000"),
+                    Subscriptions.topics(topic))
+                .map(pair -> pair.second().map(ConsumerRecord::value))
+                .grouped(4)
+                .flatMapConcat(all -> Source.<String>zipN(List.copyOf(all)))
+                .take(values.size())
+                .runWith(Sink.seq(), STREAMS.system()));
+
+    assertEquals(values.stream().map(value -> Collections.nCopies(4, value)).toList(), rows);
+  }
+
+  @Test
   public void recordsAboveTheBudgetFlowPastStalledAndUnreadPartitions() throws Exception {
     String topic = STREAMS.topic(5);
     List<String> values =

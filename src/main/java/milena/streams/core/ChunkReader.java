@@ -93,6 +93,10 @@ public final class ChunkReader implements AutoCloseable {
     return records.offset();
   }
 
+  long batchOffset() {
+    return batches.batch().baseOffset();
+  }
+
   public long timestamp() {
     return records.timestamp();
   }

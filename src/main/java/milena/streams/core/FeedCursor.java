@@ -88,6 +88,14 @@ public final class FeedCursor {
     catchUp();
   }
 
+  /** Puts these records before the first one that a new cursor fetches. */
+  void startWith(Chunk kept) {
+    passedOffset = kept.fromOffset();
+    ahead = kept;
+    aheadBytes = kept.records().remaining();
+    unfinishedChunks++;
+  }
+
   /** Sets what the chunk that has just arrived counts in the {@link SourceBudget}. */
   public void charge(long bytes) {
     aheadBytes = bytes;

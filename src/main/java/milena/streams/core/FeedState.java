@@ -1,5 +1,6 @@
 package milena.streams.core;
 
+import java.util.Optional;
 import java.util.OptionalLong;
 import milena.streams.core.ReadPosition.Deliver;
 import milena.streams.core.ReadPosition.Reset;
@@ -60,11 +61,17 @@ public final class FeedState {
     cursor = new FeedCursor(position, rule.run(), endOffset);
   }
 
-  /** Drops the chunks, which the same run fetches again. No reader may have one of them. */
-  public void evict() {
+  /**
+   * Drops the chunks, except for their next records up to this size. The same run fetches the rest
+   * again. No reader may have one of them.
+   */
+  public void evict(int keptBytes) {
     Chunk first = cursor.take();
     if (first != null) {
-      start(rule, cursor.fetching().backTo(first));
+      Optional<ChunkHead> head = ChunkHead.of(first, keptBytes);
+      long from = head.map(ChunkHead::nextOffset).orElse(first.fromOffset());
+      start(rule, cursor.fetching().backTo(first.from(from)));
+      head.map(ChunkHead::chunk).ifPresent(cursor::startWith);
     }
   }
 

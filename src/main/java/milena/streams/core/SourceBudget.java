@@ -30,6 +30,7 @@ public final class SourceBudget {
   private final Set<Account> holding = new LinkedHashSet<>();
 
   private long usedBytes;
+  private int accounts;
   private int accountsBehind;
   private long rounds;
 
@@ -47,6 +48,7 @@ public final class SourceBudget {
    * @param onEvict the partition should drop its records
    */
   public synchronized Account open(Runnable onTurn, Runnable onEvict) {
+    accounts++;
     accountsBehind++;
     return new Account(onTurn, onEvict);
   }
@@ -56,17 +58,28 @@ public final class SourceBudget {
     return !waiting.isEmpty();
   }
 
+  /** What an evicted partition may keep. If all keep that much, each waiting read still fits. */
+  public synchronized int keptBytes() {
+    long largestBytes = waiting.stream().mapToLong(each -> each.wantedBytes).max().orElse(0);
+    return (int)
+        Math.min(readBytesMax, Math.max(0, limitBytes - largestBytes) / Math.max(1, 2 * accounts));
+  }
+
   /**
    * Makes room for the waiting partitions at the expense of those that have finished no chunk since
    * the previous call. Call it periodically if a partition's stream can stall on its own.
    */
   public synchronized void evictStalled() {
     long missingBytes = waiting.stream().mapToLong(each -> each.wantedBytes).sum();
+    int keptBytes = keptBytes();
     for (Account each : List.copyOf(holding)) {
       if (missingBytes <= 0 || each.holdsSinceRound == rounds) {
         break;
       }
-      missingBytes -= each.heldBytes;
+      if (each.heldBytes <= keptBytes) {
+        continue;
+      }
+      missingBytes -= each.heldBytes - keptBytes;
       // A stream whose thread is blocked can't respond, so the others come first next time.
       each.holdFromNow();
       callbacks.accept(each.onEvict);
@@ -101,6 +114,7 @@ public final class SourceBudget {
 
     private long holdsSinceRound;
     private boolean isBehind = true;
+    private boolean isClosed;
 
     private Account(Runnable onTurn, Runnable onEvict) {
       this.onTurn = onTurn;
@@ -200,6 +214,8 @@ public final class SourceBudget {
     /** The partition reads no more. A read in flight is still settled. */
     public void close() {
       synchronized (SourceBudget.this) {
+        accounts -= isClosed ? 0 : 1;
+        isClosed = true;
         waiting.remove(this);
         setBehind(false);
         hold(0);

@@ -250,7 +250,7 @@ public final class PartitionFeed {
   synchronized void evict() {
     isEvictionDue = false;
     if (!isClosed && !state.cursor().isDrained()) {
-      state.evict();
+      state.evict(readSettings.budget().keptBytes());
       isDormant = true;
       account.setBehind(true);
       publish();
