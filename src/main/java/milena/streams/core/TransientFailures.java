@@ -1,9 +1,11 @@
 package milena.streams.core;
 
 import java.io.IOException;
+import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.Locale;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -21,7 +23,7 @@ public final class TransientFailures {
       Pattern.compile(
           "(?<!Non|Not)(Retriable|Retryable|Transient|Recoverable)|Timeout|Interrupt|Connection"
               + "|RejectedExecution|Unavailable|Unresolved|Throttl|CircuitBreaker|CallNotPermitted"
-              + "|Cancellation|Authentication|Authorization");
+              + "|Cancellation|Authentication|Authorization|Tcp|Socket|Unreachable");
 
   /** The I/O exceptions with which parsers reject bytes in memory. */
   private static final Pattern MALFORMED_TYPE =
@@ -31,13 +33,25 @@ public final class TransientFailures {
 
   private static final Pattern PARSER_CODE =
       Pattern.compile(
-          "^(com\\.fasterxml\\.jackson|org\\.apache\\.avro|com\\.google\\.(protobuf|gson))\\.");
+          "^(com\\.fasterxml\\.jackson|org\\.apache\\.avro|com\\.google\\.(protobuf|gson))\\."
+              + "|\\.(snappy|zstd|lz4|compress)\\.");
 
   /** What fails in this code concerns a server's response, even if it can't be parsed. */
   private static final Pattern NETWORK_CODE =
       Pattern.compile(
           "^(sun\\.net\\.www\\.(http|protocol\\.https?)|jdk\\.internal\\.net|okhttp3"
               + "|org\\.apache\\.(http|hc)|io\\.confluent\\..*\\.client\\.rest)\\.");
+
+  /** Messages quote a record's content after a colon, a quotation mark or a bracket. */
+  private static final Pattern QUOTATION = Pattern.compile(":\\s|\\B'|[\"`{\\[(<=\\n]");
+
+  private static final Pattern OUTAGE_WORDS =
+      Pattern.compile(
+          "\\b((un|not )(available|reachable)|down|reach|connect(ion)?|timeout|timed out"
+              + "|(answered|returned|with|status|http|code|error) (?!404)[45]\\d\\d)\\b");
+
+  /** The class of SQL states for invalid values, which come from the record. */
+  private static final String SQL_DATA_EXCEPTION = "22";
 
   /** Confluent's code for an error page that is not the registry's, as from a proxy. */
   private static final int FOREIGN_ERROR_CODE = 50005;
@@ -67,15 +81,33 @@ public final class TransientFailures {
     if (failure instanceof StackOverflowError || failure instanceof CorruptRecordException) {
       return false;
     }
-    StackTraceElement[] frames = failure.getStackTrace();
     if (failure instanceof Error
         || isOfType(failure, TRANSIENT_TYPE)
-        || Arrays.stream(frames).anyMatch(frame -> isIn(frame, NETWORK_CODE))) {
+        || Arrays.stream(failure.getStackTrace()).anyMatch(frame -> isIn(frame, NETWORK_CODE))) {
       return true;
     }
-    return failure instanceof IOException
-        && !isOfType(failure, MALFORMED_TYPE)
-        && !(frames.length > 0 && isIn(frames[0], PARSER_CODE));
+    if (failure instanceof SQLException sql) {
+      return sql.getSQLState() == null || !sql.getSQLState().startsWith(SQL_DATA_EXCEPTION);
+    }
+    return !isFromParser(failure)
+        && (failure instanceof IOException || reportsRegistryOutage(failure));
+  }
+
+  private static boolean isFromParser(Throwable failure) {
+    StackTraceElement[] frames = failure.getStackTrace();
+    return failure instanceof IllegalArgumentException
+        || isOfType(failure, MALFORMED_TYPE)
+        || frames.length > 0 && isIn(frames[0], PARSER_CODE);
+  }
+
+  private static boolean reportsRegistryOutage(Throwable failure) {
+    String message = String.valueOf(failure.getMessage());
+    if (failure.getCause() != null) {
+      // A wrapper may repeat a parser's message.
+      message = message.replace(String.valueOf(failure.getCause().getMessage()), "");
+    }
+    String ownWords = QUOTATION.split(message, 2)[0].toLowerCase(Locale.ROOT);
+    return ownWords.contains("registry") && OUTAGE_WORDS.matcher(ownWords).find();
   }
 
   private static boolean isIn(StackTraceElement frame, Pattern packages) {

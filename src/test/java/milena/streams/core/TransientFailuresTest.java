@@ -4,7 +4,10 @@ import static milena.streams.core.TransientFailures.isTransient;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
+import akka.stream.StreamTcpException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.github.luben.zstd.ZstdInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,18 +15,24 @@ import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.nio.BufferUnderflowException;
 import java.nio.charset.MalformedInputException;
+import java.sql.SQLException;
 import java.sql.SQLTransientException;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.zip.GZIPInputStream;
 import javax.net.ssl.SSLHandshakeException;
+import net.jpountz.lz4.LZ4FrameInputStream;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.SerializationException;
 import org.junit.Assert;
 import org.junit.Test;
+import org.junit.function.ThrowingRunnable;
 import org.scalatestplus.junit.JUnitSuite;
+import org.xerial.snappy.Snappy;
 
 public class TransientFailuresTest extends JUnitSuite {
   /** Has the getters of the exception with which a registry's client reports an HTTP error. */
@@ -64,6 +73,9 @@ public class TransientFailuresTest extends JUnitSuite {
             new DisconnectException(),
             new AuthenticationException(""),
             new SQLTransientException(),
+            new SQLException("the database system is starting up", "57P03"),
+            new SQLException("no state"),
+            new StreamTcpException("Tcp command [Connect(registry:8081)] failed"),
             new InterruptedException(),
             new OutOfMemoryError(),
             new NoClassDefFoundError())) {
@@ -86,10 +98,61 @@ public class TransientFailuresTest extends JUnitSuite {
             new RestClientException(404, 40403),
             new SerializationException("Unknown magic byte"),
             new CorruptRecordException(),
+            new SerializationException("bad record"),
+            new IllegalArgumentException(),
+            new SQLException("invalid input syntax for type integer", "22P02"),
             new NumberFormatException(),
             new BufferUnderflowException(),
             new StackOverflowError())) {
       assertFalse(cause.toString(), isTransient(new SerializationException(cause)));
+    }
+  }
+
+  @Test
+  public void aMalformedCompressedPayloadIsNotTransient() {
+    byte[] bytes = {9, -1, -1, 3, 4, 5, 6, 7, 8};
+    for (ThrowingRunnable decompress :
+        List.<ThrowingRunnable>of(
+            () -> Snappy.uncompress(bytes),
+            () -> new ZstdInputStream(new ByteArrayInputStream(bytes)).readAllBytes(),
+            () -> new LZ4FrameInputStream(new ByteArrayInputStream(bytes)).readAllBytes(),
+            () -> new GZIPInputStream(new ByteArrayInputStream(bytes)).readAllBytes())) {
+      IOException cause = Assert.assertThrows(IOException.class, decompress);
+      assertFalse(cause.toString(), isTransient(new SerializationException(cause)));
+    }
+  }
+
+  @Test
+  public void aMessageMayReportAnOutageOfTheRegistry() {
+    for (String message :
+        List.of(
+            "Schema registry answered 503",
+            "The registry at http://registry:8081 is unreachable: no route",
+            "Schema Registry unavailable",
+            "registry is down",
+            "Can't connect to the schema registry")) {
+      assertTrue(message, isTransient(new SerializationException(message)));
+      assertTrue(message, isTransient(new RuntimeException(message, badJson("<html>"))));
+    }
+  }
+
+  @Test
+  public void aRecordsContentInAMessageIsNoOutage() {
+    String content = "registry is down";
+    Exception noConstant =
+        Assert.assertThrows(IllegalArgumentException.class, () -> TimeUnit.valueOf(content));
+    for (Throwable failure :
+        List.of(
+            noConstant,
+            new SerializationException(noConstant.getMessage(), noConstant),
+            new SerializationException(badJson('"' + content + '"').getMessage()),
+            new SerializationException("bad record: " + content),
+            new SerializationException("bad record '" + content + "'"),
+            new SerializationException("bad record {state=" + content + "}"),
+            new SerializationException("bad record the server is down"),
+            new SerializationException("Schema 503 is not in the registry"),
+            new SerializationException("Schema registry answered 404"))) {
+      assertFalse(failure.toString(), isTransient(failure));
     }
   }
 
