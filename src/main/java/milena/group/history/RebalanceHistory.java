@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import milena.group.message.ChangeCause;
 import milena.group.message.GroupNotice.MemberChange;
+import milena.group.message.GroupNotice.MemberName;
 
 /**
  * Remembers one group's last rebalances. A rebalance lasts from a change until the group is stable
@@ -40,12 +41,28 @@ public final class RebalanceHistory {
 
     /** Keeps the first and the latest causes, since a rebalance may never end. */
     void add(MemberChange change) {
+      int replaced = change.cause() == ChangeCause.LEFT ? resubscriptionOf(change.member()) : -1;
+      if (replaced >= 0) {
+        // A source unsubscribes first, and leaves after its last commits.
+        bytes += bytes(change) - bytes(causes.set(replaced, change));
+        return;
+      }
       if (causes.size() == CAUSES_MAX) {
         bytes -= bytes(causes.remove(1));
         omittedCauses++;
       }
       causes.add(change);
       bytes += bytes(change);
+    }
+
+    /** The index of the member's last cause if that is a new subscription; otherwise -1. */
+    private int resubscriptionOf(MemberName member) {
+      for (int i = causes.size() - 1; i >= 0; i--) {
+        if (member.equals(causes.get(i).member())) {
+          return causes.get(i).cause() == ChangeCause.RESUBSCRIBED ? i : -1;
+        }
+      }
+      return -1;
     }
 
     private static int bytes(MemberChange change) {

@@ -119,6 +119,27 @@ public class RebalanceHistoriesTest extends JUnitSuite {
   }
 
   @Test
+  public void aMemberThatUnsubscribesBeforeItLeavesHasOnlyLeft() {
+    rebalance(ChangeCause.RESUBSCRIBED, "closing");
+    change("g", ChangeCause.RESUBSCRIBED, "closing", false);
+    change("g", ChangeCause.RESUBSCRIBED, "other", false);
+    rebalance(ChangeCause.LEFT, "closing");
+    rebalance(ChangeCause.LEFT, "other");
+    assertEquals(
+        List.of(
+            List.of("other left"),
+            List.of("closing left", "other resubscribed"),
+            List.of("closing resubscribed")),
+        histories.of("g").stream()
+            .map(
+                each ->
+                    each.causes().stream()
+                        .map(cause -> cause.member() + " " + cause.type())
+                        .toList())
+            .toList());
+  }
+
+  @Test
   public void theOldestHistoriesMakeRoom() {
     for (int i = 0; i < 10_000; i++) {
       change("g" + i, ChangeCause.JOINED, "m".repeat(30_000), false);
