@@ -1,8 +1,10 @@
 package milena.kafka.api.data;
 
+import java.net.InetAddress;
 import milena.broker.partition.PartitionView;
 import milena.broker.reading.FetchIsolation;
 import milena.broker.throttle.ReplicationThrottle;
+import milena.common.ClientText;
 import milena.common.OffsetRange;
 import milena.metadata.PartitionImage;
 
@@ -23,7 +25,15 @@ record FetchClient(
     boolean anyReplica,
     boolean servesConsumers,
     String rack,
-    ReplicationThrottle throttle) {
+    ReplicationThrottle throttle,
+    String clientId,
+    InetAddress address) {
+  /** A session keeps its client. */
+  private static final int CLIENT_ID_CHARS_MAX = 255;
+
+  FetchClient {
+    clientId = ClientText.cut(clientId, CLIENT_ID_CHARS_MAX);
+  }
 
   boolean isFollower() {
     return followerId >= 0;

@@ -128,7 +128,9 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
         anyReplica,
         follower && selection.isOn(),
         anyReplica && selection.isOn() ? request.rackId() : "",
-        throttle);
+        throttle,
+        context.clientId(),
+        context.clientAddress());
   }
 
   /**

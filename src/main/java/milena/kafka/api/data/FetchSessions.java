@@ -130,11 +130,11 @@ final class FetchSessions {
   private static void log(String action, FetchSession session, String why) {
     FetchClient client = session.client();
     DecisionLog.FETCH_SESSIONS.log(
-        "{} the fetch session {} of {}, whose first partition is {}: {}.",
+        "{} the fetch session {} of {} at {}: {}.",
         action,
         session.id,
-        client.isFollower() ? "broker " + client.followerId() : "a consumer",
-        session.firstPartition().map(key -> key.topic() + "-" + key.partition()).orElse("none"),
+        client.isFollower() ? "broker " + client.followerId() : "client " + client.clientId(),
+        client.address(),
         why);
   }
 }

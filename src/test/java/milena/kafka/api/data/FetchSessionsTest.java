@@ -6,11 +6,14 @@ import static org.junit.Assert.assertNotNull;
 import static org.junit.Assert.assertNull;
 import static org.junit.Assert.assertTrue;
 
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import milena.broker.logging.DecisionLog;
 import milena.broker.throttle.TestThrottles;
+import milena.testing.LogLines;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -19,8 +22,7 @@ import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
 public class FetchSessionsTest extends JUnitSuite {
-  private static final FetchClient CLIENT =
-      new FetchClient(-1, false, false, false, "", TestThrottles.off());
+  private static final FetchClient CLIENT = client(-1);
   private static final int BYTES_MAX = 100_000;
   private final FetchSessions sessions = new FetchSessions(2, BYTES_MAX);
 
@@ -102,9 +104,31 @@ public class FetchSessionsTest extends JUnitSuite {
     assertNull(sessions.find(consumer.id));
   }
 
+  @Test
+  public void theLogNamesTheClientOfARejectedSession() {
+    try (LogLines log = new LogLines(DecisionLog.class)) {
+      new FetchSessions(0, BYTES_MAX).create(true, CLIENT, positions(1), 0);
+      assertEquals(
+          log.all().toString(),
+          1,
+          log.containing("of client shop at " + InetAddress.getLoopbackAddress() + ": ").size());
+    }
+  }
+
   private Optional<FetchSession> follow(int broker) {
-    FetchClient follower = new FetchClient(broker, false, false, false, "", TestThrottles.off());
-    return sessions.create(true, follower, positions(1), 1);
+    return sessions.create(true, client(broker), positions(1), 1);
+  }
+
+  private static FetchClient client(int followerId) {
+    return new FetchClient(
+        followerId,
+        false,
+        false,
+        false,
+        "",
+        TestThrottles.off(),
+        "shop",
+        InetAddress.getLoopbackAddress());
   }
 
   private FetchSession create(long nowNanos, int partitions) {
