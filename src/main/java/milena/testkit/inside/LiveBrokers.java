@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 import milena.broker.coordinator.Coordinators;
 import milena.broker.partition.PartitionHandle;
 import milena.client.BrokerClient;
+import milena.client.CoordinatorLink;
 import milena.common.TopicIdPartition;
 import milena.lag.ClusterOffsets;
 import milena.lag.GroupDescription;
@@ -33,10 +34,9 @@ import milena.node.actors.BrokerParts;
 import milena.node.actors.CoordinatorActors;
 import milena.testkit.inside.Wait.NotYet;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.FindCoordinatorRequestData;
-import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /**
  * Reaches a test's brokers from inside their JVM, bypassing authentication, ACLs and faults. A call
@@ -152,8 +152,9 @@ final class LiveBrokers {
     wait.until(
         () -> {
           if (image().topic(Topic.GROUP_METADATA_TOPIC_NAME) == null) {
-            var find = new FindCoordinatorRequestData().setKey(groupId);
-            call(anyId(), find, 3, FindCoordinatorResponseData.class); // this creates the topic
+            BrokerClient any =
+                (broker, request, version, timeout) -> send(anyId(), request, version, timeout);
+            join(new CoordinatorLink(any, CoordinatorType.GROUP, groupId).find()); // creates it
             throw new NotYet(Topic.GROUP_METADATA_TOPIC_NAME + " doesn't exist");
           }
         });
