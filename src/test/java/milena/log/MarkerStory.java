@@ -2,9 +2,11 @@ package milena.log;
 
 import static milena.log.TestBatches.NOW;
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +49,18 @@ public final class MarkerStory {
       truncate(log, disk);
       log.closeWithoutFlush();
     }
+    recoverBehindItsEnd(disk);
+  }
+
+  /** The log start offset has reached the disk, but the records before it have not. */
+  private static void recoverBehindItsEnd(Disk disk) throws IOException {
+    disk.promise("a power loss", root -> {});
+    Files.delete(disk.root().resolve("t-0").resolve(LogFiles.SEGMENT_LIST));
+    disk.settle();
+    open(disk.root(), 5).closeWithoutFlush();
+    disk.promise(
+        "the next recovery point checkpoint",
+        root -> assertFalse(Files.exists(LogFiles.path(root.resolve("t-0"), 0, LogFiles.LOG))));
   }
 
   /** The kernel has written back a record that is then truncated. */
