@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import milena.node.NodeHandle;
 import milena.streams.Brokers;
+import milena.testkit.process.Forwarded;
 
 /**
  * Controls the nodes of a {@link DisposableBroker} or {@link MilenaCluster}, in this JVM or
@@ -75,18 +76,22 @@ public interface Nodes extends AutoCloseable {
 
   // These have defaults only so that implementations for 0.5 still compile.
 
+  @Forwarded
   default int leaderOf(String topic, int partition) {
     throw new UnsupportedOperationException();
   }
 
+  @Forwarded
   default int coordinatorOf(String groupId) {
     throw new UnsupportedOperationException();
   }
 
+  @Forwarded
   default void awaitInSync() {
     throw new UnsupportedOperationException();
   }
 
+  @Forwarded
   default void startStoppedNodes() {
     throw new UnsupportedOperationException();
   }

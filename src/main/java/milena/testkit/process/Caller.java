@@ -13,7 +13,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
-import milena.testkit.Nodes;
 
 /**
  * Turns interface calls in the test's JVM into messages to a {@link Callee}, and waits for the
@@ -101,7 +100,7 @@ final class Caller {
             method.getParameterCount() == 0
                 ? null
                 : new Object[] {arguments[0] == proxy ? this : null});
-      } else if (runsInThisJvm(method)) {
+      } else if (method.isDefault() && !method.isAnnotationPresent(Forwarded.class)) {
         return InvocationHandler.invokeDefault(proxy, method, arguments);
       }
       Object response = call(new Pipe.Call(objectId, method.toString(), arguments));
@@ -118,11 +117,5 @@ final class Caller {
           ? proxy(method.getReturnType(), reference.objectId())
           : response;
     }
-  }
-
-  /** The other default methods of {@link Nodes} are implemented where the nodes run. */
-  private static boolean runsInThisJvm(Method method) {
-    return method.isDefault()
-        && (method.getDeclaringClass() != Nodes.class || method.getName().equals("brokers"));
   }
 }
