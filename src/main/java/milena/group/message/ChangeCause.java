@@ -10,6 +10,7 @@ public enum ChangeCause {
   RESUBSCRIBED("changed its subscription", null),
   TOPICS_CHANGED("the group's topics or settings changed", null),
   RELOADED("the group changed its protocol, or is above its size limit", null),
+  /** This cause and all later ones remove the member. */
   LEFT("left", "group.instance.id"),
   POLL_TIMEOUT("left because it did not poll in time", ChangeCause.POLL_INTERVAL),
   SESSION_TIMEOUT("sent no heartbeat within its session timeout", null),
