@@ -61,7 +61,7 @@ public class ClassicGroupTest extends JUnitSuite {
   public void empty_requiresAProtocol() {
     assertEquals(
         Errors.INCONSISTENT_GROUP_PROTOCOL,
-        g.joined(g.send(new Join("", null, "c", "h", 1, 1, "", List.of(), "x", false, false)))
+        g.joined(g.send(new Join("", null, "c", "h", 1, 1, "", List.of(), "x", false, false, null)))
             .error());
   }
 

@@ -68,7 +68,8 @@ public class ClassicStaticMembersTest extends JUnitSuite {
                     join.protocols(),
                     "fresh",
                     true,
-                    false)));
+                    false,
+                    null)));
     assertEquals(first.memberId(), reborn.leader());
     assertEquals(List.of(), reborn.members());
     assertFalse(reborn.skipAssignment());

@@ -264,7 +264,8 @@ final class GroupDriver {
         said,
         "id" + nextId++,
         false,
-        true);
+        true,
+        null);
   }
 
   static Join twoStep(Join join) {
@@ -279,7 +280,8 @@ final class GroupDriver {
         join.protocols(),
         join.freshId(),
         true,
-        join.understandsSkipAssignment());
+        join.understandsSkipAssignment(),
+        null);
   }
 
   int sync(Joined as, Map<String, byte[]> assignments) {

@@ -153,7 +153,18 @@ public class GroupMigrationTest extends JUnitSuite {
   private void join(String name, Protocol... protocols) {
     Join join =
         new Join(
-            "", null, name, "h", 10_000, 10_000, "consumer", List.of(protocols), name, false, true);
+            "",
+            null,
+            name,
+            "h",
+            10_000,
+            10_000,
+            "consumer",
+            List.of(protocols),
+            name,
+            false,
+            true,
+            null);
     assertEquals(Errors.NONE, driver.joined(driver.send(join)).error());
   }
 

@@ -140,7 +140,8 @@ public class GroupOffsetsTest extends JUnitSuite {
                     join.protocols(),
                     "x",
                     false,
-                    false)));
+                    false,
+                    null)));
     g.sync(member, Map.of());
     DeleteOffsets delete = new DeleteOffsets(List.of(new TopicPartition("t", 0)));
     assertEquals(Errors.NON_EMPTY_GROUP, g.respond(g.send(delete), OffsetsDeleted.class).error());
@@ -410,6 +411,7 @@ public class GroupOffsetsTest extends JUnitSuite {
         List.of(new Protocol("range", metadata)),
         "x",
         false,
-        false);
+        false,
+        null);
   }
 }

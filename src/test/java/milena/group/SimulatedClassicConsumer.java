@@ -138,7 +138,8 @@ final class SimulatedClassicConsumer implements SimulatedMember {
                 List.of(new Protocol("x", subscription)),
                 String.valueOf(joins++),
                 true,
-                true));
+                true,
+                null));
   }
 
   private static byte[] bytes(ByteBuffer buffer) {

@@ -63,34 +63,6 @@ public interface GroupRequest {
       protocols = List.copyOf(protocols);
     }
 
-    /** A join without a reason. */
-    public Join(
-        String memberId,
-        String instanceId,
-        String clientId,
-        String clientHost,
-        int sessionTimeoutMs,
-        int rebalanceTimeoutMs,
-        String protocolType,
-        List<Protocol> protocols,
-        String freshId,
-        boolean memberIdRequired,
-        boolean understandsSkipAssignment) {
-      this(
-          memberId,
-          instanceId,
-          clientId,
-          clientHost,
-          sessionTimeoutMs,
-          rebalanceTimeoutMs,
-          protocolType,
-          protocols,
-          freshId,
-          memberIdRequired,
-          understandsSkipAssignment,
-          null);
-    }
-
     @Override
     public GroupType joins() {
       return GroupType.CLASSIC;

@@ -337,7 +337,8 @@ public final class CoordinatorWorld implements AutoCloseable {
         List.of(new Protocol("range", new byte[0])),
         Uuid.randomUuid().toString(),
         false,
-        true);
+        true,
+        null);
   }
 
   public static void await(BooleanSupplier condition) {

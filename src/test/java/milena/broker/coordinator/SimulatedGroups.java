@@ -314,7 +314,8 @@ final class SimulatedGroups {
             List.of(new Protocol("range", new byte[0])),
             "" + names++,
             false,
-            true);
+            true,
+            null);
     leader.ask(
         group,
         join,
