@@ -89,7 +89,7 @@ public final class StoreContents {
 
   private void fit(
       Map<StoredSegment, Long> knownReaches, Set<StoredSegment> damaged, LocalLog log) {
-    long logStart = Math.max(log.offsets().logStart(), notedStart(log.epochs()));
+    long logStart = Math.max(log.offsets().logStart(), notedStart(log));
     for (StoredSegment each : segments.all()) {
       if (damaged.contains(each)) {
         continue; // without a reach it serves nothing, but retention still deletes it
@@ -157,7 +157,7 @@ public final class StoreContents {
         && (chainStart != log.offsets().logStart() || chainLocalStart != localStart)) {
       chainStart = log.offsets().logStart();
       chainLocalStart = localStart;
-      chain = links.from(chainStart).reaching(notedStart(log.epochs()), localStart);
+      chain = links.from(chainStart).reaching(notedStart(log), localStart);
     }
     return chain;
   }
@@ -179,23 +179,36 @@ public final class StoreContents {
         .orElse(-1);
   }
 
-  /** The highest log start that the notes give a log with this history; -1 for none. */
-  long notedStart(LeaderEpochs history) {
+  /** The highest log start that the notes give this log; -1 for none. */
+  long notedStart(LocalLog log) {
     return notes.keySet().stream()
-        .filter(note -> !note.isEmptying() && !isOverruled(note, history))
-        .mapToLong(note -> note.logStartIn(history))
+        .filter(note -> !note.isEmptying())
+        .mapToLong(note -> notedStart(note, log))
         .max()
         .orElse(-1);
   }
 
   /**
-   * A leader that has left no record in this history may have deleted other records at the same
-   * offsets. Its note no longer counts once a later leader has noted its own log start.
+   * A leader that has left no record in this log may have deleted other records at the same
+   * offsets. Its note no longer counts once a later leader has noted its own log start. If it lies
+   * past all that the two logs can share, it counts only for what that leader can delete.
    */
-  private boolean isOverruled(StartNote note, LeaderEpochs history) {
-    return notes.keySet().stream()
-            .anyMatch(each -> !each.isEmptying() && each.leaderEpoch() > note.leaderEpoch())
-        && history.starts().stream().noneMatch(start -> start.epoch() == note.leaderEpoch());
+  private long notedStart(StartNote note, LocalLog log) {
+    long start = note.logStartIn(log.epochs());
+    if (log.epochs().starts().stream().anyMatch(each -> each.epoch() == note.leaderEpoch())) {
+      return start;
+    } else if (notes.keySet().stream()
+        .anyMatch(each -> !each.isEmptying() && each.leaderEpoch() > note.leaderEpoch())) {
+      return -1;
+    } else if (start == note.logStart()) {
+      return start;
+    }
+    long uploadedEnd =
+        segments().stream()
+            .filter(each -> each.leaderEpoch() <= note.leaderEpoch() && !each.isBridge())
+            .mapToLong(StoredSegment::nextOffset)
+            .reduce(log.offsets().localStart(), Math::max);
+    return Math.min(start, uploadedEnd);
   }
 
   /** A note that says no more than this leader's own note of {@code noted}. */

@@ -122,13 +122,13 @@ public final class TierState {
 
   /** Whether the log start must still rise to a noted one, which waits for the high watermark. */
   private boolean lagsNote(LocalLog log) {
-    return log.offsets().logStart() < contents.notedStart(log.epochs());
+    return log.offsets().logStart() < contents.notedStart(log);
   }
 
   /** Where the log starts from now on. It rises at most to the high watermark. */
   public long logStart(LocalLog log, long nowMs) {
     follow(log, nowMs);
-    long start = contents.notedStart(log.epochs());
+    long start = contents.notedStart(log);
     if (!enabled) {
       start = Math.max(start, log.offsets().localStart());
     } else if (chain.isListed() && isReady(log, nowMs) && log.confirmedMs() >= 0) {

@@ -260,6 +260,15 @@ public class TierStateTest extends TierStateFixture {
   }
 
   @Test
+  public void aNotePastTheLogEndFromALeaderWithoutRecordsInThisLogDeletesOnlyUploadedRecords() {
+    store.put(0, 100, 1, FIRST);
+    store.notes.add(new StartNote(500, 2)); // leader 2 never had offsets 100 to 300 of this log
+    PaperLeader later = new PaperLeader(store, 3, 0, FIRST, 0, 100, 300);
+    later.run();
+    assertEquals(100, later.logStart);
+  }
+
+  @Test
   public void aDeposedLeadersLateCopyAndDeletionCostNothing() {
     PaperLeader old = leader(1, 0, 100, 200, 250);
     TierTask paused = old.runUpTo("copy 100");
