@@ -9,10 +9,12 @@ import static org.junit.Assert.assertTrue;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import milena.log.disk.IncompleteMark;
 import milena.log.disk.LogFiles;
 import milena.simulation.ScriptedCluster.Snapshot;
+import milena.simulation.disk.MemoryDirectory;
 import milena.testing.SeedRule;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.Rule;
@@ -455,6 +457,52 @@ public class ReplicaRecoveryScriptTest extends JUnitSuite {
 
     cluster.awaitLeader(1); // a replica without a log would wait for broker 2
     assertEquals(0, cluster.write(1).get(0).offset());
+  }
+
+  @Test
+  public void theLastLeaderIsComparedIfAPowerLossHasAlsoTakenItsDirectoryId() {
+    cluster.create(2, Map.of());
+    List<Entry> acknowledged = cluster.write(1);
+    cluster.sync(1);
+    acknowledged = concat(acknowledged, cluster.write(2));
+    cluster.shutDown(2);
+    cluster.losePower(1);
+    MemoryDirectory logDirectory = cluster.replica(1).broker.logDirectory();
+    List.copyOf(logDirectory.names()).stream()
+        .filter(each -> !each.equals("t-0"))
+        .forEach(logDirectory::remove);
+    cluster.deleteFile(1, LogFiles.LEADER_EPOCHS);
+
+    cluster.start(1, 2);
+    cluster.disk(1).leaveFree(0); // so that the replica first fails in its new directory
+    cluster.awaitUpkeep();
+    cluster.disk(1).enlarge();
+
+    cluster.await("a leader", () -> cluster.partition().hasLeader());
+    assertEquals(2, cluster.partition().leader());
+    cluster.awaitIsr(1, 2);
+    assertEquals(acknowledged, cluster.records(1));
+  }
+
+  @Test
+  public void aFollowerSetsRecordsAsideThatLieBelowTheLogStartOfAnUncleanLeader() {
+    cluster.create(2, UNCLEAN_ELECTIONS);
+    cluster.shutDown(2);
+    cluster.write(5);
+    cluster.deleteRecordsBefore(4);
+    cluster.shutDown(1);
+    cluster.start(2);
+    cluster.awaitLeader(2);
+    List<Entry> lost = cluster.write(2);
+    cluster.crash(2);
+    cluster.replica(2).broker.logDirectory().remove("replication-offset-checkpoint");
+    cluster.start(1);
+    cluster.awaitLeader(1);
+
+    cluster.start(2);
+
+    cluster.awaitIsr(1, 2);
+    assertEquals(Set.copyOf(lost), cluster.replica(2).files.setAside());
   }
 
   private static List<Entry> concat(List<Entry> first, List<Entry> second) {

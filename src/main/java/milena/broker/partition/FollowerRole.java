@@ -385,15 +385,17 @@ final class FollowerRole extends ReplicaRole {
   }
 
   /**
-   * Whether the records from this offset on may be truncated. Records below a log start always may.
+   * Whether the records from this offset on may be truncated. Those below a log start always may.
    */
   private boolean mayTruncate(long offset, FollowerState.Response response) throws IOException {
     PartitionLog open = log.get();
     long from = Math.max(offset, Math.max(open.logStartOffset(), response.logStart()));
-    // Committed records of a diverged log are not those that the leader has deleted.
     long ownFrom = Math.max(offset, open.logStartOffset());
-    long keptFrom =
-        response.diverging() != null && ownFrom < state.highWatermark() ? ownFrom : from;
+    // The leader may have deleted other records at the same offsets.
+    boolean isOtherHistory =
+        response.diverging() != null && ownFrom < state.highWatermark()
+            || log.recovery().predatesLoss(image);
+    long keptFrom = isOtherHistory ? ownFrom : from;
     if (from >= open.logEndOffset()) {
       if (keptFrom < from) {
         log.recovery().setAside(keptFrom);

@@ -262,6 +262,11 @@ final class ReplicaRecovery {
     return !verdict.keeps();
   }
 
+  /** Whether a leader since this log's last record may have begun without some of its records. */
+  boolean predatesLoss(PartitionImage image) {
+    return evidence(image).mayHaveLost(log.get().latestEpoch());
+  }
+
   /** Keeps the records from this offset on for a while. Remove them from the log next. */
   void setAside(long offset) throws IOException {
     setAside(offset, false);

@@ -148,6 +148,7 @@ public final class RecoveryTransition {
       case DIRECTORY -> {
         onReplaced(broker);
         expel(broker);
+        dropAsLastLeader(broker);
       }
       case NEWER_RECORDS -> {
         onReplaced(broker);

@@ -113,6 +113,13 @@ public record ReplicaEvidence(int self, ReplicaState state, PartitionRecovery re
     return cut.lastEpoch < recovery.losses().powerLossEpoch();
   }
 
+  /** Whether an election after this epoch may have chosen a leader without its records. */
+  public boolean mayHaveLost(int leaderEpoch) {
+    return leaderEpoch < recovery.losses().uncleanEpoch()
+        || leaderEpoch < recovery.losses().powerLossEpoch()
+        || hasAcceptedLossSince(leaderEpoch);
+  }
+
   /** Whether this replica may truncate its log at damage that a scan has found. */
   public boolean mayRefetch() {
     return recovery.state() instanceof Repairing repairing
