@@ -52,6 +52,9 @@ final class Invariants {
   /** Committed by an elected replica that served nothing, because it waited for remote storage. */
   private final Set<Entry> unserved = new HashSet<>();
 
+  /** Lost to a leader whose log started past them, although nobody had deleted them. */
+  private final Set<Entry> lostBelowStart = new HashSet<>();
+
   /** The history with which the newest leader began. */
   private LeaderEpochs history = LeaderEpochs.EMPTY;
 
@@ -68,6 +71,10 @@ final class Invariants {
 
   long acknowledgements() {
     return acknowledged.size();
+  }
+
+  boolean hasLostRecords() {
+    return hasLostRecords;
   }
 
   int lastLeader() {
@@ -198,7 +205,9 @@ final class Invariants {
         release(entry);
       } else if (replica.leads()
           && replica.view().leaderEpoch() >= history.latest()
-          && !(startsToLead && !entry.fits(logBefore.epochs()))) {
+          && !(startsToLead
+              && (entry.offset() < logBefore.logStartOffset()
+                  || !entry.fits(logBefore.epochs())))) {
         throw new Violation("OnlyExpiredGoes", replica + " starts past " + entry);
       }
     }
@@ -220,6 +229,9 @@ final class Invariants {
       mustBeUnavoidable(leader, missing);
       world.trace("%s loses %d records from %s on", leader, missing.size(), missing.get(0));
       missing.forEach(this::lose);
+      missing.stream()
+          .filter(each -> each.offset() < leader.log().logStartOffset())
+          .forEach(lostBelowStart::add);
     }
     // Nobody misses deleted records, but their producers' sequence numbers went with them.
     hasLostRecords |= leader.log().logEndOffset() < deletedUpTo;
@@ -423,16 +435,20 @@ final class Invariants {
     for (Entry entry : entries) {
       Fate fate = fates.get(entry);
       boolean isLost =
-          fate == Fate.LOST && acknowledged.contains(entry) && entry.offset() >= deletedUpTo;
+          fate == Fate.LOST
+              && acknowledged.contains(entry)
+              && (entry.offset() >= deletedUpTo || lostBelowStart.contains(entry));
       if (fate != Fate.OWED && !isLost
           || wasTruncatedAsUncommitted(replica, entry)
-          || isRefetchedWithoutRoom(replica, entry)
-          || world.tiering != null
-              && world.tiering.invariants.mayLeaveToStore(replica, entry, isLost)) {
+          || isRefetchedWithoutRoom(replica, entry)) {
         continue;
       }
       if (world.tiering != null && world.tiering.invariants.hasExpired(replica, entry)) {
         release(entry); // the step may have failed before it published the new log start
+        continue;
+      }
+      if (world.tiering != null
+          && world.tiering.invariants.mayLeaveToStore(replica, entry, isLost)) {
         continue;
       }
       setAside = setAside == null ? replica.files.setAside() : setAside;

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
 import milena.metadata.NewReplicas;
@@ -167,6 +168,9 @@ final class ReplicationWorld {
     if (isOperated) {
       new SimulatedOperator(this).schedule();
       happenings.every(500, this::resolveDivergence);
+    } else if (rollbacks != null) {
+      LongStream.range(0, 4)
+          .forEach(i -> happenings.in(FAULTS_UNTIL_MS + 500 * i, this::resolveDivergence));
     }
     this.powerLosses = new PowerLosses(this);
     if (scenario == Scenario.POWER_LOSS) {
@@ -252,13 +256,17 @@ final class ReplicationWorld {
         && disputed.ends().silent(image.partition(id).replicas()).isEmpty();
   }
 
-  /** Only an undetectable loss excuses a partition that needs an operator. */
+  /**
+   * Only an undetectable loss excuses a partition that needs an operator, or a rollback that has
+   * erased which of two histories was given up.
+   */
   private void resolveDivergence() {
     for (int partition = 0; partition < partitions(); partition++) {
       int number = partition;
-      if (replicas(number).stream().anyMatch(this::hidesLoss)
-          && diverges(quorum.image(), name(number))) {
-
+      boolean isAmbiguous =
+          replicas(number).stream().anyMatch(this::hidesLoss)
+              || rollbacks != null && invariants(number).hasLostRecords();
+      if (isAmbiguous && diverges(quorum.image(), name(number))) {
         int epoch = decided(number).partitionEpoch();
         quorum.controllers().forEach(controller -> controller.electUncleanly(number, epoch));
       }

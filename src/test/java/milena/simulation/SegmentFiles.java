@@ -49,12 +49,12 @@ final class SegmentFiles {
 
   /**
    * Such a replica refuses to lead, even before the controller has its report. Until a full disk
-   * has room for the marker file, the missing topic id takes its place.
+   * has room for the marker file, the missing directory or topic id takes its place.
    */
   boolean isMarkedIncomplete() {
-    return directory() != null
-        && (directory().get("incomplete") != null
-            || names().isEmpty() && directory().get(LogFiles.PARTITION_METADATA) == null);
+    return directory() == null
+        || directory().get("incomplete") != null
+        || names().isEmpty() && directory().get(LogFiles.PARTITION_METADATA) == null;
   }
 
   boolean hasTornSegmentList() {
