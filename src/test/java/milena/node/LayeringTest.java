@@ -425,6 +425,18 @@ public class LayeringTest extends JUnitSuite {
   }
 
   @Test
+  public void onlyTwoClassesReadTheStateOfAkkasStreams() {
+    noClasses()
+        .that()
+        .haveNameNotMatching("milena.streams.engine.Stream(Outcome|Identity)")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("akka.stream.impl..")
+        .because("it differs between Akka's versions")
+        .check(classes);
+  }
+
+  @Test
   public void nothingIsJavaSerialised() {
     noClasses()
         .that()

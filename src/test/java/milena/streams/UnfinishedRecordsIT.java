@@ -31,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -247,6 +248,45 @@ public class UnfinishedRecordsIT extends JUnitSuite {
     until("the last record is stored", () -> seen.contains("old99"));
     await(control.shutdown());
     assertEquals(values("old", 100), seen);
+  }
+
+  /** Without a committer, only the state of Akka's interpreter tells these two apart. */
+  @Test
+  public void aWindowThatKeepsFailingRepeatsButAFilteredOneDoesNot() throws Exception {
+    for (boolean isOutage : List.of(true, false)) {
+      AtomicInteger windows = new AtomicInteger();
+      List<Long> stored = new CopyOnWriteArrayList<>();
+      Executor late = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
+      Predicate<ConsumerRecord<String, String>> store =
+          record -> {
+            if (windows.get() <= 3 && isOutage) {
+              throw new IllegalStateException("the database is down");
+            }
+            return windows.get() > 3 && stored.add(record.offset());
+          };
+      Control control =
+          Consumer.plainPartitionedManualOffsetSource(
+                  member.withGroupId(topic + isOutage),
+                  Subscriptions.topics(topic),
+                  assigned ->
+                      CompletableFuture.completedFuture(
+                          Map.of(
+                              partition, stored.isEmpty() ? 0 : stored.get(stored.size() - 1) + 1)))
+              .mapAsync(
+                  1,
+                  pair ->
+                      pair.second()
+                          .take(windows.incrementAndGet() <= 3 ? 1 : 100)
+                          .mapAsync(1, each -> CompletableFuture.supplyAsync(() -> each, late))
+                          .filter(store::test)
+                          .runWith(Sink.ignore(), STREAMS.system())
+                          .exceptionally(failure -> Done.done()))
+              .to(Sink.ignore())
+              .run(STREAMS.system());
+      until("a record is stored", () -> !stored.isEmpty());
+      await(control.shutdown());
+      assertEquals(isOutage ? 0 : 3, (long) stored.get(0));
+    }
   }
 
   @Test
