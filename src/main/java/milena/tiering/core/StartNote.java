@@ -1,5 +1,6 @@
 package milena.tiering.core;
 
+import java.util.Collection;
 import milena.log.segment.LeaderEpochs;
 
 /**
@@ -15,6 +16,20 @@ public record StartNote(long logStart, int leaderEpoch) {
 
   public boolean isEmptying() {
     return logStart == Long.MAX_VALUE;
+  }
+
+  /** Whether this note's leader has left no record in a log with this history. */
+  boolean isForeignTo(LeaderEpochs history) {
+    return history.starts().stream().noneMatch(start -> start.epoch() == leaderEpoch);
+  }
+
+  /**
+   * A leader that has left no record in a log may have deleted other records at the same offsets.
+   * Its note no longer counts once a later leader has noted its own log start.
+   */
+  boolean isOverruled(Collection<StartNote> others, LeaderEpochs history) {
+    return isForeignTo(history)
+        && others.stream().anyMatch(each -> !each.isEmptying() && each.leaderEpoch > leaderEpoch);
   }
 
   /**

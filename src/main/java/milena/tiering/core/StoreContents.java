@@ -182,25 +182,19 @@ public final class StoreContents {
   /** The highest log start that the notes give this log; -1 for none. */
   long notedStart(LocalLog log) {
     return notes.keySet().stream()
-        .filter(note -> !note.isEmptying())
+        .filter(note -> !note.isEmptying() && !note.isOverruled(notes.keySet(), log.epochs()))
         .mapToLong(note -> notedStart(note, log))
         .max()
         .orElse(-1);
   }
 
   /**
-   * A leader that has left no record in this log may have deleted other records at the same
-   * offsets. Its note no longer counts once a later leader has noted its own log start. If it lies
-   * past all that the two logs can share, it counts only for what that leader can delete.
+   * A foreign note that lies past all that the two logs can share counts only for the records that
+   * its leader can delete.
    */
   private long notedStart(StartNote note, LocalLog log) {
     long start = note.logStartIn(log.epochs());
-    if (log.epochs().starts().stream().anyMatch(each -> each.epoch() == note.leaderEpoch())) {
-      return start;
-    } else if (notes.keySet().stream()
-        .anyMatch(each -> !each.isEmptying() && each.leaderEpoch() > note.leaderEpoch())) {
-      return -1;
-    } else if (start == note.logStart()) {
+    if (start == note.logStart() || !note.isForeignTo(log.epochs())) {
       return start;
     }
     long uploadedEnd =

@@ -47,9 +47,13 @@ public record StoredLog(
             .filter(each -> each.leaderEpoch() > emptiedEpoch && !listing.damaged().contains(each))
             .toList();
     LeaderEpochs history = history(segments, trailers);
+    int uploadEpoch = highest(segments.stream().mapToInt(StoredSegment::leaderEpoch));
+    // A later leader's note says nothing about the history of these segments.
+    List<StartNote> ofHistory =
+        listing.notes().stream().filter(note -> note.leaderEpoch() <= uploadEpoch).toList();
     long logStart =
         listing.notes().stream()
-            .filter(note -> !note.isEmptying())
+            .filter(note -> !note.isEmptying() && !note.isOverruled(ofHistory, history))
             .mapToLong(note -> note.logStartIn(history))
             .max()
             .orElse(segments.stream().mapToLong(StoredSegment::baseOffset).min().orElse(0));

@@ -72,6 +72,15 @@ public class StoredLogTest extends JUnitSuite {
     assertEquals(0, read().recordsEnd());
   }
 
+  @Test
+  public void theNoteOfALeaderWithoutRecordsInTheLogHidesNothingThatALaterOneHasUploaded()
+      throws IOException {
+    notes.add(new StartNote(500, 6));
+    notes.add(new StartNote(100, 7));
+    copy(100, 300, 7, FIRST);
+    assertEquals(List.of("100-300"), links(read()));
+  }
+
   private void copy(long base, long next, int leaderEpoch, LeaderEpochs epochs) {
     trailers.put(
         ObjectName.segment(base, next, 1, 1, epochs.checksum(base, next), false, leaderEpoch),
