@@ -161,7 +161,8 @@ public final class LogCleanup {
     }
     long firstOffset = endOf(plan);
     long logStart = keepsStart ? mark.logStart() : firstOffset;
-    DeletedSegments gone = segments.takeOldest(plan.segmentCount(), logStart);
+    DeletedSegments gone =
+        segments.takeOldest(plan.segmentCount(), logStart, config.get().flush().messages() == 1);
     snapshots.deleteBelow(firstOffset);
     status.deletedBelow(logStart);
     return gone;

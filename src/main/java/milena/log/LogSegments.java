@@ -183,9 +183,16 @@ final class LogSegments {
     DurableFiles.forceDirectory(directory);
   }
 
-  /** Removes the oldest segments and renames their files. The log then has this start. */
-  DeletedSegments takeOldest(int count, long logStart) throws IOException {
+  /**
+   * Removes the oldest segments and renames their files. The log then has this start.
+   *
+   * @param needsFsync whether they must not count as lost after a power loss
+   */
+  DeletedSegments takeOldest(int count, long logStart, boolean needsFsync) throws IOException {
     list.keep(logStart, segments.subList(count, segments.size()));
+    if (needsFsync) {
+      list.force();
+    }
     DeletedSegments gone = newDeletion();
     for (int i = 0; i < count; i++) {
       first().rename(directory, LogFiles.DELETED);

@@ -11,8 +11,6 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import milena.common.OffsetAndEpoch;
 import milena.common.config.LogConfig;
-import milena.log.disk.DurableFiles;
-import milena.log.disk.LogFiles;
 import milena.log.journal.JournalWrite;
 import milena.log.producer.AppendCheck;
 import milena.log.producer.AppendOutcome;
@@ -510,7 +508,7 @@ public final class PartitionLog implements Closeable {
     if (mark.exists()) {
       segments.list().keep(segments.first().baseOffset(), segments.all());
       // Without the mark and the list, recovery would expect the earlier records in remote storage.
-      DurableFiles.forceFile(directory.resolve(LogFiles.SEGMENT_LIST));
+      segments.list().force();
     }
     mark.remove();
     return rose;

@@ -145,6 +145,11 @@ final class SegmentList {
     }
   }
 
+  /** Makes sure that no power loss tears the file. */
+  synchronized void force() throws IOException {
+    DurableFiles.forceFile(file);
+  }
+
   /** Lists the wanted segments, unless the file has them. Any thread. */
   synchronized void extend() throws IOException {
     Segment[] segments = unlisted.getAndSet(null);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import milena.log.disk.BootMark;
+import milena.log.disk.DurableFiles;
 import milena.log.disk.RunMark;
 import milena.log.journal.JournalReplay;
 import milena.testing.SeedRule;
@@ -149,6 +150,23 @@ public class FsyncPromiseScriptTest extends JUnitSuite {
     BootMark.remove(directory(2));
 
     assertReturnsIneligible();
+  }
+
+  @Test
+  public void aPowerLossDuringRetentionIsNoDamage() throws IOException {
+    cluster.create(
+        2, Map.of(FLUSH_MESSAGES, "1", "internal.segment.bytes", ScriptedCluster.ONE_RECORD));
+    List<Entry> acknowledged = cluster.write(4);
+    cluster.shutDown(2);
+    cluster.expire(acknowledged.subList(0, 3));
+    cluster.await("retention", () -> cluster.replica(1).log().logStartOffset() > 0);
+    DurableFiles.forceDirectory(directory(1).resolve("t-0")); // the renames reach the disk first
+    cluster.losePower(1);
+
+    cluster.start(1);
+
+    cluster.awaitLeader(1);
+    assertTrue(cluster.records(1).contains(acknowledged.get(3)));
   }
 
   private List<Entry> writeWithFsync() {

@@ -139,6 +139,12 @@ final class ScriptedCluster extends ExternalResource {
                 .allMatch(id -> replica(id).log().logStartOffset() == offset));
   }
 
+  /** Limits retention to the active segment, after which these records may go. */
+  void expire(List<Entry> records) {
+    records.forEach(world.invariants(0)::release);
+    configure("retention.bytes", "1");
+  }
+
   void configure(String setting, String value) {
     world.scriptedSettings.put(setting, value);
     world.quorum.controllers().forEach(each -> each.configure(world.topicSettings()));
