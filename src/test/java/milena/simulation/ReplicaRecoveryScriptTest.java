@@ -505,6 +505,26 @@ public class ReplicaRecoveryScriptTest extends JUnitSuite {
     assertEquals(Set.copyOf(lost), cluster.replica(2).files.setAside());
   }
 
+  @Test
+  public void aFollowerSetsRecordsAsideThatEndAtTheLogStartOfAnUncleanLeader() {
+    cluster.create(2, UNCLEAN_ELECTIONS);
+    cluster.shutDown(2);
+    cluster.write(4);
+    cluster.deleteRecordsBefore(4);
+    cluster.shutDown(1);
+    cluster.start(2);
+    cluster.awaitLeader(2);
+    List<Entry> lost = cluster.write(4);
+    cluster.shutDown(2);
+    cluster.start(1);
+    cluster.awaitLeader(1);
+
+    cluster.start(2);
+
+    cluster.awaitIsr(1, 2);
+    assertEquals(Set.copyOf(lost), cluster.replica(2).files.setAside());
+  }
+
   private static List<Entry> concat(List<Entry> first, List<Entry> second) {
     return Stream.concat(first.stream(), second.stream()).toList();
   }

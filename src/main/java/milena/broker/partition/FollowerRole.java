@@ -365,7 +365,14 @@ final class FollowerRole extends ReplicaRole {
    */
   private FollowerState.Step withoutUncomparedRecords(FollowerState.Step step, long leaderStart) {
     long end = step instanceof TruncateTo truncate ? truncate.offset() : log.get().logEndOffset();
-    if (end > leaderStart || end <= state.highWatermark() || image.isCandidate(host.brokerId())) {
+    boolean isCommitted = end <= state.highWatermark();
+    // After a loss, the leader may have committed other records there.
+    if (end > leaderStart
+        || image.isCandidate(host.brokerId())
+        || isCommitted
+            && (step != FollowerState.Take.RECORDS
+                || end == log.get().logStartOffset()
+                || !log.recovery().predatesLoss(image))) {
       return step;
     } else if (step == FollowerState.Take.RECORDS) {
       return new StartAt(end); // the leader may be adding it to the ISR, so its end must stay

@@ -29,16 +29,13 @@ record ReturningReplicas(ElectionRules rules, MetadataDelta delta, int broker) {
    */
   void onRegistration(BrokerIdentity candidate, BrokerImage earlier) {
     RecoveryDecisions recovery = new RecoveryDecisions(rules);
-    List<DirectoryHistory> outdated =
+    List<Uuid> restored =
         candidate.histories().stream()
             .filter(history -> earlier != null && history.hasMissed(earlier))
             .filter(
                 history ->
                     history.showsCopy() || !NodeReleases.leftNoRunMark(delta.image(), earlier))
             .filter(history -> !isMovedSingleNode(history, earlier))
-            .toList();
-    List<Uuid> restored =
-        outdated.stream()
             .filter(history -> history.predates(earlier))
             .map(DirectoryHistory::directory)
             .toList();
@@ -51,11 +48,10 @@ record ReturningReplicas(ElectionRules rules, MetadataDelta delta, int broker) {
         (id, directory) -> {
           boolean isGone =
               isLost(directory, candidate.directories()) && !renamed.contains(directory);
-          // A disk that returns in place of its substitute may have an old copy of the replica.
-          if (restored.contains(directory)
-              || !restored.isEmpty() && isUnknown(directory)
-              || !outdated.isEmpty() && isGone) {
-            recovery.apply(delta, id, new Returned(broker, Loss.NEWER_RECORDS));
+          if (isGone
+              || restored.contains(directory)
+              || !restored.isEmpty() && isUnknown(directory)) {
+            recovery.apply(delta, id, new Returned(broker, Loss.ANY_RECORDS));
             return;
           }
           if (renamed.contains(directory)) {
@@ -66,9 +62,7 @@ record ReturningReplicas(ElectionRules rules, MetadataDelta delta, int broker) {
                     id, partition.withDirectory(broker, Uuid.ZERO_UUID)));
           }
           Loss loss = Loss.NOTHING;
-          if (isGone) {
-            loss = Loss.DIRECTORY;
-          } else if (candidate.previousStop() == PreviousStop.LOSSY && !isMoved) {
+          if (candidate.previousStop() == PreviousStop.LOSSY && !isMoved) {
             boolean hasFsynced = fsynced.contains(id.topicId());
             loss = hasFsynced ? Loss.UNACKNOWLEDGED_RECORDS : Loss.UNFLUSHED_RECORDS;
           }

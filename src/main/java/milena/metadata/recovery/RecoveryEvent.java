@@ -21,10 +21,8 @@ public sealed interface RecoveryEvent {
     UNACKNOWLEDGED_RECORDS,
     /** The machine has lost its page cache. */
     UNFLUSHED_RECORDS,
-    /** The replica's log directory is gone. */
-    DIRECTORY,
-    /** The log directory is an older copy. */
-    NEWER_RECORDS
+    /** The replica's log directory is gone, or is an older copy. */
+    ANY_RECORDS
   }
 
   /** The log directory of a running broker's replica has failed. */

@@ -145,12 +145,7 @@ public final class RecoveryTransition {
         }
       }
       case UNFLUSHED_RECORDS -> onPowerLoss(broker);
-      case DIRECTORY -> {
-        onReplaced(broker);
-        expel(broker);
-        dropAsLastLeader(broker);
-      }
-      case NEWER_RECORDS -> {
+      case ANY_RECORDS -> {
         onReplaced(broker);
         distrust(broker);
       }

@@ -156,7 +156,7 @@ public class LogComparisonTest extends JUnitSuite {
       offline(new Undeleted(LogEnds.NONE, Set.of(1)));
       fence(3);
       if (isReplaced) {
-        on(new Returned(1, Loss.DIRECTORY));
+        on(new Returned(1, Loss.ANY_RECORDS));
       }
       report(1, isReplaced ? end(0, 5) : shortened(5, 5));
       report(2, end(0, 3));
