@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -55,11 +56,17 @@ final class Invariants {
   /** Lost to a leader whose log started past them, although nobody had deleted them. */
   private final Set<Entry> lostBelowStart = new HashSet<>();
 
+  /** Lost in an election that a rollback has erased, or in the comparison that follows one. */
+  private final Set<Entry> lostInRollback = new HashSet<>();
+
   /** The history with which the newest leader began. */
   private LeaderEpochs history = LeaderEpochs.EMPTY;
 
   /** The last elected broker, which Kafka elects again when no replica is eligible. */
   private int lastLeader;
+
+  /** Whether the last leader has returned as one eligible replica among others. */
+  private boolean isLastLeaderUnknown;
 
   private long deletedUpTo;
   private boolean hasLostRecords;
@@ -73,12 +80,14 @@ final class Invariants {
     return acknowledged.size();
   }
 
-  boolean hasLostRecords() {
-    return hasLostRecords;
+  /** Whether the replica has committed records that a leader has lost since the last rollback. */
+  boolean hasRecordsLostInRollback(ReplicaDriver replica) {
+    return lostInRollback.stream().anyMatch(replica::hasOnDisk);
   }
 
-  int lastLeader() {
-    return lastLeader;
+  /** Whether the controller must take this broker's log for the last leader's. */
+  boolean mayHaveLedLast(int broker, OptionalInt baseline) {
+    return broker == lastLeader || isLastLeaderUnknown && baseline.equals(OptionalInt.of(broker));
   }
 
   List<Entry> owed(long from, long to) {
@@ -120,6 +129,10 @@ final class Invariants {
     if (!sound) {
       throw new Violation("OneController", before + " becomes " + now);
     }
+    isLastLeaderUnknown =
+        !now.hasLeader()
+            && (isLastLeaderUnknown
+                || now.lastKnownLeader() < 0 && now.elr().contains(before.lastKnownLeader()));
     if (before.leaderEpoch() < history.latest()) {
       lastLeader = PartitionImage.NO_LEADER; // a rollback of the metadata has erased who that was
     } else if (before.lastKnownLeader() >= 0) {
@@ -205,12 +218,18 @@ final class Invariants {
         release(entry);
       } else if (replica.leads()
           && replica.view().leaderEpoch() >= history.latest()
-          && !(startsToLead
-              && (entry.offset() < logBefore.logStartOffset()
-                  || !entry.fits(logBefore.epochs())))) {
+          && !(startsToLead && isOfOtherHistory(entry, logBefore))) {
         throw new Violation("OnlyExpiredGoes", replica + " starts past " + entry);
       }
     }
+  }
+
+  /** A log may have lost its epochs together with the records that it had at the same offsets. */
+  private boolean isOfOtherHistory(Entry entry, LogView log) {
+    return !entry.fits(log.epochs())
+        || entry.offset() < log.logStartOffset()
+            && fates.keySet().stream()
+                .anyMatch(other -> other.offset() == entry.offset() && !other.equals(entry));
   }
 
   private void leads(ReplicaDriver leader) {
@@ -229,6 +248,9 @@ final class Invariants {
       mustBeUnavoidable(leader, missing);
       world.trace("%s loses %d records from %s on", leader, missing.size(), missing.get(0));
       missing.forEach(this::lose);
+      if (lastLeader == PartitionImage.NO_LEADER) {
+        lostInRollback.addAll(missing);
+      }
       missing.stream()
           .filter(each -> each.offset() < leader.log().logStartOffset())
           .forEach(lostBelowStart::add);
@@ -443,7 +465,7 @@ final class Invariants {
           || isRefetchedWithoutRoom(replica, entry)) {
         continue;
       }
-      if (world.tiering != null && world.tiering.invariants.hasExpired(replica, entry)) {
+      if (world.tiering != null && world.tiering.invariants.hasExpiredUnpublished(replica, entry)) {
         release(entry); // the step may have failed before it published the new log start
         continue;
       }

@@ -187,6 +187,9 @@ final class ReplicaDriver {
       }
       invariants.published(this, before, logBefore, message instanceof DeleteRecords);
     }
+    if (hasFoundNoDirectory && view != null && !view.offline() && !files.isMarkedIncomplete()) {
+      hasFoundNoDirectory = !world.decided(partition).isr().contains(id);
+    }
     truncated.removeIf(this::hasOnDisk);
     if (!removed.isEmpty() && !isLeaving) {
       if (world.isLossless() && log.logEndOffset() < logBefore.logEndOffset() && before != null) {

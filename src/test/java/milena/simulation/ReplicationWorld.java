@@ -265,7 +265,9 @@ final class ReplicationWorld {
       int number = partition;
       boolean isAmbiguous =
           replicas(number).stream().anyMatch(this::hidesLoss)
-              || rollbacks != null && invariants(number).hasLostRecords();
+              || rollbacks != null
+                  && replicas(number).stream()
+                      .anyMatch(invariants(number)::hasRecordsLostInRollback);
       if (isAmbiguous && diverges(quorum.image(), name(number))) {
         int epoch = decided(number).partitionEpoch();
         quorum.controllers().forEach(controller -> controller.electUncleanly(number, epoch));
@@ -654,7 +656,7 @@ final class ReplicationWorld {
             && (brokers.stream().anyMatch(SimulatedBroker::hasNewDirectoryId)
                 || replicas(partition).stream().anyMatch(ReplicaDriver::hasFoundNoDirectory))
         || decided(partition).isCandidate(broker)
-        || invariants(partition).lastLeader() == broker
+        || invariants(partition).mayHaveLedLast(broker, state.baseline())
         || state instanceof Disputed disputed && disputed.witnesses().contains(broker);
   }
 

@@ -36,6 +36,7 @@ final class SegmentFiles {
   private List<MemoryFile> files = List.of();
   private MemoryDirectory listed;
   private int listedChanges;
+  private boolean hadDirectory;
 
   SegmentFiles(SimulatedBroker broker, String name) {
     this.broker = broker;
@@ -52,8 +53,10 @@ final class SegmentFiles {
    * has room for the marker file, the missing directory or topic id takes its place.
    */
   boolean isMarkedIncomplete() {
-    return directory() == null
-        || directory().get("incomplete") != null
+    if (directory() == null) {
+      return hadDirectory;
+    }
+    return directory().get("incomplete") != null
         || names().isEmpty() && directory().get(LogFiles.PARTITION_METADATA) == null;
   }
 
@@ -83,6 +86,7 @@ final class SegmentFiles {
   /** Reads what has changed, and returns the records that are gone. */
   List<Entry> refresh() {
     MemoryDirectory directory = directory();
+    hadDirectory |= directory != null;
     boolean hasOtherFiles =
         directory != listed || directory != null && directory.changes() != listedChanges;
     if (hasOtherFiles) {

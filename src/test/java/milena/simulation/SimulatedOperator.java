@@ -22,12 +22,14 @@ final class SimulatedOperator {
 
   private record Snapshot(MemoryDirectory files, boolean isBlockLevel, long brokerEpoch) {}
 
+  private record Copy(MemoryDirectory files, List<Long> logStarts) {}
+
   private final ReplicationWorld world;
   private final Random random;
   private final Map<Integer, Snapshot> snapshots = new HashMap<>();
 
   /** Copies of stopped brokers' disks. Their logs may end with records that are truncated later. */
-  private final Map<Integer, MemoryDirectory> copies = new HashMap<>();
+  private final Map<Integer, Copy> copies = new HashMap<>();
 
   SimulatedOperator(ReplicationWorld world) {
     this.world = world;
@@ -47,7 +49,9 @@ final class SimulatedOperator {
           broker.id,
           new Snapshot(broker.disk.snapshot(isBlockLevel), isBlockLevel, broker.brokerEpoch()));
     } else if (!broker.isUp() && broker.logDirectory() != null) {
-      copies.put(broker.id, broker.disk.snapshot(false));
+      List<Long> logStarts =
+          broker.replicas().stream().map(each -> each.log().logStartOffset()).toList();
+      copies.put(broker.id, new Copy(broker.disk.snapshot(false), logStarts));
     }
   }
 
@@ -106,9 +110,11 @@ final class SimulatedOperator {
   }
 
   /** The log directory keeps its newer checkpoints. */
-  private void restore(ReplicaDriver replica, MemoryDirectory copy) {
-    replica.broker.disk.restore(copy, SimulatedBroker.LOG_DIRECTORY, "t-" + replica.partition);
-    onRecordsRemoved(replica);
+  private void restore(ReplicaDriver replica, Copy copy) {
+    replica.broker.disk.restore(
+        copy.files(), SimulatedBroker.LOG_DIRECTORY, "t-" + replica.partition);
+    onRecordsRemoved(
+        replica, Math.max(replica.log().logStartOffset(), copy.logStarts().get(replica.partition)));
   }
 
   private void damage(ReplicaDriver replica, String segment) {
@@ -118,18 +124,16 @@ final class SimulatedOperator {
     } else {
       file.truncate(random.nextInt((int) file.size() + 1));
     }
-    onRecordsRemoved(replica);
+    onRecordsRemoved(replica, replica.log().logStartOffset());
   }
 
-  private void onRecordsRemoved(ReplicaDriver replica) {
+  private void onRecordsRemoved(ReplicaDriver replica, long logStart) {
     List<Entry> lost = replica.files.refresh();
     world.trace("an operator removes %d records from %s", lost.size(), replica);
     long checkpoint = checkpointedHighWatermark(replica);
     List<Entry> telltale =
         lost.stream()
-            .filter(
-                each ->
-                    each.offset() < checkpoint && each.offset() >= replica.log().logStartOffset())
+            .filter(each -> each.offset() < checkpoint && each.offset() >= logStart)
             .toList();
     if (telltale.isEmpty()) {
       world.hiddenLosses.add(replica);
@@ -138,7 +142,9 @@ final class SimulatedOperator {
         () -> {
           // The journal may have restored all records that would have shown the loss.
           replica.files.refresh();
-          if (telltale.stream().allMatch(replica::hasOnDisk)) {
+          if (lost.stream().allMatch(replica::hasOnDisk)) {
+            world.hiddenLosses.remove(replica);
+          } else if (telltale.stream().allMatch(replica::hasOnDisk)) {
             world.hiddenLosses.add(replica);
           }
         });

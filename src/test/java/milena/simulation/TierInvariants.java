@@ -28,7 +28,9 @@ final class TierInvariants {
   private boolean isWiped;
   private int epochAtWipe;
   private boolean hasTornMarker;
-  private boolean hasLedEmpty;
+
+  /** The highest offset at which a leader has begun with an empty log; -1 if none has. */
+  private long ledEmptyAt = -1;
 
   /**
    * The metadata event that last turned tiering off, and the last event that each replica has acted
@@ -120,7 +122,7 @@ final class TierInvariants {
   boolean hasLeftToStore(ReplicaDriver replica, Entry entry) {
     return entry.offset() >= replica.log().logStartOffset()
         && replica.hasGapAt(entry)
-        && (isStored(entry) || wasDamaged(entry.offset()));
+        && (isStored(entry) || wasDamaged(entry.offset()) && entry.offset() < trustedUpTo);
   }
 
   void afterEach() {
@@ -170,9 +172,17 @@ final class TierInvariants {
             || limits.bytes() >= 0 && followingBytes >= limits.bytes());
   }
 
+  /** Local retention of an expired record that remote storage has doesn't release it. */
+  boolean hasExpiredUnpublished(ReplicaDriver replica, Entry entry) {
+    return hasExpired(replica, entry)
+        && (entry.offset() >= replica.log().localStartOffset() || !isStored(entry));
+  }
+
   /** After a wipe, the log still has the records that were uploaded before it. */
   void leadsWithout(ReplicaDriver leader, List<Entry> missing) {
-    hasLedEmpty |= leader.log().sizeInBytes() == 0;
+    if (leader.log().sizeInBytes() == 0) {
+      ledEmptyAt = Math.max(ledEmptyAt, leader.log().logEndOffset());
+    }
     if (isWiped
         && leader.log().sizeInBytes() == 0
         && missing.stream().anyMatch(each -> each.epoch() <= epochAtWipe && isStored(each))) {
@@ -246,7 +256,7 @@ final class TierInvariants {
    * them.
    */
   private boolean isForgottenDeletion(OffsetRange gap) {
-    return (world.losesMarkers || hasTornMarker || isWiped || hasLedEmpty)
+    return (world.losesMarkers || hasTornMarker || isWiped || gap.from() < ledEmptyAt)
         && world.invariants(0).owed(gap.from(), gap.to()).stream()
             .allMatch(each -> wasDamaged(each.offset()));
   }
