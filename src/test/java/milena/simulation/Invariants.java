@@ -162,7 +162,11 @@ final class Invariants {
 
   private Set<Integer> rivals(PartitionImage now) {
     Set<Integer> rivals = new TreeSet<>(now.replicas());
-    rivals.removeIf(id -> id != lastLeader && !world.quorum.image().brokers().get(id).active());
+    rivals.removeIf(
+        id ->
+            id != lastLeader
+                && (!world.quorum.image().brokers().get(id).active()
+                    || PartitionImage.NOWHERE.equals(now.directoryOf(id))));
     return world.electsUncleanly() ? Set.of() : rivals;
   }
 
