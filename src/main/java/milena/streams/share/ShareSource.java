@@ -30,6 +30,8 @@ import milena.streams.source.SourcePlugins;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.errors.RecordDeserializationException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Emits the records that a share group locks for it, and fetches only on demand. A {@link
@@ -38,6 +40,7 @@ import org.apache.kafka.common.errors.RecordDeserializationException;
 public final class ShareSource<K, V>
     extends AbstractGraphStageWithMaterializedValue<
         SourceShape<ShareMessage<K, V>>, SessionControl> {
+  private static final Logger LOG = LoggerFactory.getLogger(ShareSource.class);
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
   private final Outlet<ShareMessage<K, V>> out = Outlet.create("shared records");
@@ -106,6 +109,8 @@ public final class ShareSource<K, V>
     /** The record whose deserializer has failed transiently; null if there is none. */
     private AcquiredRecord retried;
 
+    private AcquiredRecord warnedOf;
+
     Logic(Attributes attributes) {
       super(shape);
       this.attributes = attributes;
@@ -171,11 +176,15 @@ public final class ShareSource<K, V>
         plugins.metrics().recordConsumed();
         push(out, new Message<>(record, acquired, session, materializer().executionContext()));
       } catch (RecordDeserializationException e) {
-        boolean resumes = CommitterStage.resumes(attributes, e);
-        if (resumes && !TransientFailures.isTransient(e.getCause())) {
+        boolean isTransient = TransientFailures.isTransient(e.getCause());
+        if (!isTransient && CommitterStage.resumes(attributes, e)) {
           session.tell(new Acknowledge(acquired, AcknowledgeType.REJECT));
-        } else if (resumes && ShareReader.nowMs() < acquired.lock().renewUntilMs) {
+        } else if (isTransient && ShareReader.nowMs() < acquired.lock().renewUntilMs) {
           // Each release would use up a delivery, and a few restarts would lose the record.
+          if (acquired != warnedOf) {
+            LOG.warn("Retrying a record whose deserializer has failed transiently", e);
+          }
+          warnedOf = acquired;
           retried = acquired;
           later(RETRY_INTERVAL, this::retry);
         } else {

@@ -7,6 +7,7 @@ import static org.junit.Assert.assertTrue;
 
 import akka.Done;
 import akka.actor.ActorSystem;
+import akka.japi.function.Function;
 import akka.stream.ActorAttributes;
 import akka.stream.Supervision;
 import akka.stream.javadsl.Sink;
@@ -193,7 +194,13 @@ public class ShareSourceIT extends JUnitSuite {
 
   @Test
   public void anOutageOfTheDeserializerUsesUpNoDelivery() throws Exception {
-    write("outage", 1, List.of("valid"));
+    assertOutageUsesUpNoDelivery("resumed", Supervision.getResumingDecider());
+    assertOutageUsesUpNoDelivery("stopped", Supervision.getStoppingDecider());
+  }
+
+  private void assertOutageUsesUpNoDelivery(
+      String name, Function<Throwable, Supervision.Directive> decider) throws Exception {
+    write(name, 1, List.of("valid"));
     AtomicInteger calls = new AtomicInteger();
     Deserializer<String> registry =
         (topic, bytes) -> {
@@ -206,10 +213,9 @@ public class ShareSourceIT extends JUnitSuite {
         await(
             ShareConsumer.source(
                     ConsumerSettings.create(port, new StringDeserializer(), registry)
-                        .withGroupId("outage"),
-                    "outage")
-                .addAttributes(
-                    ActorAttributes.withSupervisionStrategy(Supervision.getResumingDecider()))
+                        .withGroupId(name),
+                    name)
+                .addAttributes(ActorAttributes.withSupervisionStrategy(decider))
                 .runWith(Sink.head(), system));
     assertEquals(Optional.of((short) 1), first.record().deliveryCount());
     assertTrue(await(first.accept()));
