@@ -11,6 +11,7 @@ import akka.Done;
 import akka.actor.ActorSystem;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.CoordinatedShutdown$;
+import akka.japi.Pair;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import com.typesafe.config.ConfigFactory;
@@ -24,6 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import milena.node.MilenaNode;
 import milena.streams.javadsl.Committer;
 import milena.streams.javadsl.Consumer;
+import milena.streams.javadsl.Consumer.Control;
 import milena.streams.javadsl.Consumer.DrainingControl;
 import milena.streams.javadsl.Producer;
 import milena.streams.javadsl.ShareConsumer;
@@ -143,6 +145,67 @@ public class ShutdownIT extends JUnitSuite {
     assertFalse(proceed.isDone());
     proceed.complete(Done.done());
     assertNotNull(await(running.streamCompletion().handle((done, failure) -> failure)));
+  }
+
+  /** Returns when the partition's stream has all records; the result completes with that stream. */
+  private Pair<Control, CompletionStage<Done>> readPartition() throws Exception {
+    CompletableFuture<CompletionStage<Done>> partition = new CompletableFuture<>();
+    Control control =
+        Consumer.plainPartitionedSource(consuming(), Subscriptions.topics(topic))
+            .to(
+                Sink.foreach(
+                    pair ->
+                        partition.complete(
+                            pair.second()
+                                .runForeach(record -> seen.add(record.value()), STREAMS.system()))))
+            .run(system);
+    until("all are read", () -> seen.size() == 3);
+    return Pair.create(control, await(partition));
+  }
+
+  @Test
+  public void aShutdownNeverCompletesThePartitionsStream() throws Exception {
+    for (String config : List.of("", UNCOORDINATED)) {
+      seen.clear();
+      start(config);
+      CoordinatedShutdown.get(system);
+      CompletionStage<Done> partition = readPartition().second();
+      terminate();
+      assertNotNull(config, await(partition.handle((done, failure) -> failure)));
+    }
+  }
+
+  @Test
+  public void aShutdownNeverCompletesAJobsPartitionThatIsOnlyFetched() throws Exception {
+    start("");
+    CoordinatedShutdown.get(system);
+    CompletableFuture<Done> gate = new CompletableFuture<>();
+    CompletableFuture<CompletionStage<Done>> partition = new CompletableFuture<>();
+    Consumer.plainPartitionedSource(
+            consuming().withCompleteAtEndOffsets(true), Subscriptions.topics(topic))
+        .runForeach(
+            pair ->
+                partition.complete(
+                    pair.second()
+                        .map(record -> seen.add(record.value()))
+                        .mapAsync(1, added -> gate)
+                        .runWith(Sink.ignore(), STREAMS.system())),
+            system);
+    until("one is read", () -> seen.size() == 1);
+    terminate();
+    gate.complete(Done.done());
+    assertNotNull(await(await(partition).handle((done, failure) -> failure)));
+  }
+
+  @Test
+  public void aTaskOfTheLastPhaseCanStillCompleteThePartitionsStream() throws Exception {
+    start("");
+    CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
+    var running = readPartition();
+    shutdown.addTask(
+        CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "stop", running.first()::shutdown);
+    terminate();
+    await(running.second());
   }
 
   @Test

@@ -245,8 +245,8 @@ final class ConsumerSession extends ReadingSession implements FeedHandover.Sinks
     Downstream before = downstream();
     try {
       handle(command);
-    } catch (RuntimeException e) {
-      // An assignor is the application's code, and the stage must learn of its failure.
+    } catch (Exception | Error e) {
+      // An assignor is the application's code, and the stage must learn of whatever it throws.
       failed(e);
     }
     boolean isCommit = command instanceof Commit || command instanceof AddOffsets;
@@ -318,6 +318,7 @@ final class ConsumerSession extends ReadingSession implements FeedHandover.Sinks
   @Override
   protected void windDown() {
     if (end == null) {
+      parts.control().interrupt();
       onEnd(SourceEnd.STOPPED);
     }
     flushUntilClosed();

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import milena.client.Calls;
 import milena.streams.ConsumerMessage.OffsetKeeper;
 import milena.streams.ConsumerSettings;
 import milena.streams.core.FeedState;
@@ -36,6 +37,7 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
       ConsumerSettings<K, V> settings,
       SourcePlugins<K, V> plugins,
       OffsetKeeper keeper,
+      SessionControl control,
       Emission<K, V, M> emission,
       boolean keepsOffsets,
       Predicate<Throwable> resumes,
@@ -118,12 +120,24 @@ final class PartitionSource<K, V, M> extends GraphStage<SourceShape<M>> {
       }
       reader.heard();
       // In this order, because another thread may close the feed with a failure at any time.
-      boolean isOver = feed.isClosed() || feed.isAtEnd();
+      // A closed feed has dropped its unread records, and so may seem to be at its end.
+      boolean isAtEnd = feed.isAtEnd();
+      boolean isClosed = feed.isClosed();
       if (feed.failure() != null) {
         failStage(feed.failure());
-      } else if (isOver) {
+      } else if (isAtEnd && !isClosed) {
         feed.close();
         completeStage();
+      } else if (isClosed) {
+        onComplete(
+            outer.control().partitionsMayComplete(),
+            (done, failure) -> {
+              if (failure == null) {
+                completeStage();
+              } else {
+                failStage(Calls.unwrapped(failure));
+              }
+            });
       } else if (isAvailable(out)) {
         onPull();
       } else {

@@ -57,6 +57,7 @@ public final class PartitionedSource<K, V, M>
               settings,
               plugins,
               keeper,
+              control,
               emission,
               keepsOffsets(),
               resumes,

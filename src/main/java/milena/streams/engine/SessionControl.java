@@ -14,10 +14,12 @@ import org.apache.kafka.common.MetricName;
 public final class SessionControl {
   private final Consumer<SourceEnd> stopStage;
   private final CompletableFuture<Done> stopped = new CompletableFuture<>();
+  private final CompletableFuture<Done> ended = new CompletableFuture<>();
   private final CompletableFuture<Done> closed = new CompletableFuture<>();
   private final CompletableFuture<SourceMetrics> metrics = new CompletableFuture<>();
   private volatile Consumer<SourceEnd> session;
   private volatile boolean isStopRequested;
+  private volatile boolean isInterrupted;
   private volatile boolean hasFailed;
   private volatile Throwable sessionFailure;
 
@@ -36,7 +38,27 @@ public final class SessionControl {
     metrics.complete(itsMetrics);
   }
 
+  /** The application is shutting down, so the source ends although nobody has stopped it. */
+  void interrupt() {
+    isInterrupted = true;
+  }
+
+  /** Call it before {@link #stageEnded} if the stream was terminated, and has not ended itself. */
+  void stageAborted(Throwable cause) {
+    interrupt();
+    ended.completeExceptionally(cause);
+  }
+
+  /**
+   * Completes when the sources of closed partitions may complete. After an interruption, that would
+   * pass a partial result off as a whole one, unless the application ends the outer source itself.
+   */
+  CompletionStage<Done> partitionsMayComplete() {
+    return isInterrupted ? ended : CompletableFuture.completedFuture(Done.getInstance());
+  }
+
   public void stageEnded(SourceEnd how) {
+    ended.complete(Done.getInstance());
     hasFailed = how == SourceEnd.FAILED;
     if (session == null) {
       metrics.completeExceptionally(new IllegalStateException("The source has not started"));

@@ -1,6 +1,8 @@
 package milena.streams.engine;
 
 import akka.japi.Pair;
+import akka.stream.AbruptStageTerminationException;
+import akka.stream.AbruptTerminationException;
 import akka.stream.Attributes;
 import akka.stream.Outlet;
 import akka.stream.SourceShape;
@@ -79,10 +81,13 @@ abstract class SourceStage<K, V, M, T>
   abstract class SessionLogic extends GraphStageLogic
       implements OutHandler, ConsumerSession.Listener {
     final AsyncCallback<Runnable> tasks = createAsyncCallback(Runnable::run);
-    private final SessionControl control = new SessionControl(this::complete);
+    final SessionControl control = new SessionControl(this::complete);
 
     /** Remains FAILED if a deserializer or the stage itself throws. */
     private SourceEnd end = SourceEnd.FAILED;
+
+    /** A terminated stream only stops its stages, or cancels them with Akka's own exceptions. */
+    private boolean isAborted = true;
 
     private SessionInbox session;
 
@@ -96,6 +101,9 @@ abstract class SourceStage<K, V, M, T>
       if (cause instanceof SubscriptionWithCancelException.NonFailureCancellation) {
         end = SourceEnd.CANCELLED;
       }
+      isAborted =
+          cause instanceof AbruptTerminationException
+              || cause instanceof AbruptStageTerminationException;
       cancelStage(cause);
     }
 
@@ -103,6 +111,7 @@ abstract class SourceStage<K, V, M, T>
       tasks.invoke(
           () -> {
             end = how;
+            isAborted = false;
             completeStage();
           });
     }
@@ -189,7 +198,11 @@ abstract class SourceStage<K, V, M, T>
 
     @Override
     public void failed(Throwable cause) {
-      tasks.invoke(() -> failStage(cause));
+      tasks.invoke(
+          () -> {
+            isAborted = false;
+            failStage(cause);
+          });
     }
 
     /** Called before the first partition is added. */
@@ -202,6 +215,9 @@ abstract class SourceStage<K, V, M, T>
 
     @Override
     public void postStop() {
+      if (isAborted) {
+        control.stageAborted(new AbruptStageTerminationException(this));
+      }
       control.stageEnded(
           emission.commits() && !materializer().isShutdown() ? end : SourceEnd.DRAINED);
     }
