@@ -8,12 +8,14 @@ import static org.junit.Assert.assertFalse;
 import akka.Done;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.SinkQueueWithCancel;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
+import milena.metadata.DeletedTopic;
 import milena.streams.javadsl.Committer;
 import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Consumer.Control;
@@ -31,14 +34,22 @@ import milena.streams.javadsl.PartitionAssignmentHandler;
 import milena.streams.javadsl.ShareConsumer;
 import milena.streams.link.BrokerLink;
 import milena.testing.Slow;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.ConsumerInterceptor;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.RangeAssignor;
 import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.RecordDeserializationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -167,6 +178,102 @@ public class SourceLifecycleIT extends JUnitSuite {
             member(topic).withPartitionAssignmentStrategies(assignors),
             Subscriptions.topics(topic));
     assertEquals(UnsupportedOperationException.class, failure.getClass());
+  }
+
+  /** Throws a checked exception undeclared, as Kotlin and Scala do. */
+  @SuppressWarnings("unchecked")
+  private static <E extends Exception> void throwChecked() throws E {
+    throw (E) new IOException("on purpose");
+  }
+
+  public static final class CheckedAssignor extends RangeAssignor {
+    @Override
+    public void onAssignment(Assignment assignment, ConsumerGroupMetadata metadata) {
+      throwChecked();
+    }
+  }
+
+  public static final class CheckedInterceptor implements ConsumerInterceptor<String, String> {
+    @Override
+    public ConsumerRecords<String, String> onConsume(ConsumerRecords<String, String> records) {
+      throwChecked();
+      return records;
+    }
+
+    @Override
+    public void onCommit(Map<TopicPartition, OffsetAndMetadata> offsets) {
+      throwChecked();
+    }
+
+    @Override
+    public void configure(Map<String, ?> configs) {}
+
+    @Override
+    public void close() {}
+  }
+
+  @Test
+  public void aPluginsCheckedExceptionCountsAsAnyOther() throws Exception {
+    String topic = STREAMS.topic(1);
+    await(STREAMS.write(topic, List.of("a", "b")));
+    String[] assignors = {CheckedAssignor.class.getName()};
+    Throwable failure =
+        failure(
+            member(topic).withPartitionAssignmentStrategies(assignors),
+            Subscriptions.topics(topic));
+    assertEquals(IOException.class, failure.getClass());
+
+    await(
+        Consumer.committableSource(
+                member(topic)
+                    .withProperty("interceptor.classes", CheckedInterceptor.class.getName())
+                    .withCompleteAtEndOffsets(true),
+                Subscriptions.topics(topic))
+            .map(message -> message.committableOffset())
+            .runWith(Committer.sink(CommitterSettings.create().withMaxBatch(1)), STREAMS.system()));
+    assertEquals(Map.of(new TopicPartition(topic, 0), 2L), STREAMS.committed(topic));
+  }
+
+  @Test
+  public void aSourceThatStartsWhileItsTopicIsDeletedContinuesAtItsCommittedOffset()
+      throws Exception {
+    String topic = STREAMS.topic(1);
+    TopicPartition partition = new TopicPartition(topic, 0);
+    await(STREAMS.write(topic, List.of("a", "b")));
+    AtomicInteger lookups = new AtomicInteger();
+    BrokerLink counting =
+        new ForwardingLink(STREAMS.node().brokers()) {
+          @Override
+          public CompletionStage<ApiMessage> call(
+              int broker, ApiMessage request, short version, Duration timeout) {
+            lookups.addAndGet(request instanceof MetadataRequestData ? 1 : 0);
+            return super.call(broker, request, version, timeout);
+          }
+        };
+    try (Admin admin = STREAMS.admin()) {
+      admin
+          .alterConsumerGroupOffsets(topic + "-group", Map.of(partition, new OffsetAndMetadata(1)))
+          .all()
+          .get();
+      Uuid id = admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).topicId();
+      admin.deleteTopics(List.of(topic)).all().get();
+      CompletionStage<ConsumerRecord<String, String>> first =
+          Consumer.plainSource(
+                  member(topic)
+                      .withBrokers(new Brokers(counting))
+                      .withProperty("allow.auto.create.topics", "false"),
+                  Subscriptions.assignment(partition))
+              .runWith(Sink.head(), STREAMS.system());
+      until("the source keeps looking for the topic", () -> lookups.get() > 4);
+
+      NewTopic undeleted = new NewTopic(topic, Optional.empty(), Optional.empty());
+      admin
+          .createTopics(List.of(undeleted.configs(Map.of(DeletedTopic.UNDELETE, id.toString()))))
+          .all()
+          .get();
+
+      assertEquals("b", await(first).value());
+    }
   }
 
   @Test

@@ -79,7 +79,7 @@ public final class ProducerPlugins<K, V> implements AutoCloseable {
     for (ProducerInterceptor<K, V> each : interceptors) {
       try {
         result = Objects.requireNonNull(each.onSend(result), "onSend returned null");
-      } catch (RuntimeException e) {
+      } catch (Exception e) {
         LOG.warn("{} failed on a record for {}", each.getClass().getName(), record.topic(), e);
       }
     }
@@ -93,7 +93,7 @@ public final class ProducerPlugins<K, V> implements AutoCloseable {
     for (ProducerInterceptor<K, V> each : interceptors) {
       try {
         each.onAcknowledgement(metadata, failure, headers);
-      } catch (RuntimeException e) {
+      } catch (Exception e) {
         LOG.warn("{} failed on the acknowledgement of {}", each.getClass().getName(), metadata, e);
       }
     }

@@ -1,6 +1,7 @@
 package milena.streams.engine;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -48,6 +49,7 @@ import org.slf4j.LoggerFactory;
 final class PartitionFeeds {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionFeeds.class);
   private static final Duration WARN_AFTER = Duration.ofSeconds(30);
+  private static final Duration MISSING_TOPIC_INTERVAL = Duration.ofMillis(500);
   private static final Duration EVICTION_INTERVAL = Duration.ofMillis(500);
 
   /** The feeds of the present assignment, also after they are closed. Thread-safe. */
@@ -259,10 +261,26 @@ final class PartitionFeeds {
                 .thenCompose(leaders -> queries.topicIds(names, BrokerLink.ANY, limit)),
         ids -> {
           opened.forEach(feed -> identify(feed, ids));
+          List<PartitionFeed> found = new ArrayList<>(opened);
+          List<PartitionFeed> missing =
+              opened.stream().filter(feed -> awaitsTopic(feed, ids)).toList();
+          if (!missing.isEmpty()) {
+            found.removeAll(missing);
+            owner.later(MISSING_TOPIC_INTERVAL, () -> start(missing, Map.of(), lowest));
+          }
           lookUp(
               limit -> queries.committed(unknown, limit),
-              committed -> startAt(opened, committed, lowest));
+              committed -> startAt(found, committed, lowest));
         });
+  }
+
+  /** A deleted topic shows no committed offsets, but gets them back if it is undeleted. */
+  private boolean awaitsTopic(PartitionFeed feed, Map<String, Uuid> ids) {
+    return member == null
+        && !settings.completesAtEndOffsets()
+        && !feed.hasStart()
+        && !feed.isClosed()
+        && !ids.containsKey(feed.partition().topic());
   }
 
   private void identify(PartitionFeed feed, Map<String, Uuid> ids) {

@@ -85,7 +85,7 @@ final class ShareSourceSession extends ReadingSession {
         reader = new ShareReader(parts, log, this, this::step);
       }
       handle(command);
-    } catch (RuntimeException e) {
+    } catch (Exception | Error e) {
       parts.onFailure().accept(e);
       phase = Phase.CLOSED;
     }

@@ -125,7 +125,7 @@ public final class SourcePlugins<K, V> implements AutoCloseable {
     for (ConsumerInterceptor<K, V> each : interceptors) {
       try {
         records = each.onConsume(records);
-      } catch (RuntimeException e) {
+      } catch (Exception e) {
         LOG.warn("The interceptor {} failed in onConsume", each.getClass().getName(), e);
       }
     }
@@ -136,7 +136,7 @@ public final class SourcePlugins<K, V> implements AutoCloseable {
     for (ConsumerInterceptor<K, V> each : interceptors) {
       try {
         each.onCommit(offsets);
-      } catch (RuntimeException e) {
+      } catch (Exception e) {
         LOG.warn("The interceptor {} failed in onCommit", each.getClass().getName(), e);
       }
     }

@@ -61,8 +61,8 @@ final class UndeleteCommand extends ClientCommand {
       NewTopic topic = new NewTopic(name, Optional.empty(), Optional.empty()).configs(configs);
       reportEach("Undeleted", "undeleted", admin().createTopics(List.of(topic)).values(), Set.of());
       printError(
-          "Consumer groups continue at their committed offsets. Share groups, and groups that have"
-              + " read a new topic of this name, need 'milena groups reset-offsets'.");
+          "Consumer groups continue at their committed offsets. Share groups, groups that have"
+              + " read a new topic of this name, and consumers that were started with assign() since the deletion need 'milena groups reset-offsets'.");
       ifAuthorized("its partitions", () -> checkTransactions(awaitLeaders(client.timeoutMs())));
     }
   }
