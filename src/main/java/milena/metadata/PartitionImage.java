@@ -105,6 +105,11 @@ public record PartitionImage(
     return without(reassignment.adding());
   }
 
+  /** How many in-sync replicas an acks=all append needs. */
+  public int requiredInSync(int minInSync) {
+    return Math.min(minInSync, replicas.size() - reassignment.adding().size());
+  }
+
   /** The replicas after the reassignment. */
   public List<Integer> replicasWanted() {
     return without(reassignment.removing());

@@ -56,6 +56,10 @@ public final class LeaderState {
   private Set<Integer> replicas = Set.of();
   private InSyncReplicas inSync = new InSyncReplicas.Committed(Set.of());
   private boolean hasEligible;
+
+  /** Leaves out the replicas that are being added, or a move would stop the writes for its copy. */
+  private int replicationFactor;
+
   private int partitionEpoch;
   private int pendingRequests;
   private long retryAtMs;
@@ -126,6 +130,7 @@ public final class LeaderState {
     partitionEpoch = members.partitionEpoch();
     replicas = Set.copyOf(members.replicas());
     inSync = new InSyncReplicas.Committed(Set.copyOf(members.inSync()));
+    replicationFactor = replicas.size() - members.added();
     hasEligible = members.hasEligible();
     pendingRequests = 0;
     followers.setReplicas(replicas, nowMs);
@@ -310,7 +315,7 @@ public final class LeaderState {
    */
   public boolean hasEnoughInSync() {
     return !hasEligible
-        && inSync.committed().size() >= Math.min(limits.minInSync(), replicas.size());
+        && inSync.committed().size() >= Math.min(limits.minInSync(), replicationFactor);
   }
 
   /** How far the followers are, by ascending id. */

@@ -18,7 +18,8 @@ public class InSyncProposalsTest extends JUnitSuite {
   private static final long LAG = 30_000;
 
   private static LeaderState leader(Integer... inSync) {
-    ReplicaMembership members = new ReplicaMembership(7, List.of(1, 2, 3), List.of(inSync), false);
+    ReplicaMembership members =
+        new ReplicaMembership(7, List.of(1, 2, 3), 0, List.of(inSync), false);
     LeaderState leader =
         new LeaderState(
             1,
@@ -72,7 +73,8 @@ public class InSyncProposalsTest extends JUnitSuite {
     assertEquals(10, leader.highWatermark());
     leader.onAccepted(7);
     assertEquals(10, leader.highWatermark());
-    leader.onDecided(new ReplicaMembership(8, List.of(1, 2, 3), List.of(1, 2), false), 102 + LAG);
+    leader.onDecided(
+        new ReplicaMembership(8, List.of(1, 2, 3), 0, List.of(1, 2), false), 102 + LAG);
     assertEquals(12, leader.highWatermark());
   }
 
@@ -108,7 +110,7 @@ public class InSyncProposalsTest extends JUnitSuite {
         "what is, asked for again, makes the earlier request too late",
         proposal(Map.of(1, -1L, 2, -1L)),
         leader.propose(1100));
-    leader.onDecided(new ReplicaMembership(8, List.of(1, 2, 3), List.of(1, 2), false), 1200);
+    leader.onDecided(new ReplicaMembership(8, List.of(1, 2, 3), 0, List.of(1, 2), false), 1200);
     assertEquals(Set.of(1, 2), leader.inSync().maximal());
   }
 
@@ -149,7 +151,7 @@ public class InSyncProposalsTest extends JUnitSuite {
 
   private static LeaderState reopened(LeaderState before, int leaderEpoch, int partitionEpoch) {
     ReplicaMembership members =
-        new ReplicaMembership(partitionEpoch, List.of(1, 2, 3), List.of(1), false);
+        new ReplicaMembership(partitionEpoch, List.of(1, 2, 3), 0, List.of(1), false);
     return new LeaderState(
         1,
         LeaderStateTest.NOT_FOUR,

@@ -44,9 +44,19 @@ public class LeaderStateTest extends JUnitSuite {
   }
 
   @Test
+  public void aReplicaThatIsBeingAddedDoesNotRaiseTheMinimum() {
+    LeaderState leader =
+        leader(0, new ReplicaMembership(0, List.of(4, 1), 1, List.of(1), false), 2, 8, 0);
+    assertTrue(leader.hasEnoughInSync());
+    assertEquals(8, leader.highWatermark());
+    leader.onDecided(new ReplicaMembership(2, List.of(4, 1), 0, List.of(1), false), NOW);
+    assertFalse(leader.hasEnoughInSync());
+  }
+
+  @Test
   public void theLowWatermarkCountsLiveReplicas() {
     LeaderState leader =
-        leader(0, new ReplicaMembership(0, List.of(1, 2, 3, 4), List.of(1, 2), false), 1, 8, 8);
+        leader(0, new ReplicaMembership(0, List.of(1, 2, 3, 4), 0, List.of(1, 2), false), 1, 8, 8);
     assertEquals("not reported yet", -1, leader.lowWatermark(5));
     leader.onFollowerFetched(2, 7, 8, NOW);
     leader.onFollowerLogStart(2, 7, 5);
@@ -63,7 +73,7 @@ public class LeaderStateTest extends JUnitSuite {
   @Test
   public void theLogStartOfTheIsrIgnoresOtherReplicas() {
     LeaderState leader =
-        leader(0, new ReplicaMembership(0, List.of(1, 2, 3), List.of(1, 2), false), 1, 8, 8);
+        leader(0, new ReplicaMembership(0, List.of(1, 2, 3), 0, List.of(1, 2), false), 1, 8, 8);
     leader.onFollowerFetched(2, 7, 8, NOW);
     leader.onFollowerLogStart(2, 7, 4);
     assertEquals(4, leader.inSyncLogStart(5));
@@ -72,7 +82,7 @@ public class LeaderStateTest extends JUnitSuite {
   @Test
   public void tellsHowFarTheFollowersAre() {
     LeaderState leader =
-        leader(0, new ReplicaMembership(0, List.of(1, 2, 3), List.of(1, 2), false), 1, 8, 8);
+        leader(0, new ReplicaMembership(0, List.of(1, 2, 3), 0, List.of(1, 2), false), 1, 8, 8);
     leader.onFollowerFetched(2, 7, 6, NOW + 10);
     assertEquals(
         List.of(new FollowerPosition(2, 6, 20), new FollowerPosition(3, -1, 30)),
@@ -82,7 +92,7 @@ public class LeaderStateTest extends JUnitSuite {
   @Test
   public void aLoneReplicaCommitsItsOwnRecords() {
     LeaderState leader =
-        leader(0, new ReplicaMembership(0, List.of(1), List.of(1), false), 1, 5, 0);
+        leader(0, new ReplicaMembership(0, List.of(1), 0, List.of(1), false), 1, 5, 0);
     assertEquals(5, leader.highWatermark());
     leader.onOwnLog(9, 9, NOW);
     assertEquals(9, leader.highWatermark());
@@ -91,7 +101,7 @@ public class LeaderStateTest extends JUnitSuite {
   @Test
   public void minInSyncIsLimitedToTheNumberOfReplicas() {
     LeaderState leader =
-        leader(0, new ReplicaMembership(0, List.of(1), List.of(1), false), 3, 5, 0);
+        leader(0, new ReplicaMembership(0, List.of(1), 0, List.of(1), false), 3, 5, 0);
     assertTrue(leader.hasEnoughInSync());
     assertEquals(5, leader.highWatermark());
   }
@@ -100,17 +110,17 @@ public class LeaderStateTest extends JUnitSuite {
   @Test
   public void nothingIsCommittedWhileAReplicaOutsideTheIsrMayBeElected() {
     LeaderState leader =
-        leader(0, new ReplicaMembership(0, List.of(1, 4), List.of(1), true), 1, 5, 3);
+        leader(0, new ReplicaMembership(0, List.of(1, 4), 0, List.of(1), true), 1, 5, 3);
     assertFalse(leader.hasEnoughInSync());
     assertEquals(3, leader.highWatermark());
-    leader.onDecided(new ReplicaMembership(1, List.of(1, 4), List.of(1), false), NOW);
+    leader.onDecided(new ReplicaMembership(1, List.of(1, 4), 0, List.of(1), false), NOW);
     assertEquals(5, leader.highWatermark());
   }
 
   @Test
   public void theSlowestInSyncReplicaDecides() {
     LeaderState leader =
-        leader(4, new ReplicaMembership(0, List.of(1, 2, 3), List.of(1, 2, 3), false), 2, 10, 3);
+        leader(4, new ReplicaMembership(0, List.of(1, 2, 3), 0, List.of(1, 2, 3), false), 2, 10, 3);
     assertEquals(3, leader.highWatermark());
     assertFalse(leader.onFollowerFetched(2, 7, 8, NOW));
     assertTrue(leader.onFollowerFetched(3, 7, 6, NOW));
@@ -122,7 +132,7 @@ public class LeaderStateTest extends JUnitSuite {
   /** Otherwise it would never catch up under continuous writes. */
   @Test
   public void theHighWatermarkWaitsForAFollowerAboutToJoin() {
-    ReplicaMembership alone = new ReplicaMembership(0, List.of(1, 2, 3, 4), List.of(1), false);
+    ReplicaMembership alone = new ReplicaMembership(0, List.of(1, 2, 3, 4), 0, List.of(1), false);
     LeaderState leader = leader(4, alone, 1, 10, 0);
     assertEquals("nobody has fetched yet", 10, leader.highWatermark());
     leader.onFollowerFetched(2, 7, 6, NOW);
@@ -141,7 +151,7 @@ public class LeaderStateTest extends JUnitSuite {
   @Test
   public void theHighWatermarkDoesNotWaitForLostFollowers() {
     LeaderState leader =
-        leader(4, new ReplicaMembership(0, List.of(1, 2), List.of(1), false), 1, 10, 0);
+        leader(4, new ReplicaMembership(0, List.of(1, 2), 0, List.of(1), false), 1, 10, 0);
     leader.onFollowerFetched(2, 7, 10, NOW);
     leader.onOwnLog(12, 12, NOW);
     assertEquals(10, leader.highWatermark());
@@ -149,7 +159,7 @@ public class LeaderStateTest extends JUnitSuite {
     assertTrue(leader.onTime(NOW + LAG + 1));
     assertEquals(12, leader.highWatermark());
 
-    leader = leader(4, new ReplicaMembership(0, List.of(1, 2), List.of(1), false), 1, 10, 0);
+    leader = leader(4, new ReplicaMembership(0, List.of(1, 2), 0, List.of(1), false), 1, 10, 0);
     leader.onFollowerFetched(2, 7, 10, NOW);
     leader.propose(NOW);
     leader.onOwnLog(12, 12, NOW);
@@ -163,7 +173,7 @@ public class LeaderStateTest extends JUnitSuite {
   @Test
   public void theHighWatermarkDoesNotWaitAgainForARejectedFollower() {
     LeaderState leader =
-        leader(4, new ReplicaMembership(0, List.of(1, 2), List.of(1), false), 1, 10, 0);
+        leader(4, new ReplicaMembership(0, List.of(1, 2), 0, List.of(1), false), 1, 10, 0);
     leader.onFollowerFetched(2, 7, 10, NOW);
     leader.propose(NOW);
     leader.onRejected(0, Errors.INELIGIBLE_REPLICA, NOW);
@@ -176,7 +186,7 @@ public class LeaderStateTest extends JUnitSuite {
   @Test
   public void theHighWatermarkNeverGoesBack() {
     LeaderState leader =
-        leader(4, new ReplicaMembership(0, List.of(1, 2), List.of(1, 2), false), 1, 10, 7);
+        leader(4, new ReplicaMembership(0, List.of(1, 2), 0, List.of(1, 2), false), 1, 10, 7);
     assertFalse(leader.onFollowerFetched(2, 7, 5, NOW));
     assertEquals(7, leader.highWatermark());
   }
@@ -184,14 +194,14 @@ public class LeaderStateTest extends JUnitSuite {
   @Test
   public void belowTheMinimumIsrTheHighWatermarkStays() {
     LeaderState leader =
-        leader(4, new ReplicaMembership(0, List.of(1, 2, 3), List.of(1, 2, 3), false), 2, 10, 0);
+        leader(4, new ReplicaMembership(0, List.of(1, 2, 3), 0, List.of(1, 2, 3), false), 2, 10, 0);
     leader.onFollowerFetched(2, 7, 10, NOW);
     assertEquals(0, leader.highWatermark());
     assertTrue(
-        leader.onDecided(new ReplicaMembership(1, List.of(1, 2, 3), List.of(1, 2), false), NOW));
+        leader.onDecided(new ReplicaMembership(1, List.of(1, 2, 3), 0, List.of(1, 2), false), NOW));
     assertEquals(10, leader.highWatermark());
     assertTrue(
-        leader.onDecided(new ReplicaMembership(2, List.of(1, 2, 3), List.of(1), false), NOW));
+        leader.onDecided(new ReplicaMembership(2, List.of(1, 2, 3), 0, List.of(1), false), NOW));
     assertFalse(leader.hasEnoughInSync());
     leader.onOwnLog(20, 20, NOW);
     assertEquals(10, leader.highWatermark());
@@ -202,15 +212,16 @@ public class LeaderStateTest extends JUnitSuite {
   @Test
   public void anOlderDecisionIsIgnored() {
     LeaderState leader =
-        leader(4, new ReplicaMembership(7, List.of(1, 2), List.of(1, 2), false), 1, 10, 0);
-    assertFalse(leader.onDecided(new ReplicaMembership(7, List.of(1, 2), List.of(1), false), NOW));
+        leader(4, new ReplicaMembership(7, List.of(1, 2), 0, List.of(1, 2), false), 1, 10, 0);
+    assertFalse(
+        leader.onDecided(new ReplicaMembership(7, List.of(1, 2), 0, List.of(1), false), NOW));
     assertEquals(0, leader.highWatermark());
   }
 
   @Test
   public void onlyReplicasCount() {
     LeaderState leader =
-        leader(4, new ReplicaMembership(7, List.of(1, 2), List.of(1, 2), false), 1, 10, 0);
+        leader(4, new ReplicaMembership(7, List.of(1, 2), 0, List.of(1, 2), false), 1, 10, 0);
     assertFalse(leader.onFollowerFetched(9, 7, 10, NOW));
     assertFalse(leader.onFollowerFetched(1, 7, 10, NOW));
     assertEquals(0, leader.highWatermark());
@@ -219,11 +230,11 @@ public class LeaderStateTest extends JUnitSuite {
   @Test
   public void remembersAFetchBeforeTheFollowerIsKnown() {
     LeaderState leader =
-        leader(4, new ReplicaMembership(7, List.of(1, 2), List.of(1, 2), false), 1, 0, 0);
+        leader(4, new ReplicaMembership(7, List.of(1, 2), 0, List.of(1, 2), false), 1, 0, 0);
     leader.onFollowerFetched(3, 9, 0, NOW);
     leader.onFollowerLogStart(3, 9, 0);
     assertTrue(leader.propose(NOW).isEmpty());
-    leader.onDecided(new ReplicaMembership(8, List.of(1, 2, 3), List.of(1, 2), false), NOW);
+    leader.onDecided(new ReplicaMembership(8, List.of(1, 2, 3), 0, List.of(1, 2), false), NOW);
     assertEquals(Set.of(1, 2, 3), leader.propose(NOW).orElseThrow().inSync().keySet());
     assertEquals(-1, leader.lowWatermark(0));
   }
@@ -231,11 +242,11 @@ public class LeaderStateTest extends JUnitSuite {
   @Test
   public void remembersALimitedNumberOfUnknownBrokers() {
     LeaderState leader =
-        leader(4, new ReplicaMembership(7, List.of(1), List.of(1), false), 1, 0, 0);
+        leader(4, new ReplicaMembership(7, List.of(1), 0, List.of(1), false), 1, 0, 0);
     for (int id = 2; id < 1_000; id++) {
       leader.onFollowerFetched(id, 9, 0, NOW);
     }
-    leader.onDecided(new ReplicaMembership(8, List.of(1, 999), List.of(1), false), NOW);
+    leader.onDecided(new ReplicaMembership(8, List.of(1, 999), 0, List.of(1), false), NOW);
     assertTrue(leader.propose(NOW).isEmpty());
   }
 

@@ -250,7 +250,8 @@ public record ReplicaGauges(
     private void readLed(PartitionView view, PartitionImage partition, String[] labels) {
       int inSync = partition.isr().size();
       int replicas = partition.replicas().size();
-      int needed = Math.min(replicas, minInSyncOf.computeIfAbsent(view.name().topic(), this::of));
+      int needed =
+          partition.requiredInSync(minInSyncOf.computeIfAbsent(view.name().topic(), this::of));
       boolean isMoving = partition.reassignment().isUnderWay();
       boolean lacks = inSync < (isMoving ? partition.replicasBefore().size() : replicas);
       leaders++;

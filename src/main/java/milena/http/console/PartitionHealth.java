@@ -22,8 +22,9 @@ enum PartitionHealth {
             .filter(replica -> !partition.isr().contains(replica))
             .filter(replica -> !partition.reassignment().adding().contains(replica))
             .count();
-    if (partition.isr().size() < partition.replicas().size()
-        && partition.isr().size() < cluster.settingsOf(topic.name()).minInSyncReplicas()) {
+    if (missing > 0
+        && partition.isr().size()
+            < partition.requiredInSync(cluster.settingsOf(topic.name()).minInSyncReplicas())) {
       return TOO_FEW_IN_SYNC;
     }
     return missing > 0 ? BEHIND : FINE;

@@ -155,8 +155,9 @@ public final class Election {
       this.elr = old.elr();
     }
 
+    /** As {@link PartitionImage#requiredInSync}. */
     int quorum(ElectionTerms terms) {
-      return Math.min(terms.minInSync(), plan.replicas().size());
+      return Math.min(terms.minInSync(), plan.cancelled().replicas().size());
     }
 
     boolean holdsAll(int broker) {

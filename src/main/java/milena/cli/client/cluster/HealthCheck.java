@@ -35,6 +35,8 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfig
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
@@ -44,6 +46,7 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeLogDirsRequest;
+import org.apache.kafka.common.requests.ListPartitionReassignmentsRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 
 /**
@@ -262,11 +265,35 @@ final class HealthCheck {
             .sorted(Comparator.comparing(MetadataResponseTopic::name))
             .toList();
     Map<String, Integer> least = leastInSync(ailing);
+    Map<TopicPartition, Integer> added = ailing.isEmpty() ? Map.of() : addedReplicas();
     for (MetadataResponseTopic topic : ailing) {
       topic.partitions().stream()
           .sorted(Comparator.comparing(MetadataResponsePartition::partitionIndex))
-          .forEach(each -> partition(topic.name(), each, least.getOrDefault(topic.name(), 1)));
+          .forEach(
+              each -> partition(topic.name(), each, least.getOrDefault(topic.name(), 1), added));
     }
+  }
+
+  /** How many replicas each reassignment adds; none if that can't be seen. */
+  private Map<TopicPartition, Integer> addedReplicas() {
+    Map<TopicPartition, Integer> added = new HashMap<>();
+    if (isReported(Kind.NO_MAJORITY, Problem.CLUSTER)) {
+      return added;
+    }
+    ListPartitionReassignmentsResponseData moving =
+        ask(
+            new ListPartitionReassignmentsRequest.Builder(
+                new ListPartitionReassignmentsRequestData().setTimeoutMs(timeoutMs)));
+    for (var topic : moving.topics()) {
+      topic
+          .partitions()
+          .forEach(
+              each ->
+                  added.put(
+                      new TopicPartition(topic.name(), each.partitionIndex()),
+                      each.addingReplicas().size()));
+    }
+    return added;
   }
 
   /** Without a controller, the metadata still count brokers that are down. */
@@ -302,13 +329,17 @@ final class HealthCheck {
     return least;
   }
 
-  private void partition(String topic, MetadataResponsePartition partition, int least) {
+  private void partition(
+      String topic,
+      MetadataResponsePartition partition,
+      int least,
+      Map<TopicPartition, Integer> added) {
     TopicPartition name = new TopicPartition(topic, partition.partitionIndex());
     List<Integer> behind = behind(partition);
     int replicas = partition.replicaNodes().size();
     if (partition.leaderId() < 0 || down.contains(partition.leaderId())) {
       findings.add(ERROR, "no leader", name, "");
-    } else if (replicas - behind.size() < Math.min(least, replicas)) {
+    } else if (replicas - behind.size() < Math.min(least, replicas - added.getOrDefault(name, 0))) {
       findings.add(ERROR, "below min.insync.replicas", name, ": out of sync " + behind);
     } else if (!behind.isEmpty()) {
       findings.add(WARNING, "out of sync", name, ": " + behind);
