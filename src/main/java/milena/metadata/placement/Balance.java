@@ -160,6 +160,7 @@ final class Balance {
   /** The best broker whose rack has fewer of the partition's replicas than this; -1 if none. */
   private int bestPlace(int p, int position, int peers) {
     long bytes = layout.weights[p];
+    boolean isHomeless = layout.holders[p][position] == ReplicaLayout.NOWHERE;
     Comparator<Integer> better =
         Comparator.<Integer>comparingInt(b -> layout.peersInRack(p, position, b))
             .thenComparing(b -> !shares.hasRoom(b, bytes))
@@ -169,7 +170,7 @@ final class Balance {
     int best = -1;
     for (int b : layout.receivers) {
       if (layout.peersInRack(p, position, b) < peers
-          && shares.fits(b, bytes)
+          && (isHomeless ? shares.fits(b, bytes) : shares.hasRoom(b, bytes))
           && (best < 0 || better.compare(b, best) < 0)
           && layout.mayMove(p, position, b)) {
         best = b;
@@ -231,8 +232,9 @@ final class Balance {
     double evenBytes = shares.evenBytes(from, to);
     double ideal = evenBytes / Math.max(1, (layout.counts[from] - layout.counts[to]) / 2.0);
     long[] weights = layout.weights;
-
-    int p = choose(from, to, ideal, each -> weights[each] > 0 && weights[each] < 2 * evenBytes);
+    // A replica of twice that size only swaps the loads, and rounding could move it back for ever.
+    double mostBytes = 2 * evenBytes * (1 - 1e-9);
+    int p = choose(from, to, ideal, each -> weights[each] > 0 && weights[each] < mostBytes);
     return move(p, from, to, shares.isTooFull(from) ? MoveGoal.DISK : MoveGoal.BYTES);
   }
 
@@ -281,7 +283,7 @@ final class Balance {
    * Moves one replica, and another of about its size back unless the counts and bytes allow the
    * first alone. Returns whether there were such replicas.
    */
-  boolean trade(int from, int to, IntPredicate mayGo, IntPredicate mayCome, MoveGoal goal) {
+  private boolean trade(int from, int to, IntPredicate mayGo, IntPredicate mayCome, MoveGoal goal) {
     LongPredicate keepsEven = shares.keepsEven(from, to);
     BitSet tried = new BitSet();
     while (true) {

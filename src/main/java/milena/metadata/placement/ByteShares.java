@@ -125,7 +125,7 @@ final class ByteShares {
     return layout.bytes[broker] + bytes < limits[broker] && fits(broker, bytes);
   }
 
-  /** Whether a replica fits at all. Replication and racks matter more than the limit. */
+  /** Whether a replica fits at all. Replication matters more than the limit. */
   boolean fits(int broker, long bytes) {
     PlanBroker its = layout.brokers.get(broker);
     return its.capacityBytes() == 0

@@ -1,6 +1,7 @@
 package milena.metadata.placement;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertNotEquals;
 import static org.junit.Assert.assertTrue;
 
 import java.util.ArrayList;
@@ -126,6 +127,18 @@ public class ReplicaPlannerTest extends JUnitSuite {
       assertEquals(null, each.goal());
       assertTrue(each.brokers().contains(9));
     }
+  }
+
+  @Test(timeout = 60_000)
+  public void aReplicaThatWouldOnlySwapTwoBrokersLoadsStays() {
+    List<PlanBroker> almostEqual =
+        IntStream.rangeClosed(1, 4)
+            .mapToObj(id -> new PlanBroker(id, null, true, 1000 * GIB - 2 + id % 2, 0))
+            .toList();
+    add("large", 1, 60 * GIB, 1, 4, 4);
+    add("small", 1, 30 * GIB, 1, 4, 4);
+    List<Assignment> plan = new GeneratedCluster(almostEqual, partitions).plan();
+    assertNotEquals(plan.get(0).brokers(), plan.get(1).brokers());
   }
 
   @Test
