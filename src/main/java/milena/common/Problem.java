@@ -45,6 +45,7 @@ public record Problem(Kind kind, int node, String text) {
     DISK_LOW("disk nearly full"),
     KEY_WARNING("keys"),
     MIRROR_WARNING("mirror"),
+    THROTTLE("throttle"),
     CLIENT("failing client");
 
     private final String title;

@@ -67,6 +67,10 @@ public final class AnnouncedLogDirs {
         || !broker.directories().isEmpty() && its.uncordoned(broker.directories()).isEmpty();
   }
 
+  public boolean isCordoned(Path directory) {
+    return inForce().covers(directory);
+  }
+
   /** The given log directories that may get new replicas. */
   public List<Uuid> uncordoned(List<Uuid> ids) {
     Cordon cordon = inForce();

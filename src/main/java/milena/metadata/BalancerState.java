@@ -9,6 +9,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import milena.common.TopicIdPartition;
+import milena.common.config.BalancerConfig;
 import milena.metadata.placement.MoveGoal;
 import org.apache.kafka.common.Uuid;
 import org.pcollections.HashTreePMap;
@@ -71,6 +72,11 @@ public record BalancerState(
         || (moves.containsKey(id) && moves.get(id).isOf(partition));
   }
 
+  /** How fast each broker may receive the copies. */
+  public long bytesPerSecond(BalancerConfig config) {
+    return drainBytesPerSecond > 0 ? drainBytesPerSecond : config.bytesPerSecond();
+  }
+
   public BalancerState paused(boolean now) {
     return new BalancerState(now, draining, drainBytesPerSecond, factors, throttled, moves);
   }
@@ -103,8 +109,8 @@ public record BalancerState(
         draining.stream()
             .filter(
                 id ->
-                    !image.brokers().containsKey(id)
-                        || !AnnouncedLogDirs.isCordoned(image, image.brokers().get(id))
+                    image.brokers().containsKey(id)
+                            && !AnnouncedLogDirs.isCordoned(image, image.brokers().get(id))
                         || (moving.isEmpty() && image.totals().replicas().getOrDefault(id, 0) == 0))
             .toList();
     return withMoves(moving)

@@ -53,4 +53,9 @@ public record BrokerImage(
 
   /** A listener's address, with the name of its security protocol (PLAINTEXT, SSL ...). */
   public record Endpoint(String host, int port, String securityProtocol) {}
+
+  /** The log directory of a new replica; zero if the broker has to choose and report it. */
+  public Uuid directoryOfNewReplica() {
+    return directories.size() == 1 ? directories.get(0) : Uuid.ZERO_UUID;
+  }
 }

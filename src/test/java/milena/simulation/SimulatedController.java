@@ -234,9 +234,7 @@ final class SimulatedController {
       return;
     }
     carryOut(
-        () ->
-            new Proposal<>(
-                reassignments.alter(image, List.of(wanted), true, world.random()).events(), true),
+        () -> new Proposal<>(reassignments.alter(image, List.of(wanted), true).events(), true),
         0,
         done -> {});
   }

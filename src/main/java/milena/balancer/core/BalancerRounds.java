@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import milena.common.Amounts;
 import milena.common.TopicIdPartition;
 import milena.common.config.BalancerConfig;
@@ -14,9 +15,14 @@ import milena.metadata.BalancerStep;
 import milena.metadata.BalancerStep.Start;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
+import milena.metadata.ConfigChange;
+import milena.metadata.ConfigChange.Kind;
+import milena.metadata.ConfigChange.Op;
 import milena.metadata.Rollback;
 import milena.metadata.decision.BalancerDecisions;
 import milena.metadata.placement.MoveGoal;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 
 /**
  * Decides the balancer's steps. Only the plan and the measurements are kept here, so a broker that
@@ -25,22 +31,18 @@ import milena.metadata.placement.MoveGoal;
 public final class BalancerRounds {
   private static final long BUSY_SURVEY_MS = 2_000;
 
-  /** Balancing returns no partition within this time to a broker from which it has moved it. */
-  private static final long NO_RETURN_MS = 6 * 3_600_000;
-
   private static final long STALL_MS = 600_000;
 
   /** A move to a broker that has been down for this many settling times is cancelled. */
   private static final int CANCEL_AFTER_SETTLINGS = 2;
-
-  private record Departure(TopicIdPartition id, int broker) {}
 
   private record Progress(long bytesLeft, long sinceMs) {}
 
   private final BrokerWatch watch = new BrokerWatch();
   private final ClusterUsage usage = new ClusterUsage();
   private final MoveQueue queue = new MoveQueue();
-  private final Map<Departure, Long> departedMs = new HashMap<>();
+  private final RecentMoves recent = new RecentMoves();
+  private final CopyRate rate = new CopyRate();
   private final Map<TopicIdPartition, Progress> progress = new HashMap<>();
 
   /** The situation of the last plan; null if there is none. */
@@ -72,6 +74,8 @@ public final class BalancerRounds {
   public void standBy() {
     queue.replace(List.of());
     progress.clear();
+    recent.standBy();
+    rate.update(List.of(), usage);
     situation = null;
     obstacles = List.of();
   }
@@ -96,14 +100,14 @@ public final class BalancerRounds {
   public Optional<BalancerStep> next(ClusterImage image, BalancerConfig config, long nowMs) {
     observe(image, nowMs);
     BalancerState state = BalancerState.of(image);
+    recent.observe(image, nowMs);
     trackProgress(image, state, nowMs);
     plan(image, Situation.of(image, config, watch, usage, nowMs, false), nowMs);
+    rate.update(BalancerStatus.moves(image, queue.waiting()), usage);
     List<Start> starts = queue.take(image, usage);
     for (Start start : starts) {
       copyingMs = nowMs;
-      start.from().stream()
-          .filter(id -> start.goal() != MoveGoal.REPLICATION && !start.to().contains(id))
-          .forEach(id -> departedMs.put(new Departure(start.id(), id), nowMs));
+      recent.onStarted(start, nowMs);
     }
     Set<Integer> gone =
         watch.downSince(nowMs - CANCEL_AFTER_SETTLINGS * Situation.settleMs(config));
@@ -117,7 +121,7 @@ public final class BalancerRounds {
                 id ->
                     image.partition(id).reassignment().adding().stream()
                         .anyMatch(
-                            broker -> gone.contains(broker) || usage.of(broker).isNearlyFull()))
+                            broker -> gone.contains(broker) || usage.of(broker).isNearlyFull(id)))
             .toList();
 
     boolean isIdle =
@@ -125,6 +129,29 @@ public final class BalancerRounds {
     return isIdle || Rollback.isPending(image)
         ? Optional.empty()
         : Optional.of(new BalancerStep(starts, cancels));
+  }
+
+  /**
+   * Raises {@code min.insync.replicas} of the internal topics that this step gives more replicas.
+   * It applies to a partition only when that has them.
+   */
+  public static List<ConfigChange> raisedMinimums(
+      ClusterImage image, BalancerConfig config, BalancerStep step) {
+    Map<String, ConfigChange> changes = new TreeMap<>();
+    for (Start start : step.starts()) {
+      String name = image.topic(start.id().topicId()).name();
+      ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, name);
+      int wanted = config.internalMinInSync().getOrDefault(name, 0);
+      String now = image.config(topic).get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
+      if (start.to().size() > Math.max(start.from().size(), wanted)
+          && now != null
+          && Integer.parseInt(now.trim()) < wanted) {
+        Op raise =
+            new Op(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, Kind.SET, Integer.toString(wanted));
+        changes.put(name, new ConfigChange(topic, false, List.of(raise)));
+      }
+    }
+    return List.copyOf(changes.values());
   }
 
   private void trackProgress(ClusterImage image, BalancerState state, long nowMs) {
@@ -162,7 +189,7 @@ public final class BalancerRounds {
     if (situation != null && situation.mayBalance()) {
       isBalancing = queue.waiting().stream().anyMatch(move -> move.goal() != MoveGoal.REPLICATION);
     }
-    departedMs.values().removeIf(ms -> nowMs - ms >= NO_RETURN_MS);
+    recent.expire(nowMs);
     MovePlanning.Plan plan =
         planning(image, now).plan(now.mayBalance() && (isQuiet || isBalancing), isBalancing);
     queue.replace(plan.moves());
@@ -172,8 +199,7 @@ public final class BalancerRounds {
   }
 
   private MovePlanning planning(ClusterImage image, Situation now) {
-    return new MovePlanning(
-        image, now, usage, (id, broker) -> departedMs.containsKey(new Departure(id, broker)));
+    return new MovePlanning(image, now, usage, recent);
   }
 
   public BalancerStatus status(ClusterImage image, BalancerConfig config, long nowMs) {
@@ -190,7 +216,18 @@ public final class BalancerRounds {
           "The moves of %s have made no progress for %s. Check their brokers, and that the throttle exceeds their traffic."
               .formatted(Amounts.firstOf(stalled), Amounts.time(STALL_MS)));
     }
-    return BalancerStatus.of(image, config, usage, queue.waiting(), all);
+    if (rate.isFallingBehind()) {
+      all.add(
+          "The partitions grow faster than they are copied. Raise the throttle of the drain, or %s."
+              .formatted(BalancerConfig.BYTES_PER_SECOND));
+    }
+    Set<String> throttled = OperatorThrottles.limitingMoves(image);
+    if (!throttled.isEmpty()) {
+      all.add(
+          "An operator's replication throttle also limits the moves of %s."
+              .formatted(Amounts.firstOf(throttled)));
+    }
+    return BalancerStatus.of(image, config, usage, rate, queue.waiting(), all);
   }
 
   /** What it would do if it were enabled. */
@@ -200,7 +237,7 @@ public final class BalancerRounds {
     MovePlanning.Plan plan =
         planning(image, now).plan(now.mayBalance(), !queue.waiting().isEmpty());
     return BalancerStatus.of(
-        image, config, usage, plan.moves(), obstaclesOf(now, plan.obstacles()));
+        image, config, usage, new CopyRate(), plan.moves(), obstaclesOf(now, plan.obstacles()));
   }
 
   private static List<String> obstaclesOf(Situation situation, List<String> ofPlan) {

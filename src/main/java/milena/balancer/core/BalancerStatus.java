@@ -18,7 +18,9 @@ import milena.metadata.ClusterImage;
  * @param moves those that are running, and then the first of the planned ones
  * @param running how many reassignments it has started
  * @param planned how many more it will start
- * @param secondsLeft the least time that the throttle allows
+ * @param bytesPerSecond the measured rate of all copies; 0 until it is known
+ * @param secondsLeft at that rate, while the partitions keep growing; 0 if they grow as fast.
+ *     Without a rate, the least time that the throttle allows
  * @param obstacles why a goal is not being reached
  */
 public record BalancerStatus(
@@ -30,13 +32,14 @@ public record BalancerStatus(
     int running,
     int planned,
     long bytesLeft,
+    long bytesPerSecond,
     long secondsLeft,
     List<String> obstacles) {
   /** More moves are counted, but not listed. */
   static final int MAX_LISTED = 200;
 
   public static final BalancerStatus IDLE =
-      new BalancerStatus(false, false, List.of(), false, List.of(), 0, 0, 0, 0, List.of());
+      new BalancerStatus(false, false, List.of(), false, List.of(), 0, 0, 0, 0, 0, List.of());
 
   /**
    * @param reason the text of its goal
@@ -50,21 +53,29 @@ public record BalancerStatus(
       boolean running,
       long bytesLeft) {}
 
-  static BalancerStatus of(
-      ClusterImage image,
-      BalancerConfig config,
-      ClusterUsage usage,
-      List<Start> planned,
-      List<String> obstacles) {
-    BalancerState state = BalancerState.of(image).unfinishedIn(image);
+  /** The running moves, and then the planned ones. */
+  static List<Start> moves(ClusterImage image, List<Start> planned) {
     List<Start> all = new ArrayList<>();
-    state
+    BalancerState.of(image)
+        .unfinishedIn(image)
         .moves()
         .forEach(
             (id, move) ->
                 all.add(
                     new Start(id, image.partition(id).replicasBefore(), move.to(), move.goal())));
     planned.stream().filter(each -> image.partition(each.id()) != null).forEach(all::add);
+    return all;
+  }
+
+  static BalancerStatus of(
+      ClusterImage image,
+      BalancerConfig config,
+      ClusterUsage usage,
+      CopyRate measured,
+      List<Start> planned,
+      List<String> obstacles) {
+    BalancerState state = BalancerState.of(image).unfinishedIn(image);
+    List<Start> all = moves(image, planned);
     Map<Integer, Long> bytesByBroker = new HashMap<>();
     List<Move> listed = new ArrayList<>();
     for (Start each : all) {
@@ -87,8 +98,7 @@ public record BalancerStatus(
     }
     LongSummaryStatistics bytes =
         bytesByBroker.values().stream().mapToLong(each -> each).summaryStatistics();
-    long rate =
-        state.drainBytesPerSecond() > 0 ? state.drainBytesPerSecond() : config.bytesPerSecond();
+    long leastSeconds = Math.max(0, bytes.getMax()) / state.bytesPerSecond(config);
     return new BalancerStatus(
         config.isEnabled(),
         state.isPaused(),
@@ -98,7 +108,8 @@ public record BalancerStatus(
         state.moves().size(),
         all.size() - state.moves().size(),
         bytes.getSum(),
-        Math.max(0, bytes.getMax()) / rate,
+        measured.bytesPerSecond(),
+        measured.bytesPerSecond() == 0 ? leastSeconds : measured.secondsFor(bytes.getSum()),
         obstacles);
   }
 
@@ -106,11 +117,15 @@ public record BalancerStatus(
   public String summary() {
     return running + planned == 0
         ? "Nothing is moving."
-        : "Partitions: %s moving, %s planned. Left to copy: %s%s."
+        : "Partitions: %s moving, %s planned. Left to copy: %s%s%s."
             .formatted(
                 Amounts.count(running),
                 Amounts.count(planned),
                 Amounts.bytes(bytesLeft),
-                secondsLeft == 0 ? "" : ", in at least " + Amounts.time(1000 * secondsLeft));
+                bytesPerSecond == 0 ? "" : ", at " + Amounts.bytes(bytesPerSecond) + "/s",
+                secondsLeft == 0
+                    ? ""
+                    : (bytesPerSecond == 0 ? ", in at least " : ", in about ")
+                        + Amounts.time(1000 * secondsLeft));
   }
 }

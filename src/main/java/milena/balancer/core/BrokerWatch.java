@@ -4,7 +4,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 
@@ -14,6 +13,9 @@ final class BrokerWatch {
 
   /** The epochs of the active brokers; null before the first image. */
   private Map<Integer, Long> epochs;
+
+  /** Those that still have replicas. An operator has given them up, so they are down for ever. */
+  private Set<Integer> unregistered = Set.of();
 
   private long changedMs;
 
@@ -27,6 +29,16 @@ final class BrokerWatch {
       }
     }
     downSinceMs.keySet().removeIf(id -> active.containsKey(id) || !image.brokers().containsKey(id));
+    unregistered = new TreeSet<>();
+    image
+        .totals()
+        .replicas()
+        .forEach(
+            (id, count) -> {
+              if (count > 0 && !image.brokers().containsKey(id)) {
+                unregistered.add(id);
+              }
+            });
     changedMs = active.equals(epochs) ? changedMs : nowMs;
     epochs = active;
   }
@@ -36,9 +48,9 @@ final class BrokerWatch {
   }
 
   Set<Integer> downSince(long latestMs) {
-    return downSinceMs.keySet().stream()
-        .filter(id -> downSinceMs.get(id) <= latestMs)
-        .collect(Collectors.toCollection(TreeSet::new));
+    Set<Integer> down = new TreeSet<>(unregistered);
+    downSinceMs.keySet().stream().filter(id -> downSinceMs.get(id) <= latestMs).forEach(down::add);
+    return down;
   }
 
   long changedMs() {

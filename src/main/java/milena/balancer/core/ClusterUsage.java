@@ -17,9 +17,9 @@ final class ClusterUsage {
 
   void update(Map<Integer, DiskReport> now, long nowMs) {
     Map<TopicIdPartition, Long> largest = new HashMap<>();
-    now.values()
-        .forEach(
-            report -> report.sizes().forEach((id, bytes) -> largest.merge(id, bytes, Math::max)));
+    now.values().stream()
+        .flatMap(report -> report.directories().stream())
+        .forEach(each -> each.sizes().forEach((id, bytes) -> largest.merge(id, bytes, Math::max)));
     bytesPerSecond.keySet().retainAll(largest.keySet());
     double elapsedMs = Math.max(1, nowMs - reportedMs);
     double weight = elapsedMs / (elapsedMs + TRAFFIC_WINDOW_MS);
@@ -59,6 +59,6 @@ final class ClusterUsage {
 
   /** What a broker still has to copy of a partition. */
   long bytesLeft(TopicIdPartition id, int broker) {
-    return bytes(id) - of(broker).sizes().getOrDefault(id, 0L);
+    return bytes(id) - of(broker).bytes(id);
   }
 }

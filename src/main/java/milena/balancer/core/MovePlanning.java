@@ -5,12 +5,13 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiPredicate;
 import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
 import milena.common.Amounts;
@@ -49,7 +50,8 @@ final class MovePlanning {
   private final ClusterImage image;
   private final Situation situation;
   private final ClusterUsage usage;
-  private final BiPredicate<TopicIdPartition, Integer> hasLeft;
+  private final RecentMoves recent;
+  private final boolean hasRacks;
   private final List<TopicIdPartition> ids = new ArrayList<>();
   private final List<PlanPartition> partitions = new ArrayList<>();
   private final Map<Integer, Integer> replicaCounts;
@@ -57,21 +59,26 @@ final class MovePlanning {
   /** The names of the partitions that should move but can't, by the reason. */
   private final Map<String, List<String>> blocked = new TreeMap<>();
 
+  /** By broker: the largest partition that fits into the directory that it would choose. */
+  private final Map<Integer, Double> rooms = new HashMap<>();
+
+  private final Set<Integer> tooFull = new HashSet<>();
   private final BitSet mustMove = new BitSet();
 
-  /**
-   * @param hasLeft whether a partition has recently moved off a broker
-   */
-  MovePlanning(
-      ClusterImage image,
-      Situation situation,
-      ClusterUsage usage,
-      BiPredicate<TopicIdPartition, Integer> hasLeft) {
+  MovePlanning(ClusterImage image, Situation situation, ClusterUsage usage, RecentMoves recent) {
     this.image = image;
     this.situation = situation;
     this.usage = usage;
-    this.hasLeft = hasLeft;
+    this.recent = recent;
+    this.hasRacks = image.brokers().values().stream().anyMatch(each -> each.rack().isPresent());
     this.replicaCounts = new HashMap<>(image.totals().replicas());
+    for (int id : situation.active()) {
+      DiskReport disks = usage.of(id);
+      rooms.put(id, disks.roomBytes());
+      if (disks.usedBytes() > situation.config().maxDiskPercent() / 100.0 * disks.capacityBytes()) {
+        tooFull.add(id);
+      }
+    }
     for (String name : new TreeSet<>(image.topicIds().keySet())) {
       TopicImage topic = image.topic(name);
       for (int index = 0; index < topic.partitions().size(); index++) {
@@ -112,23 +119,20 @@ final class MovePlanning {
               ? List.of()
               : brokers.stream().filter(partition.isr()::contains).toList();
     }
-    boolean isUrgent =
-        isNeeded
-            || wanted.stream()
-                .map(usage::of)
-                .anyMatch(
-                    disks ->
-                        disks.usedBytes()
-                            > situation.config().maxDiskPercent() / 100.0 * disks.capacityBytes());
+    boolean isUrgent = isNeeded || !Collections.disjoint(wanted, tooFull);
+    long bytes = usage.bytes(id);
     ids.add(id);
     partitions.add(
         new PlanPartition(
             topic.name(),
-            usage.bytes(id),
+            bytes,
             usage.bytesPerSecond(id),
             brokers,
             pinned,
-            broker -> isUrgent || !hasLeft.test(id, broker)));
+            broker ->
+                partition.replicas().contains(broker)
+                    || (isUrgent || recent.allows(id, broker))
+                        && bytes < rooms.getOrDefault(broker, 0.0)));
   }
 
   private boolean stays(int broker) {
@@ -140,7 +144,8 @@ final class MovePlanning {
     if (!BalancerState.of(image).owns(id, partition)) {
       return "they are being reassigned manually";
     } else if (!partition.hasLeader()) {
-      return "they have no leader, or their replicas disagree";
+      return "they have no leader, or their replicas disagree. Start their brokers. To give their records up, delete"
+          + " the topic, or reassign them by hand and elect a leader uncleanly";
     }
     return !isRequested && situation.config().excludes(topic)
         ? "they are in " + BalancerConfig.EXCLUDED_TOPICS
@@ -184,8 +189,11 @@ final class MovePlanning {
     return brokers;
   }
 
-  private Optional<String> rackOf(int broker) {
-    return Optional.ofNullable(image.brokers().get(broker)).flatMap(BrokerImage::rack);
+  /** While racks are being introduced, the brokers without one must not count as one rack. */
+  private String rackOf(int broker) {
+    return Optional.ofNullable(image.brokers().get(broker))
+        .flatMap(BrokerImage::rack)
+        .orElse(hasRacks ? "of broker " + broker : "");
   }
 
   private void block(TopicIdPartition id, String reason) {
@@ -210,7 +218,7 @@ final class MovePlanning {
                 id ->
                     new PlanBroker(
                         id,
-                        rackOf(id).orElse(null),
+                        rackOf(id),
                         situation.receivers().contains(id),
                         usage.of(id).capacityBytes(),
                         usage.of(id).otherBytes()))

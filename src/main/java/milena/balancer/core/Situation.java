@@ -1,6 +1,7 @@
 package milena.balancer.core;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -20,7 +21,7 @@ import org.apache.kafka.common.Uuid;
  * Says what the balancer may do now. While it stays the same, a plan remains valid.
  *
  * @param receivers the brokers that may get replicas
- * @param nearlyFull those of them whose moves would be cancelled
+ * @param withoutRoom those of them that can take no copy
  * @param leaving the brokers whose replicas must move: drained ones, and lost ones
  * @param mayBalance whether other replicas may move too
  * @param hold why it does less than it would; empty if nothing holds it back
@@ -29,7 +30,7 @@ record Situation(
     BalancerConfig config,
     Set<Integer> active,
     Set<Integer> receivers,
-    Set<Integer> nearlyFull,
+    Set<Integer> withoutRoom,
     Set<Integer> leaving,
     Set<Integer> draining,
     Map<Uuid, Integer> factors,
@@ -59,19 +60,29 @@ record Situation(
             usage.of(id).capacityBytes() == 0
                 || isAvoided(Degradation.worstOf(image, id))
                 || AnnouncedLogDirs.isCordoned(image, image.brokers().get(id)));
-    Set<Integer> nearlyFull =
-        receivers.stream().filter(id -> usage.of(id).isNearlyFull()).collect(Collectors.toSet());
+    Set<Integer> withoutRoom =
+        receivers.stream().filter(id -> usage.of(id).roomBytes() <= 0).collect(Collectors.toSet());
     if (Rollback.isPending(image) || (state.isPaused() && !isDryRun)) {
       String hold =
           Rollback.isPending(image)
               ? "The metadata may have been rolled back; see 'milena cluster health'."
               : "It is paused; run 'milena balancer resume'.";
       return new Situation(
-          config, watch.active(), receivers, nearlyFull, Set.of(), Set.of(), Map.of(), false, hold);
+          config,
+          watch.active(),
+          receivers,
+          withoutRoom,
+          Set.of(),
+          Set.of(),
+          Map.of(),
+          false,
+          hold);
     }
     Set<Integer> leaving = new TreeSet<>(state.draining());
     Set<Integer> down = watch.downSince(nowMs);
-    down.removeIf(id -> image.totals().replicas().getOrDefault(id, 0) == 0);
+    down.removeIf(
+        id ->
+            image.totals().replicas().getOrDefault(id, 0) == 0 || !image.brokers().containsKey(id));
     boolean isAutomatic = config.isEnabled() || isDryRun;
     String hold =
         isAutomatic
@@ -91,7 +102,7 @@ record Situation(
         config,
         watch.active(),
         receivers,
-        nearlyFull,
+        withoutRoom,
         leaving,
         state.draining(),
         factors,
@@ -146,6 +157,15 @@ record Situation(
           .formatted(Amounts.time(config.brokerDownMs()), Amounts.firstOf(down));
     } else if (!usage.reporters().containsAll(watch.active())) {
       return "Not all brokers have reported their disks.";
+    }
+    List<Integer> withoutRack =
+        watch.active().stream()
+            .filter(id -> image.brokers().get(id).rack().isEmpty())
+            .sorted()
+            .toList();
+    if (!withoutRack.isEmpty() && withoutRack.size() < watch.active().size()) {
+      return "Only some brokers have a rack. Set broker.rack on %s too."
+          .formatted(Amounts.firstOf(withoutRack));
     }
     BalancerState state = BalancerState.of(image);
     for (TopicImage topic : image.topics().values()) {

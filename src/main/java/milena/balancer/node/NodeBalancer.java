@@ -5,6 +5,7 @@ import akka.actor.typed.DispatcherSelector;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -12,16 +13,20 @@ import milena.balancer.api.BalancerQuery;
 import milena.balancer.core.BalancerMetrics;
 import milena.balancer.core.BalancerRounds;
 import milena.balancer.core.BalancerStatus;
+import milena.balancer.core.OperatorThrottles;
 import milena.balancer.runtime.Balancer;
 import milena.broker.controller.BalancerCommands.BalancerChanged;
 import milena.broker.controller.BalancerCommands.ChangeBalancer;
 import milena.client.BrokerClient;
+import milena.common.Amounts;
+import milena.common.Problem;
 import milena.common.TaggedField;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.TaggedJson;
 import milena.metadata.BalancerChange;
 import milena.metadata.BalancerState;
 import milena.metadata.BrokerImage;
+import milena.metadata.ClusterImage;
 import milena.node.actors.BrokerParts;
 import milena.node.actors.NodeCore;
 import milena.node.actors.NodeFeature;
@@ -31,12 +36,14 @@ import org.apache.kafka.common.protocol.Errors;
 /** Serves the balancer's requests on a broker, and starts its actor when it is first needed. */
 public final class NodeBalancer implements NodeFeature {
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(25);
+  private static final String THROTTLE = "forgotten throttle";
 
   private final CompletionStage<? extends BrokerClient> link;
   private final CompletableFuture<NodeCore> core = new CompletableFuture<>();
   private final CompletableFuture<Void> needed = new CompletableFuture<>();
   private final CompletableFuture<ActorRef<Balancer.Command>> actor;
   private volatile BalancerStatus status = BalancerStatus.IDLE;
+  private long checkedSequence = -1;
 
   /**
    * @param link reaches all brokers, once this one serves clients
@@ -72,6 +79,27 @@ public final class NodeBalancer implements NodeFeature {
             tell(Balancer.Tick.WAKE);
           }
         });
+  }
+
+  @Override
+  public void check(ClusterImage image) {
+    NodeCore node = core.getNow(null);
+    if (node == null || image.lastSequence() == checkedSequence) {
+      return;
+    }
+    checkedSequence = image.lastSequence();
+    int self = node.config().nodeId();
+    Set<String> topics =
+        BalancerRounds.responsible(image) == self ? OperatorThrottles.forgotten(image) : Set.of();
+    if (topics.isEmpty()) {
+      node.problems().end(THROTTLE, "No replication throttle is left behind any more.");
+    } else {
+      String text =
+          ("The replication of %s is still throttled, although its reassignments have ended. That slows down a replica that has to catch up."
+                  + " Run: milena reassign status --clear-throttle")
+              .formatted(Amounts.firstOf(topics));
+      node.problems().report(THROTTLE, new Problem(Problem.Kind.THROTTLE, Problem.CLUSTER, text));
+    }
   }
 
   private void tell(Balancer.Command command) {

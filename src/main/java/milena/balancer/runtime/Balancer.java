@@ -13,12 +13,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import milena.balancer.core.BalancerRounds;
 import milena.balancer.core.BalancerStatus;
 import milena.balancer.core.DiskReport;
 import milena.broker.controller.BalancerCommands.BalancerChanged;
 import milena.broker.controller.BalancerCommands.StepBalancer;
+import milena.broker.controller.Controller.AlterConfigs;
+import milena.broker.controller.Controller.ConfigsAltered;
 import milena.client.BrokerClient;
 import milena.common.TopicIdPartition;
 import milena.common.config.BalancerConfig;
@@ -26,6 +29,7 @@ import milena.kafka.api.ControllerClient;
 import milena.metadata.BalancerState;
 import milena.metadata.BalancerStep;
 import milena.metadata.ClusterImage;
+import milena.metadata.ConfigChange;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.protocol.Errors;
@@ -164,12 +168,24 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
       return endRound();
     }
     log(image, step.get());
+    ControllerClient controller = setup.controller();
+    List<ConfigChange> raised = BalancerRounds.raisedMinimums(image, config(image), step.get());
+    raised.forEach(
+        each ->
+            LOG.info(
+                "Raising min.insync.replicas of {}, which gets more replicas",
+                each.resource().name()));
+    CompletionStage<?> prepared =
+        raised.isEmpty()
+            ? CompletableFuture.completedFuture(null)
+            : controller.<ConfigsAltered>ask(
+                STEP_TIMEOUT_MS, replyTo -> new AlterConfigs(raised, false, replyTo));
     getContext()
         .pipeToSelf(
-            setup
-                .controller()
-                .<BalancerChanged>ask(
-                    STEP_TIMEOUT_MS, replyTo -> new StepBalancer(step.get(), replyTo)),
+            prepared.thenCompose(
+                done ->
+                    controller.<BalancerChanged>ask(
+                        STEP_TIMEOUT_MS, replyTo -> new StepBalancer(step.get(), replyTo))),
             (reply, failure) -> new Stepped(failure == null ? reply.sequence() : 0));
     return this;
   }

@@ -1,7 +1,10 @@
 package milena.balancer.runtime;
 
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -10,6 +13,7 @@ import java.util.concurrent.Executor;
 import milena.balancer.core.DiskReport;
 import milena.client.BrokerClient;
 import milena.common.TopicIdPartition;
+import milena.metadata.AnnouncedLogDirs;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
@@ -42,24 +46,22 @@ final class DiskSurvey {
                                 response ->
                                     reports.put(
                                         broker.id(),
-                                        reportIn((DescribeLogDirsResponseData) response, image)),
+                                        reportIn(
+                                            (DescribeLogDirsResponseData) response,
+                                            broker.id(),
+                                            image)),
                                 executor)
                             .toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
         .handle((done, failure) -> Map.copyOf(reports));
   }
 
-  private static DiskReport reportIn(DescribeLogDirsResponseData response, ClusterImage image) {
+  private static DiskReport reportIn(
+      DescribeLogDirsResponseData response, int broker, ClusterImage image) {
     Errors.forCode(response.errorCode()).maybeThrow();
-    // Very large volumes report the largest long, so the sums are doubles.
-    double capacityBytes = 0;
-    double usedBytes = 0;
-    Map<TopicIdPartition, Long> sizes = new HashMap<>();
+    List<DiskReport.Directory> online = new ArrayList<>();
     for (var directory : response.results()) {
-      if (directory.errorCode() == Errors.NONE.code()) {
-        capacityBytes += directory.totalBytes();
-        usedBytes += directory.totalBytes() - directory.usableBytes();
-      }
+      Map<TopicIdPartition, Long> sizes = new HashMap<>();
       for (var topic : directory.topics()) {
         for (var partition : topic.partitions()) {
           TopicIdPartition id = image.partitionId(topic.name(), partition.partitionIndex());
@@ -68,7 +70,14 @@ final class DiskSurvey {
           }
         }
       }
+      if (directory.errorCode() == Errors.NONE.code()) {
+        boolean isCordoned =
+            new AnnouncedLogDirs(image, broker).isCordoned(Path.of(directory.logDir()));
+        online.add(
+            new DiskReport.Directory(
+                directory.totalBytes(), directory.usableBytes(), isCordoned, sizes));
+      }
     }
-    return new DiskReport((long) capacityBytes, (long) usedBytes, sizes);
+    return new DiskReport(online);
   }
 }

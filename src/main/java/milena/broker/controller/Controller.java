@@ -429,7 +429,7 @@ public final class Controller {
     @Override
     public Proposal<ReassignmentsAltered> decide(ClusterImage image, ControllerTerm term) {
       return term.reassignments
-          .alter(image, replicas, mayChangeFactor, term.random)
+          .alter(image, replicas, mayChangeFactor)
           .map(ReassignmentsAltered::new);
     }
   }

@@ -207,6 +207,7 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
     long nowNanos = System.nanoTime();
     partitions.resume(nowNanos);
     partitions.throttle(setup.throttles().followers(), nowNanos);
+    partitions.throttle(setup.throttles().copies(), nowNanos);
     long untilResumeMs = partitions.msUntilResume(nowNanos);
     if (!partitions.isAnyActive()) {
       if (partitions.isAnyPaused()) {
@@ -375,6 +376,10 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
         data.records() instanceof MemoryRecords inMemory ? inMemory.buffer() : NOTHING;
     if (setup.throttles().followers().covers(partition.id())) {
       setup.throttles().followers().moved(records.remaining());
+    }
+    if (setup.throttles().copies().covers(partition.id())
+        && partition.position().offset() < data.highWatermark()) {
+      setup.throttles().copies().moved(records.remaining());
     }
     partitions.startProcessing(partition, data.highWatermark());
     memory.retain();

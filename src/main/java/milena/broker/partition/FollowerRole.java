@@ -455,7 +455,10 @@ final class FollowerRole extends ReplicaRole {
     DiskSpace.Writer writer =
         Topic.isInternal(handle.name().topic())
             ? DiskSpace.Writer.COORDINATOR
-            : joins ? DiskSpace.Writer.CLIENT : DiskSpace.Writer.FOLLOWER;
+            : DiskSpace.Writer.FOLLOWER;
+    if (joins && !image.isr().contains(host.brokerId())) {
+      writer = DiskSpace.Writer.MOVE;
+    }
     return bytes == 0 || handle.directory().space().admit(writer, bytes);
   }
 

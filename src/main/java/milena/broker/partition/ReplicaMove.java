@@ -17,6 +17,7 @@ import milena.broker.partition.PartitionReplica.TakeOver;
 import milena.broker.throttle.ReplicationQuota;
 import milena.common.config.LogConfig;
 import milena.log.PartitionLog;
+import milena.log.disk.DiskSpace;
 import milena.log.segment.LogClosedException;
 import milena.log.segment.OffsetOutOfLogException;
 
@@ -102,7 +103,7 @@ public final class ReplicaMove extends AbstractBehavior<ReplicaMove.Command> {
         return this;
       }
       long restBytes = plan.source().view().log().sizeInBytes() - copy.log().view().sizeInBytes();
-      if (!plan.target().space().hasRoomFor(restBytes)) {
+      if (!plan.target().space().hasRoomFor(DiskSpace.Writer.MOVE, restBytes)) {
         return failed("the target's disk has too little free space");
       }
       long copied = copy.copiedBytes();

@@ -1,7 +1,7 @@
 package milena.broker.reconciler;
 
 import java.nio.file.Path;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,14 +10,15 @@ import java.util.function.Predicate;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.partition.ReplicaHost;
 import milena.common.TopicIdPartition;
+import milena.log.disk.DiskSpace;
 import milena.metadata.PartitionImage;
+import milena.metadata.placement.DirectoryRoom;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
  * Chooses the log directory for a new replica: where its data already is, where an operator asked
- * for it, or the directory with the fewest replicas. Among equals it takes the one that the
- * controller assigned, which saves a change of the metadata. Full and degraded directories are
+ * for it, or else by {@linkplain DirectoryRoom free space}. Full and degraded directories are
  * avoided, and a cordoned one gets a new replica only if no other is online.
  */
 final class DirectoryChoice {
@@ -61,12 +62,7 @@ final class DirectoryChoice {
     if (chosen != null && chosen.isOnline() && !cordoned.contains(chosen.path())) {
       return Optional.of(chosen);
     }
-    Comparator<ReplicaDirectory> order =
-        Comparator.<ReplicaDirectory, Boolean>comparing(each -> cordoned.contains(each.path()))
-            .thenComparing(each -> each.space().isFull() || degraded.test(each))
-            .thenComparingInt(ReplicaDirectory::replicas)
-            .thenComparing(each -> !each.id().equals(assigned));
-    ReplicaDirectory emptiest = null;
+    List<ReplicaDirectory> online = new ArrayList<>();
     ReplicaDirectory unread = null;
     for (ReplicaDirectory directory : directories) {
       if (directory.id().equals(ReplicaDirectory.UNKNOWN)) {
@@ -75,14 +71,31 @@ final class DirectoryChoice {
         if (directory.id().equals(assigned)) {
           return Optional.of(directory); // it may have been created there
         }
-      } else if (emptiest == null || order.compare(directory, emptiest) < 0) {
-        emptiest = directory;
+      } else {
+        online.add(directory);
       }
     }
     if (unread != null && isElsewhere(assigned)) {
       return Optional.of(unread); // the replica's data must be there; a new log would be empty
     }
-    return Optional.ofNullable(emptiest);
+    List<ReplicaDirectory> allowed = avoiding(online, each -> cordoned.contains(each.path()));
+    List<ReplicaDirectory> usable =
+        avoiding(allowed, each -> each.space().isFull() || degraded.test(each));
+    boolean isCopy = partition.reassignment().adding().contains(brokerId);
+    return usable.isEmpty()
+        ? Optional.empty()
+        : Optional.of(DirectoryRoom.choose(usable, DirectoryChoice::room, isCopy));
+  }
+
+  private static List<ReplicaDirectory> avoiding(
+      List<ReplicaDirectory> all, Predicate<ReplicaDirectory> unless) {
+    List<ReplicaDirectory> others = all.stream().filter(unless.negate()).toList();
+    return others.isEmpty() ? all : others;
+  }
+
+  private static DirectoryRoom room(ReplicaDirectory directory) {
+    DiskSpace.Usage usage = directory.space().usage().orElse(new DiskSpace.Usage(0, 0));
+    return new DirectoryRoom(usage.totalBytes(), usage.freeBytes(), directory.replicas());
   }
 
   /** Whether the id is a directory's, but not of one that could be read. */

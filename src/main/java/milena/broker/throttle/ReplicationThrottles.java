@@ -4,7 +4,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import milena.common.config.BalancerConfig;
 import milena.common.config.ThrottleConfig;
 import milena.common.config.ThrottledReplicas;
@@ -20,6 +19,7 @@ public final class ReplicationThrottles {
   private final int brokerId;
   private final ReplicationThrottle leaders;
   private final ReplicationThrottle followers;
+  private final ReplicationThrottle copies;
   private final ReplicationQuota moves;
 
   /**
@@ -32,6 +32,7 @@ public final class ReplicationThrottles {
     this.brokerId = brokerId;
     this.leaders = new ReplicationThrottle(started.ofReplication(), clockMs);
     this.followers = new ReplicationThrottle(started.ofReplication(), clockMs);
+    this.copies = new ReplicationThrottle(started.ofReplication(), clockMs);
     this.moves = new ReplicationQuota(started.ofMoves(), clockMs);
     moves.bound(started.moveBytesPerSecond());
   }
@@ -46,6 +47,11 @@ public final class ReplicationThrottles {
     return followers;
   }
 
+  /** Limits what this node fetches for the balancer's moves, apart from an operator's throttle. */
+  public ReplicationThrottle copies() {
+    return copies;
+  }
+
   /** Limits the moves between this node's log directories, all together. */
   public ReplicationQuota moves() {
     return moves;
@@ -53,55 +59,29 @@ public final class ReplicationThrottles {
 
   /** Applies the topics' settings in this image and the broker's settings. */
   public void change(ClusterImage image, ThrottleConfig config, BalancerConfig balancer) {
-    long drainRate = BalancerState.of(image).drainBytesPerSecond();
-    // A leader also counts what its in-sync followers fetch, which could stall a busy partition's
-    // move.
-    change(
-        leaders,
-        config.leaderBytesPerSecond(),
-        throttled(image, ThrottledReplicas.LEADERS),
-        drainRate,
-        moved(image, each -> drainRate > 0));
-    change(
-        followers,
-        config.followerBytesPerSecond(),
-        throttled(image, ThrottledReplicas.FOLLOWERS),
-        drainRate > 0 ? drainRate : balancer.bytesPerSecond(),
-        moved(image, each -> each.reassignment().adding().contains(brokerId)));
+    leaders.change(config.leaderBytesPerSecond(), throttled(image, ThrottledReplicas.LEADERS));
+    followers.change(
+        config.followerBytesPerSecond(), throttled(image, ThrottledReplicas.FOLLOWERS));
+    copies.change(BalancerState.of(image).bytesPerSecond(balancer), received(image));
     moves.bound(config.moveBytesPerSecond());
   }
 
-  /** A side has one rate, so the balancer's moves share an operator's throttle if there is one. */
-  private static void change(
-      ReplicationThrottle side,
-      long rate,
-      Map<Uuid, ThrottledReplicas> throttled,
-      long balancerRate,
-      Map<Uuid, ThrottledReplicas> moved) {
-    if (!moved.isEmpty() && (rate == Long.MAX_VALUE || throttled.isEmpty())) {
-      side.change(balancerRate, moved);
-    } else {
-      moved.forEach((topic, replicas) -> throttled.merge(topic, replicas, ThrottledReplicas::plus));
-      side.change(rate, throttled);
-    }
-  }
-
-  /** Those of the balancer's partitions that meet a condition. */
-  private static Map<Uuid, ThrottledReplicas> moved(
-      ClusterImage image, Predicate<PartitionImage> which) {
-    Map<Uuid, ThrottledReplicas> moved = new HashMap<>();
+  /** The partitions that the balancer moves to this broker. */
+  private Map<Uuid, ThrottledReplicas> received(ClusterImage image) {
+    Map<Uuid, ThrottledReplicas> received = new HashMap<>();
     BalancerState.of(image)
         .moves()
         .forEach(
             (id, move) -> {
-              if (move.isOf(image.partition(id)) && which.test(image.partition(id))) {
-                moved.merge(
+              PartitionImage partition = image.partition(id);
+              if (move.isOf(partition) && partition.reassignment().adding().contains(brokerId)) {
+                received.merge(
                     id.topicId(),
                     new ThrottledReplicas(false, Set.of(id.partition())),
                     ThrottledReplicas::plus);
               }
             });
-    return moved;
+    return received;
   }
 
   private Map<Uuid, ThrottledReplicas> throttled(ClusterImage image, String side) {

@@ -13,6 +13,7 @@ import org.apache.kafka.common.internals.Topic;
  * @param brokerDownMs after this time, a broker that is down counts as lost
  * @param excludedTopics names; one that ends with an asterisk is a prefix
  * @param internalFactors the replication factors with which the internal topics would be created
+ * @param internalMinInSync likewise, of those that have their own setting
  */
 public record BalancerConfig(
     boolean isEnabled,
@@ -20,10 +21,11 @@ public record BalancerConfig(
     long brokerDownMs,
     int maxDiskPercent,
     List<String> excludedTopics,
-    Map<String, Integer> internalFactors) {
+    Map<String, Integer> internalFactors,
+    Map<String, Integer> internalMinInSync) {
   public static final String ENABLE = "milena.balancer.enable";
   public static final String EXCLUDED_TOPICS = "milena.balancer.excluded.topics";
-  private static final String BYTES_PER_SECOND = "milena.balancer.bytes.per.second";
+  public static final String BYTES_PER_SECOND = "milena.balancer.bytes.per.second";
   private static final String BROKER_DOWN_MS = "milena.balancer.broker.down.ms";
   private static final String MAX_DISK_PERCENT = "milena.balancer.disk.max.percent";
 
@@ -68,7 +70,12 @@ public record BalancerConfig(
             Topic.TRANSACTION_STATE_TOPIC_NAME,
             layers.integer("transaction.state.log.replication.factor"),
             Topic.SHARE_GROUP_STATE_TOPIC_NAME,
-            layers.integer("share.coordinator.state.topic.replication.factor")));
+            layers.integer("share.coordinator.state.topic.replication.factor")),
+        Map.of(
+            Topic.TRANSACTION_STATE_TOPIC_NAME,
+            layers.integer("transaction.state.log.min.isr"),
+            Topic.SHARE_GROUP_STATE_TOPIC_NAME,
+            layers.integer("share.coordinator.state.topic.min.isr")));
   }
 
   public boolean excludes(String topic) {

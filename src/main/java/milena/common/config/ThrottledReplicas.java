@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
 
 /**
  * Lists a topic's partitions whose replicas on one broker are throttled, as leaders or followers.
@@ -26,6 +27,16 @@ public record ThrottledReplicas(boolean all, Set<Integer> partitions) {
    * @param side {@link #LEADERS} or {@link #FOLLOWERS}
    */
   public static ThrottledReplicas of(Map<String, String> ofTopic, String side, int broker) {
+    return of(ofTopic, side, listed -> listed == broker);
+  }
+
+  /** The partitions with a throttled replica, on either side. */
+  public static ThrottledReplicas ofAnyBroker(Map<String, String> ofTopic) {
+    return of(ofTopic, LEADERS, any -> true).plus(of(ofTopic, FOLLOWERS, any -> true));
+  }
+
+  private static ThrottledReplicas of(
+      Map<String, String> ofTopic, String side, IntPredicate brokers) {
     String text = ofTopic.getOrDefault(side, "").trim();
     if (text.equals("*")) {
       return new ThrottledReplicas(true, Set.of());
@@ -33,7 +44,7 @@ public record ThrottledReplicas(boolean all, Set<Integer> partitions) {
     Set<Integer> partitions = new HashSet<>();
     for (String pair : List.of(text.split(","))) {
       String[] both = pair.trim().split(":");
-      if (both.length == 2 && Integer.parseInt(both[1]) == broker) {
+      if (both.length == 2 && brokers.test(Integer.parseInt(both[1]))) {
         partitions.add(Integer.parseInt(both[0]));
       }
     }

@@ -23,7 +23,9 @@ public final class DiskSpace {
 
   /** The writers, in the order in which they stop. */
   public enum Writer {
-    /** Producers, mirrors and moves between directories. */
+    /** Replicas that move here stop first, so that the directory's own partitions keep working. */
+    MOVE,
+    /** Producers and mirrors. */
     CLIENT,
     /** Followers go on longer, so that they stay in sync with a leader on an equal disk. */
     FOLLOWER,
@@ -62,6 +64,7 @@ public final class DiskSpace {
 
     long limitBytes(Writer writer) {
       return switch (writer) {
+        case MOVE -> 2 * reserveBytes;
         case CLIENT -> reserveBytes;
         case FOLLOWER -> reserveBytes / 2;
         case COORDINATOR -> ballastBytes() / 2;
@@ -89,7 +92,7 @@ public final class DiskSpace {
     Measurement now = last;
     long spareBytes = now.freeBytes - now.limitBytes(writer);
     // Later writers get a larger share, so that clients can't use up theirs.
-    long shareBytes = spareBytes / (writer == Writer.CLIENT ? 4 : 2);
+    long shareBytes = spareBytes / (writer.compareTo(Writer.CLIENT) <= 0 ? 4 : 2);
     long usedBytes = admittedBytes.get() - now.admittedBytes;
     if (spareBytes <= 0
         || writer != Writer.COORDINATOR && usedBytes > Math.max(shareBytes, now.reserveBytes / 8)

@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
-import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import milena.common.Cordon;
 import milena.common.Outcome;
@@ -56,10 +55,11 @@ public record BalancerDecisions(ElectionRules rules) {
       case PAUSE -> state.paused(true);
       case RESUME -> state.paused(false);
       case DRAIN -> {
-        change.brokers().forEach(id -> cordon(delta, id));
-        yield state.withDraining(
-            state.draining().plusAll(change.brokers()),
-            change.amount() > 0 ? change.amount() : state.drainBytesPerSecond());
+        DrainCheck.requirePossible(image, change.brokers());
+        change.brokers().stream()
+            .filter(image.brokers()::containsKey)
+            .forEach(id -> cordon(delta, id));
+        yield state.withDraining(state.draining().plusAll(change.brokers()), change.amount());
       }
       case SET_FACTOR ->
           state.withFactors(
@@ -77,9 +77,6 @@ public record BalancerDecisions(ElectionRules rules) {
   }
 
   private static void cordon(MetadataDelta delta, int id) {
-    if (!delta.image().brokers().containsKey(id)) {
-      throw Errors.BROKER_ID_NOT_REGISTERED.exception("Broker %d is not registered.".formatted(id));
-    }
     ConfigResource resource = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(id));
     Map<String, String> settings = new HashMap<>(delta.image().config(resource));
     settings.put(Cordon.SETTING, Cordon.ALL);
@@ -111,7 +108,7 @@ public record BalancerDecisions(ElectionRules rules) {
   }
 
   /** Skips the parts of the step that are outdated or not allowed. */
-  public Proposal<Outcome> step(VerifiedImage verified, BalancerStep step, RandomGenerator random) {
+  public Proposal<Outcome> step(VerifiedImage verified, BalancerStep step) {
     ClusterImage image = verified.image();
     MetadataDelta delta = new MetadataDelta(image);
     BalancerState before = BalancerState.of(image);
@@ -127,7 +124,7 @@ public record BalancerDecisions(ElectionRules rules) {
         moves = moves.plus(start.id(), new Move(start.goal(), start.to()));
       }
     }
-    new Reassignments(rules).alter(image, wanted, true, random).events().forEach(delta::add);
+    new Reassignments(rules).alter(image, wanted, true).events().forEach(delta::add);
     BalancerState begun = before.withMoves(moves);
     BalancerState after = begun.unfinishedIn(delta.image());
     electPreferred(delta, moves.minusAll(after.moves().keySet()));

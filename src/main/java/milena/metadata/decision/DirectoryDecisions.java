@@ -13,9 +13,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Decides which log directory holds each replica (KIP-858). The controller assigns a directory to
- * every new replica. A broker that keeps a replica elsewhere reports that before it serves the
- * replica, so that the controller knows which replicas a failed directory takes down.
+ * Decides which log directory holds each replica (KIP-858). A broker with several directories
+ * chooses one and reports it, so that the controller knows which replicas a failed directory takes
+ * down.
  */
 public record DirectoryDecisions(ElectionRules rules) {
 

@@ -51,7 +51,7 @@ final class PartitionPlans {
     List<Uuid> directories = new ArrayList<>(replicas.size());
     List<Integer> isr = new ArrayList<>(replicas.size());
     for (int broker : replicas) {
-      directories.add(placement.directoryOn(image.brokers().get(broker)));
+      directories.add(image.brokers().get(broker).directoryOfNewReplica());
       if (active(broker)) {
         isr.add(broker);
       }

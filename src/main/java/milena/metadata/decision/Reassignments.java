@@ -2,7 +2,6 @@ package milena.metadata.decision;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.random.RandomGenerator;
 import milena.common.Outcome;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
@@ -27,23 +26,14 @@ public record Reassignments(ElectionRules rules) {
    * Starts, changes or cancels reassignments; one result for each, in order.
    *
    * @param mayChangeFactor whether the replication factor may change (KIP-860)
-   * @param random for choosing log directories
    */
   public Proposal<List<Outcome>> alter(
-      ClusterImage image,
-      List<NewReplicas> wanted,
-      boolean mayChangeFactor,
-      RandomGenerator random) {
+      ClusterImage image, List<NewReplicas> wanted, boolean mayChangeFactor) {
     MetadataDelta delta = new MetadataDelta(image);
-    ReplicaPlacement placement = new ReplicaPlacement(image, random.nextInt());
-    return delta.proposeEach(wanted, each -> alter(delta, placement, each, mayChangeFactor));
+    return delta.proposeEach(wanted, each -> alter(delta, each, mayChangeFactor));
   }
 
-  private Outcome alter(
-      MetadataDelta delta,
-      ReplicaPlacement placement,
-      NewReplicas wanted,
-      boolean mayChangeFactor) {
+  private Outcome alter(MetadataDelta delta, NewReplicas wanted, boolean mayChangeFactor) {
     ClusterImage image = delta.image();
     TopicImage topic = image.topic(wanted.topic());
     if (topic == null) {
@@ -58,7 +48,7 @@ public record Reassignments(ElectionRules rules) {
     TopicDecisions.requireRoom(delta.size() + 1);
     Optional<PartitionImage> changed =
         wanted.brokers().isPresent()
-            ? moved(image, placement, wanted, partition, mayChangeFactor)
+            ? moved(image, wanted, partition, mayChangeFactor)
             : cancelled(image, wanted, partition);
     TopicIdPartition id = new TopicIdPartition(topic.id(), wanted.partition());
     changed.ifPresent(
@@ -67,11 +57,7 @@ public record Reassignments(ElectionRules rules) {
   }
 
   private Optional<PartitionImage> moved(
-      ClusterImage image,
-      ReplicaPlacement placement,
-      NewReplicas wanted,
-      PartitionImage partition,
-      boolean mayChangeFactor) {
+      ClusterImage image, NewReplicas wanted, PartitionImage partition, boolean mayChangeFactor) {
     List<Integer> brokers = wanted.brokers().orElseThrow();
     PartitionPlans.requireSound(image, brokers, partition.replicas());
     int factor = partition.replicasWanted().size();
@@ -81,7 +67,7 @@ public record Reassignments(ElectionRules rules) {
     }
     ReplicaPlan plan =
         ReplicaPlan.to(
-            partition, brokers, broker -> placement.directoryOn(image.brokers().get(broker)));
+            partition, brokers, broker -> image.brokers().get(broker).directoryOfNewReplica());
     return Election.withReplicas(partition, plan, rules.terms(image, wanted.topic(), partition));
   }
 

@@ -27,11 +27,9 @@ import org.apache.kafka.common.protocol.Errors;
  * Places new partitions. An even spread over the racks comes first, even if that takes a broker
  * that is down: an outage ends, but the placement stays. Next, each active broker gets its share of
  * a topic's leaders and replicas, and the rest goes to the brokers that have the fewest of all
- * topics. Each broker's replicas are spread over its log directories. The same input always gives
- * the same placement.
+ * topics. The same input always gives the same placement.
  */
 final class ReplicaPlacement {
-  private final int start;
   private final List<Integer> active = new ArrayList<>();
 
   /**
@@ -40,10 +38,6 @@ final class ReplicaPlacement {
   private final Set<Integer> inactive = new TreeSet<>();
 
   private final Map<Integer, String> racks = new HashMap<>();
-  private final Map<Integer, Integer> placedOn = new HashMap<>();
-
-  /** The log directories of each broker that may get new replicas. */
-  private final Map<Integer, List<Uuid>> uncordoned = new HashMap<>();
 
   /** The totals of all topics, including the partitions placed here. */
   private final Load cluster = new Load();
@@ -51,7 +45,7 @@ final class ReplicaPlacement {
   private boolean hasCordoned;
 
   /**
-   * @param start a random number that decides between equal brokers and directories
+   * @param start a random number that decides between equal brokers
    */
   ReplicaPlacement(ClusterImage image, int start) {
     cluster.addAll(image.totals());
@@ -64,7 +58,6 @@ final class ReplicaPlacement {
               .filter(id -> !directories.isNearlyFull(id))
               .filter(id -> !Degradation.of(image, broker.id(), id).isInForce())
               .toList();
-      uncordoned.put(broker.id(), usable.isEmpty() ? allowed : usable);
       if (usable.isEmpty() && !allowed.isEmpty() && broker.active()) {
         avoided.add(broker.id());
       }
@@ -80,8 +73,7 @@ final class ReplicaPlacement {
       inactive.addAll(avoided);
     }
     Collections.sort(active);
-    this.start = Math.floorMod(start, Math.max(1, active.size()));
-    Collections.rotate(active, this.start);
+    Collections.rotate(active, Math.floorMod(start, Math.max(1, active.size())));
   }
 
   /**
@@ -108,15 +100,6 @@ final class ReplicaPlacement {
     List<List<Integer>> placed = new TopicPlacement(present).place(count, replicationFactor);
     placed.forEach(cluster::add);
     return placed;
-  }
-
-  /** The log directory for a broker's next replica; they take turns. */
-  Uuid directoryOn(BrokerImage broker) {
-    int earlier = placedOn.merge(broker.id(), 1, Integer::sum) - 1;
-    List<Uuid> directories = uncordoned.get(broker.id());
-    return directories.isEmpty()
-        ? Uuid.ZERO_UUID
-        : directories.get(Math.floorMod(start + earlier, directories.size()));
   }
 
   private static ApiException unreachable(int replicationFactor, String why) {

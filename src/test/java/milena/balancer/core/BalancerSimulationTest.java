@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import milena.common.TopicIdPartition;
@@ -19,10 +20,14 @@ import milena.common.config.BalancerConfig;
 import milena.metadata.BalancerChange.Action;
 import milena.metadata.BalancerState;
 import milena.metadata.BalancerStep.Start;
+import milena.metadata.ClusterEvent.ConfigsReplaced;
+import milena.metadata.Degradation.Cause;
+import milena.metadata.PartitionImage;
 import milena.metadata.Rollback;
 import milena.metadata.placement.MoveGoal;
 import milena.testing.Cases;
 import milena.testing.SeedRule;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.Rule;
 import org.junit.Test;
@@ -65,7 +70,8 @@ public class BalancerSimulationTest extends JUnitSuite {
   public void anInternalTopicGetsItsReplicasWhenTheClusterHasGrown() {
     BalancedCluster cluster = new BalancedCluster(seeds.random(), 1, 1);
     cluster.config =
-        new BalancerConfig(true, GIB, 15 * MINUTE_MS, 80, List.of(), Map.of("internal", 3));
+        new BalancerConfig(
+            true, GIB, 15 * MINUTE_MS, 80, List.of(), Map.of("internal", 3), Map.of());
     List.of("internal", "orders").forEach(name -> cluster.addTopic(name, 6, 1, 1, () -> GIB));
     cluster.run(5 * MINUTE_MS);
     assertEquals(List.of(), cluster.status().obstacles());
@@ -103,7 +109,8 @@ public class BalancerSimulationTest extends JUnitSuite {
   @Test
   public void aRebuildNeverFillsAHealthyBroker() {
     BalancedCluster cluster = cluster(4);
-    cluster.config = new BalancerConfig(true, GIB / 10, 15 * MINUTE_MS, 80, List.of(), Map.of());
+    cluster.config =
+        new BalancerConfig(true, GIB / 10, 15 * MINUTE_MS, 80, List.of(), Map.of(), Map.of());
     cluster.stop(4);
     cluster.otherBytes.put(2, 500 * GIB);
     cluster.run(15 * MINUTE_MS + 20_000);
@@ -154,7 +161,7 @@ public class BalancerSimulationTest extends JUnitSuite {
     BalancedCluster cluster = cluster(5);
     cluster.otherBytes.put(1, CAPACITY_BYTES - cluster.reports().get(1).usedBytes());
     int replicas = cluster.replicasOn(1);
-    cluster.degradeFullDisk(1);
+    cluster.degrade(1, Cause.DISK_FULL);
     cluster.run(30 * MINUTE_MS);
     assertTrue(
         cluster.replicasOn(1) + " of " + replicas + " are left",
@@ -213,7 +220,7 @@ public class BalancerSimulationTest extends JUnitSuite {
   public void commandsWorkWhileItIsDisabledAndMoveNothingElse() {
     BalancedCluster cluster = cluster(5);
     cluster.config =
-        new BalancerConfig(false, GIB, 15 * MINUTE_MS, 80, List.of("orders"), Map.of());
+        new BalancerConfig(false, GIB, 15 * MINUTE_MS, 80, List.of("orders"), Map.of(), Map.of());
     cluster.addBroker(1);
     List.of(3, 4).forEach(cluster::stop);
     cluster.request(Action.DRAIN, List.of(3, 4), List.of(), 0);
@@ -238,6 +245,136 @@ public class BalancerSimulationTest extends JUnitSuite {
   }
 
   @Test
+  public void singleReplicasTakeWritesWhileTheyMove() {
+    BalancedCluster cluster = new BalancedCluster(seeds.random(), 1, 0);
+    cluster.addTopic("orders", 3, 1, 1, () -> 10 * GIB);
+    cluster.addBroker(0);
+    cluster.addBroker(0);
+    cluster.run(10 * MINUTE_MS);
+    List.of(1, 2, 3).forEach(id -> assertEquals(1, cluster.replicasOn(id)));
+  }
+
+  @Test
+  public void anInternalTopicGetsItsMinimumTogetherWithItsReplicas() {
+    BalancedCluster cluster = new BalancedCluster(seeds.random(), 1, 0);
+    cluster.config =
+        new BalancerConfig(
+            true, GIB, 15 * MINUTE_MS, 80, List.of(), Map.of("internal", 3), Map.of("internal", 2));
+    cluster.addTopic("internal", 6, 1, 1, () -> 10 * GIB);
+    ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "internal");
+    cluster.image =
+        cluster.image.apply(new ConfigsReplaced(topic, Map.of("min.insync.replicas", "1")));
+    cluster.addBroker(0);
+    cluster.addBroker(0);
+    cluster.run(10 * MINUTE_MS);
+    assertEquals(Map.of("min.insync.replicas", "2"), cluster.image.config(topic));
+  }
+
+  @Test
+  public void aDrainSparesTheFullerOfTwoDirectories() {
+    BalancedCluster cluster = new BalancedCluster(seeds.random(), 2, 0);
+    cluster.directoryCounts.put(2, 2);
+    cluster.leaveRoom(2, 100 * GIB);
+    cluster.addTopic("orders", 8, 1, 1, () -> 40 * GIB);
+    cluster.request(Action.DRAIN, List.of(1), List.of(), 0);
+    cluster.run(30 * MINUTE_MS);
+    assertEquals(8, cluster.replicasOn(2));
+  }
+
+  @Test
+  public void aPartitionThatFitsNoDirectoryIsAnObstacle() {
+    BalancedCluster cluster = new BalancedCluster(seeds.random(), 2, 0);
+    cluster.directoryCounts.put(2, 4);
+    cluster.addTopic("orders", 1, 1, 1, () -> 300 * GIB);
+    cluster.request(Action.DRAIN, List.of(1), List.of(), 0);
+    cluster.run(30 * MINUTE_MS);
+    assertBlocked(cluster, "has room");
+  }
+
+  @Test
+  public void itWaitsWhileOnlySomeBrokersHaveARack() {
+    BalancedCluster cluster = new BalancedCluster(seeds.random(), 4, 0);
+    cluster.addTopic("orders", 24, 2, 4, () -> GIB);
+    for (int id = 1; id < 4; id++) {
+      cluster.register(id, Optional.of("rack" + id / 3));
+      cluster.run(10 * MINUTE_MS);
+      assertBlocked(cluster, "Only some brokers have a rack");
+    }
+    assertEquals(List.of(), cluster.started);
+    cluster.register(4, Optional.of("rack1"));
+    cluster.run(30 * MINUTE_MS);
+    List.of(1, 2, 3, 4).forEach(id -> assertEquals(12, cluster.replicasOn(id)));
+    assertEquals(MoveGoal.RACKS, cluster.started.get(0).goal());
+  }
+
+  @Test
+  public void theOnlyBrokerOfARackIsNotFilledBeyondTheLimit() {
+    BalancedCluster cluster = new BalancedCluster(seeds.random(), 4, 1);
+    cluster.addTopic("orders", 24, 2, 4, () -> 39 * GIB);
+    cluster.register(1, Optional.of("other"));
+    cluster.run(60 * MINUTE_MS);
+    assertTrue(cluster.replicasOn(1) > 12);
+    assertTrue(cluster.reports().get(1).usedBytes() < 0.8 * CAPACITY_BYTES);
+  }
+
+  @Test
+  public void aLostBrokersDrainMovesWhatHasALeaderAndListsTheRest() {
+    BalancedCluster cluster = cluster(4);
+    cluster.addTopic("single", 4, 1, 4, () -> GIB);
+    cluster.stop(4);
+    cluster.unregister(4);
+    cluster.config =
+        new BalancerConfig(false, GIB, 15 * MINUTE_MS, 80, List.of(), Map.of(), Map.of());
+    assertTrue(cluster.request(Action.DRAIN, List.of(4), List.of(), 0).ok());
+    cluster.run(30 * MINUTE_MS);
+    assertEquals(1, cluster.replicasOn(4));
+    assertBlocked(cluster, "single-3");
+  }
+
+  @Test
+  public void anUnregisteredBrokerIsLostAtOnce() {
+    BalancedCluster cluster = cluster(4);
+    cluster.stop(2);
+    cluster.unregister(2);
+    cluster.run(10 * MINUTE_MS);
+    assertEquals(0, cluster.replicasOn(2));
+  }
+
+  @Test
+  public void aBrokerThatWasEmptiedByHandStaysEmptyForSixHours() {
+    BalancedCluster cluster = new BalancedCluster(seeds.random(), 4, 0);
+    cluster.addTopic("orders", 16, 1, 4, () -> GIB);
+    cluster.run(5 * MINUTE_MS);
+    for (int p = 3; p < 16; p += 4) {
+      cluster.reassign("orders", p, 1 + p % 3);
+    }
+    cluster.run(350 * MINUTE_MS);
+    assertEquals(0, cluster.replicasOn(4));
+    cluster.run(30 * MINUTE_MS);
+    assertEquals(4, cluster.replicasOn(4));
+  }
+
+  @Test
+  public void theEstimateComesFromTheMeasuredRate() {
+    BalancedCluster cluster = new BalancedCluster(seeds.random(), 2, 0);
+    cluster.addTopic("orders", 1, 1, 1, () -> 300 * GIB);
+    // The simulated copy runs at the configured 1 GiB/s, far below this throttle.
+    cluster.request(Action.DRAIN, List.of(1), List.of(), 100 * GIB);
+    cluster.run(MINUTE_MS);
+    BalancerStatus status = cluster.status();
+    assertEquals(GIB, status.bytesPerSecond(), 0.1 * GIB);
+    assertEquals(status.bytesLeft() / GIB, status.secondsLeft(), 25);
+
+    TopicIdPartition id = cluster.sizes.keySet().iterator().next();
+    for (int tick = 0; tick < 15; tick++) {
+      cluster.grow(id, 6 * GIB);
+      cluster.run(5_000);
+    }
+    assertEquals(0, cluster.status().secondsLeft());
+    assertBlocked(cluster, "grow faster");
+  }
+
+  @Test
   public void afterAnyFaultsItConvergesAndIsSilent() {
     Random seed = seeds.random();
     for (int run = 0; run < Integer.getInteger("balancer.runs", Cases.of(10)); run++) {
@@ -253,6 +390,11 @@ public class BalancerSimulationTest extends JUnitSuite {
   private static void runWithFaults(Random random) {
     int racks = 1 + random.nextInt(3);
     BalancedCluster cluster = new BalancedCluster(random, 6, racks);
+    for (int id = 1; id <= 6; id++) {
+      cluster.directoryCounts.put(id, 1 + random.nextInt(3));
+    }
+    cluster.addTopic("large", 3, 2, 6, () -> random.nextLong(120 * GIB));
+    cluster.addTopic("single", 1 + random.nextInt(6), 1, 3, () -> 1 + random.nextLong(8 * GIB));
     for (int topic = 0; topic < 4; topic++) {
       cluster.addTopic(
           "t" + topic,
@@ -261,6 +403,12 @@ public class BalancerSimulationTest extends JUnitSuite {
           3 + random.nextInt(4),
           () -> 1 + random.nextLong(8 * GIB));
     }
+    cluster.directoryCounts.forEach(
+        (id, count) -> {
+          if (count > 1) {
+            cluster.leaveRoom(id, random.nextLong(20 * GIB));
+          }
+        });
     cluster.unreliability = 0.2;
     int lost = 1 + random.nextInt(6);
     for (int fault = 0; fault < 15; fault++) {
@@ -269,6 +417,7 @@ public class BalancerSimulationTest extends JUnitSuite {
     }
     cluster.unreliability = 0;
     cluster.request(Action.RESUME, List.of(), List.of(), 0);
+    cluster.image.brokers().keySet().forEach(cluster::restore);
     cluster.image.brokers().keySet().forEach(cluster::start);
     cluster.run(5 * MINUTE_MS);
     cluster.stop(lost);
@@ -276,15 +425,29 @@ public class BalancerSimulationTest extends JUnitSuite {
     cluster.started.clear();
     cluster.run(90 * MINUTE_MS);
     assertNothingReturned(cluster.started);
+    if (cluster.image.brokers().values().stream()
+        .anyMatch(each -> each.id() != lost && each.rack().isEmpty())) {
+      assertTrue(cluster.started.stream().allMatch(each -> each.goal() == MoveGoal.REPLICATION));
+    }
 
     cluster.started.clear();
     cluster.run(10 * MINUTE_MS);
     assertEquals(List.of(), cluster.started);
-    assertFalse(cluster.status().toString(), BalancerState.of(cluster.image).hasWork());
-    assertEquals(0, cluster.replicasOn(lost));
-    cluster.sizes.keySet().stream()
-        .map(cluster.image::partition)
-        .forEach(each -> assertEquals(Set.copyOf(each.replicas()), Set.copyOf(each.isr())));
+    assertEquals(cluster.status().toString(), List.of(), cluster.status().moves());
+    for (TopicIdPartition id : cluster.sizes.keySet()) {
+      PartitionImage partition = cluster.image.partition(id);
+      if (partition.replicas().equals(List.of(lost))) {
+        assertBlocked(cluster, "no leader");
+      } else {
+        assertEquals(
+            cluster.status().toString(),
+            Set.copyOf(partition.replicas()),
+            Set.copyOf(partition.isr()));
+      }
+    }
+    assertTrue(
+        cluster.status().toString(),
+        cluster.replicasOn(lost) > 0 || !BalancerState.of(cluster.image).hasWork());
     cluster
         .reports()
         .values()
@@ -298,12 +461,14 @@ public class BalancerSimulationTest extends JUnitSuite {
   private static void injectFault(BalancedCluster cluster, int racks, int lost) {
     Random random = cluster.random;
     int broker = 1 + random.nextInt(cluster.image.brokers().size());
-    switch (random.nextInt(10)) {
+    switch (random.nextInt(13)) {
       case 0, 1 -> cluster.stop(broker);
       case 2, 3 -> cluster.start(broker);
       case 4 -> cluster.addBroker(racks);
       case 5 -> cluster.rounds = new BalancerRounds();
-      case 6 -> cluster.otherBytes.put(broker, random.nextLong(700 * GIB));
+      case 6 ->
+          cluster.otherBytes.put(
+              broker, random.nextLong(700 * GIB / cluster.directoryCounts.getOrDefault(broker, 1)));
       case 7 ->
           cluster.request(Action.DRAIN, List.of(random.nextBoolean() ? lost : 1), List.of(), 0);
       case 8 ->
@@ -312,6 +477,9 @@ public class BalancerSimulationTest extends JUnitSuite {
               List.of(),
               List.of("t" + random.nextInt(4)),
               2 + random.nextInt(2));
+      case 9 -> cluster.addBroker(0);
+      case 10 -> cluster.degrade(broker, random.nextBoolean() ? Cause.DISK_FULL : Cause.NETWORK);
+      case 11 -> cluster.restore(broker);
       default -> cluster.request(Action.values()[random.nextInt(2)], List.of(), List.of(), 0);
     }
   }

@@ -294,7 +294,7 @@ public class ReplicaFetcherTest extends JUnitSuite {
             0),
         ThrottleConfig.of(
             ConfigLayers.of(Map.of("follower.replication.throttled.rate", "" + bytesPerSecond))),
-        new BalancerConfig(false, 1, 1, 80, List.of(), Map.of()));
+        new BalancerConfig(false, 1, 1, 80, List.of(), Map.of(), Map.of()));
   }
 
   @Test

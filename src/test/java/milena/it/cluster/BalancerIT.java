@@ -1,6 +1,7 @@
 package milena.it.cluster;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import java.nio.file.Files;
@@ -146,12 +147,13 @@ public class BalancerIT extends JUnitSuite {
   }
 
   @Test
-  public void itsMovesAreThrottledUntilTheOperatorRaisesTheRate() throws Exception {
+  public void itsMovesHaveTheirOwnThrottleAndStopNoWrites() throws Exception {
     try (MilenaCluster cluster =
             MilenaCluster.builder()
                 .nodes(1)
                 .brokers(1)
                 .config("replica.fetch.max.bytes", "20000")
+                .config("min.insync.replicas", "2")
                 .start();
         MirrorSide side = new MirrorSide(cluster.bootstrapServers())) {
       create(cluster, side, 2, 1);
@@ -167,10 +169,27 @@ public class BalancerIT extends JUnitSuite {
           () ->
               milena(cluster, "balancer status")
                   .output()
-                  .matches("(?s).*1 moving.*in at least \\d+ min.*"));
+                  .matches("(?s).*1 moving.*in (at least|about) \\d+ min.*"));
+      for (int p = 0; p < 2; p++) {
+        side.produce(new TopicPartition(TOPIC, p), 100_000, 100_001);
+      }
+      assertFalse(milena(cluster, "cluster health").output().contains("below min.insync.replicas"));
+
+      side.admin().createTopics(List.of(new NewTopic("other", Map.of(0, List.of(2))))).all().get();
+      milena(cluster, "configs set topic other follower.replication.throttled.replicas=0:2")
+          .succeeded();
+      milena(cluster, "configs set broker 2 follower.replication.throttled.rate=1").succeeded();
+      Await.until("health reports the forgotten throttle", () -> isThrottleReported(cluster));
+      milena(cluster, "reassign status --clear-throttle").printed(TOPIC);
+      Await.until("the throttle is gone", () -> !isThrottleReported(cluster));
+
       milena(cluster, "configs set broker default milena.balancer.bytes.per.second=100000000")
           .succeeded();
       Await.until("the move ends", () -> replicas(side.admin()).equals(Map.of(1, 1L, 2, 1L)));
     }
+  }
+
+  private static boolean isThrottleReported(MilenaCluster cluster) {
+    return milena(cluster, "cluster health").output().contains("other is still throttled");
   }
 }

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import milena.it.fixture.Await;
@@ -15,11 +16,14 @@ import milena.it.fixture.ToolProcess;
 import milena.node.MilenaNode;
 import milena.testing.Described;
 import milena.testing.Slow;
+import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -137,6 +141,52 @@ public class TwoDisksIT extends JUnitSuite {
       fillTheSecond();
     } finally {
       StockTool.run("", List.of("umount", "-l", second.toString()));
+    }
+  }
+
+  @Test
+  public void aMoveTakesTheEmptierDiskAndStopsBeforeItFillsIt() throws Exception {
+    first = folder.newFolder("first").toPath();
+    second = folder.newFolder("second").toPath();
+    try {
+      for (Path each : List.of(first, second)) {
+        Assume.assumeTrue(
+            "a file system of its own can't be mounted here",
+            StockTool.run("", List.of("mount", "-t", "tmpfs", "-o", "size=16m", "it", "" + each))
+                    .exitCode()
+                == 0);
+      }
+      moveTooMuch();
+    } finally {
+      List.of(first, second).forEach(each -> StockTool.run("", List.of("umount", "-l", "" + each)));
+    }
+  }
+
+  private void moveTooMuch() throws Exception {
+    Files.write(first.resolve("other"), new byte[6 << 20]);
+    try (MilenaCluster cluster =
+            MilenaCluster.builder()
+                .nodes(1)
+                .brokers(1)
+                .config(2, "log.dirs", first + "," + second)
+                .start();
+        Admin admin = Admin.create(cluster.clientProperties());
+        KafkaProducer<byte[], byte[]> producer = producer(cluster.clientProperties())) {
+      var places = Map.of(0, List.of(1), 1, List.of(2), 2, List.of(2));
+      admin.createTopics(List.of(new NewTopic("spread", places))).all().get();
+      for (int i = 0; i < 40; i++) {
+        send(producer, 0);
+      }
+      var move = Optional.of(new NewPartitionReassignment(List.of(2)));
+      admin.alterPartitionReassignments(Map.of(new TopicPartition("spread", 0), move)).all().get();
+
+      // The reserve of this disk is 2 MiB, and a fetch brings up to 1 MiB.
+      Await.until(
+          "the copy is at its limit", () -> Files.getFileStore(second).getUsableSpace() <= 4 << 20);
+      assertTrue(Files.exists(second.resolve("spread-0")));
+      send(producer, 1);
+      send(producer, 2);
+      assertEquals(List.of(1), partition(admin, 0).isr().stream().map(Node::id).toList());
     }
   }
 

@@ -48,8 +48,7 @@ public class ReassignmentsTest extends JUnitSuite {
       Images.withTopic(Images.brokers(6), "t", Images.partition(1, 2), Images.partition(2, 1));
 
   private Errors alter(boolean mayChangeFactor, NewReplicas wanted) {
-    Proposal<List<Outcome>> decision =
-        reassignments.alter(image, List.of(wanted), mayChangeFactor, new Random(1));
+    Proposal<List<Outcome>> decision = reassignments.alter(image, List.of(wanted), mayChangeFactor);
     image = Images.after(image, decision);
     return decision.reply().get(0).toError();
   }

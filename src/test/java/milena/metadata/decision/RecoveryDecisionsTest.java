@@ -7,7 +7,6 @@ import static org.junit.Assert.assertTrue;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import milena.common.Outcome;
 import milena.common.TopicIdPartition;
@@ -449,8 +448,7 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   /** Cancels the reassignment if there are no brokers. */
   private Errors reassign(Optional<List<Integer>> brokers) {
     List<NewReplicas> wanted = List.of(new NewReplicas(TOPIC, 0, brokers));
-    Proposal<List<Outcome>> proposal =
-        new Reassignments(rules).alter(image, wanted, true, new Random(0));
+    Proposal<List<Outcome>> proposal = new Reassignments(rules).alter(image, wanted, true);
     apply(proposal);
     return proposal.reply().get(0).toError();
   }

@@ -158,24 +158,6 @@ public class ReplicaPlacementTest extends JUnitSuite {
   }
 
   @Test
-  public void replicasAreSpreadOverDirectories() {
-    List<Uuid> directories = List.of(new Uuid(0, 1), new Uuid(0, 2), new Uuid(0, 3));
-    BrokerImage broker =
-        Images.brokers(1)
-            .apply(new BrokerEvent.BrokerDirectoriesChanged(1, 101, directories))
-            .brokers()
-            .get(1);
-    ClusterImage image = ClusterImage.EMPTY.apply(new BrokerEvent.BrokerRegistered(broker));
-    ReplicaPlacement placement = new ReplicaPlacement(image, -5);
-    List<Uuid> given = new ArrayList<>();
-    for (int i = 0; i < 6; i++) {
-      given.add(placement.directoryOn(broker));
-    }
-    assertEquals(new HashSet<>(directories), new HashSet<>(given.subList(0, 3)));
-    assertEquals(given.subList(0, 3), given.subList(3, 6));
-  }
-
-  @Test
   public void aSingleBrokerGetsAllPartitions() {
     ReplicaPlacement placement = new ReplicaPlacement(cluster(1, 1), 42);
     assertEquals(List.of(List.of(1), List.of(1)), placement.place(List.of(), 2, 1));

@@ -24,7 +24,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.AuthorizationException;
 
-/** Checks that brokers can be drained, and drains those of a cluster that has no balancer. */
+/** Drains the brokers of a cluster that has no balancer. */
 final class ClientDrain {
   private static final long POLL_MS = 500;
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -121,7 +121,7 @@ final class ClientDrain {
    *
    * @throws CommandFailure when one of them would wait for a broker that is down
    */
-  int left() {
+  private int left() {
     List<Integer> up = Topics.ids(await(admin.describeCluster().nodes()));
     int left = 0;
     for (var each : Topics.partitions(topics()).entrySet()) {

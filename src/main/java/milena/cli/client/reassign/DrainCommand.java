@@ -41,7 +41,7 @@ final class DrainCommand extends ClientCommand {
   @Option(
       names = "--throttle",
       paramLabel = "BYTES",
-      description = "Limit replication into and out of each broker, in bytes per second.")
+      description = "Limit the copies into each broker, in bytes per second.")
   private Long throttle;
 
   private boolean isCordoned;
@@ -56,12 +56,11 @@ final class DrainCommand extends ClientCommand {
     List<ReplicaState> voters = await(admin.describeMetadataQuorum().quorumInfo()).voters();
     Map<Integer, Node> nodes = BrokerChecks.byId(admin);
     for (int broker : brokers) {
-      if (!nodes.containsKey(broker) && new ClientDrain(admin, Set.of(broker), null).left() == 0) {
+      if (!nodes.containsKey(broker) && new ClientDrain(admin, Set.of(broker), null).isDone()) {
         throw BrokerChecks.noBroker(broker, nodes.keySet());
       }
     }
     ClientDrain drain = new ClientDrain(admin, brokers, throttle);
-    drain.requirePossible(); // nothing has changed if this fails
     try (BalancerLink balancer = new BalancerLink(cluster)) {
       BalancerChange request =
           new BalancerChange(
@@ -69,14 +68,14 @@ final class DrainCommand extends ClientCommand {
               List.copyOf(brokers),
               List.of(),
               throttle == null ? 0 : throttle);
-      // The balancer knows only registered brokers.
-      if (nodes.keySet().containsAll(brokers) && balancer.changeIfSupported(request)) {
+      if (balancer.changeIfSupported(request)) {
         isCordoned = true;
         balancer.await(
             () ->
                 drain.isDone() && Collections.disjoint(brokers, balancer.status(false).draining()),
             err());
       } else {
+        drain.requirePossible(); // nothing has changed if this fails
         isCordoned = drain.run(err());
         MoveThrottles.leftover(admin).ifPresent(this::printError);
       }

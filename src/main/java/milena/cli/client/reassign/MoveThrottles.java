@@ -4,6 +4,7 @@ import static milena.cli.client.Results.await;
 import static milena.cli.client.Results.ifAllowed;
 
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,20 +80,40 @@ final class MoveThrottles {
   }
 
   /** The throttled topics, as far as the user may see their settings. */
-  private static Collection<String> topics(Admin admin) {
-    Set<String> throttled = new TreeSet<>();
+  private static Map<String, ThrottledReplicas> topics(Admin admin) {
+    Map<String, ThrottledReplicas> throttled = new TreeMap<>();
     ifAllowed(admin.describeConfigs(Topics.all(admin).stream().map(Configs::topic).toList()).all())
         .forEach(
             (topic, config) -> {
-              if (TOPIC_SETTINGS.stream()
+              Map<String, String> settings = new HashMap<>();
+              TOPIC_SETTINGS.stream()
                   .map(config::get)
-                  .anyMatch(
-                      entry ->
-                          entry != null && entry.value() != null && !entry.value().isEmpty())) {
-                throttled.add(topic.name());
-              }
+                  .filter(entry -> entry != null && entry.value() != null)
+                  .forEach(entry -> settings.put(entry.name(), entry.value()));
+              throttled.put(topic.name(), ThrottledReplicas.ofAnyBroker(settings));
             });
+    throttled.values().removeIf(ThrottledReplicas::isEmpty);
     return throttled;
+  }
+
+  /** Removes the throttles that limit none of these partitions, and returns the other topics. */
+  static Set<String> clearUnused(Admin admin, Set<TopicPartition> moving) {
+    Map<String, ThrottledReplicas> throttled = topics(admin);
+    Set<String> inUse = new TreeSet<>();
+    for (TopicPartition each : moving) {
+      if (throttled.containsKey(each.topic())
+          && throttled.get(each.topic()).contains(each.partition())) {
+        inUse.add(each.topic());
+      }
+    }
+    Set<String> unused = new TreeSet<>(throttled.keySet());
+    unused.removeAll(inUse);
+    if (inUse.isEmpty()) {
+      clear(admin, unused);
+    } else {
+      unused.forEach(topic -> clear(admin, Configs.topic(topic), TOPIC_SETTINGS));
+    }
+    return inUse;
   }
 
   /** Removes the throttle from all brokers and these topics. */
@@ -107,7 +128,7 @@ final class MoveThrottles {
 
   /** A warning if topics are throttled. */
   static Optional<String> leftover(Admin admin) {
-    return Optional.of(topics(admin))
+    return Optional.of(topics(admin).keySet())
         .filter(throttled -> !throttled.isEmpty())
         .map(
             throttled ->

@@ -221,7 +221,8 @@ public final class ReassignCommand extends ClusterCommandGroup {
   static final class Status extends ClientCommand {
     @Option(
         names = "--clear-throttle",
-        description = "Remove the throttle if no reassignments are in progress.")
+        description =
+            "Remove the throttle from the topics whose throttled partitions no longer move.")
     private boolean clear;
 
     @Override
@@ -240,10 +241,13 @@ public final class ReassignCommand extends ClusterCommandGroup {
                       e.getValue().replicas(),
                       e.getValue().addingReplicas(),
                       e.getValue().removingReplicas()));
-      if (moving.isEmpty() && clear) {
-        MoveThrottles.clear(admin, Topics.all(admin));
-      }
+      Set<String> kept = clear ? MoveThrottles.clearUnused(admin, moving.keySet()) : Set.of();
       show(rows, "No reassignments in progress.");
+      if (!kept.isEmpty()) {
+        printError(
+            "The throttle of %s stays, because it limits a reassignment in progress."
+                .formatted(Amounts.firstOf(kept)));
+      }
       if (moving.isEmpty() && !clear) {
         MoveThrottles.leftover(admin).ifPresent(this::printError);
       }

@@ -277,8 +277,7 @@ final class AdminFixture {
             Controller.AlterReassignments.class,
             ask -> {
               var moved =
-                  reassignments.alter(
-                      images.current(), ask.replicas(), ask.mayChangeFactor(), random);
+                  reassignments.alter(images.current(), ask.replicas(), ask.mayChangeFactor());
               ask.replyTo().tell(new Controller.ReassignmentsAltered(commit(moved, false)));
               return Behaviors.same();
             })

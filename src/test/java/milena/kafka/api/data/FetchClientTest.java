@@ -60,7 +60,7 @@ public class FetchClientTest extends JUnitSuite {
             0),
         ThrottleConfig.of(
             ConfigLayers.of(Map.of("leader.replication.throttled.rate", "" + bytesPerSecond))),
-        new BalancerConfig(false, 1, 1, 80, List.of(), Map.of()));
+        new BalancerConfig(false, 1, 1, 80, List.of(), Map.of(), Map.of()));
   }
 
   private FetchClient client(int id) {

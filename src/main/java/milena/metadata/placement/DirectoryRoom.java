@@ -1,0 +1,53 @@
+package milena.metadata.placement;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Holds what decides which of a broker's log directories gets a new replica. The broker chooses,
+ * and the balancer relies on that choice.
+ */
+public record DirectoryRoom(long capacityBytes, long freeBytes, int replicas) {
+  /** Directories count as equally free within this ratio, so that they share a wave of copies. */
+  private static final double SIMILAR = 0.9;
+
+  private static final double FULL_SHARE_FREE = 0.5;
+  private static final double NO_SHARE_FREE = 0.1;
+
+  /** Not zero, so that directories that are all nearly full are still compared. */
+  private static final double LEAST_SHARE = 1e-6;
+
+  /** What moves may still add; negative if the disk is within its headroom. */
+  public double roomBytes() {
+    return freeBytes - PlanBroker.headroomBytes(capacityBytes);
+  }
+
+  /**
+   * New partitions are spread evenly, which also spreads their I/O, until a disk is half full. From
+   * there, its share shrinks to almost none at nine tenths. A copy may be of any size, so it gets
+   * one of the directories with the most room.
+   *
+   * @param directories not empty
+   * @param isCopy whether a reassignment adds the replica
+   */
+  public static <T> T choose(List<T> directories, Function<T, DirectoryRoom> room, boolean isCopy) {
+    double least = isCopy ? ofNextCopy(directories.stream().map(room).toList()) : 0;
+    return directories.stream()
+        .filter(each -> least <= 0 || room.apply(each).roomBytes() >= least)
+        .min(Comparator.comparing(room, Comparator.comparingDouble(DirectoryRoom::load)))
+        .orElseThrow();
+  }
+
+  private double load() {
+    double free = capacityBytes > 0 ? (double) freeBytes / capacityBytes : 1;
+    double share = (free - NO_SHARE_FREE) / (FULL_SHARE_FREE - NO_SHARE_FREE);
+    return (replicas + 1) / Math.max(LEAST_SHARE, Math.min(1, share));
+  }
+
+  /** The least room of a directory that {@link #choose} may give to a copy; 0 for none. */
+  public static double ofNextCopy(List<DirectoryRoom> directories) {
+    double most = directories.stream().mapToDouble(DirectoryRoom::roomBytes).max().orElse(0);
+    return directories.size() > 1 && most > 0 ? SIMILAR * most : most;
+  }
+}
