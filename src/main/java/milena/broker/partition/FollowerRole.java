@@ -365,19 +365,21 @@ final class FollowerRole extends ReplicaRole {
    */
   private FollowerState.Step withoutUncomparedRecords(FollowerState.Step step, long leaderStart) {
     long end = step instanceof TruncateTo truncate ? truncate.offset() : log.get().logEndOffset();
-    boolean isCommitted = end <= state.highWatermark();
-    // After a loss, the leader may have committed other records there.
     if (end > leaderStart
         || image.isCandidate(host.brokerId())
-        || isCommitted
-            && (step != FollowerState.Take.RECORDS
-                || end == log.get().logStartOffset()
-                || !log.recovery().predatesLoss(image))) {
+        || end <= state.highWatermark() && !mayBeOfLostHistory(step, end)) {
       return step;
     } else if (step == FollowerState.Take.RECORDS) {
       return new StartAt(end); // the leader may be adding it to the ISR, so its end must stay
     }
     return step instanceof TruncateTo ? new TruncateTo(state.highWatermark()) : step;
+  }
+
+  /** After a loss, the leader may have committed and deleted other records at the same offsets. */
+  private boolean mayBeOfLostHistory(FollowerState.Step step, long end) {
+    return step == FollowerState.Take.RECORDS
+        && end != log.get().logStartOffset()
+        && log.recovery().predatesLoss(image);
   }
 
   private boolean isPossible(FollowerState.Step step, long leaderStart) {
