@@ -2,6 +2,7 @@ package milena.log;
 
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import milena.record.RecordBatch;
 
 /** Holds plaintext batches on the heap, such as decrypted ones, from 0 to the buffer's limit. */
 record HeapSlice(ByteBuffer bytes, long nextOffset) implements LogSlice {
@@ -18,6 +19,11 @@ record HeapSlice(ByteBuffer bytes, long nextOffset) implements LogSlice {
   @Override
   public int sizeInBytes() {
     return bytes.limit();
+  }
+
+  @Override
+  public long firstTimestampMs() {
+    return bytes.getLong(RecordBatch.MAX_TIMESTAMP);
   }
 
   @Override

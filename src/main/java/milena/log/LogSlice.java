@@ -21,7 +21,12 @@ import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 public interface LogSlice extends AutoCloseable {
   /** The result of a read that found no batches. */
   static LogSlice empty(long nextOffset) {
-    return new SegmentSlice(null, null, 0, 0, nextOffset, null);
+    return new SegmentSlice(null, null, 0, 0, nextOffset, RecordBatch.NO_TIMESTAMP, null);
+  }
+
+  /** Plaintext batches on the heap, from 0 to the buffer's limit. */
+  static LogSlice of(ByteBuffer batches, long nextOffset) {
+    return new HeapSlice(batches, nextOffset);
   }
 
   /** A batch without records, as compaction leaves one. It moves a reader past this offset. */
@@ -52,6 +57,13 @@ public interface LogSlice extends AutoCloseable {
 
   /** The offset for the next read. */
   long nextOffset();
+
+  /** The largest timestamp of the first batch, which must exist. */
+  default long firstTimestampMs() throws IOException {
+    ByteBuffer timestamp = ByteBuffer.allocate(Long.BYTES);
+    read(RecordBatch.MAX_TIMESTAMP, timestamp);
+    return timestamp.getLong(0);
+  }
 
   /**
    * Fills the rest of the buffer with bytes of the range.

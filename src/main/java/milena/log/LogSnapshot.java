@@ -191,6 +191,7 @@ record LogSnapshot(
       int firstSize = headers.header().sizeInBytes();
       long firstNext = headers.header().nextOffset();
       RecordBatch first = headers.header();
+      long firstMs = first.maxTimestamp();
       boolean encrypted = first.hasData() ? first.isEncrypted() : segment.isEncrypted();
       BatchHeaders after =
           firstSize > maxBytes ? headers : endWithin(i, headers, start, end, maxBytes);
@@ -205,7 +206,8 @@ record LogSnapshot(
       }
       handedOver = true;
       LogSlice slice =
-          new SegmentSlice(file, file.channel(), start, stop - start, next, new AtomicBoolean());
+          new SegmentSlice(
+              file, file.channel(), start, stop - start, next, firstMs, new AtomicBoolean());
       return encrypted ? new EncryptedSlice(slice, cipher) : slice;
     } finally {
       if (!handedOver) {

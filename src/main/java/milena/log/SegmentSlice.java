@@ -23,6 +23,7 @@ record SegmentSlice(
     long position,
     int sizeInBytes,
     long nextOffset,
+    long firstTimestampMs,
     AtomicBoolean closed)
     implements LogSlice {
   private static final Path NOWHERE = Path.of("/dev/null");

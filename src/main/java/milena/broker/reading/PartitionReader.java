@@ -11,7 +11,6 @@ import milena.broker.reading.ReadResult.Failed;
 import milena.broker.reading.ReadResult.Loading;
 import milena.log.LogSlice;
 import milena.log.LogView.TimestampAndOffset;
-import milena.log.segment.BatchHeaders;
 import milena.log.segment.DamagedLogException;
 import milena.log.segment.LogClosedException;
 import milena.log.segment.MissingKeyException;
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public record PartitionReader(
     PartitionHandle replica, PartitionView view, FetchIsolation isolation, long end) {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionReader.class);
-  private static final int EMPTY_READS_MAX = 16;
+  private static final int FILLER_READS_MAX = 16;
 
   /**
    * A client's use of the {@link ReadAhead}, for reads on threads that must not wait for a disk.
@@ -176,54 +175,27 @@ public record PartitionReader(
 
   private ReadResult read(long offset, long upTo, int maxBytes, boolean minOneBatch) {
     try {
-      boolean skipsEmpty = isolation != FetchIsolation.FOLLOWER && view.log().mirror().isPresent();
       return recordsOf(
           offset,
-          skipsEmpty
-              ? readPastEmptyBatches(offset, upTo, maxBytes, minOneBatch)
-              : log().read(offset, upTo, maxBytes, minOneBatch));
+          isolation == FetchIsolation.FOLLOWER
+              ? log().read(offset, upTo, maxBytes, minOneBatch)
+              : readPastFillers(offset, upTo, maxBytes, minOneBatch));
     } catch (IOException e) {
       return loadingOrFailed(offset, e);
     }
   }
 
-  /**
-   * A mirror has empty batches in place of transaction markers. Some clients, such as KafkaJS,
-   * never advance past a response that has nothing else, as at the end of a segment.
-   */
-  private LogSlice readPastEmptyBatches(long offset, long upTo, int maxBytes, boolean minOneBatch)
+  /** Returns only {@link Fillers} if no records follow them soon. */
+  private LogSlice readPastFillers(long offset, long upTo, int maxBytes, boolean minOneBatch)
       throws IOException {
-    long from = offset;
-    for (int i = 0; i < EMPTY_READS_MAX && from < upTo; i++) {
-      LogSlice slice = log().read(from, upTo, maxBytes, minOneBatch);
-      if (!hasOnlyEmptyBatches(slice)) {
-        return slice;
-      }
-      from = slice.nextOffset();
+    LogSlice slice = log().read(offset, upTo, maxBytes, minOneBatch);
+    for (int i = 0;
+        i < FILLER_READS_MAX && slice.nextOffset() < upTo && Fillers.areAllOf(slice);
+        i++) {
       slice.close();
+      slice = log().read(slice.nextOffset(), upTo, maxBytes, minOneBatch);
     }
-    return log().read(offset, upTo, maxBytes, minOneBatch);
-  }
-
-  /** Closes the slice on failure. */
-  private static boolean hasOnlyEmptyBatches(LogSlice slice) throws IOException {
-    if (slice.sizeInBytes() == 0 || slice.sizeInBytes() % RecordBatch.HEADER_SIZE != 0) {
-      return false;
-    }
-    try {
-      int start = Math.toIntExact(slice.position());
-      int stop = start + slice.sizeInBytes();
-      BatchHeaders headers = BatchHeaders.forLookup(slice.channel(), start, stop);
-      while (headers.next()) {
-        if (headers.header().recordCount() > 0) {
-          return false;
-        }
-      }
-      return headers.position() == stop;
-    } catch (IOException | RuntimeException e) {
-      slice.close();
-      throw e;
-    }
+    return slice;
   }
 
   /** Takes the slice over, also on failure. */

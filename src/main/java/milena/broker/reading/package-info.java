@@ -19,5 +19,8 @@
  * certain to be sent, and a share group before it acquires them. Only followers get the stored
  * bytes. A batch whose key is erased has no records, and a missing key fails only the read that
  * needs it.
+ *
+ * <p><b>Mirrored and restored records:</b> a Fetch cuts the {@code Fillers} out of a slice. Other
+ * readers skip them by themselves.
  */
 package milena.broker.reading;

@@ -14,6 +14,7 @@ import java.util.function.Function;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.data.RecordsResponse;
 import milena.kafka.api.data.RecordsSlice;
+import milena.log.LogSlice;
 import milena.streams.link.BrokerApis;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.NetworkException;
@@ -106,8 +107,9 @@ final class StreamRequests implements BrokerApis {
       for (var topic : response.responses()) {
         for (var partition : topic.partitions()) {
           if (partition.records() instanceof RecordsSlice slice) {
-            partition.setRecords(MemoryRecords.readableRecords(slice.slice().readBatches()));
-            slice.close();
+            try (LogSlice whole = slice.take()) {
+              partition.setRecords(MemoryRecords.readableRecords(whole.readBatches()));
+            }
           }
         }
       }

@@ -2,10 +2,11 @@ package milena.broker.share.delivery;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import milena.log.LogSlice;
+import milena.log.SlicePart;
 import milena.record.AbortedTransaction;
 import milena.record.RecordBatch;
 import milena.share.delivery.LogBatch;
@@ -86,34 +87,6 @@ final class ReadBatches {
       }
       next = batch.last() + 1;
     }
-    return new Part(slice, slice.position() + from, to - from, next);
-  }
-
-  private record Part(LogSlice whole, long position, int sizeInBytes, long nextOffset)
-      implements LogSlice {
-    @Override
-    public FileChannel channel() {
-      return whole.channel();
-    }
-
-    @Override
-    public boolean isInMemory() {
-      return whole.isInMemory();
-    }
-
-    @Override
-    public void read(long from, ByteBuffer into) throws IOException {
-      whole.read(position - whole.position() + from, into);
-    }
-
-    @Override
-    public void load() throws IOException {
-      whole.load();
-    }
-
-    @Override
-    public void close() {
-      whole.close();
-    }
+    return new SlicePart(slice, from, to - from, next, new AtomicInteger(1));
   }
 }

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import milena.broker.fetcher.TierFields;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
+import milena.broker.reading.Fillers;
 import milena.broker.reading.PartitionReader;
 import milena.broker.reading.ReadAhead;
 import milena.broker.reading.ReadRecords;
@@ -23,10 +24,12 @@ import milena.log.LogSlice;
 import milena.log.segment.MissingKeyException;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
+import milena.metadata.mirror.MirrorSource;
 import milena.metrics.ReplicaCount;
 import milena.metrics.ReplicaCounter;
 import milena.record.AbortedTransaction;
 import milena.tiering.runtime.cache.TierCache;
+import milena.tiering.runtime.upkeep.StoredImage;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.NodeEndpoint;
@@ -126,8 +129,12 @@ final class FetchPass {
       if (records.encryptedBytes() > 0) {
         params.context().connection().willSend(records.encryptedBytes(), completedFuture(null));
       }
+      // A mirror compares the fillers with its own.
+      boolean seesFillers =
+          params.client().isFollower() || MirrorSource.CLIENT_ID.equals(params.client().clientId());
+      long restoredMs = seesFillers ? 0 : StoredImage.owner(params.partitions().image()).sinceMs();
       for (Listed each : served) {
-        takeRecords(each);
+        takeRecords(each, seesFillers, restoredMs);
       }
     } catch (RuntimeException | Error e) {
       discard();
@@ -135,11 +142,16 @@ final class FetchPass {
     }
   }
 
-  private void takeRecords(Listed partition) {
+  private void takeRecords(Listed partition, boolean seesFillers, long restoredMs) {
     try {
       LogSlice slice = partition.records.take(partition.records.sizeInBytes());
-      partition.data.setRecords(new RecordsSlice(slice));
-      meter(partition, slice.sizeInBytes(), slice.nextOffset());
+      List<LogSlice> parts =
+          seesFillers
+              ? List.of(slice)
+              : Fillers.omit(slice, partition.reader, partition.position.fetchOffset(), restoredMs);
+      RecordsSlice sent = new RecordsSlice(parts);
+      partition.data.setRecords(sent);
+      meter(partition, sent.sizeInBytes(), parts.get(parts.size() - 1).nextOffset());
     } catch (IOException e) {
       setError(partition.data, counted(partition.reader, partition.reader.errorOf(e)));
     }

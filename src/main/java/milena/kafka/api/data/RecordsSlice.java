@@ -1,32 +1,41 @@
 package milena.kafka.api.data;
 
+import java.util.List;
+import java.util.function.Predicate;
 import milena.log.LogSlice;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.RecordsSend;
 
 /**
- * Holds the records of a Fetch response, as a file region for {@code sendfile} or as a decrypted
- * copy in memory.
+ * Holds one partition's records in a Fetch response, as file regions for {@code sendfile} or as
+ * copies in memory.
  */
 public final class RecordsSlice implements BaseRecords, AutoCloseable {
+  private final List<LogSlice> parts;
   private final int sizeInBytes;
-  private LogSlice slice;
+  private int taken;
 
   public RecordsSlice(LogSlice slice) {
-    this.slice = slice;
-    this.sizeInBytes = slice.sizeInBytes();
+    this(List.of(slice));
   }
 
-  /** The slice, which this object still closes. */
-  public LogSlice slice() {
-    return slice;
+  RecordsSlice(List<LogSlice> parts) {
+    this.parts = parts;
+    this.sizeInBytes = bytesOfParts(any -> true);
   }
 
-  /** The slice, which the caller has to close. */
+  /** The size of the parts that meet a condition. */
+  public int bytesOfParts(Predicate<LogSlice> condition) {
+    int bytes = 0;
+    for (int i = 0; i < parts.size(); i++) {
+      bytes += condition.test(parts.get(i)) ? parts.get(i).sizeInBytes() : 0;
+    }
+    return bytes;
+  }
+
+  /** The next part, which the caller has to close; null after the last. */
   public LogSlice take() {
-    LogSlice taken = slice;
-    slice = null;
-    return taken;
+    return taken < parts.size() ? parts.get(taken++) : null;
   }
 
   @Override
@@ -41,9 +50,8 @@ public final class RecordsSlice implements BaseRecords, AutoCloseable {
 
   @Override
   public void close() {
-    LogSlice closing = take();
-    if (closing != null) {
-      closing.close();
+    while (taken < parts.size()) {
+      take().close();
     }
   }
 }

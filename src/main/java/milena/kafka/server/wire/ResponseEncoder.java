@@ -106,15 +106,15 @@ public final class ResponseEncoder {
     int[] left = {bytes};
     reply.forEachRecords(
         records -> {
-          if (records instanceof RecordsSlice ranged && !isCopied(ranged, copiedBytesMax)) {
-            left[0] -= records.sizeInBytes();
+          if (records instanceof RecordsSlice ranged) {
+            left[0] -= ranged.bytesOfParts(part -> !isCopied(part, copiedBytesMax));
           }
         });
     return left[0];
   }
 
-  private static boolean isCopied(RecordsSlice records, int copiedBytesMax) {
-    return records.sizeInBytes() <= copiedBytesMax || records.slice().isInMemory();
+  private static boolean isCopied(LogSlice part, int copiedBytesMax) {
+    return part.sizeInBytes() <= copiedBytesMax || part.isInMemory();
   }
 
   /** Fills the buffer and remembers where the file ranges belong. */
@@ -134,17 +134,21 @@ public final class ResponseEncoder {
     public void writeRecords(BaseRecords records) {
       if (!(records instanceof RecordsSlice ranged)) {
         super.writeRecords(records);
-      } else if (isCopied(ranged, copiedBytesMax)) {
-        copy(ranged.slice());
-      } else {
-        cuts.add(buffer().position());
-        regions.add(new SliceRegion(ranged.take()));
+        return;
+      }
+      for (LogSlice part = ranged.take(); part != null; part = ranged.take()) {
+        if (isCopied(part, copiedBytesMax)) {
+          copy(part);
+        } else {
+          cuts.add(buffer().position());
+          regions.add(new SliceRegion(part));
+        }
       }
     }
 
     private void copy(LogSlice slice) {
       ByteBuffer into = buffer();
-      try {
+      try (slice) {
         slice.read(0, into.limit(into.position() + slice.sizeInBytes()));
         into.limit(into.capacity());
       } catch (IOException e) {

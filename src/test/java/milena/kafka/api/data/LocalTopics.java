@@ -16,6 +16,7 @@ import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.ClusterImages;
 import milena.metadata.ImageSource;
+import milena.metadata.MetadataEvent;
 import milena.metadata.PartitionImage;
 import milena.metadata.PartitionImage.Reassignment;
 import milena.metadata.SecurityEvent;
@@ -67,6 +68,10 @@ public final class LocalTopics implements AutoCloseable {
             image.topicIds(),
             image.configs(),
             0);
+  }
+
+  void apply(MetadataEvent event) {
+    image = image.apply(event);
   }
 
   /** Serves Fetch from the hosted partitions, with this number of sessions. */
