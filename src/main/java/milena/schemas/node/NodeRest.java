@@ -4,7 +4,6 @@ import io.netty.channel.Channel;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import milena.common.StartFailure;
 import milena.http.HttpProfile;
 import milena.http.HttpReply;
@@ -26,14 +25,12 @@ public final class NodeRest implements AutoCloseable {
   private static final int THREADS = Math.min(4, Runtime.getRuntime().availableProcessors());
   private static final int CONNECTIONS_MAX = 10_000;
 
-  /**
-   * A connection waits this long for a starting node. It is then closed, so the client moves on.
-   */
-  private static final int START_WAIT_S = 5;
-
   private final RestSettings settings;
   private final HttpServer server;
-  private volatile CompletableFuture<RegistryEndpoint> endpoint = new CompletableFuture<>();
+
+  /** Null while the node starts. */
+  private volatile RegistryEndpoint endpoint;
+
   private volatile String url;
 
   /**
@@ -66,15 +63,15 @@ public final class NodeRest implements AutoCloseable {
     }
   }
 
+  /** A starting node closes connections, so that clients move on. It has no TLS keys to respond. */
   private CompletionStage<?> prepare(Channel channel) {
-    return endpoint
-        .copy()
-        .orTimeout(START_WAIT_S, TimeUnit.SECONDS)
-        .thenAcceptAsync(ready -> ready.prepare(channel), channel.eventLoop());
+    RegistryEndpoint current = endpoint;
+    return CompletableFuture.runAsync(
+        current == null ? channel::close : () -> current.prepare(channel), channel.eventLoop());
   }
 
   private CompletionStage<HttpReply> respond(HttpRequest request) {
-    RegistryEndpoint current = endpoint.getNow(null);
+    RegistryEndpoint current = endpoint;
     return current == null
         ? CompletableFuture.completedFuture(
             RegistryResponses.error(
@@ -86,13 +83,13 @@ public final class NodeRest implements AutoCloseable {
   public void up(BrokerNetwork network) {
     RegistryEndpoint started = new RegistryEndpoint(network, settings.securedAs());
     url = settings.port().url(started.usesTls() ? "https" : "http", server.address().getPort());
-    endpoint.complete(started);
+    endpoint = started;
     LOG.info("The schema registry is on {}, secured as listener {}.", url, started.listener());
   }
 
   /** The run has ended. */
   public void down() {
-    endpoint = new CompletableFuture<>();
+    endpoint = null;
   }
 
   public String url() {

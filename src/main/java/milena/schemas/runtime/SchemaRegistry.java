@@ -10,6 +10,7 @@ import akka.pattern.Patterns;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -52,6 +53,8 @@ public final class SchemaRegistry {
 
   /** How long a change looks for a leader that can write. */
   private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(5);
+
+  private static final Duration LEADER_CHECK_INTERVAL = Duration.ofMillis(500);
 
   private final RegistryContext context;
   private final SchemaCache cache = new SchemaCache();
@@ -157,8 +160,7 @@ public final class SchemaRegistry {
 
   /** Completes when the change is committed and, if the leader stays, is in this broker's image. */
   public CompletableFuture<ChangeResult> change(SchemaChange change) {
-    return send(change, System.nanoTime() + LEADER_TIMEOUT.toNanos())
-        .thenCompose(result -> catchUp().handle((loaded, failure) -> result));
+    return send(change, System.nanoTime() + LEADER_TIMEOUT.toNanos());
   }
 
   /** Fetches first, because a lost fetch can be repeated safely and a lost change cannot. */
@@ -172,18 +174,58 @@ public final class SchemaRegistry {
                   || deadlineNanos - System.nanoTime() < 0) {
                 throw error;
               }
-              return Patterns.after(
-                  RegistryContext.RETRY_DELAY, context.system(), () -> send(change, deadlineNanos));
+              return knownRegistration(change)
+                  .exceptionallyCompose(
+                      unknown ->
+                          Patterns.after(
+                              RegistryContext.RETRY_DELAY,
+                              context.system(),
+                              () -> send(change, deadlineNanos)));
             });
   }
 
+  /** Serializers register their schema on every start, so that needs no leader. */
+  private CompletableFuture<ChangeResult> knownRegistration(SchemaChange change) {
+    return compute(
+        () ->
+            new SchemaDecisions(cache, context.maxBytes())
+                .repeatedRegistration(image, change)
+                .map(SchemaWriter.Written::of)
+                .orElseThrow(RegistryFailures::noLeader)
+                .orThrow());
+  }
+
   private CompletionStage<ChangeResult> askWriter(SchemaChange change) {
-    return AskPattern.<SchemaWriter.Command, SchemaWriter.Written>ask(
-            context.leadingWriter().orElseThrow(RegistryFailures::noLeader),
-            replyTo -> new SchemaWriter.Write(change, replyTo),
-            RegistryContext.TIMEOUT,
-            context.system().scheduler())
-        .thenApply(SchemaWriter.Written::orThrow);
+    ActorRef<SchemaWriter.Command> writer =
+        context.leadingWriter().orElseThrow(RegistryFailures::noLeader);
+    CompletableFuture<SchemaWriter.Written> written =
+        AskPattern.<SchemaWriter.Command, SchemaWriter.Written>ask(
+                writer,
+                replyTo -> new SchemaWriter.Write(change, replyTo),
+                RegistryContext.TIMEOUT,
+                context.system().scheduler())
+            .toCompletableFuture()
+            .copy();
+    failWithLeader(written, writer);
+    return written
+        .thenApply(SchemaWriter.Written::orThrow)
+        .thenCompose(result -> catchUp().handle((loaded, failure) -> result));
+  }
+
+  /** Ends the wait for a writer that is silent or replaced, so that the client retries. */
+  private void failWithLeader(CompletableFuture<?> written, ActorRef<SchemaWriter.Command> writer) {
+    Patterns.after(
+            LEADER_CHECK_INTERVAL,
+            context.system(),
+            () -> written.isDone() ? CompletableFuture.completedFuture(null) : catchUp())
+        .whenComplete(
+            (loaded, failure) -> {
+              if (failure != null || !context.leadingWriter().equals(Optional.of(writer))) {
+                written.completeExceptionally(RegistryFailures.timedOut());
+              } else if (!written.isDone()) {
+                failWithLeader(written, writer);
+              }
+            });
   }
 
   /** Decides the change on an empty registry first, so that an invalid request creates no topic. */

@@ -87,6 +87,9 @@ public class RegistryFaultsIT extends JUnitSuite {
     cluster.killNode(leader);
     survivor.assertHas(100, "R100");
     assertEquals(100, survivor.get("/subjects/s100/versions/latest").path("id").asInt());
+    Map<String, String> known = Map.of("schema", schema("R100"));
+    assertEquals(
+        100, survivor.sendOnce("POST", "/subjects/s100/versions", known).path("id").asInt());
     assertEquals(50003, errorOf(survivor.sendOnce("GET", "/schemas/ids/999", Map.of())));
     assertEquals(50003, errorOf(survivor.sendOnce("GET", "/subjects/none/versions", Map.of())));
   }
